@@ -49,6 +49,12 @@ export function seek(timeUs: number): void {
   moveTo({ timeUs: at, event, isProvisional: at > computedUs && !runNow().done });
 }
 
+/** Pauses playback and seeks to a time. */
+export function pauseAt(timeUs: number): void {
+  pause();
+  seek(timeUs);
+}
+
 /** Seeks to just after an event. */
 export function seekEvent(event: number): void {
   const { data } = runNow();
@@ -85,14 +91,12 @@ export function stepKeyEvent(direction: Direction): KeyEvent | undefined {
 }
 
 export function toStart(): void {
-  pause();
-  seek(0);
+  pauseAt(0);
 }
 
 /** Seeks to the end of the computed part of the run, but not past an unanswered lesson question. */
 export function toEnd(): void {
-  pause();
-  seek(limitUs());
+  pauseAt(limitUs());
 }
 
 export function setSpeed(speed: number): void {

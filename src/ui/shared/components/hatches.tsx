@@ -1,8 +1,8 @@
 import type { ReactNode } from "react";
 
 /**
- * Defines the SVG patterns used by all drawings: `hatch` for faults and `hatch-candidate` for nodes that are candidates
- * in an election.
+ * Defines what all drawings share: the patterns `hatch` for faults and `hatch-candidate` for nodes that are candidates
+ * in an election, and the marker `arrow-tip`.
  */
 export function Hatches(): ReactNode {
   return (
@@ -20,6 +20,17 @@ export function Hatches(): ReactNode {
         >
           <rect width="2.25" height="4" fill="var(--candidate)" />
         </pattern>
+        <marker
+          id="arrow-tip"
+          viewBox="0 0 8 8"
+          refX="7"
+          refY="4"
+          markerWidth="7"
+          markerHeight="7"
+          orient="auto"
+        >
+          <path d="M0 0.5L7.5 4L0 7.5z" fill="var(--ink-2)" />
+        </marker>
       </defs>
     </svg>
   );

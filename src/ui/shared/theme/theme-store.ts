@@ -15,7 +15,12 @@ const prefersDark = matchMedia("(prefers-color-scheme: dark)");
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** The color scheme, which follows the system until the user chooses one, and projector mode. */
-export const useTheme = create<ThemeState>(() => resolve(stored(), storedProjector()));
+export const useTheme = create<ThemeState>(() => {
+  const theme = read("localStorage", KEY);
+  // Projector mode is in session storage, so that it survives a reload during a lecture but resets with a new tab.
+  const isProjector = read("sessionStorage", PROJECTOR) === "true";
+  return resolve(theme === "light" || theme === "dark" ? theme : "system", isProjector);
+});
 
 export const prefersReducedMotion = (): boolean => reducedMotion.matches;
 
@@ -52,17 +57,13 @@ function followPrinter(): void {
 export function toggleDark(): void {
   const { isDark, isProjector } = useTheme.getState();
   const theme = isDark ? "light" : "dark";
-  store(theme);
+  write("localStorage", KEY, theme);
   useTheme.setState(resolve(theme, isProjector));
 }
 
 export function toggleProjector(): void {
   useTheme.setState(({ isProjector }) => ({ isProjector: !isProjector }));
-  try {
-    sessionStorage.setItem(PROJECTOR, String(useTheme.getState().isProjector));
-  } catch {
-    // Storage is unavailable, so the setting lasts only until the page unloads.
-  }
+  write("sessionStorage", PROJECTOR, String(useTheme.getState().isProjector));
 }
 
 function resolve(theme: Theme, isProjector: boolean): ThemeState {
@@ -77,30 +78,18 @@ function apply({ isDark, isProjector }: ThemeState): void {
 }
 
 // Storage may be unavailable in a local file or a sandboxed frame. The choice then lasts until the page unloads.
-function stored(): Theme {
+function read(storage: "localStorage" | "sessionStorage", key: string): string | null {
   try {
-    const theme = localStorage.getItem(KEY);
-    return theme === "light" || theme === "dark" ? theme : "system";
+    return window[storage].getItem(key);
   } catch {
-    return "system";
+    return null;
   }
 }
 
-/**
- * Reads projector mode from session storage, so that it survives a reload during a lecture but resets with a new tab.
- */
-function storedProjector(): boolean {
+function write(storage: "localStorage" | "sessionStorage", key: string, value: string): void {
   try {
-    return sessionStorage.getItem(PROJECTOR) === "true";
+    window[storage].setItem(key, value);
   } catch {
-    return false;
-  }
-}
-
-function store(theme: Theme): void {
-  try {
-    localStorage.setItem(KEY, theme);
-  } catch {
-    // Storage is unavailable. See `stored`.
+    // Storage is unavailable. See `read`.
   }
 }

@@ -1,7 +1,7 @@
 import { formatTimestamp } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { addBookmarkAtPlayhead, type Bookmark } from "../../run/state/bookmarks-store.ts";
-import { goToEvent, pause, seek } from "../../run/state/player.ts";
+import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
 
 /** Bookmarks the playhead position and announces it to screen readers. */
@@ -15,10 +15,7 @@ export function bookmarkAndAnnounce(): void {
  */
 export function goToBookmark({ event, timeUs }: Bookmark): void {
   const columns = runNow().data?.columns;
-  if (event >= 0 && columns !== undefined && event < columns.length && columns.timeUs[event] === timeUs) {
+  if (event >= 0 && columns !== undefined && event < columns.length && columns.timeUs[event] === timeUs)
     goToEvent(event);
-    return;
-  }
-  pause();
-  seek(timeUs);
+  else pauseAt(timeUs);
 }

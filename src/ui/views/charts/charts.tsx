@@ -11,7 +11,7 @@ import {
   timeSeriesOf,
   type RunSoFar,
 } from "../../../session/index.ts";
-import { goToEvent } from "../../run/state/player.ts";
+import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { HeatMap } from "./kit/heat-map.tsx";
@@ -19,7 +19,7 @@ import { heatScale } from "./kit/heat-scale.ts";
 import { formatValue } from "./kit/labels.ts";
 import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
 import { useTraceCharts, type Chart } from "./trace-charts.ts";
-import { pauseAt, useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
+import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
 import "./charts.css";
 
 const DEFAULT_CHARTS = 3;

@@ -13,7 +13,8 @@ import { selectOn, useSide } from "../../run/state/sides.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { peakOf } from "./kit/lines.tsx";
 import { RunFigure } from "./run-figure.tsx";
-import { pauseAt, useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
+import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
+import { pauseAt } from "../../run/state/player.ts";
 import "./charts.css";
 
 const SweepFigure = onDemandWithoutSuspense(async () => (await import("./sweep-figure.tsx")).SweepFigure);

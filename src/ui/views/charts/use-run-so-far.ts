@@ -1,5 +1,4 @@
 import type { RunSoFar } from "../../../session/index.ts";
-import { pause, seek } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 
@@ -13,9 +12,4 @@ export function useRunSoFar(): RunSoFar | undefined {
 export function useSeenUs(stepUs: number): number {
   const untilUs = useRun((state) => state.info?.untilUs ?? Infinity);
   return usePlayhead(({ seenUs }) => (seenUs >= untilUs ? untilUs : Math.floor(seenUs / stepUs) * stepUs));
-}
-
-export function pauseAt(timeUs: number): void {
-  pause();
-  seek(timeUs);
 }

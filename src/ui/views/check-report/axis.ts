@@ -1,4 +1,4 @@
-import { scaleLinear } from "d3";
+import { scaleLinear, extent } from "d3";
 import { countLeading } from "../../../base/index.ts";
 import { axisDigits, formatSeconds } from "../../shared/format/time.ts";
 import type { DrawnOperation, HistoryPoint } from "./drawn-operations.ts";
@@ -92,9 +92,8 @@ export function createAxis(kind: Axis["kind"], drawn: readonly DrawnOperation[],
 }
 
 function paddedRange(positions: readonly number[], marginFraction: number): AxisRange {
-  const from = positions.reduce((min, coordinate) => Math.min(min, coordinate), Infinity);
-  const to = positions.reduce((max, coordinate) => Math.max(max, coordinate), -Infinity);
-  if (from > to) return { from: 0, to: 1 };
+  const [from, to] = extent(positions);
+  if (from === undefined) return { from: 0, to: 1 };
   const margin = (to - from || 1) * marginFraction;
   return { from: from - margin, to: to + margin };
 }
@@ -146,19 +145,16 @@ function positionInOrder(order: readonly OrderedEntry[], { entry, line, us }: Hi
       : us !== undefined && one.us !== undefined
         ? one.us < us
         : one.line < line;
+  // Entries are sorted, but their times and lines need not be.
   const next =
-    entry === undefined ? order.findIndex((one) => !isBefore(one)) : firstFailingIndex(order, isBefore);
-  if (next < 0) return (order.at(-1)?.position ?? 0) + 0.5;
+    entry === undefined
+      ? order.findIndex((one) => !isBefore(one))
+      : countLeading(order.length, (index) => isBefore(order[index]!));
+  if (order[next] === undefined) return (order.at(-1)?.position ?? 0) + 0.5;
   const coordinate = order[next]!.position;
   return entry === order[next]!.entry
     ? coordinate
     : (coordinate + (order[next - 1]?.position ?? coordinate - 1)) / 2;
-}
-
-/** Returns the index of the first item that fails the predicate, or -1 if all pass. Passing items must come first. */
-function firstFailingIndex<T>(all: readonly T[], predicate: (one: T) => boolean): number {
-  const count = countLeading(all.length, (index) => predicate(all[index]!));
-  return count === all.length ? -1 : count;
 }
 
 /**

@@ -95,16 +95,9 @@ export function layoutChart(
       viewport,
     ),
   );
-  return {
-    left,
-    top,
-    height: y + textSize * (hasLabels ? 1.6 : 0.6),
-    x,
-    lanes,
-    bars,
-    faults: shownFaults,
-    ticks: layoutTicks(axis, shown, x, left, viewport),
-  };
+  const height = y + textSize * (hasLabels ? 1.6 : 0.6);
+  const ticks = layoutTicks(axis, shown, x, left, viewport);
+  return { left, top, height, x, lanes, bars, faults: shownFaults, ticks };
 }
 
 /**
@@ -183,8 +176,8 @@ export function layoutFaults(
   return faults.flatMap((fault): ChartFault[] => {
     const { fromLine, fromUs, toLine, toUs } = fault;
     const isMissing = axis.kind === "time" && fromUs === undefined;
-    const from = x(axis.positionOf(toHistoryPoint(fromLine, fromUs)));
-    const to = toLine === undefined ? right : x(axis.positionOf(toHistoryPoint(toLine, toUs)));
+    const from = x(axis.positionOf({ line: fromLine, us: fromUs }));
+    const to = toLine === undefined ? right : x(axis.positionOf({ line: toLine, us: toUs }));
     if (isMissing || to < left || from > right) return [];
     const start = Math.max(left, from);
     const labelX = Math.max(start, nextFreeX);
@@ -194,9 +187,6 @@ export function layoutFaults(
     return [{ fault, x: start, width: Math.max(2, Math.min(right, to) - start), label }];
   });
 }
-
-const toHistoryPoint = (line: number, us: number | undefined): { line: number; us?: number } =>
-  us === undefined ? { line } : { line, us };
 
 /** Lays out the ticks, keeping only every nth one if their labels would overlap. Omits clipped labels. */
 export function layoutTicks(
@@ -212,10 +202,6 @@ export function layoutTicks(
   const spacing = (ticks[1]?.x ?? width) - (ticks[0]?.x ?? 0);
   const stride = Math.max(1, Math.ceil((widest + textSize) / spacing));
   return ticks.filter((tick, index) => index % stride === 0 && tick.x + widthOf(tick.text) / 2 <= width);
-}
-
-export interface ChartArrow extends PlacedJoin {
-  readonly relation: Relation;
 }
 
 /** Relations that are evident from the layout and need no label. */
@@ -247,7 +233,7 @@ export function layoutArrows(
   relations: readonly Relation[],
   selected: number | undefined,
   viewport: ChartViewport,
-): ChartArrow[] {
+): PlacedJoin[] {
   const barIndexes = new Map(bars.map(({ drawn }, barIndex) => [drawn.operation.index, barIndex]));
   const showsLabels = hasRelationLabels(relations);
   const isSelected = ({ from, to }: Relation): boolean =>
@@ -263,12 +249,7 @@ export function layoutArrows(
       : viewport.width < NARROW_WIDTH
         ? relation.kind
         : formatRelation(relation.kind);
-    return [
-      { from, to, label, isBracket: false, isOptional: UNLABELED_KINDS.includes(relation.kind), relation },
-    ];
+    return { from, to, label, isBracket: false, isOptional: UNLABELED_KINDS.includes(relation.kind) };
   });
-  return placeArrows(joins, bars, { ...viewport, left }).map((arrow, index) => ({
-    ...arrow,
-    relation: joins[index]!.relation,
-  }));
+  return placeArrows(joins, bars, { ...viewport, left });
 }

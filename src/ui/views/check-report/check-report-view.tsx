@@ -15,11 +15,10 @@ import {
 } from "./drawn-operations.ts";
 import { HistoryFacts } from "./history-facts.tsx";
 import { OperationDetails } from "./operation-details.tsx";
-import { WitnessChart } from "./witness-chart.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
-import { HistoryChart } from "./history-chart.tsx";
 import { useIsNarrow } from "../../shared/browser/use-media.ts";
 import { levelsOf, weakerThan } from "../../../checkers/index.ts";
+import { OperationChart } from "./operation-chart.tsx";
 import "./check-report.css";
 
 /** Returns the consistency level to show first: the level that determined the report's overall verdict. */
@@ -60,12 +59,13 @@ interface LevelProps extends Pick<CheckReportViewProps, "report" | "onLevel"> {
 }
 
 function Level({ report, name, level, onLevel }: LevelProps): ReactNode {
-  const { witness, verdict, why, follows, budget } = level;
-  const { read, faults, levels } = report;
-  const around = witness?.around ?? (follows === undefined ? undefined : levels[follows]?.witness?.around);
-  const [selected, setSelected] = useState(witness === undefined ? undefined : culpritOf(witness)?.index);
-  const all = [...(witness?.operations ?? []), ...(around ?? [])];
-  const operation = all.find(({ index }) => index === selected);
+  const { witness = NO_WITNESS, verdict, why, follows, budget } = level;
+  const { read, levels, operations = [] } = report;
+  // Without a witness to focus on, the chart shows the whole history.
+  const isWhole = witness === NO_WITNESS;
+  const around = isWhole ? operations : (witness.around ?? levels[follows ?? ""]?.witness?.around);
+  const [selected, onSelect] = useState(culpritOf(witness)?.index);
+  const operation = [...witness.operations, ...(around ?? [])].find(({ index }) => index === selected);
   return (
     <>
       <section className="level-why" aria-labelledby="level-title">
@@ -75,55 +75,28 @@ function Level({ report, name, level, onLevel }: LevelProps): ReactNode {
         <p className="read">{why}</p>
         {verdict === "valid" && <StrongerLevel {...{ report, name, onLevel }} />}
         {budget !== undefined && <p className="quiet">A longer time limit may yield a verdict.</p>}
-        {witness?.pattern !== undefined && (
+        {witness.pattern !== undefined && (
           <p className="quiet">Known as {formatAnomalyPattern(witness.pattern)}</p>
         )}
       </section>
-      {witness === undefined ? (
-        <WholeHistory report={report} />
-      ) : (
+      {(!isWhole || operations.length > 0) && (
         <>
           <div className="level-witness">
-            <WitnessChart
-              {...{ witness, around, faults, selected }}
-              startUs={read.startUs}
-              onSelect={setSelected}
-            />
-            <OperationList {...{ witness, read, selected }} onSelect={setSelected} />
+            <OperationChart {...{ report, witness, around, selected, onSelect }} />
+            {!isWhole && <OperationList {...{ witness, read, selected, onSelect }} />}
+            {isWhole && operations.length < read.operations && (
+              <p className="quiet">
+                The first {formatInteger(operations.length)} of {formatInteger(read.operations)} operations
+                are drawn; all were checked.
+              </p>
+            )}
           </div>
-          {operation !== undefined && (
-            <OperationDetails {...{ operation, witness, read }} onSelect={setSelected} />
+          {operation === undefined ? (
+            isWhole && <HistoryLegend />
+          ) : (
+            <OperationDetails {...{ operation, witness, read, onSelect }} />
           )}
         </>
-      )}
-    </>
-  );
-}
-
-/**
- * Shows the whole recorded history. Used when the verdict has no witness (a subset of operations that proves it) to
- * focus on.
- */
-function WholeHistory({ report }: { readonly report: CheckReport }): ReactNode {
-  const { operations = [], faults, read } = report;
-  const [selected, setSelected] = useState<number>();
-  const operation = operations.find(({ index }) => index === selected);
-  if (operations.length === 0) return null;
-  return (
-    <>
-      <div className="level-witness">
-        <HistoryChart {...{ operations, faults, selected }} startUs={read.startUs} onSelect={setSelected} />
-        {operations.length < read.operations && (
-          <p className="quiet">
-            The first {formatInteger(operations.length)} of {formatInteger(read.operations)} operations are
-            drawn; all were checked.
-          </p>
-        )}
-      </div>
-      {operation === undefined ? (
-        <HistoryLegend />
-      ) : (
-        <OperationDetails {...{ operation, read }} witness={NO_WITNESS} onSelect={setSelected} />
       )}
     </>
   );

@@ -8,7 +8,7 @@ export interface HistoryPoint {
   /** Entry index in the history. Faults have none and are located by time or line. */
   readonly entry?: number;
   readonly line: number;
-  readonly us?: number;
+  readonly us?: number | undefined;
 }
 
 /**
@@ -27,10 +27,10 @@ export interface DrawnOperation {
    */
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */
-  readonly name?: string;
+  readonly name?: string | undefined;
   readonly begin: HistoryPoint;
   /** Undefined if it is unknown whether and when the operation took effect. */
-  readonly end?: HistoryPoint;
+  readonly end?: HistoryPoint | undefined;
 }
 
 /** Empty witness, for drawing a history that has none. */
@@ -53,32 +53,25 @@ export function drawnOperations(
     isWrongRead(one) || (one.index === culpritIndex && f !== TRANSACTION && !operations.some(isWrongRead));
   const others = around.filter(({ index }) => !witnessIndices.has(index));
   return [
-    ...operations.map((one) =>
-      withName(toDrawn(one, true, isWrong(one)), witnessTransactionName(witness, one.index)),
-    ),
+    ...operations.map((one) => ({
+      ...toDrawn(one, true, isWrong(one)),
+      name: witnessTransactionName(witness, one.index),
+    })),
     ...others.map((one) => toDrawn(one, false, false)),
   ].sort((a, b) => a.operation.invokeEntry - b.operation.invokeEntry);
 }
 
-function withName(drawn: DrawnOperation, name: string | undefined): DrawnOperation {
-  return name === undefined ? drawn : { ...drawn, name };
-}
-
 function toDrawn(operation: ReportedOperation, isWitness: boolean, isWrong: boolean): DrawnOperation {
   const { invokeEntry, invokeLine, invokeUs, completeEntry, completeLine, completeUs, type } = operation;
-  const begin = toHistoryPoint(invokeEntry, invokeLine, invokeUs);
-  if (type === "info" || completeEntry < 0) return { operation, isWitness, isWrong, begin };
+  const begin = { entry: invokeEntry, line: invokeLine, us: invokeUs };
+  const end = { entry: completeEntry, line: completeLine ?? invokeLine, us: completeUs };
   return {
     operation,
     isWitness,
     isWrong,
     begin,
-    end: toHistoryPoint(completeEntry, completeLine ?? invokeLine, completeUs),
+    end: type === "info" || completeEntry < 0 ? undefined : end,
   };
-}
-
-function toHistoryPoint(entry: number, line: number, us: number | undefined): HistoryPoint {
-  return us === undefined ? { entry, line } : { entry, line, us };
 }
 
 /** Returns the name of a witness transaction (`T1`, `T2`, ...), or undefined for any other operation. */

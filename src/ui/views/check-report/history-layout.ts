@@ -1,5 +1,5 @@
-import { scaleLinear, type ScaleLinear } from "d3";
-import { countLeading } from "../../../base/index.ts";
+import { scaleLinear, greatest, type ScaleLinear } from "d3";
+import { countLeading, groupBy } from "../../../base/index.ts";
 import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
 import { clip, clipEnd } from "../consistency-map/text-width.ts";
 import type { Axis, AxisRange } from "./axis.ts";
@@ -191,12 +191,7 @@ const collator = new Intl.Collator("en", { numeric: true });
  * time share a lane. Jepsen histories have many because Jepsen replaces a process after each indeterminate result.
  */
 export function laneByCaller(operations: readonly ReportedOperation[]): readonly CallerLane[] {
-  const byCaller = new Map<string, ReportedOperation[]>();
-  for (const operation of operations) {
-    const callerOperations = byCaller.get(operation.caller);
-    if (callerOperations === undefined) byCaller.set(operation.caller, [operation]);
-    else callerOperations.push(operation);
-  }
+  const byCaller = groupBy(operations, ({ caller }) => caller);
   const dedicated = Array.from(byCaller, ([caller, own]) => ({ callers: [caller], operations: own }));
   const lanes = dedicated.length <= MAX_DEDICATED_LANES ? dedicated : packLanes(dedicated);
   return lanes.toSorted((one, other) => collator.compare(one.callers[0]!, other.callers[0]!));
@@ -208,12 +203,10 @@ function packLanes(dedicated: readonly CallerLane[]): readonly CallerLane[] {
     const begin = operations[0]!.invokeEntry;
     // Jepsen replaces a crashed process with a new one, and the two should share a lane. Among the lanes that are free
     // when this process starts, choose the one that became free last, since it most likely holds the replaced process.
-    const lane = lanes
-      .filter(({ end }) => end < begin)
-      .reduce<(typeof lanes)[number] | undefined>(
-        (a, b) => (a !== undefined && a.end > b.end ? a : b),
-        undefined,
-      );
+    const lane = greatest(
+      lanes.filter(({ end }) => end < begin),
+      ({ end }) => end,
+    );
     const end = endOf(operations.at(-1)!);
     if (lane === undefined) {
       lanes.push({ callers: [...callers], operations: [...operations], end });

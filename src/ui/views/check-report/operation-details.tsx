@@ -1,5 +1,5 @@
-import type { ReactNode } from "react";
-import { addToGroup } from "../../../base/index.ts";
+import { Fragment, type ReactNode } from "react";
+import { groupBy } from "../../../base/index.ts";
 import type {
   ReportedOperation,
   ReportedWitness,
@@ -35,8 +35,14 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
   const expectedResults = isWitness ? (operation.expected ?? []) : [];
   const name = witnessTransactionName(witness, operation.index);
   const witnessIndex = witness.operations.findIndex(({ index }) => index === operation.index);
-  const before = witness.relations.filter(({ to }) => to === witnessIndex);
-  const after = witness.relations.filter(({ from }) => from === witnessIndex);
+  const related = [
+    ...witness.relations.flatMap(({ from, to, kind }) =>
+      to === witnessIndex ? { title: "After", kind, other: from } : [],
+    ),
+    ...witness.relations.flatMap(({ from, to, kind }) =>
+      from === witnessIndex ? { title: "Before", kind, other: to } : [],
+    ),
+  ];
   const uniqueKey = createUniqueKeys();
   return (
     <section className="operation-details" aria-label="The selected operation" aria-live="polite">
@@ -68,26 +74,20 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
             <dd>{times}</dd>
           </>
         )}
-        {before.map(({ from, kind }) => (
-          <RelatedOperation
-            key={uniqueKey(`${from} ${kind}`)}
-            title="After"
-            kind={kind}
-            operation={witness.operations[from]!}
-            witness={witness}
-            onSelect={onSelect}
-          />
-        ))}
-        {after.map(({ to, kind }) => (
-          <RelatedOperation
-            key={uniqueKey(`${to} ${kind}`)}
-            title="Before"
-            kind={kind}
-            operation={witness.operations[to]!}
-            witness={witness}
-            onSelect={onSelect}
-          />
-        ))}
+        {related.map(({ title, kind, other }) => {
+          const { index, text: otherText } = witness.operations[other]!;
+          return (
+            <Fragment key={uniqueKey(other)}>
+              <dt>{title}</dt>
+              <dd>
+                <button type="button" className="textual" onClick={() => onSelect(index)}>
+                  {witnessTransactionName(witness, index) ?? otherText}
+                </button>{" "}
+                <span className="quiet">{formatRelation(kind)}</span>
+              </dd>
+            </Fragment>
+          );
+        })}
       </dl>
       {isWitness &&
         fullValues(operation).map(([title, value]) => (
@@ -117,12 +117,7 @@ interface ExpectedResultsProps {
 }
 
 function ExpectedResults({ title, results, onSelect }: ExpectedResultsProps): ReactNode {
-  const byResult = new Map<string, ExpectedReadResult[]>();
-  for (const result of results) {
-    const { key, text } = result;
-    const name = key === undefined ? text : `${key} = ${text}`;
-    addToGroup(byResult, name, result);
-  }
+  const byResult = groupBy(results, ({ key, text }) => (key === undefined ? text : `${key} = ${text}`));
   return (
     <div className="right-answers">
       <h4>{title}</h4>
@@ -139,7 +134,13 @@ function ExpectedResults({ title, results, onSelect }: ExpectedResultsProps): Re
                     {after === undefined ? (
                       "the initial value"
                     ) : (
-                      <After operation={after} onSelect={onSelect} />
+                      <>
+                        after{" "}
+                        <button type="button" className="textual" onClick={() => onSelect(after.index)}>
+                          {after.text}
+                        </button>{" "}
+                        by {after.caller}, line {after.completeLine ?? after.invokeLine}
+                      </>
                     )}
                   </li>
                 ))}
@@ -148,45 +149,5 @@ function ExpectedResults({ title, results, onSelect }: ExpectedResultsProps): Re
         ))}
       </ul>
     </div>
-  );
-}
-
-interface AfterProps {
-  readonly operation: ReportedOperation;
-  readonly onSelect: (index: number) => void;
-}
-
-function After({ operation, onSelect }: AfterProps): ReactNode {
-  const { index, text, caller, completeLine, invokeLine } = operation;
-  return (
-    <>
-      after{" "}
-      <button type="button" className="textual" onClick={() => onSelect(index)}>
-        {text}
-      </button>{" "}
-      by {caller}, line {completeLine ?? invokeLine}
-    </>
-  );
-}
-
-interface RelatedOperationProps {
-  readonly title: string;
-  readonly kind: string;
-  readonly operation: WitnessOperation;
-  readonly witness: ReportedWitness;
-  readonly onSelect: (index: number) => void;
-}
-
-function RelatedOperation({ title, kind, operation, witness, onSelect }: RelatedOperationProps): ReactNode {
-  return (
-    <>
-      <dt>{title}</dt>
-      <dd>
-        <button type="button" className="textual" onClick={() => onSelect(operation.index)}>
-          {witnessTransactionName(witness, operation.index) ?? operation.text}
-        </button>{" "}
-        <span className="quiet">{formatRelation(kind)}</span>
-      </dd>
-    </>
   );
 }

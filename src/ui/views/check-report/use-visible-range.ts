@@ -1,16 +1,7 @@
-import { useEffect, useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject } from "react";
+import { useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject } from "react";
 import type { Axis, AxisRange } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
-
-/** Maximum pointer movement, in pixels, that still counts as a click. */
-const CLICK_PX = 4;
-/**
- * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. Browsers report a pinch as wheel
- * events with Ctrl set and with smaller deltas.
- */
-const WHEEL_OCTAVE = 240;
-const PINCH_OCTAVE = 60;
-const LINE_PX = 16;
+import { CLICK_PX, useWheel } from "../../shared/browser/use-wheel.ts";
 
 export interface Plot {
   readonly left: number;
@@ -41,13 +32,22 @@ export function useVisibleRange(
   const shown = state.axis === axis ? state.shown : axis.witness;
   const show = (change: (shown: AxisRange) => AxisRange): void =>
     setState((before) => ({ axis, shown: change(before.axis === axis ? before.shown : axis.witness) }));
-  const latest = useRef({ show, plot, shown, axis });
-  useEffect(() => {
-    latest.current = { show, plot, shown, axis };
-  });
+
   const pointers = useRef(new Map<number, number>());
   const moved = useRef(0);
-  useWheel(element, latest);
+  const length = shown.to - shown.from;
+  const unit = length / plot.width;
+  const positionAt = (x: number): number => shown.from + (x - plot.left) * unit;
+  useWheel(element, ({ x, panPx, factor }, event) => {
+    if (panPx !== undefined) {
+      event.preventDefault();
+      return show((range) => panRange(range, panPx * unit, axis.whole));
+    }
+    const isFullyZoomedOut = length >= (axis.whole.to - axis.whole.from) * 0.999 && factor < 1;
+    if (!event.ctrlKey && !event.metaKey && (isFullyZoomedOut || !element.current!.matches(":focus"))) return;
+    event.preventDefault();
+    show((range) => zoomRange(range, factor, positionAt(x), axis.whole));
+  });
 
   const onPointerDown = (event: PointerEvent): void => {
     if (event.pointerType === "mouse" && event.button !== 0) return;
@@ -63,13 +63,13 @@ export function useVisibleRange(
     event.currentTarget.setPointerCapture(event.pointerId);
     const other = Array.from(pointers.current).find(([id]) => id !== event.pointerId)?.[1];
     pointers.current.set(event.pointerId, event.clientX);
-    const unit = (shown.to - shown.from) / plot.width;
+
     if (other === undefined) {
       const by = (before - event.clientX) * unit;
       show((range) => panRange(range, by, axis.whole));
     } else {
       const factor = Math.max(8, Math.abs(event.clientX - other)) / Math.max(8, Math.abs(before - other));
-      const at = shown.from + (other - leftOf(event.currentTarget) - plot.left) * unit;
+      const at = positionAt(other - event.currentTarget.getBoundingClientRect().left);
       show((range) => zoomRange(range, factor, at, axis.whole));
     }
   };
@@ -80,41 +80,6 @@ export function useVisibleRange(
     handlers: { onPointerDown, onPointerMove, onPointerUp: onEnd, onPointerCancel: onEnd },
   };
 }
-
-interface LatestState extends Pick<VisibleRangeControls, "show" | "shown"> {
-  readonly plot: Plot;
-  readonly axis: Axis;
-}
-
-/** Adds a native wheel listener, because React's listeners are passive and cannot call `preventDefault`. */
-function useWheel(element: RefObject<HTMLElement | null>, latest: RefObject<LatestState>): void {
-  useEffect(() => {
-    const drawing = element.current;
-    const onWheel = (event: WheelEvent): void => {
-      const { show, plot, shown, axis } = latest.current;
-      const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? LINE_PX : 1;
-      const [deltaX, deltaY] = [event.deltaX * unit, event.deltaY * unit];
-      const length = shown.to - shown.from;
-      if (event.shiftKey || Math.abs(deltaX) > Math.abs(deltaY)) {
-        event.preventDefault();
-        const by = ((deltaX === 0 ? deltaY : deltaX) / plot.width) * length;
-        return show((range) => panRange(range, by, axis.whole));
-      }
-      const isFullyZoomedOut = length >= (axis.whole.to - axis.whole.from) * 0.999 && deltaY > 0;
-      if (!event.ctrlKey && !event.metaKey && (isFullyZoomedOut || !drawing!.matches(":focus"))) return;
-      event.preventDefault();
-      const factor = 2 ** (-deltaY / (event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE));
-      const at = shown.from + ((event.clientX - leftOf(drawing!) - plot.left) / plot.width) * length;
-      show((range) => zoomRange(range, factor, at, axis.whole));
-    };
-    drawing?.addEventListener("wheel", onWheel, { passive: false });
-    return () => drawing?.removeEventListener("wheel", onWheel);
-  }, [element, latest]);
-}
-
-const leftOf = (element: Element): number => element.getBoundingClientRect().left;
-
-/** Zooming and panning on an axis. Every returned range lies within `whole`. */
 
 /** Shortest visible range, as a fraction of the whole axis. Zooming in further reveals nothing. */
 const MIN_RANGE_FRACTION = 1e-5;

@@ -1,10 +1,5 @@
 import { useEffect } from "react";
-import {
-  nextLevelToCheck,
-  withImpliedResults,
-  type Family,
-  type LevelChecker,
-} from "../../../checkers/index.ts";
+import { nextLevelToCheck, withImpliedResults, type LevelChecker } from "../../../checkers/index.ts";
 import type { RunData } from "../../../session/index.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
@@ -16,22 +11,12 @@ import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 // Because of the `?worker&url` suffix, Vite builds the file as a Web Worker and sets `workerUrl` to the URL of the
 // result.
 
-/**
- * Starts the checker's worker and returns its proxy.
- *
- *     caller ──▶ Comlink ── postMessage ──▶ worker ──▶ `createLevelChecker`
- */
-const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerUrl, "consistency checker");
-
-/** Checks the current run against the consistency models in a Web Worker. */
-
 /** Number of history entries per message to the worker. Sending a batch of this size takes a few milliseconds. */
 const BATCH_SIZE = 5_000;
 
 /** Results cached per run, so that switching back to a branch does not check it again. */
 const resultCache = new WeakMap<RunData, RunLevels>();
-let worker: ReturnType<typeof startCheckerWorker> | undefined;
-let generation = 0;
+let worker: Remote<LevelChecker> | undefined;
 
 /**
  * Checks the history computed so far, unless the result is cached or a check is in progress.
@@ -46,19 +31,19 @@ export async function checkRunConsistency(isUserRequested = false): Promise<void
   // The simulation is still running, and a check of the history so far is in progress. Let that check finish instead of
   // restarting it. The complete history is checked when the simulation ends.
   if (isInProgress && !done && budget === undefined) return;
-  if (before !== undefined && !isUserRequested && canReuse(before, data.history.length)) {
+  const hasEnded = before?.phase === "stopped" || before?.phase === "failed";
+  if (before !== undefined && !isUserRequested && (hasEnded || before.entries === data.history.length)) {
     if (isInProgress) return;
     if (before.phase !== "checking") return useLevelsStore.setState({ data, levels: before });
   }
   stopWorker();
-  const ownGeneration = generation;
-  worker = startCheckerWorker();
+  const own = (worker = startRemote<LevelChecker>(workerUrl, "consistency checker"));
   try {
-    await checkAllLevels(data, info.historyModel, () => ownGeneration === generation);
+    await checkAllLevels(data, info.historyModel, own);
   } catch {
-    if (ownGeneration === generation) updateLevels(data, { phase: "failed" });
+    if (own === worker) updateLevels(data, { phase: "failed" });
   }
-  if (ownGeneration === generation) stopWorker();
+  if (own === worker) stopWorker();
 }
 
 /** Cancels the check immediately and keeps the results so far. */
@@ -69,22 +54,18 @@ export function cancelConsistencyCheck(): void {
 }
 
 function stopWorker(): void {
-  generation++;
   worker?.stop();
   worker = undefined;
 }
 
-function canReuse(before: RunLevels, entries: number): boolean {
-  return before.phase === "stopped" || before.phase === "failed" || before.entries === entries;
-}
-
-async function checkAllLevels(data: RunData, model: string, isCurrent: () => boolean): Promise<void> {
-  const { api: checker, crashed } = worker!;
+async function checkAllLevels(data: RunData, model: string, own: Remote<LevelChecker>): Promise<void> {
+  const { api: checker, crashed } = own;
   const unlessWorkerDies = <T>(request: Promise<T>): Promise<T> => Promise.race([request, crashed]);
   const startMs = performance.now();
-  const initial = initialLevels(data);
-  const { entries, family } = initial;
-  put(data, initial);
+  const [entries, operations] = [data.history.length, data.operations.all.length];
+  // The first operation decides, because a workload never mixes transactions with single operations.
+  const family = data.operations.all[0]?.f === "txn" ? "transactions" : "objects";
+  put(data, { entries, operations, family, results: {}, anomalies: [], phase: "checking", elapsedMs: 0 });
   await unlessWorkerDies(checker.begin(model, callersOf(data)));
   for (let from = 0; from < entries; from += BATCH_SIZE)
     await unlessWorkerDies(checker.add(data.history.slice(from, Math.min(entries, from + BATCH_SIZE))));
@@ -94,7 +75,7 @@ async function checkAllLevels(data: RunData, model: string, isCurrent: () => boo
     if (checking === undefined) break;
     updateLevels(data, { checking });
     const report = await unlessWorkerDies(checker.check([checking]));
-    if (!isCurrent()) return;
+    if (own !== worker) return;
     updateLevels(data, {
       results: withImpliedResults(family, { ...results, ...report.results }),
       anomalies: Array.from(new Set([...anomalies, ...(report.anomalies ?? [])])).sort(),
@@ -102,26 +83,6 @@ async function checkAllLevels(data: RunData, model: string, isCurrent: () => boo
     });
   }
   updateLevels(data, { phase: "done" });
-}
-
-function initialLevels(data: RunData): RunLevels {
-  return {
-    entries: data.history.length,
-    operations: data.operations.all.length,
-    family: familyOf(data),
-    results: {},
-    anomalies: [],
-    phase: "checking",
-    elapsedMs: 0,
-  };
-}
-
-/**
- * Returns the family of consistency models that applies to the run. The first operation decides, because a workload
- * never mixes transactions with single operations.
- */
-function familyOf(data: RunData): Family {
-  return data.operations.all[0]?.f === "txn" ? "transactions" : "objects";
 }
 
 function callersOf(data: RunData): Record<number, string> {

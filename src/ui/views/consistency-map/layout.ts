@@ -1,3 +1,4 @@
+import { least } from "d3";
 import { MAP_EDGES, MAP_MODELS, strongerOf, weakerOf, type MapModel } from "../../../checkers/index.ts";
 
 /**
@@ -218,29 +219,15 @@ export function nextModel(layout: MapLayout, id: string, direction: MapDirection
   if (from === undefined) return undefined;
   const neighborIds = direction === "down" ? weakerOf(id) : direction === "up" ? strongerOf(id) : [];
   const others = layout.models.filter(({ model }) => neighborIds.includes(model.id));
-  const candidates =
-    others.length > 0 ? others : layout.models.filter((model) => isInDirection(from, model, direction));
-  return candidates.sort((a, b) => distance(from, a, direction) - distance(from, b, direction))[0]?.model.id;
-}
-
-function isInDirection(from: PlacedModel, to: PlacedModel, direction: MapDirection): boolean {
-  switch (direction) {
-    case "up":
-      return to.top < from.top;
-    case "down":
-      return to.top > from.top;
-    case "left":
-      return middleOf(to) < middleOf(from);
-    case "right":
-      return middleOf(to) > middleOf(from);
-  }
-}
-
-/** Returns a distance that weights vertical offsets more heavily, to favor the nearest row. */
-function distance(from: PlacedModel, to: PlacedModel, direction: MapDirection): number {
-  const dx = Math.abs(middleOf(to) - middleOf(from));
-  const dy = Math.abs(to.top - from.top);
-  return direction === "left" || direction === "right" ? dx + 8 * dy : dy * 8 + dx;
+  const [dx, dy] = [
+    (to: PlacedModel) => middleOf(to) - middleOf(from),
+    (to: PlacedModel) => to.top - from.top,
+  ];
+  const isAhead = (to: PlacedModel): boolean =>
+    ({ up: -dy(to), down: dy(to), left: -dx(to), right: dx(to) })[direction] > 0;
+  const candidates = others.length > 0 ? others : layout.models.filter(isAhead);
+  // Vertical offsets weigh more, to favor the nearest row.
+  return least(candidates, (to) => Math.abs(dx(to)) + 8 * Math.abs(dy(to)))?.model.id;
 }
 
 function middleOf({ left, width }: PlacedModel): number {

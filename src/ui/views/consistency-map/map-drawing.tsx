@@ -8,7 +8,6 @@ import {
   type MapDirection,
   type MapLayout,
   type PlacedEdge,
-  type PlacedModel,
 } from "./layout.ts";
 import { MODEL_STATUS_LABELS, type ModelStates } from "./model-states.ts";
 import { MapList } from "./map-list.tsx";
@@ -27,7 +26,7 @@ const MIN_PITCH = 1.45;
 const MAX_PITCH = 2.6;
 
 /** Shows the model hierarchy as a graph, or as a list if the window is too narrow. */
-export function MapDrawing({ states, chosen, onChoose }: Props): ReactNode {
+export function MapDrawing(props: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const { width, height } = useSize(area);
   const text = useTextWidth(area);
@@ -42,14 +41,9 @@ export function MapDrawing({ states, chosen, onChoose }: Props): ReactNode {
     <div ref={area} className="map-area">
       {width > 0 &&
         (fitsGraph ? (
-          <Drawing
-            layout={layoutMap({ width, pitch, modelHeight, widthOf })}
-            states={states}
-            chosen={chosen}
-            onChoose={onChoose}
-          />
+          <Drawing {...props} layout={layoutMap({ width, pitch, modelHeight, widthOf })} />
         ) : (
-          <MapList states={states} chosen={chosen} onChoose={onChoose} hasPanel={false} />
+          <MapList {...props} hasPanel={false} />
         ))}
     </div>
   );
@@ -64,15 +58,15 @@ const KEY_DIRECTIONS: Readonly<Record<string, MapDirection>> = {
 
 function Drawing({ layout, states, chosen, onChoose }: Props & { readonly layout: MapLayout }): ReactNode {
   const drawing = useRef<HTMLDivElement>(null);
-  const onKeyDown = (event: KeyboardEvent): void => {
+  const onKeyDown = (event: KeyboardEvent, id: string): void => {
     const direction = KEY_DIRECTIONS[event.key];
-    const id = event.currentTarget instanceof HTMLElement ? event.currentTarget.dataset["model"] : undefined;
-    if (direction === undefined || id === undefined) return;
+    if (direction === undefined) return;
     event.preventDefault();
     const next = nextModel(layout, id, direction);
     drawing.current?.querySelector<HTMLElement>(`[data-model="${next}"]`)?.focus();
   };
   const { width, height, objectsFrom } = layout;
+  const convergence = layout.models.find(({ model }) => model.family === "end")!;
   return (
     <div
       ref={drawing}
@@ -93,48 +87,36 @@ function Drawing({ layout, states, chosen, onChoose }: Props & { readonly layout
       <p className="map-side-name objects" style={{ right: 0, maxWidth: width - objectsFrom - 120 }}>
         Single operations, one key at a time
       </p>
-      {layout.models.map((placed) => (
-        <Model
-          key={placed.model.id}
-          placed={placed}
-          states={states}
-          isChosen={placed.model.id === chosen}
-          onChoose={onChoose}
-          onKeyDown={onKeyDown}
-        />
-      ))}
-      <ConvergenceNote layout={layout} />
+      {layout.models.map(({ model: { id, title, family }, ...box }) => {
+        const { status, follows } = states[id]!;
+        return (
+          <button
+            key={id}
+            type="button"
+            className={`map-model ${status} ${follows === undefined ? "" : "follows"}`}
+            data-model={id}
+            aria-pressed={id === chosen}
+            style={box}
+            onClick={() => onChoose(id)}
+            onKeyDown={(event) => onKeyDown(event, id)}
+          >
+            <StatusShape status={status} />
+            <span>{title}</span>
+            <span className="visually-hidden">
+              {" "}
+              {family === "transactions" && "for transactions "}
+              {MODEL_STATUS_LABELS[status]}
+            </span>
+          </button>
+        );
+      })}
+      <p
+        className="map-apart"
+        style={{ left: convergence.left + 12, top: convergence.top + convergence.height + 4 }}
+      >
+        about the end of the run; no model implies it
+      </p>
     </div>
-  );
-}
-
-interface ModelProps extends Pick<Props, "states" | "onChoose"> {
-  readonly placed: PlacedModel;
-  readonly isChosen: boolean;
-  readonly onKeyDown: (event: KeyboardEvent) => void;
-}
-
-function Model({ placed, states, isChosen, onChoose, onKeyDown }: ModelProps): ReactNode {
-  const { model, left, top, width, height } = placed;
-  const { status, follows } = states[model.id]!;
-  return (
-    <button
-      type="button"
-      className={`map-model ${status} ${follows === undefined ? "" : "follows"}`}
-      data-model={model.id}
-      aria-pressed={isChosen}
-      style={{ left, top, width, height }}
-      onClick={() => onChoose(model.id)}
-      onKeyDown={onKeyDown}
-    >
-      <StatusShape status={status} />
-      <span>{model.title}</span>
-      <span className="visually-hidden">
-        {" "}
-        {model.family === "transactions" && "for transactions "}
-        {MODEL_STATUS_LABELS[status]}
-      </span>
-    </button>
   );
 }
 
@@ -144,14 +126,4 @@ function Edge({ edge, states }: { readonly edge: PlacedEdge; readonly states: Mo
   const isIdle = [stronger, weaker].some((status) => status === "idle" || status === "waiting");
   const kind = stronger === "holds" && weaker === "holds" ? "holds" : isIdle ? "idle" : "";
   return <path className={`map-edge ${kind}`} d={pathOf(edge.curves)} />;
-}
-
-/** Explains why the convergence model has no edges. */
-function ConvergenceNote({ layout }: { readonly layout: MapLayout }): ReactNode {
-  const { left, top, height } = layout.models.find(({ model }) => model.family === "end")!;
-  return (
-    <p className="map-apart" style={{ left: left + 12, top: top + height + 4 }}>
-      about the end of the run; no model implies it
-    </p>
-  );
 }

@@ -33,47 +33,31 @@ export function MapList({ states, chosen, onChoose, hasPanel }: Props): ReactNod
   const isChecked = ({ family }: { readonly family: MapModel["family"] }): boolean =>
     MAP_MODELS.some((model) => model.family === family && states[model.id]!.result !== undefined);
   const sections = [...SECTIONS].sort((a, b) => Number(isChecked(b)) - Number(isChecked(a)));
+  const row = (model: MapModel): ReactNode => {
+    const weaker = weakerOf(model.id).map((id) => lowercaseTitle(findMapModel(id)!.title));
+    const { status, follows } = states[model.id]!;
+    const isChosen = model.id === chosen;
+    return (
+      <li key={model.id} className={isChosen ? "chosen" : ""}>
+        <button
+          type="button"
+          className={`map-row ${status} ${follows === undefined ? "" : "follows"}`}
+          data-model={model.id}
+          aria-pressed={isChosen}
+          onClick={() => onChoose(model.id)}
+        >
+          <span className="map-row-title">{model.title}</span>
+          <StatusMark status={status} />
+          {weaker.length > 0 && <span className="map-row-weaker">above {weaker.join(", ")}</span>}
+        </button>
+        {isChosen && hasPanel && <ModelPanel {...{ model, states, onChoose }} isInList />}
+      </li>
+    );
+  };
   return sections.map(({ family, title }) => (
     <section key={family} className="map-list">
       <h3>{title}</h3>
-      <ol>
-        {MAP_MODELS.filter((model) => model.family === family).map((model) => (
-          <Row
-            key={model.id}
-            model={model}
-            states={states}
-            isChosen={model.id === chosen}
-            onChoose={onChoose}
-            hasPanel={hasPanel}
-          />
-        ))}
-      </ol>
+      <ol>{MAP_MODELS.filter((model) => model.family === family).map(row)}</ol>
     </section>
   ));
-}
-
-interface RowProps extends Pick<Props, "states" | "onChoose" | "hasPanel"> {
-  readonly model: MapModel;
-  readonly isChosen: boolean;
-}
-
-function Row({ model, states, isChosen, onChoose, hasPanel }: RowProps): ReactNode {
-  const weaker = weakerOf(model.id).map((id) => lowercaseTitle(findMapModel(id)!.title));
-  const { status, follows } = states[model.id]!;
-  return (
-    <li className={isChosen ? "chosen" : ""}>
-      <button
-        type="button"
-        className={`map-row ${status} ${follows === undefined ? "" : "follows"}`}
-        data-model={model.id}
-        aria-pressed={isChosen}
-        onClick={() => onChoose(model.id)}
-      >
-        <span className="map-row-title">{model.title}</span>
-        <StatusMark status={status} />
-        {weaker.length > 0 && <span className="map-row-weaker">above {weaker.join(", ")}</span>}
-      </button>
-      {isChosen && hasPanel && <ModelPanel model={model} states={states} onChoose={onChoose} isInList />}
-    </li>
-  );
 }

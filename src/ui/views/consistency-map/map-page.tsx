@@ -20,6 +20,7 @@ import {
   computeModelStates,
   defaultModelId,
   hiddenModels,
+  MODEL_STATUS_LABELS,
   type ModelStates,
   type Status,
 } from "./model-states.ts";
@@ -183,44 +184,23 @@ interface Props {
 /** Explains the map's status icons. Lists "unknown" only if a model has that status. */
 function Legend({ states, family }: Props): ReactNode {
   const hasUnknown = Object.values(states).some(({ status }) => status === "unknown");
-  return (
-    <ul className="map-legend">
-      <Entry status="holds" label="holds">
-        no counterexample exists in this history
-      </Entry>
-      <Entry status="violated" label="violated">
-        a witness was found; dashed: it follows from a weaker model
-      </Entry>
-      {hasUnknown && (
-        <Entry status="unknown" label="unknown">
-          no verdict within the limits
-        </Entry>
-      )}
-      <Entry status="idle" label="not checked">
-        {family === "transactions"
-          ? "the history consists of transactions"
-          : family === "objects"
-            ? "the history has no transactions"
-            : "it applies to other operations, or there is no verdict yet"}
-      </Entry>
-    </ul>
-  );
-}
-
-function Entry({
-  status,
-  label,
-  children,
-}: {
-  readonly status: Status;
-  readonly label: string;
-  readonly children: ReactNode;
-}): ReactNode {
-  return (
+  const entry = (status: Status, meaning: string): ReactNode => (
     <li>
       <StatusShape status={status} />
-      <b>{label}</b>
-      <span className="second">{children}</span>
+      <b>{MODEL_STATUS_LABELS[status]}</b>
+      <span className="second">{meaning}</span>
     </li>
+  );
+  const whyIdle = {
+    transactions: "the history consists of transactions",
+    objects: "the history has no transactions",
+  };
+  return (
+    <ul className="map-legend">
+      {entry("holds", "no counterexample exists in this history")}
+      {entry("violated", "a witness was found; dashed: it follows from a weaker model")}
+      {hasUnknown && entry("unknown", "no verdict within the limits")}
+      {entry("idle", family ? whyIdle[family] : "it applies to other operations, or there is no verdict yet")}
+    </ul>
   );
 }

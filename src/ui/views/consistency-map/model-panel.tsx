@@ -26,6 +26,9 @@ export function ModelPanel({ model, states, onChoose, isInList = false }: Props)
   const { id, title, definition, source, family } = model;
   const { status, why, follows } = states[id]!;
   const witness = useWitness(id, states);
+  const isViolated = status === "violated";
+  const held = isViolated ? weakerOf(id).find((weaker) => states[weaker]?.status === "holds") : undefined;
+  const relaxation = RELAXATIONS[`${id}>${held}`];
   return (
     <div className="model-panel">
       {!isInList && (
@@ -39,19 +42,39 @@ export function ModelPanel({ model, states, onChoose, isInList = false }: Props)
       )}
       <p className="read">{definition}</p>
       <p className="model-source">{source}</p>
-      {follows !== undefined && <Follows follows={follows} status={status} onChoose={onChoose} />}
+      {follows !== undefined && (
+        <p className="model-follows">
+          Follows from the {isViolated ? "weaker" : "stronger"}{" "}
+          <button type="button" className="textual" onClick={() => onChoose(follows)}>
+            {titleOf(follows)}
+          </button>
+          {isViolated ? ", which is violated." : ", which holds and implies this model."}
+        </p>
+      )}
       {witness !== undefined ? (
         <WitnessSection witness={witness} why={states[witnessedBy(id, states)]!.why} />
       ) : (
         follows === undefined && <p className="model-why">{why}</p>
       )}
-      {status === "violated" && <StillHolds id={id} states={states} />}
-      <CheckDefinition id={id} />
+      {relaxation !== undefined && (
+        <section>
+          <h3>Next weaker model that holds: {titleOf(held!)}</h3>
+          <p className="second">{relaxation}</p>
+        </section>
+      )}
+      {id in SESSION_DEFINITIONS && (
+        <section>
+          <h3>How it is checked</h3>
+          <p className="second">{SESSION_DEFINITIONS[id]}</p>
+        </section>
+      )}
       <CostFacts />
       <CheckStats />
     </div>
   );
 }
+
+const titleOf = (id: string): string => lowercaseTitle(findMapModel(id)!.title);
 
 function useWitness(id: string, states: ModelStates): ResolvedWitness | undefined {
   const data = useRun((state) => state.data);
@@ -59,52 +82,6 @@ function useWitness(id: string, states: ModelStates): ResolvedWitness | undefine
   return useMemo(
     () => (found === undefined || data === undefined ? undefined : resolveWitness(found, data)),
     [found, data],
-  );
-}
-
-function Follows({
-  follows,
-  status,
-  onChoose,
-}: {
-  readonly follows: string;
-  readonly status: string;
-  readonly onChoose: (id: string) => void;
-}): ReactNode {
-  const { title } = findMapModel(follows)!;
-  return (
-    <p className="model-follows">
-      {status === "violated" ? "Follows from the weaker " : "Follows from the stronger "}
-      <button type="button" className="textual" onClick={() => onChoose(follows)}>
-        {lowercaseTitle(title)}
-      </button>
-      {status === "violated" ? ", which is violated." : ", which holds and implies this model."}
-    </p>
-  );
-}
-
-/** Shows the next weaker model that holds, and which requirement of the violated model it drops. */
-function StillHolds({ id, states }: { readonly id: string; readonly states: ModelStates }): ReactNode {
-  const held = weakerOf(id).find((weaker) => states[weaker]?.status === "holds");
-  const relaxation = held === undefined ? undefined : describeRelaxation(id, held);
-  if (held === undefined || relaxation === undefined) return null;
-  return (
-    <section>
-      <h3>Next weaker model that holds: {lowercaseTitle(findMapModel(held)!.title)}</h3>
-      <p className="second">{relaxation}</p>
-    </section>
-  );
-}
-
-/** Shows the exact definition used to check a session guarantee. */
-function CheckDefinition({ id }: { readonly id: string }): ReactNode {
-  const definitionText = sessionGuaranteeDefinition(id);
-  if (definitionText === undefined) return null;
-  return (
-    <section>
-      <h3>How it is checked</h3>
-      <p className="second">{definitionText}</p>
-    </section>
   );
 }
 
@@ -158,6 +135,15 @@ function CostFacts(): ReactNode {
   const { reads, writes, all, partitioned } = cost;
   const isTransactional = data?.operations.all[0]?.f === "txn";
   const noun = isTransactional ? "transaction" : "operation";
+  const row = (name: string, latency: Latency | undefined): ReactNode => (
+    <tr>
+      <th scope="row">
+        {latency ? `${formatInteger(latency.count)} of ${pluralize(latency.invoked, name)}` : `${name}s`}
+      </th>
+      <td className="number">{latency ? formatTime(latency.p50Us) : "none"}</td>
+      <td className="number">{latency ? formatTime(latency.p99Us) : "none"}</td>
+    </tr>
+  );
   return (
     <section>
       <h3>Cost to the clients of this run, the same for every model</h3>
@@ -174,8 +160,8 @@ function CostFacts(): ReactNode {
           </tr>
         </thead>
         <tbody>
-          <Row name={isTransactional ? "reading transaction" : "read"} latency={reads} />
-          <Row name={isTransactional ? "writing transaction" : "write"} latency={writes} />
+          {row(isTransactional ? "reading transaction" : "read", reads)}
+          {row(isTransactional ? "writing transaction" : "write", writes)}
         </tbody>
       </table>
       <p className="second">{formatAvailability("", all, noun)}</p>
@@ -188,20 +174,6 @@ function CostFacts(): ReactNode {
         <a href="#/matrix">Compare with other stores</a>
       </p>
     </section>
-  );
-}
-
-function Row({ name, latency }: { readonly name: string; readonly latency: Latency | undefined }): ReactNode {
-  return (
-    <tr>
-      <th scope="row">
-        {latency === undefined
-          ? `${name}s`
-          : `${formatInteger(latency.count)} of ${pluralize(latency.invoked, name)}`}
-      </th>
-      <td className="number">{latency === undefined ? "none" : formatTime(latency.p50Us)}</td>
-      <td className="number">{latency === undefined ? "none" : formatTime(latency.p99Us)}</td>
-    </tr>
   );
 }
 
@@ -263,11 +235,6 @@ const RELAXATIONS: Readonly<Record<string, string>> = {
     "Read uncommitted is weaker: what is read need not have been committed.",
 };
 
-/** Returns a sentence on how the weaker model relaxes the stronger one, or undefined if there is none for the pair. */
-function describeRelaxation(stronger: string, weaker: string): string | undefined {
-  return RELAXATIONS[`${stronger}>${weaker}`];
-}
-
 const OLDER =
   "Without a common clock, a value is certainly older than a write when it is the initial one, or when the same process had written it before";
 const NEWER = "Everything else counts as newer.";
@@ -281,8 +248,3 @@ const SESSION_DEFINITIONS: Readonly<Record<string, string>> = {
   "monotonic-reads": `${OLDER}. Reading a value again after reading a different one also counts as going backward. ${NEWER} ${ALONE}`,
   "writes-follow-reads": `${OLDER}. So is a value that the writer read before overwriting it. ${NEWER} ${ALONE}`,
 };
-
-/** Returns the definition used to check a session guarantee, or undefined for other models. */
-function sessionGuaranteeDefinition(id: string): string | undefined {
-  return SESSION_DEFINITIONS[id];
-}

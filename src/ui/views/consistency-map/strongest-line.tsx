@@ -5,6 +5,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { checkRunConsistency, useKnownLevels } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import { openMap } from "./open-map.ts";
+import { formatWordList } from "../../shared/format/list.ts";
 
 /** Longer histories are checked only when the map is opened. */
 const MAX_AUTO_CHECK_ENTRIES = 10_000;
@@ -57,15 +58,9 @@ function formatStrongest({ family, results }: RunLevels): string {
   if (held.length === 0)
     return hasUnknown ? "No model is known to be satisfied: " : "No model is satisfied: ";
   const models = held.length === 1 ? "Strongest model satisfied" : "Strongest models satisfied";
-  return `${models}${hasUnknown ? ", as far as is known" : ""}: ${joinWithAnd(held)}. `;
+  return `${models}${hasUnknown ? ", as far as is known" : ""}: ${formatWordList(held)}. `;
 }
 
 function titleOf(levels: ReturnType<typeof mapLevelsOf>, name: string): string {
   return lowercaseTitle(levels.find((level) => level.name === name)?.title ?? name);
-}
-
-/** Joins items as in `causal memory and causal convergence`. */
-function joinWithAnd(words: readonly string[]): string {
-  const last = words.at(-1) ?? "";
-  return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
 }

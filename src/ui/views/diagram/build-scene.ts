@@ -21,6 +21,7 @@ import type { Scene } from "./scene.ts";
 import { currentLogicalTimes } from "./use-logical-times.ts";
 import { currentSearch } from "./filter/search.ts";
 import { currentTimeWindow } from "./view.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
 
 /** The canvas and style settings from which `sceneOf` builds a scene. */
 
@@ -30,13 +31,13 @@ export interface Surface {
   readonly width: number;
   readonly height: number;
   readonly isPhone: boolean;
-  readonly textSize: number;
 }
 
 export function sceneOf(surface: Surface, side: Side): Scene | undefined {
   const { info, data } = side.run.getState();
   if (info === undefined || data === undefined) return undefined;
-  const { context, palette, width, height, isPhone, textSize } = surface;
+  const { context, palette, width, height, isPhone } = surface;
+  const textSize = useTheme.getState().isProjector ? 20 : isPhone ? 13 : 12;
   const { fromUs, toUs } = currentTimeWindow(isPhone);
   const playhead = side.playhead.getState();
   const plot = {

@@ -68,13 +68,16 @@ function GlyphLegend(): ReactNode {
     <ul className="cone-keys" aria-label="Glyphs">
       {FAMILIES.map((family) => {
         const tag = tags.find((one) => one.family === family && !one.reply);
-        return tag === undefined ? null : <LegendEntry key={family} tag={tag} />;
+        return tag === undefined ? null : (
+          <li key={family}>
+            <Glyph tag={tag} />
+            {family === "client" ? "client" : tag.name}
+          </li>
+        );
       })}
       {reply !== undefined && (
         <li>
-          <svg className={`message ${reply.family}`} viewBox="-6 -6 12 12" aria-hidden="true">
-            <path className="glyph reply" d={glyphPath(reply.family, 3.6)} />
-          </svg>
+          <Glyph tag={reply} />
           reply
         </li>
       )}
@@ -88,13 +91,10 @@ function GlyphLegend(): ReactNode {
   );
 }
 
-function LegendEntry({ tag }: { readonly tag: TagInfo }): ReactNode {
+export function Glyph({ tag }: { readonly tag: TagInfo }): ReactNode {
   return (
-    <li>
-      <svg className={`message ${tag.family}`} viewBox="-6 -6 12 12" aria-hidden="true">
-        <path className="glyph" d={glyphPath(tag.family, 3.8)} />
-      </svg>
-      {tag.family === "client" ? "client" : tag.name}
-    </li>
+    <svg className={`message ${tag.family}`} viewBox="-6 -6 12 12" width="12" height="12" aria-hidden="true">
+      <path className={`glyph ${tag.reply ? "reply" : ""}`} d={glyphPath(tag.family, 3.8)} />
+    </svg>
   );
 }

@@ -83,16 +83,8 @@ export function densityOf(query: DensityQuery): Density {
   const { count, bounds } = columns;
   const placements = placementsOf(query);
   const size = lanes.length * count;
-  const density = {
-    events: new Uint32Array(size),
-    flows: new Map<Family, Flow>(),
-    lostFromAbove: new Uint32Array(size),
-    lostFromBelow: new Uint32Array(size),
-  };
-  for (const { family } of placements) {
-    if (family !== undefined && !density.flows.has(family))
-      density.flows.set(family, { family, bright: new Uint32Array(size), faded: new Uint32Array(size) });
-  }
+  const density = emptyDensity(size);
+  for (const { family } of placements) if (family !== undefined) flowOf(density, family);
   const before = new Uint32Array(classes.list.length);
   const after = new Uint32Array(classes.list.length);
   classes.countsBefore(bounds[0] ?? 0, before);
@@ -103,39 +95,19 @@ export function densityOf(query: DensityQuery): Density {
     classes.moveCounts(after, start, end);
     for (const placement of placements) {
       const added = after[placement.id]! - before[placement.id]!;
-      if (added > 0)
-        addCounts(
-          density,
-          placement,
-          added,
-          column,
-          count,
-          start < placement.pastEnd || end > placement.futureStart,
-        );
+      if (added === 0) continue;
+      const { lane, from, family, isLost, pastEnd, futureStart } = placement;
+      if (!isLost) density.events[lane * count + column]! += added;
+      if (family === undefined) continue;
+      if (isLost)
+        (from < lane ? density.lostFromAbove : density.lostFromBelow)[lane * count + column]! += added;
+      const flow = density.flows.get(family)![start < pastEnd || end > futureStart ? "bright" : "faded"];
+      for (let gap = Math.min(lane, from); gap < Math.max(lane, from); gap++)
+        flow[gap * count + column]! += added;
     }
     before.set(after);
   }
   return density;
-}
-
-function addCounts(
-  density: Density,
-  placement: ClassPlacement,
-  added: number,
-  column: number,
-  count: number,
-  isBright: boolean,
-): void {
-  const { lane, from } = placement;
-  if (lane >= 0 && !placement.isLost) density.events[lane * count + column]! += added;
-  if (placement.family === undefined) return;
-  if (placement.isLost) {
-    const lost = from < lane ? density.lostFromAbove : density.lostFromBelow;
-    lost[lane * count + column]! += added;
-  }
-  const flow = density.flows.get(placement.family)![isBright ? "bright" : "faded"];
-  for (let gap = Math.min(lane, from); gap < Math.max(lane, from); gap++)
-    flow[gap * count + column]! += added;
 }
 
 function placementsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): ClassPlacement[] {
@@ -217,8 +189,21 @@ function extendDensity(query: DensityQuery, first: number, finalCount: number, l
   const end = Math.min(first + finalCount, last.first + last.finalCount);
   if (end <= start) return densityOf(query);
   const target = emptyDensity(lanes.length * columns.count);
-  const copy = (source: Density, sourceCount: number, from: number, count: number, at: number): void =>
-    paste(target, columns.count, source, sourceCount, { from, count, at, lanes: lanes.length });
+  /** Copies `count` columns of every lane, from column `from` of `source` to column `at` of the target. */
+  const copy = (source: Density, sourceCount: number, from: number, count: number, at: number): void => {
+    const paste = (to: Uint32Array, counts: Uint32Array): void => {
+      for (let lane = 0; lane < lanes.length; lane++) {
+        const offset = lane * sourceCount + from;
+        to.set(counts.subarray(offset, offset + count), lane * columns.count + at);
+      }
+    };
+    for (const name of ["events", "lostFromAbove", "lostFromBelow"] as const)
+      paste(target[name], source[name]);
+    for (const [family, { bright, faded }] of source.flows) {
+      paste(flowOf(target, family).bright, bright);
+      paste(flowOf(target, family).faded, faded);
+    }
+  };
   copy(last.density, last.count, start - last.first, end - start, start - first);
   for (const [from, to] of [
     [0, start - first],
@@ -249,41 +234,9 @@ function emptyDensity(size: number): Density & { readonly flows: Map<Flow["famil
   };
 }
 
-interface ColumnRange {
-  readonly from: number;
-  readonly count: number;
-  readonly at: number;
-  readonly lanes: number;
-}
-
-/**
- * Copies the event and message counts of `count` consecutive time intervals (columns) from `source` to `target`, for
- * every node. The range starts at column `from` in `source` and at column `at` in `target`.
- */
-function paste(
-  target: ReturnType<typeof emptyDensity>,
-  targetCount: number,
-  source: Density,
-  sourceCount: number,
-  { from, count, at, lanes }: ColumnRange,
-): void {
-  const copy = (to: Uint32Array, counts: Uint32Array): void => {
-    for (let lane = 0; lane < lanes; lane++) {
-      const start = lane * sourceCount + from;
-      to.set(counts.subarray(start, start + count), lane * targetCount + at);
-    }
-  };
-  copy(target.events, source.events);
-  copy(target.lostFromAbove, source.lostFromAbove);
-  copy(target.lostFromBelow, source.lostFromBelow);
-  for (const [family, { bright, faded }] of source.flows) {
-    let flow = target.flows.get(family);
-    if (flow === undefined) {
-      const size = target.events.length;
-      flow = { family, bright: new Uint32Array(size), faded: new Uint32Array(size) };
-      target.flows.set(family, flow);
-    }
-    copy(flow.bright, bright);
-    copy(flow.faded, faded);
-  }
+/** Returns the counts of a message family, and adds them if they are missing. */
+function flowOf({ flows, events: { length } }: ReturnType<typeof emptyDensity>, family: Family): Flow {
+  if (!flows.has(family))
+    flows.set(family, { family, bright: new Uint32Array(length), faded: new Uint32Array(length) });
+  return flows.get(family)!;
 }

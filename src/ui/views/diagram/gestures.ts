@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type PointerEvent } from "react";
+import { useRef, useState, type PointerEvent } from "react";
 import { clamp } from "../../../base/index.ts";
 import { hoverOn, selectOn, useSide, type Side } from "../../run/state/sides.ts";
 import { scrollLanes } from "./lanes.ts";
@@ -13,18 +13,11 @@ import {
   zoomBy,
   type TimeWindow,
 } from "./view.ts";
+import { CLICK_PX, useWheel } from "../../shared/browser/use-wheel.ts";
+import type { Point } from "../../shared/components/glyphs.ts";
 
-/** Maximum pointer movement, in pixels, that still counts as a click. */
-const CLICK_PX = 4;
 /** A drag selection narrower than this many pixels is ignored as accidental. */
 const MIN_AREA_PX = 6;
-/**
- * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. A pinch arrives as wheel events
- * with Ctrl set and with smaller deltas.
- */
-const WHEEL_OCTAVE = 240;
-const PINCH_OCTAVE = 60;
-const LINE_PX = 16;
 
 /** The range being selected by dragging, in pixels from the left of the canvas. */
 export interface Area {
@@ -32,22 +25,14 @@ export interface Area {
   readonly width: number;
 }
 
-interface Finger {
-  readonly x: number;
-  readonly y: number;
-}
-
 /** State between a press and its release. */
 interface Gesture {
-  readonly fingers: Map<number, Finger>;
+  readonly fingers: Map<number, Point>;
   moved: number;
   /** X coordinate where a drag selection started. */
   areaFrom?: number;
   pinch?: { readonly window: TimeWindow; readonly at: number; readonly distance: number };
 }
-
-/** Position of the hovering pointer on the canvas. */
-export type Pointer = Finger;
 
 type Handler = (event: PointerEvent<HTMLCanvasElement>) => void;
 
@@ -65,13 +50,20 @@ export interface Gestures {
 export function useGestures(
   canvas: { readonly current: HTMLCanvasElement | null },
   scene: { readonly current: Scene | undefined },
-  setPointer: (place: Pointer | undefined) => void,
+  setPointer: (place: Point | undefined) => void,
   isPhone: boolean,
 ): Gestures {
   const side = useSide();
   const [area, setArea] = useState<Area>();
   const gesture = useRef<Gesture>({ fingers: new Map(), moved: 0 });
-  useWheel(canvas, scene, isPhone);
+  useWheel(canvas, ({ x, panPx, scrollPx, factor }, event) => {
+    event.preventDefault();
+    if (panPx !== undefined) return panBy(panPx / 600, isPhone);
+    // Over the lane names, the wheel scrolls the lanes instead of zooming.
+    const now = scene.current;
+    if (now !== undefined && x < now.plot.left && scrollLanes(now.overflow, scrollPx)) return;
+    zoomBy(factor, isPhone, now?.x.invert(x) ?? currentTimeWindow(isPhone).toUs);
+  });
 
   const onPointerDown: Handler = (event) => {
     if (event.pointerType === "mouse" && event.button > 1) return;
@@ -99,7 +91,8 @@ export function useGestures(
     if (now.pinch !== undefined) movePinch(now, scene.current);
     else if (now.areaFrom !== undefined) setArea(areaBetween(scene.current, now.areaFrom, position.x));
     else {
-      panBy(-usOf(scene.current, position.x - before.x), isPhone, false);
+      const { left, right } = scene.current.plot;
+      panBy((before.x - position.x) / (right - left), isPhone);
       scrollLanes(scene.current.overflow, before.y - position.y);
     }
   };
@@ -114,7 +107,7 @@ export function useGestures(
     delete now.pinch;
     delete now.areaFrom;
   };
-  const finish = (now: Gesture, position: Finger): void => {
+  const finish = (now: Gesture, position: Point): void => {
     if (scene.current === undefined) return;
     if (now.moved <= CLICK_PX) selectAt(side, scene.current, position, isPhone);
     else if (now.areaFrom !== undefined)
@@ -137,13 +130,13 @@ export function useGestures(
 }
 
 /** Updates the hovered event and the readout. Called when the pointer moves or the diagram changes under it. */
-export function pointAt(side: Side, scene: Scene, { x, y }: Finger, isPhone: boolean): void {
+export function pointAt(side: Side, scene: Scene, { x, y }: Point, isPhone: boolean): void {
   hoverOn(side, pickEvent(scene, x, y, isPhone ? 22 : 12));
   setReadout(readoutAt(scene, x, y));
 }
 
 /** Selects the clicked event, or the node of a clicked lane label. A click elsewhere clears the selection. */
-function selectAt(side: Side, scene: Scene, { x, y }: Finger, isPhone: boolean): void {
+function selectAt(side: Side, scene: Scene, { x, y }: Point, isPhone: boolean): void {
   const event = pickEvent(scene, x, y, isPhone ? 22 : 12);
   const lane = x < scene.plot.left || x > scene.plot.right ? pickLane(scene, y) : undefined;
   if (event >= 0) selectOn(side, { kind: "event", event });
@@ -165,7 +158,7 @@ function movePinch(gesture: Gesture, scene: Scene): void {
 
 /** Returns the midpoint of two fingers and the distance between them, as fractions of the plot width. */
 function spread({ fingers }: Gesture, { plot }: Scene): { at: number; distance: number } {
-  const [a, b] = [...fingers.values()] as [Finger, Finger];
+  const [a, b] = [...fingers.values()] as [Point, Point];
   const width = plot.right - plot.left;
   return {
     at: ((a.x + b.x) / 2 - plot.left) / width,
@@ -186,47 +179,7 @@ function showArea(scene: Scene, { left, width }: Area): void {
   showWindow({ fromUs: scene.x.invert(left), toUs: scene.x.invert(left + width) });
 }
 
-function usOf(scene: Scene, px: number): number {
-  return (px / (scene.plot.right - scene.plot.left)) * (scene.toUs - scene.fromUs);
-}
-
-function pointerPosition(event: PointerEvent): Finger {
+function pointerPosition(event: PointerEvent): Point {
   const box = event.currentTarget.getBoundingClientRect();
   return { x: event.clientX - box.left, y: event.clientY - box.top };
-}
-
-/**
- * Handles wheel events:
- *
- * - Vertical scrolling zooms around the pointer. Over the lane names, it scrolls the lanes instead.
- * - Horizontal scrolling and Shift+wheel pan.
- *
- * Uses a native listener because React's listeners are passive and cannot call `preventDefault`.
- */
-function useWheel(
-  canvas: { readonly current: HTMLCanvasElement | null },
-  scene: { readonly current: Scene | undefined },
-  isPhone: boolean,
-): void {
-  useEffect(() => {
-    const element = canvas.current;
-    if (element === null) return;
-    const onWheel = (event: WheelEvent): void => {
-      event.preventDefault();
-      const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? LINE_PX : 1;
-      const [deltaX, deltaY] = [event.deltaX * unit, event.deltaY * unit];
-      if (event.shiftKey || Math.abs(deltaX) > Math.abs(deltaY)) {
-        panBy((deltaX === 0 ? deltaY : deltaX) / 600, isPhone);
-        return;
-      }
-      const x = event.clientX - element.getBoundingClientRect().left;
-      const isOverNames = scene.current !== undefined && x < scene.current.plot.left;
-      if (isOverNames && scrollLanes(scene.current.overflow, deltaY)) return;
-      const octave = event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE;
-      const at = scene.current?.x.invert(x);
-      zoomBy(2 ** (-deltaY / octave), isPhone, at ?? currentTimeWindow(isPhone).toUs);
-    };
-    element.addEventListener("wheel", onWheel, { passive: false });
-    return () => element.removeEventListener("wheel", onWheel);
-  }, [canvas, scene, isPhone]);
 }

@@ -1,9 +1,11 @@
+import { least } from "d3";
 import { create } from "zustand";
 import { axisDigits, formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { EventKind, isDrop, isMessage } from "../../../session/index.ts";
 import { densityOpacity } from "./drawing/draw-density.ts";
-import { columnUs, columnWidthUs, hitAt, type Scene } from "./scene.ts";
+import { columnUs, columnWidthUs, type Scene } from "./scene.ts";
 import type { Lane } from "./lanes.ts";
+import { pluralize } from "../../../base/index.ts";
 
 /** Maximum number of event kinds listed by name. The others appear only in the total. */
 const MAX_NAMES = 3;
@@ -72,7 +74,7 @@ function nameOf(kind: number, tag: string): string {
 function formatCounts({ byName, events, dropped }: Counts): string {
   const names = [...byName].sort((a, b) => b[1] - a[1]).slice(0, MAX_NAMES);
   const parts = [
-    `${formatInteger(events)} ${events === 1 ? "event" : "events"}`,
+    pluralize(events, "event"),
     ...names.map(([name, count]) => `${formatInteger(count)} ${name}`),
   ];
   return parts.join(", ") + (dropped === 0 ? "" : `; ${formatInteger(dropped)} dropped`);
@@ -86,8 +88,8 @@ const LANE_REACH = 14;
  * drawn individually, returns the lane's event nearest in time.
  */
 export function pickEvent(scene: Scene, x: number, y: number, maxDistance: number): number {
-  const hit = hitAt(scene.hits, x, y, maxDistance);
-  if (hit >= 0 || densityOpacity(scene) < 0.5) return hit;
+  const hit = nearest(scene.hits, (one) => Math.hypot(one.x - x, one.y - y), maxDistance);
+  if (hit !== undefined || densityOpacity(scene) < 0.5) return hit?.event ?? -1;
   const lane = pickLane(scene, y);
   if (lane === undefined || x < scene.plot.left || x > scene.plot.right) return -1;
   const { data, seenEvent } = scene;
@@ -96,11 +98,7 @@ export function pickEvent(scene: Scene, x: number, y: number, maxDistance: numbe
     (event) => event >= 0 && event <= seenEvent && isPickable(scene, event),
   );
   const distanceTo = (event: number): number => Math.abs(scene.x(data.columns.timeUs[event]!) - x);
-  return (
-    near
-      .filter((event) => distanceTo(event) <= maxDistance)
-      .sort((a, b) => distanceTo(a) - distanceTo(b))[0] ?? -1
-  );
+  return nearest(near, distanceTo, maxDistance) ?? -1;
 }
 
 function isPickable({ data, isHidden }: Scene, event: number): boolean {
@@ -109,10 +107,14 @@ function isPickable({ data, isHidden }: Scene, event: number): boolean {
 
 /** Returns the lane nearest to `y`, if it is within `LANE_REACH`. */
 export function pickLane(scene: Scene, y: number): Lane | undefined {
-  let best: Lane | undefined;
-  for (const lane of scene.lanes) {
-    const distance = Math.abs(lane.y - y);
-    if (distance <= LANE_REACH && (best === undefined || distance < Math.abs(best.y - y))) best = lane;
-  }
-  return best;
+  return nearest(scene.lanes, (lane) => Math.abs(lane.y - y), LANE_REACH);
+}
+
+function nearest<T>(
+  items: readonly T[],
+  distanceTo: (item: T) => number,
+  maxDistance: number,
+): T | undefined {
+  const item = least(items, distanceTo);
+  return item !== undefined && distanceTo(item) <= maxDistance ? item : undefined;
 }

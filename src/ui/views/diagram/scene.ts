@@ -16,12 +16,7 @@ export interface Scene {
   readonly overflow?: LaneOverflow | undefined;
   /** Scale from time to pixels. */
   readonly x: ScaleLinear<number, number>;
-  readonly plot: {
-    readonly left: number;
-    readonly right: number;
-    readonly top: number;
-    readonly bottom: number;
-  };
+  readonly plot: Readonly<Record<"left" | "right" | "top" | "bottom", number>>;
   readonly fromUs: number;
   readonly toUs: number;
   /** Playhead position. `seenUs` and `seenEvent` are the furthest point played; nothing later is drawn. */
@@ -61,11 +56,19 @@ export interface Hit {
   readonly event: number;
 }
 
-/**
- * Returns the number of trace records in the visible time window, excluding those that playback has not reached yet.
- */
-export function countInWindow({ data, fromUs, toUs, seenEvent }: Scene): number {
-  return Math.max(0, Math.min(seenEvent, data.columns.lastAt(toUs)) - data.columns.lastAt(fromUs - 1));
+/** Returns the indexes of the first and last trace records that are in the time window and have been played. */
+export function visibleRecords({
+  data: { columns },
+  fromUs,
+  toUs,
+  seenEvent,
+}: Scene): readonly [first: number, last: number] {
+  return [columns.lastAt(fromUs - 1) + 1, Math.min(seenEvent, columns.lastAt(toUs))];
+}
+
+/** Returns the x coordinates of the visible, played part of a time range. If there is none, `x1 <= x0`. */
+export function visibleSpan(scene: Scene, fromUs: number, toUs: number): readonly [x0: number, x1: number] {
+  return [Math.max(scene.plot.left, scene.x(fromUs)), Math.min(seenX(scene), scene.x(toUs))];
 }
 
 /** Maximum number of cells (lanes × columns) that can be drawn within one frame. */
@@ -94,43 +97,14 @@ export function seenX(scene: Scene): number {
  * - If the playhead is in the visible time range, the playhead's time.
  * - Otherwise, the end of the visible range, but no later than playback has reached so far.
  */
-export function stateLabelTime({
-  data,
-  fromUs,
-  toUs,
-  nowUs,
-  event,
-  seenUs,
-  seenEvent,
-}: Pick<Scene, "data" | "fromUs" | "toUs" | "nowUs" | "event" | "seenUs" | "seenEvent">): {
-  readonly event: number;
-  readonly atUs: number;
-  readonly isNow: boolean;
-} {
+export function stateLabelTime(scene: Scene): { event: number; atUs: number; isNow: boolean } {
+  const { fromUs, toUs, nowUs, event, seenUs } = scene;
   if (nowUs >= fromUs && nowUs <= toUs) return { event, atUs: nowUs, isNow: true };
-  return {
-    event: Math.min(seenEvent, data.columns.lastAt(toUs)),
-    atUs: Math.min(toUs, seenUs),
-    isNow: false,
-  };
+  return { event: visibleRecords(scene)[1], atUs: Math.min(toUs, seenUs), isNow: false };
 }
 
 export function font(scene: Scene, isBold = false): string {
   return `${isBold ? 600 : 400} ${scene.textSize}px ${scene.palette.sans}`;
-}
-
-/** Returns the event nearest to a point, or -1 if none is within `maxDistance` pixels. */
-export function hitAt(hits: readonly Hit[], x: number, y: number, maxDistance = 12): number {
-  let best = -1;
-  let bestDistance = maxDistance;
-  for (const hit of hits) {
-    const distance = Math.hypot(hit.x - x, hit.y - y);
-    if (distance < bestDistance) {
-      best = hit.event;
-      bestDistance = distance;
-    }
-  }
-  return best;
 }
 
 /**
@@ -159,12 +133,7 @@ export interface TimeColumns {
  */
 export function timeColumns(
   columns: Columns,
-  window: {
-    readonly fromUs: number;
-    readonly toUs: number;
-    readonly seenUs: number;
-    readonly seenEvent: number;
-  },
+  window: Pick<Scene, "fromUs" | "toUs" | "seenUs" | "seenEvent">,
   minWidthUs: number,
 ): TimeColumns {
   const widthUs = columnWidthUs(minWidthUs);

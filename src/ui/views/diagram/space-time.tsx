@@ -1,4 +1,4 @@
-import { Suspense, useCallback, useEffect, useId, useRef, useState, type ReactNode } from "react";
+import { Suspense, useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
@@ -10,7 +10,7 @@ import { useView } from "../../run/state/view-store.ts";
 import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
 import { ConeLine } from "./cone-line.tsx";
 import { drawDiagram, DrawScheduler } from "./drawing/draw.ts";
-import { pointAt, useGestures, type Pointer } from "./gestures.ts";
+import { pointAt, useGestures } from "./gestures.ts";
 import { fitCanvas } from "../../shared/components/fit-canvas.ts";
 import { scrollLanes, useLaneWindow } from "./lanes.ts";
 import { paletteFor } from "./drawing/palette.ts";
@@ -22,6 +22,7 @@ import { formatSeconds } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { currentTimeWindow } from "./view.ts";
+import type { Point } from "../../shared/components/glyphs.ts";
 import "./space-time.css";
 
 const FilterBar = onDemand(async () => (await import("./filter/filter-bar.tsx")).FilterBar);
@@ -55,8 +56,8 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
   const canvas = useRef<HTMLCanvasElement>(null);
   const descriptionId = useId();
   const isPhone = useIsPhone();
-  const pointer = useRef<Pointer>(undefined);
-  const setPointer = useCallback((position: Pointer | undefined) => void (pointer.current = position), []);
+  const pointer = useRef<Point>(undefined);
+  const setPointer = (position: Point | undefined): void => void (pointer.current = position);
   const scene = useDrawing(canvas, pointer, isPhone);
   const { area, handlers } = useGestures(canvas, scene, setPointer, isPhone);
   return (
@@ -87,23 +88,23 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
 /** Redraws the canvas when its inputs change, at most once per frame. Returns a ref to the latest scene. */
 function useDrawing(
   canvas: { readonly current: HTMLCanvasElement | null },
-  pointer: { readonly current: Pointer | undefined },
+  pointer: { readonly current: Point | undefined },
   isPhone: boolean,
 ): { readonly current: Scene | undefined } {
   const scene = useRef<Scene | undefined>(undefined);
   const side = useSide();
   const { width, height } = useSize(canvas);
   const theme = useTheme(themeKey);
-  const isProjector = useTheme((state) => state.isProjector);
+
   const [fonts, setFonts] = useState("");
   useEffect(() => void document.fonts.ready.then(() => setFonts("with fonts")), []);
   useEffect(() => {
     const context = canvas.current?.getContext("2d") ?? null;
     if (context === null || width === 0) return;
     fitCanvas(context, width, height);
-    const textSize = isProjector ? 20 : isPhone ? 13 : 12;
-    const palette = paletteFor(context, `${theme} ${fonts}`);
-    const surface: Surface = { context, palette, width, height, isPhone, textSize };
+
+    const palette = paletteFor(`${theme} ${fonts}`);
+    const surface: Surface = { context, palette, width, height, isPhone };
     const frame = new DrawScheduler(() => {
       scene.current = sceneOf(surface, side);
       if (scene.current === undefined) context.clearRect(0, 0, width, height);
@@ -132,7 +133,7 @@ function useDrawing(
       frame.stop();
       for (const unsubscribe of unsubscribers) unsubscribe();
     };
-  }, [canvas, side, pointer, width, height, isPhone, theme, isProjector, fonts]);
+  }, [canvas, side, pointer, width, height, isPhone, theme, fonts]);
   return scene;
 }
 

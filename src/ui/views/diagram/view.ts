@@ -47,10 +47,10 @@ export function zoomBy(factor: number, isPhone: boolean, atUs?: number): void {
   showWindow(zoomWindow(now, factor, anchor, maxWindowUs()), isFollowing);
 }
 
-export function panBy(fractionOrUs: number, isPhone: boolean, isFraction = true): void {
+/** Pans by a fraction of the window's length. */
+export function panBy(fraction: number, isPhone: boolean): void {
   const now = currentTimeWindow(isPhone);
-  const byUs = isFraction ? fractionOrUs * (now.toUs - now.fromUs) : fractionOrUs;
-  showWindow(panWindow(now, byUs, playheadNow().seenUs));
+  showWindow(panWindow(now, fraction * (now.toUs - now.fromUs), playheadNow().seenUs));
 }
 
 /** Shows a time range, widened to the minimum window length if necessary. */

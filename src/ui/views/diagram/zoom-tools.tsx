@@ -5,6 +5,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { fit, follow, currentTimeWindow, zoomBy } from "./view.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { ToolButton, ZoomButtons } from "../../shared/components/controls.tsx";
 
 /** Shows how much simulated time is visible in the diagram, along with the zoom buttons. */
 export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): ReactNode {
@@ -23,18 +24,11 @@ export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): 
       <span>
         {formatTime(lengthUs)} <span className="shown">shown</span>
       </span>
-      <button type="button" className="small" aria-label="Zoom out" onClick={() => zoomBy(1 / 1.6, isPhone)}>
-        −
-      </button>
-      <button type="button" className="small" aria-label="Zoom in" onClick={() => zoomBy(1.6, isPhone)}>
-        +
-      </button>
-      <button type="button" className="small" onClick={fit}>
-        Fit
-      </button>
-      <button type="button" className="small" aria-pressed={isFollowing} onClick={follow}>
+      <ZoomButtons onZoom={(factor) => zoomBy(factor, isPhone)} />
+      <ToolButton onClick={fit}>Fit</ToolButton>
+      <ToolButton aria-pressed={isFollowing} onClick={follow}>
         Follow
-      </button>
+      </ToolButton>
       <FilterButton />
     </div>
   );

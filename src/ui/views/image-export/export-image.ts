@@ -2,14 +2,13 @@ import { createStore } from "zustand";
 import { runName, type RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import type { Side } from "../../run/state/sides.ts";
-import { useTheme } from "../../shared/theme/theme-store.ts";
 import { arrange, type Drawing } from "./arrange.ts";
 import { renderDiagramSvg } from "./diagram-svg.ts";
-import { renderTopologySvg } from "./topology-svg.ts";
 import { element, escapeText, svgDocument, type SvgImage } from "../../../base/index.ts";
 import { comparedEventAt } from "../../run/state/difference-store.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
+import { copySvg } from "./copy-svg.ts";
 
 export type ImageSubject = "topology" | "diagram";
 export type ImageFormat = "svg" | "png";
@@ -44,10 +43,9 @@ export async function exportImage(
   const { info } = side.run.getState();
   if (drawing === undefined || info === undefined) return undefined;
   const { timeUs } = side.playhead.getState();
-  const image = addFrame(
-    drawing,
-    drawings.length > 1 ? comparisonCaption(info, timeUs) : captionOf(info, timeUs),
-  );
+  // The branches and seeds of two compared runs already appear above their drawings.
+  const caption = drawings.length > 1 ? `${info.title}, ${formatSeconds(timeUs)} s` : captionOf(info, timeUs);
+  const image = addFrame(drawing, caption);
   const svg = (styles?: string): string => svgDocument(image, styles);
   const content = format === "png" ? await toPng(svg, image) : new Blob([svg()], { type: "image/svg+xml" });
   return { name: `${runName(info.fileName, info.seed)}.${subject}.${format}`, content };
@@ -56,23 +54,15 @@ export async function exportImage(
 /** Renders the displayed topology views, with run A first. */
 function topologies(maxCount: number): Drawing[] {
   const shown = [...document.querySelectorAll("svg.topology-drawing")].slice(0, maxCount);
-  return shown.flatMap((topology, index) => renderTopologySvg(topology, PREFIXES[index]!) ?? []);
+  return shown.flatMap((topology, index) => copySvg(topology, PREFIXES[index]!) ?? []);
 }
 
 function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
   const canvases = document.querySelectorAll(".space-time canvas");
-  const layout = { isPhone, textSize: currentTextSize(isPhone) };
-  return sides.flatMap(
-    (side, index) => renderDiagramSvg(side, canvases[index], layout, PREFIXES[index]!) ?? [],
-  );
-}
 
-/**
- * Returns the caption for an image of two compared runs. It omits their branch names and seeds, which already appear
- * above each drawing.
- */
-function comparisonCaption({ title }: RunInfo, timeUs: number): string {
-  return `${title}, ${formatSeconds(timeUs)} s`;
+  return sides.flatMap(
+    (side, index) => renderDiagramSvg(side, canvases[index], isPhone, PREFIXES[index]!) ?? [],
+  );
 }
 
 /** Returns a caption with the scenario, seed, branch and time, which are enough to reproduce the image. */
@@ -94,10 +84,6 @@ function addFrame({ width, height, body }: Drawing, caption: string): SvgImage {
     title: caption,
     body: `<g transform="translate(${MARGIN_PX} ${MARGIN_PX})">${body}</g>\n${line}`,
   };
-}
-
-function currentTextSize(isPhone: boolean): number {
-  return useTheme.getState().isProjector ? 20 : isPhone ? 13 : 12;
 }
 
 function token(name: string): string {
@@ -161,12 +147,16 @@ async function toPng(
  * fallback font is used.
  */
 async function fontFaces(): Promise<string> {
-  const rule = [...document.styleSheets].flatMap(facesOf).find((face) => familyOf(face) === "Inter");
+  const rule = [...document.styleSheets]
+    .flatMap(facesOf)
+    .find((face) => /^["']?Inter\b/.test(face.style.getPropertyValue("font-family")));
   const url = rule?.style.getPropertyValue("src").match(/url\("?([^")]+)"?\)/)?.[1];
   if (rule === undefined || url === undefined) return "";
   try {
     const file = await fetch(new URL(url, rule.parentStyleSheet?.href ?? location.href));
-    const data = toBase64(new Uint8Array(await file.arrayBuffer()));
+    const data = btoa(
+      Array.from(new Uint8Array(await file.arrayBuffer()), (byte) => String.fromCharCode(byte)).join(""),
+    );
     return `@font-face{font-family:Inter;font-weight:100 900;src:url(data:font/woff2;base64,${data})}`;
   } catch {
     return "";
@@ -180,14 +170,4 @@ function facesOf(sheet: CSSStyleSheet): CSSFontFaceRule[] {
     // Style sheets injected by browser extensions are not readable.
     return [];
   }
-}
-
-function familyOf(face: CSSFontFaceRule): string {
-  return face.style.getPropertyValue("font-family").replaceAll(/["']/g, "");
-}
-
-function toBase64(bytes: Uint8Array): string {
-  let binary = "";
-  for (const byte of bytes) binary += String.fromCharCode(byte);
-  return btoa(binary);
 }

@@ -49,18 +49,6 @@ function formatCoordinate(value: number): string {
   return String(Math.round(value * 100) / 100 || 0);
 }
 
-interface Style {
-  fillStyle: string;
-  strokeStyle: string;
-  lineWidth: number;
-  globalAlpha: number;
-  font: string;
-  textAlign: string;
-  dash: readonly number[];
-  /** ID of the current clip path, or an empty string if none. */
-  clip: string;
-}
-
 /** Returns the width of text in a font, in pixels. */
 export type MeasureText = (text: string, font: string) => number;
 
@@ -74,20 +62,19 @@ export class SvgContext {
   readonly #prefix: string;
   readonly #shapes: string[] = [];
   readonly #clips: string[] = [];
-  readonly #saved: Style[] = [];
+  readonly #saved: object[] = [];
   #path = new SvgPath();
   /** Clip path ID of the currently open group. */
   #openClipId = "";
-  #style: Style = {
-    fillStyle: "#000",
-    strokeStyle: "#000",
-    lineWidth: 1,
-    globalAlpha: 1,
-    font: "10px sans-serif",
-    textAlign: "left",
-    dash: [],
-    clip: "",
-  };
+  fillStyle = "#000";
+  strokeStyle = "#000";
+  lineWidth = 1;
+  globalAlpha = 1;
+  font = "10px sans-serif";
+  textAlign = "left";
+  dash: readonly number[] = [];
+  /** ID of the current clip path, or an empty string if none. */
+  clipId = "";
 
   constructor(measure: MeasureText, prefix = "") {
     this.#measure = measure;
@@ -103,35 +90,17 @@ export class SvgContext {
     return `<defs>${clips.join("")}</defs>\n${this.#shapes.join("\n")}${end}`;
   }
 
-  set fillStyle(value: string) {
-    this.#style.fillStyle = value;
-  }
-  set strokeStyle(value: string) {
-    this.#style.strokeStyle = value;
-  }
-  set lineWidth(value: number) {
-    this.#style.lineWidth = value;
-  }
-  set globalAlpha(value: number) {
-    this.#style.globalAlpha = value;
-  }
-  set font(value: string) {
-    this.#style.font = value;
-  }
-  set textAlign(value: string) {
-    this.#style.textAlign = value;
-  }
-
   setLineDash(dash: readonly number[]): void {
-    this.#style.dash = dash.slice();
+    this.dash = dash.slice();
   }
 
   save(): void {
-    this.#saved.push({ ...this.#style });
+    // The public fields are the drawing state.
+    this.#saved.push(Object.assign({}, this));
   }
 
   restore(): void {
-    this.#style = this.#saved.pop() ?? this.#style;
+    Object.assign(this, this.#saved.pop());
   }
 
   beginPath(): void {
@@ -156,11 +125,11 @@ export class SvgContext {
   /** Replaces the clip path instead of intersecting with it, since the diagram never nests clips. */
   clip(): void {
     this.#clips.push(this.#path.d);
-    this.#style.clip = `${this.#prefix}clip-${this.#clips.length}`;
+    this.clipId = `${this.#prefix}clip-${this.#clips.length}`;
   }
 
   fill(path = this.#path): void {
-    if (path.d !== "") this.#add("path", { d: path.d, fill: this.#style.fillStyle, ...this.#alpha() });
+    if (path.d !== "") this.#add("path", { d: path.d, fill: this.fillStyle, ...this.#alpha() });
   }
 
   stroke(path = this.#path): void {
@@ -168,7 +137,7 @@ export class SvgContext {
   }
 
   fillRect(x: number, y: number, width: number, height: number): void {
-    this.#add("rect", { ...box(x, y, width, height), fill: this.#style.fillStyle, ...this.#alpha() });
+    this.#add("rect", { ...box(x, y, width, height), fill: this.fillStyle, ...this.#alpha() });
   }
 
   strokeRect(x: number, y: number, width: number, height: number): void {
@@ -179,7 +148,7 @@ export class SvgContext {
   clearRect(): void {}
 
   fillText(text: string, x: number, y: number): void {
-    const { font, fillStyle, textAlign } = this.#style;
+    const { font, fillStyle, textAlign } = this;
     const anchor =
       textAlign === "center" ? "middle" : textAlign === "right" || textAlign === "end" ? "end" : undefined;
     const attributes = {
@@ -194,11 +163,11 @@ export class SvgContext {
   }
 
   measureText(text: string): { readonly width: number } {
-    return { width: this.#measure(text, this.#style.font) };
+    return { width: this.#measure(text, this.font) };
   }
 
   #strokes(): Attributes {
-    const { strokeStyle, lineWidth, dash } = this.#style;
+    const { strokeStyle, lineWidth, dash } = this;
     return {
       fill: "none",
       stroke: strokeStyle,
@@ -209,12 +178,12 @@ export class SvgContext {
   }
 
   #alpha(): Attributes {
-    const { globalAlpha } = this.#style;
+    const { globalAlpha } = this;
     return globalAlpha === 1 ? {} : { opacity: String(Math.round(globalAlpha * 1_000) / 1_000) };
   }
 
   #add(name: string, attributes: Attributes, content = ""): void {
-    const { clip } = this.#style;
+    const clip = this.clipId;
     let shape = element(name, attributes, content);
     if (clip !== this.#openClipId) {
       const end = this.#openClipId === "" ? "" : "</g>";

@@ -29,6 +29,11 @@ export type FaultChoice = {
 
 export const fullFaultLabel = ({ label, fullLabel }: FaultChoice): string => fullLabel ?? label;
 
+/** Returns a choice whose full label names its target: the label with `name` inserted after the verb. */
+function choiceOn(name: string, label: string, yaml: string): FaultChoice {
+  return { label, fullLabel: label.replace(/^\w+/, (verb) => `${verb} ${name}`), yaml };
+}
+
 type Condition = LinkFrame["kind"];
 
 /** Returns the faults for a node, given its status and the active network conditions. */
@@ -40,17 +45,13 @@ export function nodeFaults(
 ): FaultChoice[][] {
   const lifecycle: FaultChoice[] =
     status === "down"
-      ? [{ label: "Restart", fullLabel: `Restart ${name}`, yaml: `restart: ${name}` }]
+      ? [choiceOn(name, "Restart", `restart: ${name}`)]
       : [
-          { label: "Crash", fullLabel: `Crash ${name}`, yaml: `crash: ${name}` },
+          choiceOn(name, "Crash", `crash: ${name}`),
           status === "paused"
-            ? { label: "Resume", fullLabel: `Resume ${name}`, yaml: `resume: ${name}` }
-            : { label: "Pause", fullLabel: `Pause ${name}`, yaml: `pause: ${name}` },
-          {
-            label: "Isolate from all others",
-            fullLabel: `Isolate ${name} from all others`,
-            yaml: `isolate: ${name}`,
-          },
+            ? choiceOn(name, "Resume", `resume: ${name}`)
+            : choiceOn(name, "Pause", `pause: ${name}`),
+          choiceOn(name, "Isolate from all others", `isolate: ${name}`),
           {
             label: "Temporary fault…",
             fullLabel: `Pause, crash or isolate ${name} temporarily…`,
@@ -84,15 +85,11 @@ export function systemFaults(
   hasRoles: boolean,
   atUs: number,
 ): FaultChoice[][] {
-  const leader: FaultChoice[] = [
-    { label: "Crash its leader", fullLabel: `Crash the leader of ${name}`, yaml: `crash: ${name}.leader` },
-    { label: "Pause its leader", fullLabel: `Pause the leader of ${name}`, yaml: `pause: ${name}.leader` },
-    {
-      label: "Isolate its leader",
-      fullLabel: `Isolate the leader of ${name}`,
-      yaml: `isolate: ${name}.leader`,
-    },
-  ];
+  const leader = ["Crash", "Pause", "Isolate"].map((verb) => ({
+    label: `${verb} its leader`,
+    fullLabel: `${verb} the leader of ${name}`,
+    yaml: `${verb.toLowerCase()}: ${name}.leader`,
+  }));
   const whole: FaultChoice[] = [
     { label: "Crash all nodes", fullLabel: `Crash all of ${name}`, yaml: `crash: ${name}` },
     { label: "Restart all nodes", fullLabel: `Restart all of ${name}`, yaml: `restart: ${name}` },
@@ -102,11 +99,9 @@ export function systemFaults(
       form: outageForm(name, atUs),
     },
   ];
-  const partitions = others.map((other): FaultChoice => ({
-    label: `Partition from ${other}`,
-    fullLabel: `Partition ${name} from ${other}`,
-    yaml: `partition: [[${name}], [${other}]]`,
-  }));
+  const partitions = others.map((other) =>
+    choiceOn(name, `Partition from ${other}`, `partition: [[${name}], [${other}]]`),
+  );
   return [hasRoles ? leader : [], whole, partitions].filter((group) => group.length > 0);
 }
 
@@ -122,31 +117,11 @@ export function leaderCommands(name: string, others: readonly string[]): FaultCh
   }));
 }
 
-/** Fault plan entries that heal network conditions. Each applies to the whole network. */
-const HEAL_ENTRIES: readonly {
-  readonly yaml: string;
-  readonly labels: readonly (readonly [Condition, string])[];
-  readonly label: (words: string) => string;
-}[] = [
-  {
-    yaml: "heal: partitions",
-    labels: [
-      ["cut", "cuts"],
-      ["partition", "partitions"],
-    ],
-    label: (conditions) => `Heal ${conditions}`,
-  },
-  {
-    yaml: "heal: links",
-    labels: [
-      ["slow-link", "slow"],
-      ["packet-loss", "lossy"],
-      ["duplicate", "duplicating"],
-      ["reorder", "reordering"],
-    ],
-    label: (conditions) => `Heal ${conditions} links`,
-  },
-];
+/** The `heal` entries of a fault plan, each with the network conditions that it heals and their words in a label. */
+const HEALED: Readonly<Record<string, Partial<Record<Condition, string>>>> = {
+  partitions: { cut: "cuts", partition: "partitions" },
+  links: { "slow-link": "slow", "packet-loss": "lossy", duplicate: "duplicating", reorder: "reordering" },
+};
 
 /**
  * Returns the menu items that heal network faults, such as cuts or slow links.
@@ -158,12 +133,12 @@ const HEAL_ENTRIES: readonly {
  * @param active - The kinds of network faults anywhere in the network.
  */
 function healChoices(local: ReadonlySet<Condition>, active: ReadonlySet<Condition>): FaultChoice[] {
-  return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => local.has(kind))).map(
-    ({ yaml, labels, label }) => {
-      const healed = labels.filter(([kind]) => active.has(kind)).map(([, word]) => word);
-      return { label: label(formatWordList(healed)), yaml };
-    },
-  );
+  return Object.entries(HEALED).flatMap(([what, words]) => {
+    const kinds = Object.keys(words) as Condition[];
+    if (!kinds.some((kind) => local.has(kind))) return [];
+    const healed = formatWordList(kinds.filter((kind) => active.has(kind)).map((kind) => words[kind]!));
+    return { label: `Heal ${healed}${what === "links" ? " links" : ""}`, yaml: `heal: ${what}` };
+  });
 }
 
 /**

@@ -11,8 +11,8 @@ export interface FormField {
   readonly choices?: readonly (readonly [value: string, words: string])[];
   /** Help text, such as the expected format or the meaning of an empty value. */
   readonly hint?: string;
-  /** Shows the field only if another field has one of these values. */
-  readonly only?: { readonly field: string; readonly values: readonly string[] };
+  /** Shows the field only if the field `what` has one of these values. */
+  readonly only?: readonly string[];
   readonly isCode?: boolean;
   /** Whether to treat the value as a string rather than parse it as YAML. */
   readonly isText?: boolean;
@@ -42,20 +42,20 @@ function createInjectionForm(
   return { title, submitLabel: "Inject", fields, toChanges };
 }
 
+/** Creates the field that selects the kind of fault. The first choice is the default. */
+function kindField(choices: Readonly<Record<string, string>>, label = "what"): FormField {
+  return { name: "what", label, value: Object.keys(choices)[0]!, choices: Object.entries(choices) };
+}
+
 const DURATION_FIELD = { name: "for", label: "for", value: "", hint: "permanent if empty" } as const;
 
 export function outageForm(node: string, atUs: number): FaultForm {
-  const kindField = {
-    name: "what",
-    label: "what",
-    value: "pause",
-    choices: [
-      ["pause", "pause"],
-      ["crash", "crash, then restart"],
-      ["isolate", "isolate from all others"],
-    ],
-  } as const;
-  const fields = [kindField, { ...DURATION_FIELD, value: "500ms" }];
+  const kind = kindField({
+    pause: "pause",
+    crash: "crash, then restart",
+    isolate: "isolate from all others",
+  });
+  const fields = [kind, { ...DURATION_FIELD, value: "500ms" }];
   return createInjectionForm(`Temporary fault on ${node}`, atUs, fields, (values) =>
     entry([values["what"]!, node], ["for", values["for"]]),
   );
@@ -72,49 +72,24 @@ export function slowNodeForm(node: string, atUs: number): FaultForm {
 }
 
 export function diskForm(node: string, atUs: number): FaultForm {
-  const kindField = {
-    name: "what",
-    label: "what",
-    value: "disk-stall",
-    choices: [
-      ["disk-stall", "syncs do not complete"],
-      ["disk-lose-writes", "loses acknowledged writes"],
-    ],
-  } as const;
+  const kind = kindField({
+    "disk-stall": "syncs do not complete",
+    "disk-lose-writes": "loses acknowledged writes",
+  });
   return createInjectionForm(
     `Disk of ${node}`,
     atUs,
-    [kindField, { ...DURATION_FIELD, value: "500ms" }],
+    [kind, { ...DURATION_FIELD, value: "500ms" }],
     (values) => entry([values["what"]!, node], ["for", values["for"]]),
   );
 }
 
 export function clockForm(node: string, atUs: number): FaultForm {
-  const kindField = {
-    name: "what",
-    label: "what",
-    value: "clock-step",
-    choices: [
-      ["clock-step", "jumps"],
-      ["clock-drift", "runs faster or slower"],
-    ],
-  } as const;
-  const step = {
-    name: "step",
-    label: "by",
-    value: "1s",
-    hint: "1s ahead, -1s back",
-    only: { field: "what", values: ["clock-step"] },
-  };
-  const drift = {
-    name: "drift",
-    label: "by",
-    value: "10%",
-    hint: "-10% is slower; 200ppm",
-    only: { field: "what", values: ["clock-drift"] },
-  };
-  const duration = { ...DURATION_FIELD, only: { field: "what", values: ["clock-drift"] } };
-  return createInjectionForm(`Clock of ${node}`, atUs, [kindField, step, drift, duration], (values) =>
+  const kind = kindField({ "clock-step": "jumps", "clock-drift": "runs faster or slower" });
+  const step = { ...argumentField("step", "by", "1s", ["clock-step"]), hint: "1s ahead, -1s back" };
+  const drift = { ...argumentField("drift", "by", "10%", ["clock-drift"]), hint: "-10% is slower; 200ppm" };
+  const duration = { ...DURATION_FIELD, only: ["clock-drift"] };
+  return createInjectionForm(`Clock of ${node}`, atUs, [kind, step, drift, duration], (values) =>
     values["what"] === "clock-step"
       ? entry(["clock-step", node], ["by", values["step"]])
       : entry(["clock-drift", node], ["by", values["drift"]], ["for", values["for"]]),
@@ -159,18 +134,12 @@ export function slowLinkForm(from: string, to: string, atUs: number): FaultForm 
 }
 
 export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm {
-  const kindField = {
-    name: "what",
-    label: "messages",
-    value: "packet-loss",
-    choices: [
-      ["packet-loss", "are lost"],
-      ["duplicate", "are duplicated"],
-      ["reorder", "are reordered"],
-    ],
-  } as const;
+  const kind = kindField(
+    { "packet-loss": "are lost", duplicate: "are duplicated", reorder: "are reordered" },
+    "messages",
+  );
   const probability = { name: "probability", label: "probability", value: "50%" };
-  const fields = [directionField(from, to), kindField, probability, DURATION_FIELD];
+  const fields = [directionField(from, to), kind, probability, DURATION_FIELD];
   return createInjectionForm("Lose, duplicate, reorder", atUs, fields, (values) =>
     entry(
       [values["what"]!, values["direction"]!],
@@ -305,19 +274,16 @@ export function operationForm(
   const fields: FormField[] = [operationField, ...keys, ...argumentFields];
   return createInjectionForm(`${client} issues an operation`, atUs, fields, (values) => {
     const f = values["what"] ?? defaultOperation;
-    const shown = fields.slice(1).filter(({ only }) => only === undefined || only.values.includes(f));
-    const given = shown.map(({ name, isText }) => yamlOf(values[name] ?? "", isText === true));
+    const shown = fields.slice(1).filter(({ only }) => only === undefined || only.includes(f));
+    const given = shown.map(({ name, isText }) =>
+      isText === true ? JSON.stringify(values[name] ?? "") : (values[name] ?? ""),
+    );
     const isKeyAlone = isKeyless !== true && given.length === 1;
     const input = isKeyAlone ? given[0] : `[${given.join(", ")}]`;
     return `{ operation: ${client}, do: { ${f}: ${input} } }`;
   });
 }
 
-function argumentField(name: string, label: string, value: string, operations: readonly string[]): FormField {
-  return { name, label, value, only: { field: "what", values: operations } };
-}
-
-/** Quotes the value if it is text, and otherwise returns it as typed. */
-function yamlOf(value: string, isText: boolean): string {
-  return isText ? JSON.stringify(value) : value;
+function argumentField(name: string, label: string, value: string, only: readonly string[]): FormField {
+  return { name, label, value, only };
 }

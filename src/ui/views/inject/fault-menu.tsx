@@ -4,7 +4,7 @@ import { formatSeconds } from "../../shared/format/time.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { choicesFor, chooseFault } from "./choices.ts";
-import { formatFaultTarget, type FaultChoice } from "./fault-entries.ts";
+import { formatFaultTarget } from "./fault-entries.ts";
 import {
   closeFaultForm,
   closeFaultMenu,
@@ -17,20 +17,16 @@ import { formatFaultLabel } from "../../../base/index.ts";
 import { recordOfFault, type Change } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { goToEvent, pause, seek } from "../../run/state/player.ts";
+import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";
 import "./fault-menu.css";
 
 /** Context menu for a node, link, message or fault plan marker. */
 export function FaultMenu(): ReactNode {
-  const { target, x, y, opener, form } = useFaultMenu();
-  if (form !== undefined) return <FaultFormPanel />;
+  const { target, x, y, form } = useFaultMenu();
+  if (form !== undefined) return <FaultFormPanel {...{ form, x, y }} />;
   if (target === undefined) return null;
-  const returnFocus = (event: Event): void => {
-    event.preventDefault();
-    if (useFaultMenu.getState().form !== undefined) return;
-    if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
-  };
+
   return (
     <DropdownMenu.Root open onOpenChange={(isOpen) => !isOpen && closeFaultMenu()} modal={false}>
       <DropdownMenu.Trigger asChild>
@@ -54,6 +50,13 @@ export function FaultMenu(): ReactNode {
   );
 }
 
+/** Returns the focus to the element that opened the menu, unless the menu has opened a form. */
+function returnFocus(event: Event): void {
+  event.preventDefault();
+  const { form, opener } = useFaultMenu.getState();
+  if (form === undefined && (opener instanceof HTMLElement || opener instanceof SVGElement)) opener.focus();
+}
+
 function FaultItems({ target }: { readonly target: FaultTarget }): ReactNode {
   const names = runNow().info?.nodes.map((node) => node.name) ?? [];
   return (
@@ -64,19 +67,21 @@ function FaultItems({ target }: { readonly target: FaultTarget }): ReactNode {
       {choicesFor(target, names).map((group, index) => (
         <Fragment key={group[0]?.label}>
           {index > 0 && <DropdownMenu.Separator className="menu-line" />}
-          {group.map((choice) => (
-            <FaultItem key={choice.label} choice={choice} />
-          ))}
+          {group.map((choice) => menuItem(choice.label, () => chooseFault(choice)))}
         </Fragment>
       ))}
     </>
   );
 }
 
-export function FaultItem({ choice }: { readonly choice: FaultChoice }): ReactNode {
+export function menuItem(
+  label: string,
+  onSelect: (event: Event) => void,
+  key: string | number = label,
+): ReactNode {
   return (
-    <DropdownMenu.Item className="menu-item" onSelect={() => chooseFault(choice)}>
-      {choice.label}
+    <DropdownMenu.Item key={key} className="menu-item" onSelect={onSelect}>
+      {label}
     </DropdownMenu.Item>
   );
 }
@@ -93,11 +98,7 @@ function PlanItems({ fault, near }: Props): ReactNode {
   const { atUs, yaml, disabled } = planned;
   const text = formatFaultLabel(planned.text);
   const nowUs = Math.ceil(playheadNow().timeUs);
-  const item = (label: string, onSelect: () => void): ReactNode => (
-    <DropdownMenu.Item className="menu-item" onSelect={onSelect}>
-      {label}
-    </DropdownMenu.Item>
-  );
+
   const applyChange = (change: Change, successMessage: string): void =>
     void edit(change).then((errors) => announce(errors[0]?.problem ?? successMessage));
   return (
@@ -105,20 +106,20 @@ function PlanItems({ fault, near }: Props): ReactNode {
       <DropdownMenu.Label className="menu-label">
         {text} at {formatSeconds(atUs)} s{disabled ? ", disabled" : ""}
       </DropdownMenu.Label>
-      {yaml !== undefined && item("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
+      {yaml !== undefined && menuItem("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
       {nowUs !== atUs &&
-        item(`Move to the playhead, ${formatSeconds(nowUs)} s`, () =>
+        menuItem(`Move to the playhead, ${formatSeconds(nowUs)} s`, () =>
           applyChange({ do: "fault-time", fault, atUs: nowUs }, `Moved to ${formatSeconds(nowUs)} seconds`),
         )}
-      {item("Go to this time", () => goToFault(atUs))}
+      {menuItem("Go to this time", () => goToFault(atUs))}
       <DropdownMenu.Separator className="menu-line" />
-      {item(disabled ? "Enable" : "Disable", () =>
+      {menuItem(disabled ? "Enable" : "Disable", () =>
         applyChange(
           { do: "fault-mute", fault, muted: !disabled },
           disabled ? `${text} is enabled` : `${text} is disabled`,
         ),
       )}
-      {item("Delete", () => applyChange({ do: "fault-delete", fault }, `${text} is deleted`))}
+      {menuItem("Delete", () => applyChange({ do: "fault-delete", fault }, `${text} is deleted`))}
       {near.length > 0 && <OverlappingFaultItems fault={fault} near={near} />}
     </>
   );
@@ -139,11 +140,8 @@ function OverlappingFaultItems({ fault, near }: Props): ReactNode {
       {near.map((other) => {
         const planned = faults.find(({ entry }) => entry === other);
         if (planned === undefined) return null;
-        return (
-          <DropdownMenu.Item key={other} className="menu-item" onSelect={(event) => switchTo(event, other)}>
-            {formatFaultLabel(planned.text)} at {formatSeconds(planned.atUs)} s
-          </DropdownMenu.Item>
-        );
+        const label = `${formatFaultLabel(planned.text)} at ${formatSeconds(planned.atUs)} s`;
+        return menuItem(label, (event) => switchTo(event, other), other);
       })}
     </>
   );
@@ -153,22 +151,12 @@ function OverlappingFaultItems({ fault, near }: Props): ReactNode {
 function goToFault(atUs: number): void {
   const columns = runNow().data?.columns;
   const record = columns === undefined ? -1 : recordOfFault(columns, atUs);
-  if (record >= 0) {
-    goToEvent(record);
-    return;
-  }
-  pause();
-  seek(atUs);
+  if (record >= 0) goToEvent(record);
+  else pauseAt(atUs);
 }
 
 /** Shows a fault form at the menu's position. If the engine rejects the input, the form shows the error. */
-function FaultFormPanel(): ReactNode {
-  const { form, x, y, opener } = useFaultMenu();
-  if (form === undefined) return null;
-  const returnFocus = (event: Event): void => {
-    event.preventDefault();
-    if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
-  };
+function FaultFormPanel({ form, x, y }: { form: FaultForm; x: number; y: number }): ReactNode {
   return (
     <Popover.Root open onOpenChange={(isOpen) => !isOpen && closeFaultForm()}>
       <Popover.Anchor asChild>
@@ -196,9 +184,7 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
   );
   const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
-  const fields = form.fields.filter(
-    ({ only }) => only === undefined || only.values.includes(values[only.field] ?? ""),
-  );
+  const fields = form.fields.filter(({ only }) => only === undefined || only.includes(values["what"] ?? ""));
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     setBusy(true);

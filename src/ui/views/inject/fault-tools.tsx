@@ -32,30 +32,23 @@ export function FaultTools(): ReactNode {
 /** Undo and redo buttons. Renders nothing before the first edit. */
 export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
   if (!info.canUndo && !info.canRedo) return null;
-  return (
-    <>
-      <button
-        type="button"
-        className="icon"
-        title="Undo"
-        disabled={!info.canUndo}
-        onClick={() => void undo()}
-      >
-        <Undo2Icon />
-        <span className="visually-hidden">Undo</span>
-      </button>
-      <button
-        type="button"
-        className="icon"
-        title="Redo"
-        disabled={!info.canRedo}
-        onClick={() => void redo()}
-      >
-        <Redo2Icon />
-        <span className="visually-hidden">Redo</span>
-      </button>
-    </>
-  );
+  const buttons = [
+    ["Undo", Undo2Icon, info.canUndo, undo],
+    ["Redo", Redo2Icon, info.canRedo, redo],
+  ] as const;
+  return buttons.map(([label, Icon, isEnabled, run]) => (
+    <button
+      key={label}
+      type="button"
+      className="icon"
+      title={label}
+      disabled={!isEnabled}
+      onClick={() => void run()}
+    >
+      <Icon />
+      <span className="visually-hidden">{label}</span>
+    </button>
+  ));
 }
 
 /** Placeholder for the menu's trigger button until the menu has loaded. */

@@ -4,8 +4,8 @@ import type { RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "./choices.ts";
-import { FaultItem } from "./fault-menu.tsx";
+import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
+import { menuItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
 import { menuContainer } from "./menu-container.ts";
 import { beginPartition } from "./partition-store.ts";
@@ -26,6 +26,8 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
       {label}
     </DropdownMenu.Item>
   );
+  const nodeItems = (nodes: readonly number[]): ReactNode[] =>
+    nodes.slice(0, MAX_LISTED_TARGETS).map((node) => item(nameOf(node), { kind: "node", node }));
   // Open the chosen target's fault menu only after this menu has closed, and do not return focus to the trigger button.
   const onClosed = (event: Event): void => {
     const target = next.current;
@@ -45,22 +47,14 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
       <DropdownMenu.Portal container={menuContainer()}>
         <DropdownMenu.Content className="menu" align="end" collisionPadding={8} onCloseAutoFocus={onClosed}>
           <DropdownMenu.Label className="menu-label">Fault on</DropdownMenu.Label>
-          {systems.length === 0 &&
-            replicas.slice(0, MAX_LISTED_TARGETS).map((node) => item(nameOf(node), { kind: "node", node }))}
+          {systems.length === 0 && nodeItems(replicas)}
           {systems.map(({ name, nodes }) => (
             <Submenu key={name} title={name}>
-              {[
-                item(`All of ${name}, or its leader`, { kind: "system", name }),
-                ...nodes
-                  .slice(0, MAX_LISTED_TARGETS)
-                  .map((node) => item(nameOf(node), { kind: "node", node })),
-              ]}
+              {[item(`All of ${name}, or its leader`, { kind: "system", name }), ...nodeItems(nodes)]}
             </Submenu>
           ))}
           <DropdownMenu.Separator className="menu-line" />
-          <Submenu title="Clients">
-            {clients.slice(0, MAX_LISTED_TARGETS).map((node) => item(nameOf(node), { kind: "node", node }))}
-          </Submenu>
+          <Submenu title="Clients">{nodeItems(clients)}</Submenu>
           <Submenu title="Links">
             {linkTargets(info.nodes).map((link) => item(`${nameOf(link.from)} – ${nameOf(link.to)}`, link))}
           </Submenu>
@@ -72,13 +66,9 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
             })}
           </Submenu>
           <DropdownMenu.Separator className="menu-line" />
-          <DropdownMenu.Item className="menu-item" onSelect={() => beginPartition("line")}>
-            Draw a partition
-          </DropdownMenu.Item>
-          <DropdownMenu.Item className="menu-item" onSelect={() => beginPartition("list")}>
-            Partition by names…
-          </DropdownMenu.Item>
-          <FaultItem choice={{ label: "Heal all", yaml: "heal: all" }} />
+          {menuItem("Draw a partition", () => beginPartition("line"))}
+          {menuItem("Partition by names…", () => beginPartition("list"))}
+          {menuItem("Heal all", () => chooseFault({ label: "Heal all", yaml: "heal: all" }))}
         </DropdownMenu.Content>
       </DropdownMenu.Portal>
     </DropdownMenu.Root>

@@ -1,4 +1,3 @@
-import { Dialog } from "radix-ui";
 import { useState, type FormEvent, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
@@ -8,60 +7,23 @@ import { groupsOf, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
-import { endPartition, usePartitioning } from "./partition-store.ts";
+import { endPartition } from "./partition-store.ts";
+import { Dialog } from "../../shared/components/dialog.tsx";
 import "../../shared/components/dialog.css";
 import "./partition.css";
 
 /** Dialog for choosing the sides of a partition without a pointer. */
 export function PartitionDialog(): ReactNode {
-  const isOpen = usePartitioning((state) => state.mode === "list");
   const info = useRun((state) => state.info);
+  const title = `Partition at ${formatSeconds(playheadNow().timeUs)} s`;
   return (
-    <Dialog.Root open={isOpen && info !== undefined} onOpenChange={(open) => !open && endPartition()}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="dialog-ground" />
-        <Dialog.Content className="dialog partition-dialog" aria-describedby={undefined}>
-          <Dialog.Title>Partition at {formatSeconds(playheadNow().timeUs)} s</Dialog.Title>
-          {info !== undefined && <Choice info={info} />}
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
+    <Dialog title={title} className="partition-dialog" onClose={endPartition}>
+      {info !== undefined && <Choice info={info} />}
+    </Dialog>
   );
 }
 
 const MAX_LISTED = 60;
-
-interface GroupProps {
-  readonly group: NodeGroup;
-  /**
-   * IDs of the checked nodes, which form one side of the network partition. The unchecked replicas form the other side.
-   */
-  readonly first: ReadonlySet<number>;
-  readonly setSide: (nodes: readonly number[], isFirst: boolean) => void;
-  readonly renderNode: (node: number) => ReactNode;
-}
-
-/** Checkboxes for a whole group and for each of its nodes. */
-function GroupChoice({ group: { name, nodes }, first, setSide, renderNode }: GroupProps): ReactNode {
-  const count = nodes.filter((node) => first.has(node)).length;
-  const mark = (box: HTMLInputElement | null): void => {
-    if (box !== null) box.indeterminate = count > 0 && count < nodes.length;
-  };
-  return (
-    <div className="partition-nodes">
-      <label className="partition-group">
-        <input
-          ref={mark}
-          type="checkbox"
-          checked={count === nodes.length}
-          onChange={() => setSide(nodes, count < nodes.length)}
-        />
-        {name}
-      </label>
-      {nodes.slice(0, MAX_LISTED).map(renderNode)}
-    </div>
-  );
-}
 
 function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const names = info.nodes.map(({ name }) => name);
@@ -79,19 +41,34 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
     ids.filter((id) => first.has(id)),
     ids.filter((id) => !first.has(id) && isReplica(id)),
   ];
-  const setSide = (nodes: readonly number[], isFirst: boolean): void => {
-    const next = new Set(first);
-    for (const node of nodes)
-      if (isFirst) next.add(node);
-      else next.delete(node);
-    setFirst(next);
-  };
+  const setSide = (nodes: readonly number[], isFirst: boolean): void =>
+    setFirst(new Set(ids.filter((id) => (nodes.includes(id) ? isFirst : first.has(id)))));
   const renderNode = (id: number): ReactNode => (
     <label key={id}>
       <input type="checkbox" checked={first.has(id)} onChange={() => setSide([id], !first.has(id))} />
       {names[id]}
     </label>
   );
+  const renderGroup = ({ name, nodes }: NodeGroup): ReactNode => {
+    const count = nodes.filter((node) => first.has(node)).length;
+    const mark = (box: HTMLInputElement | null): void => {
+      if (box !== null) box.indeterminate = count > 0 && count < nodes.length;
+    };
+    return (
+      <div key={name} className="partition-nodes">
+        <label className="partition-group">
+          <input
+            ref={mark}
+            type="checkbox"
+            checked={count === nodes.length}
+            onChange={() => setSide(nodes, count < nodes.length)}
+          />
+          {name}
+        </label>
+        {nodes.slice(0, MAX_LISTED).map(renderNode)}
+      </div>
+    );
+  };
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     const yaml = partitionYaml(sides, names, duration.trim(), groups);
@@ -110,7 +87,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         {groups.length === 0 ? (
           <div className="partition-nodes">{ids.slice(0, MAX_LISTED).map(renderNode)}</div>
         ) : (
-          groups.map((group) => <GroupChoice key={group.name} {...{ group, first, setSide, renderNode }} />)
+          groups.map(renderGroup)
         )}
       </fieldset>
       <p className="partition-label" aria-live="polite">
@@ -136,7 +113,9 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         <button type="submit" className="primary" disabled={!isPartition(sides, isReplica)}>
           Inject
         </button>
-        <Dialog.Close type="button">Cancel</Dialog.Close>
+        <button type="button" onClick={endPartition}>
+          Cancel
+        </button>
       </p>
     </form>
   );

@@ -12,7 +12,6 @@ import {
   sidesOf,
   formatPartitionSides,
   type DrawnLine,
-  type Sides,
 } from "./partition-sides.ts";
 import { endPartition, usePartitioning } from "./partition-store.ts";
 import "./partition.css";
@@ -40,6 +39,8 @@ export function PartitionLine(props: Props): ReactNode {
   useEscape();
   const sides = line !== undefined && isLine(line) ? sidesOf(line, nodes, points) : undefined;
   const isReady = sides !== undefined && isPartition(sides, isReplica);
+  const ends = line && extendLine(line, width, height);
+  const wall = ends && `M${ends.from.x} ${ends.from.y}L${ends.to.x} ${ends.to.y}`;
   const pointOf = (event: PointerEvent): Point => {
     const box = background.current!.getBoundingClientRect();
     return { x: event.clientX - box.left, y: event.clientY - box.top };
@@ -68,8 +69,19 @@ export function PartitionLine(props: Props): ReactNode {
       onPointerCancel={() => setLine(undefined)}
     >
       <rect ref={background} className="partition-ground" width={width} height={height} />
-      {line !== undefined && <Wall line={extendLine(line, width, height)} isReady={isReady} />}
-      {sides !== undefined && <Marks sides={sides} points={points} radius={radius} />}
+      {isReady && <path d={wall} className="partition-wall" />}
+      {line !== undefined && <path d={wall} className="partition-line" />}
+      {sides?.map((side, index) =>
+        side.map((node) => (
+          <circle
+            key={node}
+            className={index === 0 ? "partition-side" : "partition-side other"}
+            cx={points[node]!.x}
+            cy={points[node]!.y}
+            r={radius + 7}
+          />
+        )),
+      )}
       <text className="mid tf tb halo" x={width / 2} y={height - 8}>
         {sides === undefined
           ? "Drag a line between the nodes to partition them. Esc cancels."
@@ -78,33 +90,6 @@ export function PartitionLine(props: Props): ReactNode {
             : "A partition needs replicas on both sides"}
       </text>
     </g>
-  );
-}
-
-function Wall({ line, isReady }: { readonly line: DrawnLine; readonly isReady: boolean }): ReactNode {
-  const { from, to } = line;
-  const ends = { x1: from.x, y1: from.y, x2: to.x, y2: to.y };
-  return (
-    <>
-      {isReady && <line {...ends} className="partition-wall" />}
-      <line {...ends} className="partition-line" />
-    </>
-  );
-}
-
-/** Draws a ring around each node, in the style of its side of the partition. */
-function Marks(props: { readonly sides: Sides } & Pick<Props, "points" | "radius">): ReactNode {
-  const { sides, points, radius } = props;
-  return sides.map((side, index) =>
-    side.map((node) => (
-      <circle
-        key={node}
-        className={index === 0 ? "partition-side" : "partition-side other"}
-        cx={points[node]!.x}
-        cy={points[node]!.y}
-        r={radius + 7}
-      />
-    )),
   );
 }
 

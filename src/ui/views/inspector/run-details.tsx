@@ -3,7 +3,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { openMap } from "../consistency-map/open-map.ts";
-import { Seed } from "../editor/on-demand.tsx";
+import { Seed } from "../editor/seed-field.tsx";
 
 /** Shows what identifies the run, how to reproduce it, and what it does not simulate. */
 export function RunDetails(): ReactNode {

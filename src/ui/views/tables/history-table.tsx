@@ -1,6 +1,6 @@
 import { CheckIcon, XIcon } from "lucide-react";
-import { useEffect, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
-import { pluralize, formatTime } from "../../../base/index.ts";
+import { useMemo, useState, type MouseEvent, type ReactNode } from "react";
+import { formatTime } from "../../../base/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
@@ -19,12 +19,9 @@ import { useSelection } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { operationFilter } from "./filters.ts";
-import { useMatches, type MatchResults } from "./use-matches.ts";
-import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
+import { useMatches } from "./use-matches.ts";
 import { OUTCOME_LABELS } from "../common/outcome-labels.ts";
-import "./tables.css";
-
-const ROW_HEIGHT = 28;
+import { TableSearch, VirtualTable } from "./virtual-table.tsx";
 
 /** Lists the client operations invoked so far with their outcomes, and highlights the witness of a violation. */
 export function HistoryTable(): ReactNode {
@@ -50,25 +47,33 @@ export function HistoryTable(): ReactNode {
     };
   }, [filter, all, outcomesAt]);
   const found = useMatches(isMatch, played);
+  const selected = useSelection(({ selection }) => (selection.kind === "operation" ? selection.index : -1));
+  const current = usePlayhead((state) => Operations.countUntil(all, state.event) - 1);
+  const witness = useWitness();
+  const shown = isMatch !== undefined ? -1 : selected >= 0 ? selected : current;
+  const renderRow = (row: number): ReactNode => {
+    const operation = all[found.at(row)];
+    if (operation === undefined) return null;
+    const { index } = operation;
+    const [isSelected, isWitness] = [index === selected, witness.has(index)];
+    return <HistoryRow key={index} event={seenEvent} {...{ operation, row, isSelected, isWitness }} />;
+  };
   return (
     <div className="table-view">
       <div className="table-tools actions">
-        <input
-          type="search"
-          value={search}
-          placeholder="c1 write x fail"
-          aria-label="Find operations"
-          onChange={(event) => setSearch(event.currentTarget.value)}
-        />
-        <output className="quiet">
-          {pluralize(found.count, "operation")} played{found.isComplete ? "" : ", searching…"}
-        </output>
+        <TableSearch noun="operation" example="c1 write x fail" found={found} onSearch={setSearch} />
         <Summary />
       </div>
       {played === 0 ? (
         <p className="table-empty">No client has invoked an operation yet.</p>
       ) : (
-        <Rows list={all} found={found} isFiltered={isMatch !== undefined} />
+        <VirtualTable label="History" count={found.count} {...{ shown, renderRow }}>
+          <th>client</th>
+          <th className="number">time (s)</th>
+          <th>operation</th>
+          <th>outcome</th>
+          <th className="number wide">latency</th>
+        </VirtualTable>
       )}
     </div>
   );
@@ -88,59 +93,6 @@ function Summary(): ReactNode {
       {check.label ?? check.name}: <CheckMark check={check} />
     </span>
   ));
-}
-
-interface RowsProps {
-  readonly list: readonly Operation[];
-  readonly found: MatchResults;
-  readonly isFiltered: boolean;
-}
-
-function Rows({ list, found, isFiltered }: RowsProps): ReactNode {
-  const scroller = useRef<HTMLDivElement>(null);
-  const { count, at } = found;
-  const { first, last, above, below } = useVirtualRows(scroller, count, ROW_HEIGHT);
-  const selected = useSelection(({ selection }) => (selection.kind === "operation" ? selection.index : -1));
-  const current = usePlayhead((state) => Operations.countUntil(list, state.event) - 1);
-  const seenEvent = useSeenEvent();
-  const witness = useWitness();
-  const shown = selected >= 0 ? selected : current;
-  useEffect(() => {
-    if (!isFiltered && scroller.current !== null && shown >= 0)
-      revealRow(scroller.current, Math.min(shown, count - 1), count, ROW_HEIGHT, ROW_HEIGHT);
-  }, [shown, count, isFiltered]);
-  return (
-    <div ref={scroller} className="table-scroll">
-      <table aria-label="History" aria-rowcount={count + 1}>
-        <thead>
-          <tr>
-            <th>client</th>
-            <th className="number">time (s)</th>
-            <th>operation</th>
-            <th>outcome</th>
-            <th className="number wide">latency</th>
-          </tr>
-        </thead>
-        <tbody>
-          {above > 0 && <tr aria-hidden="true" style={{ height: above }} />}
-          {Array.from({ length: last - first }, (_, index) => {
-            const operation = list[at(first + index)];
-            return operation === undefined ? null : (
-              <HistoryRow
-                key={operation.index}
-                operation={operation}
-                row={first + index}
-                event={seenEvent}
-                isSelected={operation.index === selected}
-                isWitness={witness.has(operation.index)}
-              />
-            );
-          })}
-          {below > 0 && <tr aria-hidden="true" style={{ height: below }} />}
-        </tbody>
-      </table>
-    </div>
-  );
 }
 
 interface RowProps {

@@ -76,18 +76,6 @@ export function scrollTopFor(
   return row + 1 > top + visibleCount ? (row + 1 - visibleCount) * px : undefined;
 }
 
-/** Scrolls a row into view if needed. */
-export function revealRow(
-  element: HTMLElement,
-  row: number,
-  count: number,
-  rowHeight: number,
-  topPx: number,
-): void {
-  const to = scrollTopFor(row, count, rowHeight, element, topPx);
-  if (to !== undefined) element.scrollTop = to;
-}
-
 /** Returns the scroll distance per row: the row height, or less if the list would exceed the maximum height. */
 function pxPerRow(count: number, height: number, rowHeight: number): number {
   if (count * rowHeight <= MAX_SCROLL_HEIGHT) return rowHeight;

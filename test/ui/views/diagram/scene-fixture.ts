@@ -4,9 +4,17 @@ import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { SvgContext } from "../../../../src/ui/views/image-export/svg-context.ts";
 
 /** A palette in which every color is its own name and every size is one pixel. */
-const palette = new Proxy({ line: 1, lane: 1, fade: 1 } as unknown as Palette, {
-  get: (sizes, name) => Reflect.get(sizes, name) ?? name,
-});
+const palette = new Proxy(
+  {
+    line: 1,
+    lane: 1,
+    fade: 1,
+    families: { append: "ink2", vote: "ink2", client: "ink2", other: "ink2" },
+  } as unknown as Palette,
+  {
+    get: (sizes, name) => Reflect.get(sizes, name) ?? name,
+  },
+);
 
 /**
  * Creates a fully played scene, 1,000 pixels wide, for the window from `fromUs` to `toUs`. Also returns a function that

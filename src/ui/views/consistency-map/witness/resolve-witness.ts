@@ -9,7 +9,7 @@ import type { WitnessBar, WitnessJoin } from "./witness-layout.ts";
 export interface ResolvedWitness {
   readonly operations: readonly Operation[];
   readonly relations: LevelWitness["relations"];
-  readonly pattern?: string;
+  readonly pattern?: string | undefined;
   /** Operation with the anomalous result. Undefined if no operation succeeded. */
   readonly culprit: Operation | undefined;
   readonly keys: number;
@@ -20,16 +20,11 @@ export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWi
   const operations = witness.operations.flatMap(
     ({ invokeEntry }) => data.operations.ofEntry(invokeEntry) ?? [],
   );
-  const { pattern } = witness;
+
   // Relations refer to operations by index, so drop them if any operation is missing.
   const relations = operations.length === witness.operations.length ? witness.relations : [];
-  return {
-    operations,
-    relations,
-    ...(pattern === undefined ? {} : { pattern }),
-    culprit: culpritOf(operations, relations),
-    keys: keysOf(operations).size,
-  };
+  const culprit = culpritOf(operations, relations);
+  return { operations, relations, pattern: witness.pattern, culprit, keys: keysOf(operations).size };
 }
 
 /**
@@ -52,13 +47,11 @@ function culpritOf(
 function keysOf(operations: readonly Operation[]): Set<string> {
   return new Set(
     operations.flatMap(({ f, key, input }) =>
-      f === "txn" && Array.isArray(input) ? input.map((step: unknown) => keyOfStep(step)) : [key],
+      f === "txn" && Array.isArray(input)
+        ? input.map((step: unknown) => (Array.isArray(step) ? String(step[1]) : ""))
+        : [key],
     ),
   );
-}
-
-function keyOfStep(step: unknown): string {
-  return Array.isArray(step) ? String(step[1]) : "";
 }
 
 /** Serializes the witness as a JSON Lines history for `lightcone check`. */
@@ -80,40 +73,23 @@ export function drawnPart({ operations, relations }: ResolvedWitness): {
   const shown = operations.slice(first);
   const reindexed = relations.map(({ from, to, kind }) => ({ from: from - first, to: to - first, kind }));
   const visible = reindexed.filter(({ from, to }) => from >= 0 && to >= 0);
-  const joins = dropImpliedRelations(visible, shown).map(({ from, to, kind }): WitnessJoin => {
-    const isBracket = kind === "real time";
-    const label = isBracket
-      ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
-      : formatRelation(kind);
-    return { from, to, label, isBracket };
-  });
+  // If A ends before B ends, and both end before C starts, then "B ended before C" implies "A ended before C".
+  const isImplied = ({ from, to, kind }: (typeof visible)[number]): boolean =>
+    kind === "real time" &&
+    visible.some(
+      (other) =>
+        other.kind === kind && other.to === to && shown[other.from]!.completeUs > shown[from]!.completeUs,
+    );
+  const joins = visible
+    .filter((relation) => !isImplied(relation))
+    .map(({ from, to, kind }): WitnessJoin => {
+      const isBracket = kind === "real time";
+      const label = isBracket
+        ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
+        : formatRelation(kind);
+      return { from, to, label, isBracket };
+    });
   return { shown, joins };
-}
-
-interface Related {
-  readonly from: number;
-  readonly to: number;
-  readonly kind: string;
-}
-
-/**
- * Removes redundant real-time ("ended before") edges from the drawing. For example, if A ends at 1 s, B ends at 2 s,
- * and C starts at 3 s, keeps B → C and drops A → C. A ended even earlier than B, so it clearly ended before C started.
- */
-function dropImpliedRelations(
-  relations: readonly Related[],
-  operations: readonly Operation[],
-): readonly Related[] {
-  return relations.filter(
-    ({ from, to, kind }) =>
-      kind !== "real time" ||
-      !relations.some(
-        (other) =>
-          other.kind === kind &&
-          other.to === to &&
-          operations[other.from]!.completeUs > operations[from]!.completeUs,
-      ),
-  );
 }
 
 export function barOf(operation: Operation, caller: string): WitnessBar {

@@ -1,6 +1,8 @@
 import type { Family } from "../../../shared/components/glyphs.ts";
 import { cachedDensity, type Density } from "../density.ts";
-import { columnUs, countInWindow, seenX, timeColumns, type Scene, type TimeColumns } from "../scene.ts";
+import { columnUs, seenX, timeColumns, visibleRecords, type Scene, type TimeColumns } from "../scene.ts";
+import { addCross } from "./strokes.ts";
+import { clamp } from "../../../../base/index.ts";
 
 /**
  * Up to this many visible trace records are drawn individually. Above it, the diagram fades into the density view,
@@ -16,7 +18,8 @@ const FULL_INTENSITY_COUNT = 256;
 
 /** Returns the opacity of the density view, in [0, 1]. It cross-fades with the individual lines as the user zooms. */
 export function densityOpacity(scene: Scene): number {
-  return Math.min(1, Math.max(0, (countInWindow(scene) - MAX_INDIVIDUAL_RECORDS) / MAX_INDIVIDUAL_RECORDS));
+  const [first, last] = visibleRecords(scene);
+  return clamp((last - first + 1) / MAX_INDIVIDUAL_RECORDS - 1, 0, 1);
 }
 
 /**
@@ -62,7 +65,7 @@ function drawFlows(scene: Scene, { density, edges, widthPx, fraction }: Columns,
   if (flow === undefined) return;
   const { context, palette, lanes } = scene;
   const count = edges.length - 1;
-  context.fillStyle = palette.flows[family] ?? palette.ink2;
+  context.fillStyle = palette.flows[family];
   for (const [counts, opacity] of [
     [flow.faded, fraction * palette.fade],
     [flow.bright, fraction],
@@ -140,7 +143,7 @@ function markLosses(scene: Scene, lost: Uint32Array, lane: number, edges: Float6
     const x = (edges[column]! + edges[column + 1]!) / 2;
     const next = nextLoss(lost, at, column + 1, Math.min(count, column + 8));
     const nextX = next < 0 ? Infinity : (edges[next]! + edges[next + 1]!) / 2;
-    if (Math.min(x - lastX, nextX - x) > CROSS * 2) cross(context, x, y);
+    if (Math.min(x - lastX, nextX - x) > CROSS * 2) addCross(context, x, y, CROSS);
     else {
       const half = Math.min(CROSS, 0.5 + Math.log2(1 + lost[at + column]!) / 2);
       context.moveTo(x, y - half);
@@ -153,13 +156,6 @@ function markLosses(scene: Scene, lost: Uint32Array, lane: number, edges: Float6
 function nextLoss(lost: Uint32Array, at: number, from: number, end: number): number {
   for (let column = from; column < end; column++) if (lost[at + column]! > 0) return column;
   return -1;
-}
-
-function cross(context: Scene["context"], x: number, y: number): void {
-  context.moveTo(x - CROSS, y - CROSS);
-  context.lineTo(x + CROSS, y + CROSS);
-  context.moveTo(x + CROSS, y - CROSS);
-  context.lineTo(x - CROSS, y + CROSS);
 }
 
 function pitchAt(scene: Scene, index: number): number {

@@ -1,7 +1,8 @@
 import { EventKind, isInstant, type FaultSpan } from "../../../../session/index.ts";
 import { wallHeights } from "../lanes.ts";
-import { seenX, type Scene } from "../scene.ts";
+import { visibleRecords, visibleSpan, type Scene } from "../scene.ts";
 import { densityOpacity } from "./draw-density.ts";
+import { strokeDashes, strokeLine } from "./strokes.ts";
 
 const WALL_HEIGHT = 10;
 /** With more faults than this, each gets a tick at the top edge instead of a full-height line. */
@@ -42,9 +43,8 @@ export function visibleFaults(scene: Scene): FaultSpan[] {
 }
 
 function drawWalls(scene: Scene, span: FaultSpan): void {
-  const { context, palette, plot } = scene;
-  const x0 = Math.max(plot.left, scene.x(span.startUs));
-  const x1 = Math.min(seenX(scene), scene.x(endOf(scene, span)));
+  const { context, palette } = scene;
+  const [x0, x1] = visibleSpan(scene, span.startUs, endOf(scene, span));
   if (x1 <= x0) return;
   for (const y of wallHeights(scene.lanes, span.groups ?? [])) {
     const top = Math.round(y - WALL_HEIGHT / 2);
@@ -60,8 +60,7 @@ function drawWalls(scene: Scene, span: FaultSpan): void {
 
 function drawBand(scene: Scene, span: FaultSpan): void {
   const { context, palette, plot } = scene;
-  const x0 = Math.max(plot.left, scene.x(span.startUs));
-  const x1 = Math.min(seenX(scene), scene.x(endOf(scene, span)));
+  const [x0, x1] = visibleSpan(scene, span.startUs, endOf(scene, span));
   if (x1 <= x0) return;
   const tops =
     span.nodes.length === 0
@@ -83,13 +82,9 @@ function drawBand(scene: Scene, span: FaultSpan): void {
 function drawStart(scene: Scene, x: number, kind: string, isCrowded: boolean): void {
   const { context, palette, plot } = scene;
   context.strokeStyle = kind === "operation" ? palette.ink3 : palette.fault;
-  context.lineWidth = 1;
-  context.setLineDash(isCrowded ? [] : [3, 3]);
-  context.beginPath();
-  context.moveTo(Math.round(x) + 0.5, plot.top - (isCrowded ? 3 : 0));
-  context.lineTo(Math.round(x) + 0.5, isCrowded ? plot.top + 3 : plot.bottom);
-  context.stroke();
-  context.setLineDash([]);
+  const at = Math.round(x) + 0.5;
+  if (isCrowded) strokeDashes(context, [], [at, plot.top - 3], [at, plot.top + 3]);
+  else strokeDashes(context, [3, 3], [at, plot.top], [at, plot.bottom]);
 }
 
 function endOf(scene: Scene, span: FaultSpan): number {
@@ -107,39 +102,21 @@ export function drawDisconnects(scene: Scene): void {
   if (opacity === 0) return;
   const { context, palette } = scene;
   const { columns } = scene.data;
-  const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
+  const [first, last] = visibleRecords(scene);
   context.globalAlpha = opacity;
   context.strokeStyle = palette.fault;
-  for (let record = columns.lastAt(scene.fromUs - 1) + 1; record <= last; record++) {
+  for (let record = first; record <= last; record++) {
     if (columns.kind[record] !== EventKind.disconnect) continue;
     const lane = scene.laneOf[columns.node[record]!];
     if (lane === undefined) continue;
     const x = scene.x(columns.timeUs[record]!);
     context.lineWidth = Math.max(2, palette.line);
-    context.beginPath();
-    context.moveTo(x, lane.y - 6);
-    context.lineTo(x, lane.y + 6);
-    context.stroke();
+    strokeLine(context, [x, lane.y - 6], [x, lane.y + 6]);
     scene.hits.push({ x, y: lane.y, event: record });
-    drawNotification(scene, record, x, lane.y);
+    const cause = columns.cause[record]!;
+    const peer = scene.laneOf[columns.peer[record]!];
+    if (peer !== undefined && cause < columns.length && columns.node[cause] !== columns.node[record])
+      strokeDashes(context, [1, 3], [scene.x(columns.timeUs[cause]!), peer.y], [x, lane.y]);
   }
   context.globalAlpha = 1;
-}
-
-function drawNotification(
-  { context, data: { columns }, laneOf, x }: Scene,
-  record: number,
-  x1: number,
-  y1: number,
-): void {
-  const cause = columns.cause[record]!;
-  const peer = laneOf[columns.peer[record]!];
-  if (peer === undefined || cause >= columns.length || columns.node[cause] === columns.node[record]) return;
-  context.lineWidth = 1;
-  context.setLineDash([1, 3]);
-  context.beginPath();
-  context.moveTo(x(columns.timeUs[cause]!), peer.y);
-  context.lineTo(x1, y1);
-  context.stroke();
-  context.setLineDash([]);
 }

@@ -6,6 +6,7 @@ import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "../lanes.ts";
 import { charsThatFit } from "../name-column.ts";
 import { font, stateLabelTime, type Scene } from "../scene.ts";
+import { strokeLine } from "./strokes.ts";
 
 /** Draws the time axis and its grid lines. */
 export function drawAxis(scene: Scene): void {
@@ -19,10 +20,7 @@ export function drawAxis(scene: Scene): void {
     const at = Math.round(x(tick)) + 0.5;
     if (at < plot.left + 4 || at > plot.right - 4) continue;
     context.strokeStyle = palette.hair;
-    context.beginPath();
-    context.moveTo(at, plot.top);
-    context.lineTo(at, plot.bottom);
-    context.stroke();
+    strokeLine(context, [at, plot.top], [at, plot.bottom]);
     context.fillStyle = palette.ink3;
     context.fillText(axisText(tick, digits) + unit, at, plot.bottom + scene.textSize + 3);
     unit = "";
@@ -123,33 +121,31 @@ function drawGroupNames(scene: Scene, maxChars: number): void {
 
 /** Draws labels above the plot as space allows. The playhead takes priority, then the selection, then faults. */
 export function drawTimeLabels(scene: Scene): void {
-  const { palette, plot, data } = scene;
+  const { context, palette, plot, data, difference } = scene;
   const taken: [number, number][] = [];
   drawEndTime(scene, taken);
-  const nowX = scene.x(scene.nowUs);
-  if (nowX >= plot.left - 1 && nowX <= plot.right + 1) {
-    putLabel(scene, taken, `now ${formatSeconds(scene.nowUs)}`, nowX, palette.ink, true);
-  }
-  if (scene.selected >= 0) {
-    const atUs = data.columns.timeUs[scene.selected]!;
-    putLabel(scene, taken, `selected ${formatSeconds(atUs)}`, scene.x(atUs), palette.accent, true);
-  }
-  const { difference } = scene;
-  if (difference !== undefined && difference.atUs <= scene.seenUs)
-    putLabel(
-      scene,
-      taken,
-      `diverges ${formatSeconds(difference.atUs)}`,
-      scene.x(difference.atUs),
-      palette.ink2,
-      true,
+  const label = (name: string, atUs: number, color: string, isBold = true): void => {
+    const x = scene.x(atUs);
+    if (x < plot.left - 1 || x > plot.right + 1) return;
+    const text = scene.isPhone && !isBold ? name : `${name} ${formatSeconds(atUs)}`;
+    context.font = font(scene, isBold);
+    const { width } = context.measureText(text);
+    const left = Math.min(
+      Math.max(plot.left, x - width / 2),
+      plot.right + (scene.isPhone ? 60 : 110) - width,
     );
-  for (const span of visibleFaults(scene)) {
-    const x = scene.x(span.startUs);
-    const text = scene.isPhone ? span.kind : `${span.kind} ${formatSeconds(span.startUs)}`;
-    if (x >= plot.left)
-      putLabel(scene, taken, text, x, span.kind === "operation" ? palette.ink2 : palette.faultInk, false);
-  }
+    if (taken.some(([from, to]) => left < to + 10 && left + width > from - 10)) return;
+    taken.push([left, left + width]);
+    context.textAlign = "left";
+    context.fillStyle = color;
+    context.fillText(text, left, plot.top - 7);
+  };
+  label("now", scene.nowUs, palette.ink);
+  if (scene.selected >= 0) label("selected", data.columns.timeUs[scene.selected]!, palette.accent);
+  if (difference !== undefined && difference.atUs <= scene.seenUs)
+    label("diverges", difference.atUs, palette.ink2);
+  for (const { kind, startUs } of visibleFaults(scene))
+    label(kind, startUs, kind === "operation" ? palette.ink2 : palette.faultInk, false);
 }
 
 /** Draws the time that the state labels on the right refer to, if it is not the playhead's time. */
@@ -164,27 +160,6 @@ function drawEndTime(scene: Scene, taken: [number, number][]): void {
   context.fillStyle = palette.ink3;
   context.fillText(text, left, plot.top - 7);
   taken.push([left, left + context.measureText(text).width]);
-}
-
-function putLabel(
-  scene: Scene,
-  taken: [number, number][],
-  text: string,
-  x: number,
-  color: string,
-  isBold: boolean,
-): void {
-  const { context, plot } = scene;
-  context.font = font(scene, isBold);
-  const width = context.measureText(text).width;
-  const canvas = plot.right + (scene.isPhone ? 60 : 110);
-  const left = Math.min(Math.max(plot.left, x - width / 2), canvas - width);
-  if (x < plot.left - 1 || x > plot.right + 1) return;
-  if (taken.some(([from, to]) => left < to + 10 && left + width > from - 10)) return;
-  taken.push([left, left + width]);
-  context.textAlign = "left";
-  context.fillStyle = color;
-  context.fillText(text, left, plot.top - 7);
 }
 
 /** Width available for a node's role label to the right of the plot, in ems. */

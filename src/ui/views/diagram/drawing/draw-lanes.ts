@@ -1,8 +1,9 @@
 import { styleOfRole } from "../../common/role-style.ts";
 import type { NodePhase } from "../../../../session/index.ts";
 import type { Lane } from "../lanes.ts";
-import { font, seenX, type Scene } from "../scene.ts";
-import { clamp, countLeading } from "../../../../base/index.ts";
+import { font, visibleSpan, type Scene } from "../scene.ts";
+import { countLeading } from "../../../../base/index.ts";
+import { strokeLine } from "./strokes.ts";
 
 /**
  * Draws lanes by role: thick for leaders, hatched for candidates, and thin for others. Stopped nodes are hatched in the
@@ -12,35 +13,13 @@ export function drawLanes(scene: Scene): void {
   const { context, palette, plot } = scene;
   context.lineWidth = 1;
   context.strokeStyle = palette.hair;
-  for (const { y } of scene.lanes) line(context, plot.left, plot.right, y);
+  for (const { y } of scene.lanes) strokeLine(context, [plot.left, y], [plot.right, y]);
   for (const lane of scene.lanes) {
     if (lane.isClient) continue;
     drawTerms(scene, lane);
-    drawPhases(scene, lane);
+    for (const { phase, startUs, endUs } of visiblePhases(scene, lane.node))
+      drawInCone(scene, lane, [startUs, endUs], 1, (x0, x1) => strokeLane(scene, lane, phase, x0, x1));
   }
-}
-
-function drawPhases(scene: Scene, lane: Lane): void {
-  for (const { phase, startUs, endUs } of visiblePhases(scene, lane.node))
-    drawPhase(scene, lane, phase, startUs, endUs);
-}
-
-function drawPhase(
-  scene: Scene,
-  lane: Lane,
-  phase: NodePhase | undefined,
-  fromUs: number,
-  toUs: number,
-): void {
-  const { context } = scene;
-  for (const [startUs, endUs, isFaded] of coneParts(scene, lane.node, fromUs, toUs)) {
-    const x0 = Math.max(scene.plot.left, scene.x(startUs));
-    const x1 = Math.min(seenX(scene), scene.x(endUs));
-    if (x1 <= x0) continue;
-    context.globalAlpha = isFaded ? scene.palette.fade : 1;
-    strokeLane(scene, lane, phase, x0, x1);
-  }
-  context.globalAlpha = 1;
 }
 
 function strokeLane(scene: Scene, lane: Lane, phase: NodePhase | undefined, x0: number, x1: number): void {
@@ -71,15 +50,8 @@ function strokeLane(scene: Scene, lane: Lane, phase: NodePhase | undefined, x0: 
   } else {
     context.lineWidth = Math.min(palette.line, pitch * 0.3);
     context.strokeStyle = palette.follower;
-    line(context, x0, x1, y);
+    strokeLine(context, [x0, y], [x1, y]);
   }
-}
-
-function line(context: CanvasRenderingContext2D, x0: number, x1: number, y: number): void {
-  context.beginPath();
-  context.moveTo(x0, y);
-  context.lineTo(x1, y);
-  context.stroke();
 }
 
 const HEIGHT = 2;
@@ -95,34 +67,23 @@ const MIN_NUMBERED_LANE_HEIGHT = 30;
  */
 function drawTerms(scene: Scene, lane: Lane): void {
   if (lane.height < MIN_LANE_HEIGHT) return;
-  const { palette, plot } = scene;
+  const { context, palette } = scene;
   const top = Math.round(lane.y + Math.min(palette.lane, lane.height * 0.75) / 2) + 1;
-  const limit = seenX(scene);
+
   let numberEndX = -Infinity;
   for (const { term, startUs, endUs } of visibleTerms(scene, lane)) {
     if (term <= 0) continue;
-    for (const [fromUs, toUs, isFaded] of coneParts(scene, lane.node, startUs, endUs)) {
-      const [from, to] = [Math.max(plot.left, scene.x(fromUs)), Math.min(limit, scene.x(toUs))];
-      scene.context.globalAlpha = OPACITY * (isFaded ? palette.fade : 1);
-      if (to > from) drawStrip(scene, term, from, to, top);
-    }
-    scene.context.globalAlpha = 1;
-    const [x0, x1] = [Math.max(plot.left, scene.x(startUs)), Math.min(limit, scene.x(endUs))];
+    context.fillStyle = palette.terms[(term - 1) % palette.terms.length]!;
+    drawInCone(scene, lane, [startUs, endUs], OPACITY, (from, to) =>
+      context.fillRect(from, top, to - from, HEIGHT),
+    );
+    const [x0, x1] = visibleSpan(scene, startUs, endUs);
     if (x1 <= x0) continue;
-    drawNotch(scene, x0, top);
+    context.fillStyle = palette.ink3;
+    context.fillRect(Math.round(x0), top, 1, HEIGHT + 2);
     if (lane.height >= MIN_NUMBERED_LANE_HEIGHT && x0 > numberEndX)
       numberEndX = drawTermNumber(scene, term, x0, x1, top);
   }
-}
-
-function drawStrip({ context, palette }: Scene, term: number, x0: number, x1: number, top: number): void {
-  context.fillStyle = palette.terms[(term - 1) % palette.terms.length]!;
-  context.fillRect(x0, top, x1 - x0, HEIGHT);
-}
-
-function drawNotch({ context, palette }: Scene, x: number, top: number): void {
-  context.fillStyle = palette.ink3;
-  context.fillRect(Math.round(x), top, 1, HEIGHT + 2);
 }
 
 /**
@@ -193,21 +154,28 @@ function phaseIndexAt(phases: readonly NodePhase[], us: number): number {
 }
 
 /**
- * Splits the time range from `fromUs` to `toUs` on a node's lane into `[startUs, endUs, isFaded]` parts. If an event is
- * selected, the parts are its causal past, the time concurrent with it, and its causal future. Only the concurrent part
- * is faded.
+ * Draws a time range of a lane. If an event is selected, the range is drawn in three parts: the event's causal past, the
+ * time concurrent with it, which is faded, and its causal future.
  */
-function coneParts(scene: Scene, node: number, fromUs: number, toUs: number): [number, number, boolean][] {
-  const { cone, data } = scene;
-  if (cone === undefined) return [[fromUs, toUs, false]];
-  const past = cone.past[node] ?? -1;
-  const future = cone.future[node] ?? Infinity;
-  const pastUs = past < 0 ? -Infinity : data.columns.timeUs[past]!;
-  const futureUs = future === Infinity || future > scene.seenEvent ? Infinity : data.columns.timeUs[future]!;
-  const cuts = [fromUs, clamp(pastUs, fromUs, toUs), clamp(futureUs, fromUs, toUs), toUs] as const;
-  return [
-    [cuts[0], cuts[1], false],
-    [cuts[1], cuts[2], true],
-    [cuts[2], cuts[3], false],
-  ];
+function drawInCone(
+  scene: Scene,
+  { node }: Lane,
+  [fromUs, toUs]: readonly [number, number],
+  opacity: number,
+  draw: (x0: number, x1: number) => void,
+): void {
+  const { context, palette, cone, data } = scene;
+  const part = (startUs: number, endUs: number, alpha: number): void => {
+    const [x0, x1] = visibleSpan(scene, Math.max(fromUs, startUs), Math.min(toUs, endUs));
+    context.globalAlpha = alpha;
+    if (x1 > x0) draw(x0, x1);
+    context.globalAlpha = 1;
+  };
+  if (cone === undefined) return part(fromUs, toUs, opacity);
+  const [past, future] = [cone.past[node] ?? -1, cone.future[node] ?? Infinity];
+  const pastUs = past < 0 ? fromUs : data.columns.timeUs[past]!;
+  const futureUs = future > scene.seenEvent ? toUs : data.columns.timeUs[future]!;
+  part(fromUs, pastUs, opacity);
+  part(pastUs, futureUs, opacity * palette.fade);
+  part(futureUs, toUs, opacity);
 }

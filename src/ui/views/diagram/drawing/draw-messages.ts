@@ -1,4 +1,4 @@
-import type { Family } from "../../../shared/components/glyphs.ts";
+import type { Family, Point } from "../../../shared/components/glyphs.ts";
 import {
   flightOf,
   flightsAt,
@@ -10,7 +10,8 @@ import {
 } from "../../../../session/index.ts";
 import { densityOpacity } from "./draw-density.ts";
 import { wallHeights } from "../lanes.ts";
-import { seenX, type Scene } from "../scene.ts";
+import { seenX, visibleRecords, type Scene } from "../scene.ts";
+import { addCross } from "./strokes.ts";
 
 /**
  * Limit on how many of the messages still in flight at the window's right edge are drawn. The most recently sent
@@ -39,9 +40,9 @@ export function drawMessages(scene: Scene): void {
   const opacity = 1 - densityOpacity(scene);
   if (opacity === 0) return;
   const { columns } = scene.data;
-  const first = columns.lastAt(scene.fromUs - 1) + 1;
-  const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
-  const flights = flightsBeyond(scene, last);
+  const [first, last] = visibleRecords(scene);
+  // Start with the messages that are still in flight at the window's right edge or at the end of the played range.
+  const flights = [...flightsAt(scene.data, last, MAX_IN_FLIGHT).newest];
   for (let record = last; record >= first; record--) {
     if (isMessage(columns.kind[record]!)) flights.push(flightOf(columns, record));
   }
@@ -51,11 +52,6 @@ export function drawMessages(scene: Scene): void {
     for (const flight of flights.slice(start, start + BATCH_SIZE)) addFlight(scene, batches, flight, drawn);
     for (const [key, batch] of batches) strokeBatch(scene, key, batch, opacity);
   }
-}
-
-/** Returns the messages still in flight at the window's right edge or at the end of the played range. */
-function flightsBeyond(scene: Scene, last: number): Flight[] {
-  return [...flightsAt(scene.data, last, MAX_IN_FLIGHT).newest];
 }
 
 /**
@@ -87,18 +83,14 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
   const lineKey = `${style} ${tag.reply} ${isDropped} ${pixels}`;
   if (drawn.has(lineKey)) return;
   drawn.add(lineKey);
-  const batch = batchOf(scene, batches, style);
+  const path = scene.newPath ?? ((): Path2D => new Path2D());
+  const batch = batches.get(style) ?? { lines: path(), filled: path(), hollow: path(), crosses: path() };
+  batches.set(style, batch);
   batch.lines.moveTo(start.x, start.y);
   batch.lines.lineTo(stop.x, stop.y);
-  if (isDropped) addCross(batch.crosses, stop.x, stop.y);
-  else
-    addGlyph(
-      tag.reply ? batch.hollow : batch.filled,
-      tag.family,
-      stop.x,
-      stop.y,
-      head === undefined ? glyphRadius(scene) : glyphRadius(scene) + 0.75,
-    );
+  const radius = glyphRadius(scene) + (head === undefined ? 0 : 0.75);
+  if (isDropped) addCross(batch.crosses, stop.x, stop.y, 3);
+  else addGlyph(tag.reply ? batch.hollow : batch.filled, tag.family, stop, radius);
 }
 
 /** Common period of all dash patterns, in pixels. */
@@ -114,11 +106,6 @@ export function clipLineStart(left: number, from: Point, to: Point): Point {
   const hidden = Math.min(length, (length * (left - from.x)) / (to.x - from.x));
   const fraction = (Math.floor(hidden / DASH_PERIOD) * DASH_PERIOD) / length;
   return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
-}
-
-interface Point {
-  readonly x: number;
-  readonly y: number;
 }
 
 /**
@@ -174,8 +161,8 @@ function wallsOf(scene: Scene): readonly Wall[] {
 
 function strokeBatch(scene: Scene, key: string, batch: Batch, opacity: number): void {
   const { context, palette } = scene;
-  const [family = "other", faded] = key.split(" ");
-  const color = palette.families[family] ?? palette.ink2;
+  const [family, faded] = key.split(" ");
+  const color = palette.families[family as Family];
   context.globalAlpha = opacity * (faded === "faded" ? palette.fade : 1);
   context.lineWidth = palette.line;
   context.strokeStyle = color;
@@ -197,7 +184,7 @@ function glyphRadius(scene: Scene): number {
   return Math.max(3, scene.palette.line * 1.6) + (scene.isPhone ? 0.5 : 0.4);
 }
 
-function addGlyph(path: Path2D, family: Family, x: number, y: number, radius: number): void {
+function addGlyph(path: Path2D, family: Family, { x, y }: Point, radius: number): void {
   if (family === "vote") {
     const r = radius * 1.3;
     path.moveTo(x, y - r);
@@ -212,24 +199,8 @@ function addGlyph(path: Path2D, family: Family, x: number, y: number, radius: nu
   }
 }
 
-function addCross(path: Path2D, x: number, y: number): void {
-  path.moveTo(x - 3, y - 3);
-  path.lineTo(x + 3, y + 3);
-  path.moveTo(x + 3, y - 3);
-  path.lineTo(x - 3, y + 3);
-}
-
 /** Returns the point on a message's line at the given `x`. */
 function clip(x0: number, y0: number, x1: number, y1: number, x: number): { x: number; y: number } {
   const fraction = x1 === x0 ? 1 : Math.max(0, (x - x0) / (x1 - x0));
   return { x: x0 + (x1 - x0) * fraction, y: y0 + (y1 - y0) * fraction };
-}
-
-function batchOf(scene: Scene, batches: Map<string, Batch>, key: string): Batch {
-  const cached = batches.get(key);
-  if (cached !== undefined) return cached;
-  const path = scene.newPath ?? ((): Path2D => new Path2D());
-  const batch = { lines: path(), filled: path(), hollow: path(), crosses: path() };
-  batches.set(key, batch);
-  return batch;
 }

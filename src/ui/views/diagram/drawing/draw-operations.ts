@@ -7,7 +7,8 @@ import {
   type Outcome,
 } from "../../../../session/index.ts";
 import type { Lane } from "../lanes.ts";
-import { font, seenX, type Scene } from "../scene.ts";
+import { font, visibleSpan, type Scene } from "../scene.ts";
+import { addCross, strokeLine } from "./strokes.ts";
 
 const HEIGHT = 9;
 /** Padding, in pixels, between an operation's bar and the outline that marks it as part of a violation's witness. */
@@ -54,10 +55,7 @@ function firstVisibleIndex(scene: Scene, list: readonly Operation[], end: number
 /** Returns the x coordinates of a bar's ends, clamped to the plot. */
 function endsOf(scene: Scene, operation: Operation): readonly [x0: number, x1: number] {
   const isOpen = outcomeAt(operation, scene.seenEvent) === "open";
-  return [
-    Math.max(scene.plot.left, scene.x(operation.invokeUs)),
-    Math.min(seenX(scene), isOpen ? Infinity : scene.x(operation.completeUs)),
-  ];
+  return visibleSpan(scene, operation.invokeUs, isOpen ? scene.seenUs : operation.completeUs);
 }
 
 function drawOperation(
@@ -132,12 +130,9 @@ function strokeBar(scene: Scene, x0: number, x1: number, y: number, outcome: Out
   if (outcome === "ok") {
     context.fillStyle = palette.ok;
     context.fillRect(x0, top, Math.max(1.5, x1 - x0), HEIGHT);
-    if (x1 - x0 > 14)
-      mark(scene, x1 - 7, y, palette.paper, [
-        [-3, 0],
-        [-1, 2],
-        [3, -3],
-      ]);
+    context.strokeStyle = palette.paper;
+    context.lineWidth = 1.5;
+    if (x1 - x0 > 14) strokeLine(context, [x1 - 10, y], [x1 - 8, y + 2], [x1 - 4, y - 3]);
     return;
   }
   context.fillStyle = palette.paper;
@@ -153,14 +148,10 @@ function strokeBar(scene: Scene, x0: number, x1: number, y: number, outcome: Out
   context.stroke();
   context.setLineDash([]);
   if (outcome === "fail" && x1 - x0 > 12) {
-    mark(scene, x1 - 7, y, palette.fail, [
-      [-2.5, -2.5],
-      [2.5, 2.5],
-    ]);
-    mark(scene, x1 - 7, y, palette.fail, [
-      [-2.5, 2.5],
-      [2.5, -2.5],
-    ]);
+    context.lineWidth = 1.5;
+    context.beginPath();
+    addCross(context, x1 - 7, y, 2.5);
+    context.stroke();
   }
   if (outcome === "info" && x1 - x0 > 12) {
     context.fillStyle = palette.info;
@@ -179,21 +170,4 @@ function ringBar({ context, palette }: Scene, x0: number, x1: number, y: number)
   context.lineWidth = 2;
   context.setLineDash([]);
   context.strokeRect(x0 - RING, y - HEIGHT / 2 - RING, Math.max(1.5, x1 - x0) + 2 * RING, HEIGHT + 2 * RING);
-}
-
-function mark(
-  scene: Scene,
-  x: number,
-  y: number,
-  color: string,
-  points: readonly (readonly [number, number])[],
-): void {
-  const { context } = scene;
-  context.strokeStyle = color;
-  context.lineWidth = 1.5;
-  context.beginPath();
-  points.forEach(([dx, dy], index) =>
-    index === 0 ? context.moveTo(x + dx, y + dy) : context.lineTo(x + dx, y + dy),
-  );
-  context.stroke();
 }

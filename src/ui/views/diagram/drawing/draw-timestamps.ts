@@ -1,7 +1,7 @@
 import { isDrop } from "../../../../session/index.ts";
 import { densityOpacity } from "./draw-density.ts";
 import type { Lane } from "../lanes.ts";
-import { font, type Scene } from "../scene.ts";
+import { font, visibleRecords, type Scene } from "../scene.ts";
 
 /** With more visible events than this, only the selected event is labeled. */
 const MAX_EVENTS = 600;
@@ -55,8 +55,7 @@ function drawSelected(scene: Scene): LabelExtent | undefined {
 function drawOthers(scene: Scene, selected: LabelExtent | undefined): boolean {
   const { data, plot } = scene;
   const { columns } = data;
-  const first = columns.lastAt(scene.fromUs - 1) + 1;
-  const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
+  const [first, last] = visibleRecords(scene);
   if (last - first > MAX_EVENTS) return true;
   const ends = new Map<number, number>();
   const endMs = performance.now() + BUDGET_MS;

@@ -5,7 +5,8 @@ import { drawLanes } from "./draw-lanes.ts";
 import { drawMessages } from "./draw-messages.ts";
 import { drawOperations } from "./draw-operations.ts";
 import { drawTimestamps } from "./draw-timestamps.ts";
-import { font, seenX, type Scene } from "../scene.ts";
+import { font, seenX, visibleRecords, type Scene } from "../scene.ts";
+import { strokeDashes, strokeLine } from "./strokes.ts";
 
 /**
  * Draws the whole diagram, back to front. The cost depends on the number of pixels, not on the length of the run.
@@ -38,7 +39,8 @@ export function drawDiagram(scene: Scene, width: number, height: number): boolea
   const isFinished = drawTimestamps(scene);
   drawUnplayed(scene);
   drawMatches(scene);
-  drawSelection(scene);
+  ring(scene, scene.hovered, 1.5);
+  ring(scene, scene.selected, 2.5);
   drawPlayhead(scene);
   context.restore();
   drawLaneNames(scene);
@@ -60,8 +62,7 @@ function drawScrollBar({ context, palette, plot, overflow }: Scene): void {
 function addTimerHitTargets(scene: Scene): void {
   if (densityOpacity(scene) === 1) return;
   const { columns } = scene.data;
-  const first = columns.lastAt(scene.fromUs - 1) + 1;
-  const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
+  const [first, last] = visibleRecords(scene);
   for (let record = first; record <= last; record++) {
     const lane = scene.laneOf[columns.node[record]!];
     const isPoint = columns.peer[record] === columns.node[record];
@@ -93,11 +94,6 @@ function drawNotPlayed(scene: Scene): void {
   context.fillText("not played yet", x, plot.bottom - 6);
 }
 
-function drawSelection(scene: Scene): void {
-  ring(scene, scene.hovered, 1.5);
-  ring(scene, scene.selected, 2.5);
-}
-
 function ring(scene: Scene, event: number, width: number): void {
   const { context, palette, data, plot } = scene;
   if (event < 0 || event >= data.columns.length) return;
@@ -106,15 +102,7 @@ function ring(scene: Scene, event: number, width: number): void {
   const y = target?.y ?? scene.laneOf[data.columns.node[event]!]?.y;
   if (x < plot.left || x > plot.right || y === undefined) return;
   context.strokeStyle = palette.accent;
-  if (width > 2) {
-    context.lineWidth = 1;
-    context.setLineDash([1, 3]);
-    context.beginPath();
-    context.moveTo(x, plot.top);
-    context.lineTo(x, plot.bottom);
-    context.stroke();
-    context.setLineDash([]);
-  }
+  if (width > 2) strokeDashes(context, [1, 3], [x, plot.top], [x, plot.bottom]);
   context.lineWidth = width;
   context.beginPath();
   context.arc(target?.x ?? x, y, 9, 0, 2 * Math.PI);
@@ -127,10 +115,7 @@ function drawPlayhead(scene: Scene): void {
   if (x < plot.left - 1 || x > plot.right + 1) return;
   context.strokeStyle = palette.ink;
   context.lineWidth = palette.line;
-  context.beginPath();
-  context.moveTo(x, plot.top);
-  context.lineTo(x, plot.bottom);
-  context.stroke();
+  strokeLine(context, [x, plot.top], [x, plot.bottom]);
 }
 
 const HEIGHT = 5;
@@ -167,26 +152,15 @@ function drawDifference(scene: Scene): void {
   context.strokeStyle = palette.runB;
   context.lineWidth = 1;
   const x = Math.round(scene.x(difference.atUs));
-  if (x >= plot.left && x <= plot.right) for (const side of [-1.5, 1.5]) vertical(scene, x + side);
+  if (x >= plot.left && x <= plot.right)
+    for (const at of [x - 1.5, x + 1.5]) strokeLine(context, [at, plot.top], [at, plot.bottom]);
   for (const { node, y, height } of scene.lanes) {
     const from = Math.max(plot.left, scene.x(difference.lanesFromUs[node] ?? Infinity));
     const to = seenX(scene);
     if (from >= to) continue;
     const top = Math.round(y + Math.min(LINE_OFFSET, height * 0.3)) + 0.5;
-    for (const line of [top, top + LINE_GAP]) {
-      context.beginPath();
-      context.moveTo(from, line);
-      context.lineTo(to, line);
-      context.stroke();
-    }
+    for (const line of [top, top + LINE_GAP]) strokeLine(context, [from, line], [to, line]);
   }
-}
-
-function vertical({ context, plot }: Scene, x: number): void {
-  context.beginPath();
-  context.moveTo(x, plot.top);
-  context.lineTo(x, plot.bottom);
-  context.stroke();
 }
 
 /**

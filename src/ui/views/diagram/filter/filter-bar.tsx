@@ -1,5 +1,5 @@
 import type { KeyboardEvent, ReactNode } from "react";
-import { Popover } from "radix-ui";
+
 import { formatInteger } from "../../../shared/format/time.ts";
 import { useRetry } from "../../../shared/browser/use-retry.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
@@ -12,14 +12,13 @@ import {
   type DiagramFilter,
 } from "../../../run/state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";
-import { pause, seekEvent } from "../../../run/state/player.ts";
+import { goToEvent } from "../../../run/state/player.ts";
 import { runNow, useRun } from "../../../run/state/run-store.ts";
-import { select } from "../../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../../run/state/use-seen-event.ts";
 import { useLaneWindow } from "../lanes.ts";
 import { currentSearch } from "./search.ts";
-import type { TagInfo } from "../../../../session/index.ts";
-import { glyphPath } from "../../../shared/components/glyphs.ts";
+import { Glyph } from "../cone-line.tsx";
+import { Popover } from "../../../shared/components/popover.tsx";
 import "./filter-bar.css";
 
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
@@ -94,13 +93,8 @@ function goToMatch(direction: 1 | -1): void {
   if (search === undefined) return;
   const { event, seenEvent } = playheadNow();
   const found = direction > 0 ? search.next(event + 1, seenEvent + 1) : search.previous(event);
-  if (found < 0) {
-    announce(direction > 0 ? "No later match" : "No earlier match");
-    return;
-  }
-  pause();
-  seekEvent(found);
-  select({ kind: "event", event: found });
+  if (found < 0) return announce(direction > 0 ? "No later match" : "No earlier match");
+  goToEvent(found);
   announce(formatEventLabel(info, data, found));
 }
 
@@ -204,7 +198,7 @@ function MessageFilter(): ReactNode {
 }
 
 /** Menu for hiding nodes or collapsing their lanes. */
-export function NodeFilter(): ReactNode {
+function NodeFilter(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes ?? NONE);
   const hiddenNodes = useFilter((state) => state.hiddenNodes);
   const thinNodes = useFilter((state) => state.thinNodes);
@@ -248,38 +242,29 @@ interface MenuProps {
 
 /** Popover menu whose button shows the number of hidden items. */
 function Menu({ label, hidden, onShowAll, children }: MenuProps): ReactNode {
-  return (
-    <Popover.Root>
-      <Popover.Trigger className="small filter-menu-button">
-        {label}
-        {hidden > 0 && (
-          <span className="filter-hidden">
-            − {hidden}
-            <span className="visually-hidden"> hidden</span>
-          </span>
-        )}
-      </Popover.Trigger>
-      <Popover.Portal>
-        <Popover.Content
-          className="popover"
-          align="end"
-          sideOffset={4}
-          aria-label={`${label} in the diagram`}
-        >
-          {children}
-          <button type="button" className="textual xs" onClick={onShowAll}>
-            Show all
-          </button>
-        </Popover.Content>
-      </Popover.Portal>
-    </Popover.Root>
+  const count = hidden > 0 && (
+    <span className="filter-hidden">
+      {" "}
+      − {hidden}
+      <span className="visually-hidden"> hidden</span>
+    </span>
   );
-}
-
-function Glyph({ tag }: { readonly tag: TagInfo }): ReactNode {
   return (
-    <svg className={`message ${tag.family}`} viewBox="-6 -6 12 12" width="12" height="12" aria-hidden="true">
-      <path className={`glyph ${tag.reply ? "reply" : ""}`} d={glyphPath(tag.family, 3.8)} />
-    </svg>
+    <Popover
+      trigger={
+        <span>
+          {label}
+          {count}
+        </span>
+      }
+      triggerClass="small"
+      align="end"
+      label={`${label} in the diagram`}
+    >
+      {children}
+      <button type="button" className="textual xs" onClick={onShowAll}>
+        Show all
+      </button>
+    </Popover>
   );
 }

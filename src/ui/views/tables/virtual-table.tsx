@@ -1,0 +1,69 @@
+import { useEffect, useRef, type KeyboardEventHandler, type ReactNode } from "react";
+import { pluralize } from "../../../base/index.ts";
+import type { MatchResults } from "./use-matches.ts";
+import { scrollTopFor, useVirtualRows } from "./use-virtual-rows.ts";
+import "./tables.css";
+
+const ROW_HEIGHT = 28;
+
+interface SearchProps {
+  /** What a row is, in the singular. */
+  readonly noun: string;
+  readonly example: string;
+  readonly found: MatchResults;
+  readonly onSearch: (text: string) => void;
+}
+
+export function TableSearch({ noun, example, found, onSearch }: SearchProps): ReactNode {
+  return (
+    <>
+      <input
+        type="search"
+        placeholder={example}
+        aria-label={`Find ${noun}s`}
+        onChange={(event) => onSearch(event.currentTarget.value)}
+      />
+      <output className="quiet">
+        {pluralize(found.count, noun)} played{found.isComplete ? "" : ", searching…"}
+      </output>
+    </>
+  );
+}
+
+interface Props {
+  readonly label: string;
+  readonly count: number;
+  /** The row to keep in view, or -1 for none. */
+  readonly shown: number;
+  readonly renderRow: (row: number) => ReactNode;
+  readonly onKeyDown?: KeyboardEventHandler;
+  /** The header cells. */
+  readonly children: ReactNode;
+}
+
+/** A table that renders only the rows in view. */
+export function VirtualTable({ label, count, shown, renderRow, onKeyDown, children }: Props): ReactNode {
+  const scroller = useRef<HTMLDivElement>(null);
+  const { first, last, above, below } = useVirtualRows(scroller, count, ROW_HEIGHT);
+  useEffect(() => {
+    if (shown < 0) return;
+    const to = scrollTopFor(Math.min(shown, count - 1), count, ROW_HEIGHT, scroller.current!, ROW_HEIGHT);
+    if (to !== undefined) scroller.current!.scrollTop = to;
+  }, [shown, count]);
+  return (
+    // The scroll container handles the arrow keys, which move the selection.
+    // oxlint-disable-next-line jsx-a11y/no-static-element-interactions
+    <div ref={scroller} className="table-scroll" onKeyDown={onKeyDown}>
+      <table aria-label={label} aria-rowcount={count + 1}>
+        <thead>
+          <tr>{children}</tr>
+        </thead>
+        <tbody>
+          {above > 0 && <tr aria-hidden="true" style={{ height: above }} />}
+          {Array.from({ length: last - first }, (_, index) => renderRow(first + index))}
+          {below > 0 && <tr aria-hidden="true" style={{ height: below }} />}
+        </tbody>
+      </table>
+    </div>
+  );
+}
