@@ -12,6 +12,7 @@ export { divergeUs } from "./run/diverge.ts";
 export { ENGINE } from "./engine.ts";
 export { parseStateCondition, type StateCondition } from "./validate/state-condition.ts";
 export { toOperation } from "./compile/fault-plan.ts";
+export { parseSettingValue } from "./settings/setting-value.ts";
 export { formatFlowYaml } from "./edit/flow-text.ts";
 export { dataOf, editData } from "./edit/edit-data.ts";
 export { addNode, resetNodePositions, setNodePosition, removeNode } from "./edit/edit-cluster.ts";

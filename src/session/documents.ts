@@ -9,6 +9,7 @@ export {
   editData,
   resetNodePositions,
   knownPaths,
+  parseSettingValue,
   setNodePosition,
   policyPresets,
   removeNode,

@@ -80,10 +80,12 @@ browserTest("adds, connects, renames and removes components", async ({ visit }) 
   await panel(page)
     .getByRole("button", { name: /^Service/ })
     .click();
+  await page.locator('.call-group.selected[data-group="stock"]').waitFor();
+  await mark(page, "orders").click();
   await panel(page)
     .getByRole("button", { name: /^Balancer/ })
     .click();
-  await mark(page, "gateway").waitFor();
+  await page.locator('.call-group.selected[data-group="gateway"]').waitFor();
   await mark(page, "stock").click();
   const calls = settings(page).getByRole("group", { name: "stock calls" });
   await calls.getByRole("button", { name: "orders" }).click();
@@ -106,6 +108,42 @@ browserTest("adds, connects, renames and removes components", async ({ visit }) 
   await page.reload();
   await mark(page, "prices").waitFor();
   await panel(page).waitFor();
+  expect(problems).toEqual([]);
+});
+
+browserTest("edits endpoints, consumer groups and the load without the YAML editor", async ({ visit }) => {
+  const { page, problems } = await visit(await scenarioUrl("small.yaml", small.replace("30s", "5s")));
+  await openTab(page, "Edit");
+  await settings(page).getByLabel("new endpoint").fill("buy");
+  await page.keyboard.press("Enter");
+  const buy = settings(page).getByRole("group", { name: "buy" });
+  await buy.waitFor();
+  await panel(page).getByRole("button", { name: "Stream" }).click();
+  const workers = settings(page).getByRole("group", { name: "workers" });
+  await workers.getByLabel("Add a setting to workers").selectOption("commit");
+  await workers.getByLabel("commit", { exact: true }).fill("sometimes");
+  await page.keyboard.press("Enter");
+  await settings(page).getByText("Not applied").waitFor();
+  await workers.getByLabel("commit", { exact: true }).fill("before");
+  await page.keyboard.press("Enter");
+  await settings(page).getByText("Discard this change").waitFor({ state: "detached" });
+  await mark(page, "orders").click();
+  await buy.getByLabel("Add a setting to step 2").selectOption("probability");
+  await buy.getByLabel("probability", { exact: true }).fill("50%");
+  await page.keyboard.press("Enter");
+  await buy.getByRole("button", { name: "Move step 2 up" }).click();
+  await buy.getByRole("group", { name: "step 1" }).getByLabel("call", { exact: true }).waitFor();
+  await settings(page).getByText("Discard this change").waitFor({ state: "detached" });
+  expect(await axeFindings(settings(page))).toEqual([]);
+  const load = panel(page).getByRole("slider", { name: "Load of people" });
+  await load.fill("20");
+  await load.blur();
+  for (const text of [
+    "rate: 20/s",
+    "commit: before",
+    "buy: [{ call: events, probability: 50% }, { serviceTime: 1ms }]",
+  ])
+    await expectInYaml(page, text);
   expect(problems).toEqual([]);
 });
 

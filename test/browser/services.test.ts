@@ -260,6 +260,9 @@ browserTest("abridges a scenario with many groups, and shows any group on reques
   expect(await page.locator(".load-dial").count()).toBe(12);
   await page.getByRole("combobox", { name: "Group", exact: true }).selectOption("c49x");
   await mark(page, "c49x").waitFor();
+  // The view zooms in until the name has its normal size of 14 px.
+  const name = page.locator('[data-group="c49x"] .group-name');
+  await expect.poll(async () => (await name.boundingBox())!.height).toBeGreaterThan(14);
   await mark(page, "s49x").waitFor();
   await page.getByRole("slider", { name: "Load of c49x" }).waitFor();
   expect(problems).toEqual([]);

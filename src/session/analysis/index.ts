@@ -57,7 +57,7 @@ export {
 export { findOverloadOnset, latestIncidentFaults } from "./load/incident.ts";
 export { BIN_US } from "./load/latencies.ts";
 export { clientLatencyBreakdown, residenceTimeBreakdown } from "./load/latency-breakdown.ts";
-export { loadOf, RATE_WINDOW_US, RunLoad, type ServiceLoad } from "./load/run-load.ts";
+export { loadOf, RATE_WINDOW_US, RunLoad, type RateWindow, type ServiceLoad } from "./load/run-load.ts";
 export { MESSAGE_FAMILIES, RunBins, BinCounter } from "./run-bins.ts";
 export { RunData } from "./run-data.ts";
 export { faultsAt, isInstant, partitionsAt } from "./trace/active-faults.ts";
@@ -97,5 +97,12 @@ export type {
 export { historyOf } from "./figures/history.ts";
 export { latencyGridOf } from "./figures/latency-grid.ts";
 export type { RunSoFar } from "./figures/run-series.ts";
-export { faultMarksOf, figureOf, hasLoad, standardCharts, timeSeriesOf } from "./figures/time-series.ts";
+export {
+  chartedWindow,
+  faultMarksOf,
+  figureOf,
+  hasLoad,
+  standardCharts,
+  timeSeriesOf,
+} from "./figures/time-series.ts";
 export { overlayRuns } from "./compare/overlay.ts";

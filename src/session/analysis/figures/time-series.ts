@@ -3,7 +3,7 @@ import { formatFaultName } from "../../../base/index.ts";
 import { parseSeries, RATE_UNIT, SERIES, type Figure, type SeriesName } from "../../../scenario/index.ts";
 import type { RunInfo } from "../../api.ts";
 import { isMeasured, type CallGroup } from "../load/call-graph.ts";
-import { loadOf } from "../load/run-load.ts";
+import { loadOf, type RunLoad } from "../load/run-load.ts";
 import type { FaultMark, Limit, Series, SeriesValues, TimeSeries } from "./figure-data.ts";
 import { intervalFor, pointTimes, seriesValues, type Quantity, type RunSoFar } from "./run-series.ts";
 
@@ -120,6 +120,22 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
   };
 }
 
+/**
+ * Returns the rows of the samples that bound the point that the standard charts, or the key figure, show at a time.
+ * Before the first point, they bound the time so far.
+ */
+export function chartedWindow(
+  info: RunInfo,
+  load: RunLoad,
+  timeUs: number,
+  isKeyFigure: boolean,
+): readonly [fromRow: number, toRow: number] {
+  const spec: TimeSeriesSpec = isKeyFigure && info.figure?.kind === "time-series" ? info.figure : {};
+  const { from = 0, to = Infinity, interval = intervalFor(Math.min(to, info.untilUs) - from) } = spec;
+  const ends = pointTimes(info.untilUs, interval).filter((endUs) => endUs <= timeUs);
+  return [load.rowAt(ends.at(-2) ?? 0), load.rowAt(ends.at(-1) ?? timeUs)];
+}
+
 const LOAD_TITLE = "Load and goodput";
 
 interface Request {
@@ -219,7 +235,11 @@ export function standardCharts(
   const system = selected ?? load.groups.filter(isMeasured).toSorted((a, b) => longest(b) - longest(a))[0];
   const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({
     title: `${title} at ${system!.name}`,
-    series: names.map((name) => `${name} of ${system!.name}`),
+    // The topology shows a backlog at the playhead, and the chart its peak in each interval.
+    series: names.map(
+      (name) =>
+        `${name} of ${system!.name}${["queue-length", "consumer-lag"].includes(name) ? " as Peak" : ""}`,
+    ),
   });
   const queue =
     system === undefined

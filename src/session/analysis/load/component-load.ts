@@ -1,5 +1,5 @@
 import type { CallGroup } from "./call-graph.ts";
-import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
+import { RATE_WINDOW_US, type RateWindow, type RunLoad } from "./run-load.ts";
 
 /** A cache's load at one sample. Rates are per second, averaged over the last few seconds. */
 export interface CacheLoad {
@@ -19,9 +19,9 @@ export function cacheLoad(
   load: RunLoad,
   { name }: CallGroup,
   row: number,
-  meanUs = RATE_WINDOW_US,
+  window: RateWindow = RATE_WINDOW_US,
 ): CacheLoad {
-  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  const rate = (measure: string): number => load.rate(name, measure, row, window) ?? 0;
   const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
   return {
     hits: rate("hits"),
@@ -74,9 +74,9 @@ export function queueLoad(
   load: RunLoad,
   { name, nodes }: CallGroup,
   row: number,
-  meanUs = RATE_WINDOW_US,
+  window: RateWindow = RATE_WINDOW_US,
 ): QueueLoad {
-  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  const rate = (measure: string): number => load.rate(name, measure, row, window) ?? 0;
   const level = (measure: string, at = row): number => load.series(name).at(measure, at) ?? 0;
   return {
     arrived: rate("offered"),
@@ -117,9 +117,9 @@ export function streamLoad(
   load: RunLoad,
   { name, nodes }: CallGroup,
   row: number,
-  meanUs = RATE_WINDOW_US,
+  window: RateWindow = RATE_WINDOW_US,
 ): StreamLoad {
-  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  const rate = (measure: string): number => load.rate(name, measure, row, window) ?? 0;
   const valueAtRow = (measure: string): number => load.series(name).at(measure, row) ?? 0;
   return {
     arrived: rate("offered"),

@@ -1,5 +1,5 @@
 import type { CallGroup } from "./call-graph.ts";
-import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
+import { RATE_WINDOW_US, type RateWindow, type RunLoad } from "./run-load.ts";
 
 /** Traffic between a client group and the system that it calls, per second. */
 export interface Exchange {
@@ -35,10 +35,10 @@ export function exchangeOf(
   load: RunLoad,
   clients: CallGroup,
   row: number,
-  meanUs = RATE_WINDOW_US,
+  window: RateWindow = RATE_WINDOW_US,
 ): Exchange {
   const target = clients.calls[0]!;
-  const own = load.clients(clients.name, row, meanUs);
+  const own = load.clients(clients.name, row, window);
   const balancer = clients.through.get(target);
   const clientSide = {
     first: own.started,
@@ -54,11 +54,11 @@ export function exchangeOf(
     return {
       ...clientSide,
       forwarded:
-        balancer === undefined ? undefined : estimateForwarded(load, balancer, clientSide, row, meanUs),
+        balancer === undefined ? undefined : estimateForwarded(load, balancer, clientSide, row, window),
       rejected: 0,
       overflowed: 0,
     };
-  const { offered, repeated, rejected, overflowed } = load.service(target, row, meanUs);
+  const { offered, repeated, rejected, overflowed } = load.service(target, row, window);
   const totalStarted = load.callerRequestRate(target, row);
   const fraction =
     totalStarted === 0 ? 1 / callers.length : load.clients(clients.name, row).started / totalStarted;
@@ -80,18 +80,18 @@ function estimateForwarded(
   balancer: string,
   { sent, retries }: Attempts,
   row: number,
-  meanUs: number,
+  window: RateWindow,
 ): Attempts {
-  const rate = (measure: string): number => load.rate(balancer, measure, row, meanUs) ?? 0;
+  const rate = (measure: string): number => load.rate(balancer, measure, row, window) ?? 0;
   const offered = rate("offered");
   if (offered === 0) return { sent: 0, retries: 0 };
   const series = load.series(balancer);
-  const from = load.rowAt(load.timeAt(row) - meanUs);
+  const [from, to] = load.rowsOf(row, window);
   let admitted = 0;
-  for (let at = from + 1; at <= row; at++)
+  for (let at = from + 1; at <= to; at++)
     if (load.serversInUse(balancer, at) > 0)
       admitted += series.between("arrived", at - 1, at) - series.between("throttled", at - 1, at);
-  const passed = admitted / series.between("offered", from, row);
+  const passed = admitted / series.between("offered", from, to);
   const retried = (rate("retried") * sent) / offered;
   return { sent: sent * passed + retried, retries: retries * passed + retried };
 }

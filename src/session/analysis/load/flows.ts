@@ -4,7 +4,7 @@ import type { RunData } from "../run-data.ts";
 import { countRequests } from "../trace/traffic.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { exchangeOf, type Exchange } from "./exchange.ts";
-import { loadOf, RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
+import { loadOf, RATE_WINDOW_US, type RateWindow, type RunLoad } from "./run-load.ts";
 
 /** The attempts per second on one edge of the call graph. */
 interface CallRate {
@@ -24,29 +24,37 @@ export function callRate(
   from: string,
   to: string,
   row: number,
+  window: RateWindow = RATE_WINDOW_US,
 ): CallRate | undefined {
   const load = loadOf(info, data);
   const [caller, callee] = [load.group(from), load.group(to)];
   if (caller === undefined || callee === undefined) return undefined;
   if (caller.kind === "clients") {
-    const { sent, repeated } = load.clients(from, row);
+    const { sent, repeated } = load.clients(from, row, window);
     return { sent, retries: repeated };
   }
-  const [offered, retries = 0] = [load.rate(to, "offered", row), load.rate(to, "offered-retries", row)];
+  const [offered, retries = 0] = [
+    load.rate(to, "offered", row, window),
+    load.rate(to, "offered-retries", row, window),
+  ];
   if (offered !== undefined && info.calls.every((call) => call.to !== to || call.from === from))
     return { sent: offered, retries };
-  const sent = load.rate(from, "sent", row);
+  const sent = load.rate(from, "sent", row, window);
   if (sent !== undefined && info.calls.every((call) => call.from !== from || call.to === to))
     return { sent, retries: 0 };
   if (info.isCounted) return undefined;
-  const [fromUs, toUs] = [load.timeAt(load.rowAt(load.timeAt(row) - RATE_WINDOW_US)), load.timeAt(row)];
+  const [fromUs, toUs] = load.rowsOf(row, window).map((at) => load.timeAt(at)) as [number, number];
   const count = countRequests(info, data, [caller.nodes, callee.nodes], [fromUs, toUs]);
   return { sent: toUs > fromUs ? (count * 1e6) / (toUs - fromUs) : 0, retries: 0 };
 }
 
-/** Returns the recent rate of one node's counter, or undefined if the node has no such counter. */
-export function nodeRate(load: RunLoad, node: number, measure: string, row: number): number | undefined {
-  const from = load.rowAt(load.timeAt(row) - RATE_WINDOW_US);
+/** Returns the rate of one node's counter between two samples, or undefined if the node has no such counter. */
+export function nodeRate(
+  load: RunLoad,
+  node: number,
+  measure: string,
+  [from, row]: readonly [number, number],
+): number | undefined {
   const [[before = 0], [now]] = [load.levels(measure, [node], from), load.levels(measure, [node], row)];
   return now === undefined || row <= from
     ? undefined
@@ -122,12 +130,13 @@ export function retryLoopAt(
   load: RunLoad,
   { clients, server }: RetryChain,
   row: number,
+  window: RateWindow = LOOP_WINDOW_US,
 ): RetryLoop {
-  const exchange = exchangeOf(load, clients, row, LOOP_WINDOW_US);
+  const exchange = exchangeOf(load, clients, row, window);
   const rowBefore = (spanUs: number): number => load.rowAt(load.timeAt(row) - spanUs);
   const queuedAt = (at: number): number => (at < 0 ? 0 : sum(load.levels("queued", server.nodes, at)));
   const queued = queuedAt(row);
-  const timeouts = load.rate(clients.name, "timeouts", row, LOOP_WINDOW_US) ?? 0;
+  const timeouts = load.rate(clients.name, "timeouts", row, window) ?? 0;
   // Only the requests that were sent within the last timeout can still have a client waiting for them.
   const from = rowBefore(info.nodes[clients.nodes[0]!]!.policy!.timeoutUs);
   const recent =
@@ -135,7 +144,9 @@ export function retryLoopAt(
     (exchange.rejected * (load.timeAt(row) - load.timeAt(from))) / 1e6;
   const { working, blocked } = utilizationOf(load, server.name, row, LOOP_WINDOW_US);
   // A store has no slots. Each response has cost it the CPU time of one event.
-  const responses = (load.rate(clients.name, "timely", row, LOOP_WINDOW_US) ?? 0) + exchange.late;
+  const responses =
+    (load.rate(clients.name, "timely", row, LOOP_WINDOW_US) ?? 0) +
+    load.clients(clients.name, row, LOOP_WINDOW_US).late;
   const cpu = (responses * (info.nodes[server.nodes[0]!]!.cpuPerEventUs ?? 0)) / 1e6;
   return {
     ...exchange,

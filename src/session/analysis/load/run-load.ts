@@ -11,6 +11,9 @@ import { Latencies } from "./latencies.ts";
 /** Window over which rates are averaged. */
 export const RATE_WINDOW_US = 3_000_000;
 
+/** What a rate is averaged over: this many microseconds up to a given sample, or the time between two samples. */
+export type RateWindow = number | readonly [fromRow: number, toRow: number];
+
 /** Maximum relative difference between the two sides of Little's law for a service to count as steady. */
 const MAX_LITTLE_ERROR = 0.05;
 
@@ -195,6 +198,11 @@ export class RunLoad {
     return row < 0 ? 0 : (this.#data.samples?.timesUs[row] ?? 0);
   }
 
+  /** Returns the rows of the samples at which a window starts and ends. */
+  rowsOf(row: number, window: RateWindow): readonly [fromRow: number, toRow: number] {
+    return typeof window === "number" ? [this.rowAt(this.timeAt(row) - window), row] : window;
+  }
+
   /** The time of the last sample. */
   get sampledUs(): number {
     return this.timeAt((this.#data.samples?.length ?? 0) - 1);
@@ -262,26 +270,26 @@ export class RunLoad {
   }
 
   /**
-   * Returns a counter's per-second rate, averaged over a window of `meanUs` microseconds that ends at a row. Returns
+   * Returns a counter's per-second rate, averaged over a window. Returns
    * undefined if the group has no such counter.
    */
-  rate(group: string, measure: string, row: number, meanUs = RATE_WINDOW_US): number | undefined {
+  rate(group: string, measure: string, row: number, window: RateWindow = RATE_WINDOW_US): number | undefined {
     const series = this.#series.get(group);
-    return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
+    return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, window)(series, measure);
   }
 
   /**
-   * Returns a function that computes any group's per-second rates, averaged over the `meanUs` microseconds up to the
-   * sample with index `row`. A counter that the group lacks has rate 0.
+   * Returns a function that computes any group's per-second rates, averaged over a window.
+   * A counter that the group lacks has rate 0.
    */
   #ratesAt(
     row: number,
-    meanUs = RATE_WINDOW_US,
+    window: RateWindow = RATE_WINDOW_US,
   ): (series: GroupSeries | undefined, measure: string) => number {
-    const from = this.rowAt(this.timeAt(row) - meanUs);
-    const spanUs = this.timeAt(row) - this.timeAt(from);
+    const [from, to] = this.rowsOf(row, window);
+    const spanUs = this.timeAt(to) - this.timeAt(from);
     return (series, measure) =>
-      spanUs <= 0 ? 0 : ((series?.between(measure, from, row) ?? 0) * 1e6) / spanUs;
+      spanUs <= 0 ? 0 : ((series?.between(measure, from, to) ?? 0) * 1e6) / spanUs;
   }
 
   /**
@@ -297,8 +305,8 @@ export class RunLoad {
     return this.#requestRate.perSecond;
   }
 
-  service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
-    const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
+  service(group: string, row: number, window: RateWindow = RATE_WINDOW_US): ServiceLoad {
+    const rate = (measure: string): number => this.rate(group, measure, row, window) ?? 0;
     // Reads a gauge from the metrics sample with index `at`. Before the first sample, the index `row` is -1. The
     // concurrency and queue limits apply from the start of the run, so they are read with `Math.max(0, row)` below.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
@@ -324,7 +332,12 @@ export class RunLoad {
       inFlight,
       residenceUs: departed > 0 ? departedUs / departed : undefined,
       isSteady: Math.abs(departedUs / 1e6 - inFlight) < MAX_LITTLE_ERROR * inFlight,
-      capacity: this.#capacity(group, row, meanUs, !this.#callsOthers(group)),
+      capacity: this.#capacity(
+        group,
+        row,
+        typeof window === "number" ? window : RATE_WINDOW_US,
+        !this.#callsOthers(group),
+      ),
     };
   }
 
@@ -342,8 +355,8 @@ export class RunLoad {
     return (this.group(group)?.calls.length ?? 0) > 0;
   }
 
-  clients(group: string, row: number, meanUs = RATE_WINDOW_US): ClientLoad {
-    const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
+  clients(group: string, row: number, window: RateWindow = RATE_WINDOW_US): ClientLoad {
+    const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, window)];
     const rate = (measure: string): number => rateOf(series, measure);
     return {
       started: rate("started"),

@@ -11,6 +11,7 @@ import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
+import { useSafeLoad } from "../../views/experiments/experiment-memory.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command, resultFileName, SettingList, Warnings } from "../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
@@ -68,9 +69,12 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
       const planned = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
       if (!planned.ok) return planned.error;
       onProgress({ plan: planned.value });
-      return searchThreshold(pool, source, planned.value, rows, (state) =>
-        onProgress({ searchState: state }),
-      );
+      return searchThreshold(pool, source, planned.value, rows, (state) => {
+        onProgress({ searchState: state });
+        const { safe, holds } = state.result ?? {};
+        if (safe !== undefined && holds === "up-to" && source.set.length === 0)
+          useSafeLoad.setState({ text: source.text, perSecond: safe.value });
+      });
     },
   );
   const { plan, searchState } = experiment.results;

@@ -1,25 +1,23 @@
 import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
-import { selectionNow } from "../../run/state/selection-store.ts";
+import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent, connect } from "./wiring.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
-import { Trial } from "./trial.tsx";
+import { ICONS } from "../topology/graph/group-mark.tsx";
+import { BaseLoad, Trial } from "./trial.tsx";
 import { setPreview } from "../topology/editing/edit-store.ts";
 import { componentsOf, hasEditableCalls, type Data, type Kind } from "./systems.ts";
 import "./build.css";
 
-const COMPONENT_TYPES: readonly {
-  readonly kind: Kind;
-  readonly title: string;
-  readonly description: string;
-}[] = [
-  { kind: "clients", title: "Clients", description: "request, time out, retry" },
-  { kind: "load-balancer", title: "Balancer", description: "distributes requests" },
-  { kind: "service", title: "Service", description: "serves and queues requests" },
-  { kind: "cache", title: "Cache", description: "serves repeated reads" },
-  { kind: "queue", title: "Queue", description: "buffers updates" },
-  { kind: "store", title: "Store", description: "five-node consensus" },
+const COMPONENT_TYPES: readonly (readonly [kind: Kind, title: string, description: string])[] = [
+  ["clients", "Clients", "request, time out, retry"],
+  ["load-balancer", "Balancer", "distributes requests"],
+  ["service", "Service", "serves and queues requests"],
+  ["cache", "Cache", "serves repeated reads"],
+  ["queue", "Queue", "buffers updates for workers"],
+  ["stream", "Stream", "a partitioned log with consumer groups"],
+  ["store", "Store", "five-node consensus"],
 ];
 
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
@@ -36,21 +34,23 @@ export function BuildPanel(): ReactNode {
           )}
         </h2>
         <ul className="pieces">
-          {COMPONENT_TYPES.map(({ kind, title, description }) => (
+          {COMPONENT_TYPES.map(([kind, title, description]) => (
             <li key={kind}>
               <button
                 type="button"
                 title={`${title}: ${description}`}
                 onClick={() => {
                   setPreviewed(undefined);
-                  void applyBuilderEdit("add", (data) => add(data, kind), `${title} added`);
+                  void addAndSelect(kind, title);
                 }}
                 onPointerEnter={() => setPreviewed(kind)}
                 onFocus={() => setPreviewed(kind)}
                 onPointerLeave={() => setPreviewed(undefined)}
                 onBlur={() => setPreviewed(undefined)}
               >
-                <ComponentIcon kind={kind} />
+                <svg viewBox="-13 -13 26 26" aria-hidden="true">
+                  <path d={ICONS[kind]} />
+                </svg>
                 {title}
               </button>
             </li>
@@ -58,18 +58,29 @@ export function BuildPanel(): ReactNode {
         </ul>
         <EditError at="add" />
       </div>
+      <BaseLoad />
       <Trial />
       <DragWire />
     </section>
   );
 }
 
-function add(data: Data, kind: Kind): Data {
+async function addAndSelect(kind: Kind, title: string): Promise<void> {
+  let name = "";
+  const change = (before: Data): Data => {
+    const added = add(before, kind);
+    name = added.name;
+    return added.data;
+  };
+  if (await applyBuilderEdit("add", change, `${title} added`)) select({ kind: "group", name });
+}
+
+function add(data: Data, kind: Kind): ReturnType<typeof addComponent> {
   const selection = selectionNow();
   const selected = selection.kind === "group" ? selection.name : undefined;
   const nodes = runNow().info?.nodes ?? [];
   const stores = nodes.flatMap(({ displayKind, group }) => (displayKind === "store" ? (group ?? []) : []));
-  return addComponent(data, kind, selected, stores).data;
+  return addComponent(data, kind, selected, stores);
 }
 
 /** Shows where a new component would go: in the topology view, and in words such as `Adds orders → cache → store`. */
@@ -79,7 +90,7 @@ function Preview({ kind }: { readonly kind: Kind }): ReactNode {
     const before = dataOf(info?.text ?? "");
     return {
       known: new Set(componentsOf(before).map(({ name }) => name)),
-      all: componentsOf(add(before, kind)),
+      all: componentsOf(add(before, kind).data),
     };
   }, [info, kind]);
   useEffect(() => {
@@ -99,67 +110,7 @@ function Preview({ kind }: { readonly kind: Kind }): ReactNode {
   if (added === undefined) return "Add a component";
   const callers = all.filter(({ calls }) => calls.includes(added.name)).map(({ name }) => name);
   const path = [callers.join(", "), added.name, added.calls.join(", ")].filter((part) => part !== "");
-  return `Adds ${path.join(" → ")}. The position follows the selection.`;
-}
-
-const RING = [0, 1, 2, 3, 4].map((index) => {
-  const angle = ((index * 72 - 90) * Math.PI) / 180;
-  return { x: 24 + 13 * Math.cos(angle), y: 21 + 13 * Math.sin(angle) };
-});
-/** The leader is the lower-left node. */
-const LEADER = RING[3]!;
-
-const DRAWINGS: Readonly<Record<Kind, ReactNode>> = {
-  clients: (
-    <>
-      <path d="M18 4h24v24M15 7h24v24" className="piece-quiet" />
-      <rect x="12" y="10" width="24" height="24" className="piece-client" />
-      <text x="24" y="27" className="mid tb">
-        c
-      </text>
-    </>
-  ),
-  "load-balancer": <path d="M2 20h18M22 8v24M27 12h17M27 20h17M27 28h17" className="piece-line" />,
-  service: (
-    <>
-      <path d="M5 6v8M5 26v8" className="piece-gate" />
-      <path d="M10 16h10v8h-10zM24 16h7v8h-7z" className="piece-full" />
-      <path d="M32.5 16.5h6v7h-6zM40.5 16.5h6v7h-6z" className="piece-quiet" />
-    </>
-  ),
-  cache: (
-    <>
-      <circle cx="24" cy="20" r="12" className="piece-quiet" strokeWidth="5" />
-      <path d="M24 8a12 12 0 1 1 -12 12" className="piece-ring" />
-    </>
-  ),
-  queue: (
-    <>
-      <path d="M2 12h44M2 28h44" className="piece-quiet" />
-      <path d="M22 16h24v8h-24z" className="piece-full" />
-    </>
-  ),
-  store: (
-    <>
-      <path
-        d={RING.map(({ x, y }) => `M${LEADER.x} ${LEADER.y}L${x} ${y}`).join("")}
-        className="piece-quiet"
-      />
-      {RING.map(({ x, y }) => (
-        <circle key={x} cx={x} cy={y} r="4.5" className="piece-node" />
-      ))}
-      <circle cx={LEADER.x} cy={LEADER.y} r="4.5" className="piece-leader" />
-    </>
-  ),
-};
-
-/** Draws a miniature of a component as it appears in the topology view. */
-function ComponentIcon({ kind }: { readonly kind: Kind }): ReactNode {
-  return (
-    <svg viewBox="0 0 48 40" aria-hidden="true">
-      {DRAWINGS[kind]}
-    </svg>
-  );
+  return `Adds ${path.join(" → ")}, next to the selection`;
 }
 
 /** A connection being dragged from a component to the pointer, in viewport pixels. */

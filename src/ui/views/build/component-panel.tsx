@@ -1,3 +1,4 @@
+import { Trash2Icon } from "lucide-react";
 import { useMemo, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -5,9 +6,10 @@ import { select, useSelection } from "../../run/state/selection-store.ts";
 import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
-import { componentsOf, hasEditableCalls, hasEndpoints, type Component } from "./systems.ts";
+import { SettingsTree } from "./settings-tree.tsx";
+import { componentsOf, endpointsOf, hasEditableCalls, type Component } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
-import { connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
+import { addEndpoint, connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
 import "./build.css";
 
 /** Edits the selected component's settings, name, dependencies, and call policy. */
@@ -21,11 +23,12 @@ export function ComponentPanel(): ReactNode {
         ? selection.name
         : undefined,
   );
-  const all = useMemo(() => componentsOf(dataOf(text)), [text]);
+  const data = useMemo(() => dataOf(text), [text]);
+  const all = useMemo(() => componentsOf(data), [data]);
   const component =
     all.find(({ name }) => name === selected) ?? all.find(({ kind }) => kind === "service") ?? all[0];
   if (component === undefined) return null;
-  const caller = component.calls.length > 0 ? component : callerOf(component, all);
+  const caller = callerOf(component, all);
   return (
     <>
       <select
@@ -38,27 +41,37 @@ export function ComponentPanel(): ReactNode {
           <option key={name}>{name}</option>
         ))}
       </select>
-      <ParameterSettings component={component.name} />
+      <Wiring key={component.name} component={component} all={all}>
+        <ParameterSettings component={component.name} />
+      </Wiring>
+      <SettingsTree key={`settings of ${component.name}`} data={data} component={component} />
       {caller !== undefined && <PolicyPanel key={`policy of ${caller.name}`} caller={caller} />}
-      <Wiring key={component.name} component={component} all={all} />
     </>
   );
 }
 
-/** Returns the origin of the requests to a component. A load balancer only forwards them. */
-function callerOf({ name }: Component, all: readonly Component[]): Component | undefined {
-  const caller = all.find(({ calls }) => calls.includes(name));
-  return caller === undefined || caller.kind !== "load-balancer" ? caller : callerOf(caller, all);
+/** Returns the component whose call policy matters to a component: itself if it makes calls, or else its caller. */
+function callerOf(component: Component, all: readonly Component[]): Component | undefined {
+  // A stream has a policy for each consumer group instead.
+  if (component.kind === "stream") return undefined;
+  if (component.calls.length > 0) return component;
+  const find = (name: string): Component | undefined => {
+    const caller = all.find(({ kind, calls }) => kind !== "stream" && calls.includes(name));
+    return caller?.kind === "load-balancer" ? find(caller.name) : caller;
+  };
+  return find(component.name);
 }
 
 interface Props {
   readonly component: Component;
   readonly all: readonly Component[];
+  readonly children: ReactNode;
 }
 
-function Wiring({ component, all }: Props): ReactNode {
+function Wiring({ component, all, children }: Props): ReactNode {
   const { name, kind, calls } = component;
   const others = all.filter((one) => one.kind !== "clients" && one.name !== name);
+  const endpoints = endpointsOf(component);
   const rename = async (next: string): Promise<void> => {
     if (next === "") return;
     const isDone = await applyBuilderEdit(
@@ -82,13 +95,20 @@ function Wiring({ component, all }: Props): ReactNode {
   };
   return (
     <section className="build-component" aria-label={`${name} in the scenario`}>
-      {hasEndpoints(component) && (
-        <p className="quiet">
-          The steps of its endpoints make the calls of {name}. Edit them in the scenario text.
-        </p>
-      )}
-      {hasEditableCalls(kind) && !hasEndpoints(component) && others.length > 0 && (
-        <fieldset className="build-calls actions">
+      <ValueField label="name" value={name} commit={(next) => void rename(next)}>
+        <button
+          type="button"
+          className="small"
+          aria-label={`Remove ${name}`}
+          title="Remove"
+          onClick={() => void remove()}
+        >
+          <Trash2Icon />
+        </button>
+      </ValueField>
+      {children}
+      {hasEditableCalls(kind) && endpoints.length === 0 && others.length > 0 && (
+        <fieldset className="build-calls">
           <legend>{name} calls</legend>
           {others.map(({ name: to }) => (
             <button
@@ -96,7 +116,7 @@ function Wiring({ component, all }: Props): ReactNode {
               type="button"
               className="small outline"
               aria-pressed={calls.includes(to)}
-              disabled={calls.includes(to) && kind !== "service"}
+              disabled={calls.includes(to) && kind !== "service" && calls.length === 1}
               onClick={() => wire(to)}
             >
               {to}
@@ -104,10 +124,17 @@ function Wiring({ component, all }: Props): ReactNode {
           ))}
         </fieldset>
       )}
-      <ValueField label="name" value={name} commit={(next) => void rename(next)} />
-      <button type="button" className="small outline" onClick={() => void remove()}>
-        Remove {name}
-      </button>
+      {kind === "service" && (
+        <ValueField
+          key={endpoints.length}
+          label="new endpoint"
+          value=""
+          defaultValue="name"
+          commit={(next) =>
+            void applyBuilderEdit("component", (data) => addEndpoint(data, component, next), `${next} added`)
+          }
+        />
+      )}
       <EditError at="component" />
     </section>
   );

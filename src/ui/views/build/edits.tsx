@@ -9,7 +9,7 @@ import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import type { Change, Data } from "./systems.ts";
 
 /** The part of the builder in which an edit was made and where its error is shown. */
-type BuilderSection = "add" | "component" | "policy" | "trial";
+type BuilderSection = "add" | "component" | "settings" | "policy" | "trial";
 
 /** The reason the last edit was rejected, or an empty string if it succeeded. */
 const useRejectedEdit = create<{ readonly at: BuilderSection; readonly why: string }>(() => ({
@@ -33,10 +33,10 @@ async function executeEdit(at: BuilderSection, change: Change, announcement: str
   if (info === undefined) return false;
   const before = dataOf(info.text);
   const data = change(before);
-  if (data === before) return true;
-  const why = typeof data === "string" ? data : await write(info, data);
+  const isChanged = JSON.stringify(data) !== JSON.stringify(before);
+  const why = typeof data === "string" ? data : isChanged ? await write(info, data) : "";
   useRejectedEdit.setState({ at, why });
-  if (why !== "") return false;
+  if (why !== "" || !isChanged) return why === "";
   announce(announcement);
   resumePlayback(at === "add" || at === "component");
   return true;
@@ -46,7 +46,8 @@ async function executeEdit(at: BuilderSection, change: Change, announcement: str
 async function write({ text, file }: RunInfo, data: Data): Promise<string> {
   const edited = editData(text, file, () => data);
   const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
-  return errors[0]?.problem ?? "";
+  const { problem = "", nearest } = errors[0] ?? {};
+  return nearest === undefined ? problem : `${problem} (did you mean ${nearest}?)`;
 }
 
 /**

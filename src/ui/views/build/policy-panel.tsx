@@ -18,7 +18,7 @@ import { formatTime, pluralize } from "../../../base/index.ts";
 
 /** Edits a caller's call policy as a library preset with optional overrides. */
 export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNode {
-  const { name, calls, settings } = caller;
+  const { name, settings } = caller;
   const policy = mapAt(settings, "policy");
   const preset = presetOf(policy);
   const retries = retriesOfBudget(policy);
@@ -34,10 +34,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
   return (
     <fieldset className="build-policy">
       <legend>
-        <b>
-          {name} → {calls.join(", ")}
-        </b>{" "}
-        call policy
+        Call policy of <b>{name}</b>
       </legend>
       <label className="build-preset">
         Policy preset

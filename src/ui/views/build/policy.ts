@@ -1,5 +1,5 @@
 import { callPolicy, policyPresets, retryBackoffUs } from "../../../session/index.ts";
-import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
+import { mapAt, withKey, withSettings, type Component, type Data } from "./systems.ts";
 
 /** One setting in a call policy. */
 export interface PolicyField {
@@ -9,12 +9,8 @@ export interface PolicyField {
    * `retry.maxAttempts`. The sections are called layers.
    */
   readonly path: readonly [string] | readonly [layer: string, key: string];
-  /**
-   * Default values. `defaultWithoutLayer` applies if the policy lacks the setting's layer, such as `retry`.
-   * `defaultWithLayer` applies if the layer is present but omits the key.
-   */
-  readonly defaultWithoutLayer: string;
-  readonly defaultWithLayer: string;
+  /** The default if the policy lacks the setting's layer, and if the layer is present but omits the key. */
+  readonly defaults: readonly [withoutLayer: string, withLayer: string];
   readonly choices: readonly string[];
 }
 
@@ -22,36 +18,26 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
   {
     label: "timeout",
     path: ["timeout"],
-    defaultWithoutLayer: "none",
-    defaultWithLayer: "none",
+    defaults: ["none", "none"],
     choices: ["200ms", "500ms", "1s", "3s"],
   },
-  {
-    label: "attempts",
-    path: ["retry", "maxAttempts"],
-    defaultWithoutLayer: "1",
-    defaultWithLayer: "3",
-    choices: ["1", "2", "3", "5"],
-  },
+  { label: "attempts", path: ["retry", "maxAttempts"], defaults: ["1", "3"], choices: ["1", "2", "3", "5"] },
   {
     label: "backoff",
     path: ["retry", "initialBackoff"],
-    defaultWithoutLayer: "none",
-    defaultWithLayer: "50ms",
-    choices: ["0ms", "50ms", "200ms", "1s"],
+    defaults: ["none", "50ms"],
+    choices: ["0ms", "200ms", "1s"],
   },
   {
-    label: "budget",
+    label: "retry budget",
     path: ["retryBudget", "maxTokens"],
-    defaultWithoutLayer: "none",
-    defaultWithLayer: "500",
-    choices: ["10", "100", "500"],
+    defaults: ["none", "500"],
+    choices: ["10", "100"],
   },
   {
     label: "breaker threshold",
     path: ["circuitBreaker", "failureRateThreshold"],
-    defaultWithoutLayer: "never",
-    defaultWithLayer: "50%",
+    defaults: ["never", "50%"],
     choices: ["50%", "90%", "5"],
   },
 ];
@@ -70,17 +56,14 @@ export function explicitPolicyValue(policy: Data, { path }: PolicyField): string
 }
 
 /** Returns the value that applies if the scenario sets none: the preset's value or the default. */
-export function defaultPolicyValue(
-  policy: Data,
-  { path, defaultWithoutLayer, defaultWithLayer }: PolicyField,
-): string {
+export function defaultPolicyValue(policy: Data, { path, defaults }: PolicyField): string {
   const name = presetOf(policy).split("@")[0]!;
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
   const [layer] = path;
   const hasLayer = policy[layer] !== undefined || preset[layer] !== undefined;
   const failures = valueAt(preset, [layer, "consecutiveFailures"]);
   if (failures !== undefined) return `${textOf(failures)} failures`;
-  return textOf(valueAt(preset, path)) || (hasLayer ? defaultWithLayer : defaultWithoutLayer);
+  return textOf(valueAt(preset, path)) || defaults[hasLayer ? 1 : 0];
 }
 
 /**
@@ -132,23 +115,9 @@ export function attemptsOf(policy: Data): Attempts | undefined {
  * there is no budget.
  */
 export function retriesOfBudget(policy: Data): number | undefined {
-  const valueOf = (key: string, defaultWithLayer: string): number =>
-    Number(
-      explicitPolicyValue(policy, fieldOf(key, defaultWithLayer)) ||
-        defaultPolicyValue(policy, fieldOf(key, defaultWithLayer)),
-    );
-  const tokens = valueOf("maxTokens", "500");
-  const retryCost = valueOf("retryCost", "5");
-  return retryCost > 0 && tokens > 0 ? Math.floor(tokens / retryCost) : undefined;
+  const { maxTokens = 0, retryCost = 0 } = callPolicy.safeParse(policy).data?.retryBudget ?? {};
+  return retryCost > 0 && maxTokens > 0 ? Math.floor(maxTokens / retryCost) : undefined;
 }
-
-const fieldOf = (key: string, defaultWithLayer: string): PolicyField => ({
-  label: key,
-  path: ["retryBudget", key],
-  defaultWithoutLayer: "0",
-  defaultWithLayer,
-  choices: [],
-});
 
 /**
  * Returns the policy with one setting changed. Empty text removes the setting. A layer such as `retry` is removed too
@@ -161,7 +130,7 @@ export function withValue(policy: Data, { path }: PolicyField, text: string): Da
   // A circuit breaker has one threshold: a whole number is a count of failures, and anything else is a failure rate.
   const { failureRateThreshold: _rate, consecutiveFailures: _count, ...layer } = mapAt(policy, first);
   const isCount = second === "failureRateThreshold" && typeof value === "number";
-  return withKey(policy, first, withKey(layer, isCount ? "consecutiveFailures" : second, value));
+  return withLayer(policy, first, withKey(layer, isCount ? "consecutiveFailures" : second, value));
 }
 
 /**
@@ -177,14 +146,12 @@ export function withPreset(policy: Data, name: string): Data {
 }
 
 export function withPolicy(data: Data, caller: Component, policy: Data): Data {
-  return withSettings(data, caller, withKey(caller.settings, "policy", policy));
+  return withSettings(data, caller, withLayer(caller.settings, "policy", policy));
 }
 
-/** Sets a key, or removes it if the value is undefined or an empty object. */
-function withKey(map: Data, key: string, value: unknown): Data {
-  const { [key]: _, ...others } = map;
-  const isEmpty = value === undefined || (typeof value === "object" && Object.keys(value!).length === 0);
-  return isEmpty ? others : { ...map, [key]: value };
+/** Sets a nested map, or removes it if it is empty. */
+function withLayer(map: Data, key: string, layer: Data): Data {
+  return withKey(map, key, Object.keys(layer).length === 0 ? undefined : layer);
 }
 
 function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {

@@ -6,7 +6,7 @@ export type Data = Readonly<Record<string, unknown>>;
 /** An edit that returns the new data or an error message. */
 export type Change = (data: Data) => Data | string;
 
-export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "store";
+export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "stream" | "store";
 
 /** The settings of a new component of each kind. */
 export const PALETTE: Readonly<Record<Kind, Data>> = {
@@ -15,6 +15,7 @@ export const PALETTE: Readonly<Record<Kind, Data>> = {
   service: { concurrency: 16, serviceTime: "lognormal(10ms, 0.5)", maxInFlight: 500 },
   cache: { program: "cache" },
   queue: { program: "queue", prefetch: 10 },
+  stream: { program: "stream", partitions: 4 },
   store: { program: "raft", nodes: 5 },
 };
 
@@ -53,17 +54,24 @@ export function hasEditableCalls(kind: Component["kind"]): boolean {
 
 function componentOf(name: string, kind: Component["kind"], value: unknown): Component {
   const settings = entryOf(value);
-  const calls = new Set(hasEditableCalls(kind) ? calleeNames(settings[callsKey(kind)]) : []);
-  withStepTargets(settings, (target) => {
+  const calls = new Set<string>();
+  withTargets(settings, (target) => {
     calls.add(systemOf(target));
     return target;
   });
   return { name, kind, calls: [...calls], settings };
 }
 
-/** Returns whether a component has `endpoints`. The builder cannot add or remove the calls of such a component. */
-export function hasEndpoints({ settings }: Component): boolean {
-  return settings["endpoints"] !== undefined;
+export function endpointsOf({ settings }: Component): string[] {
+  return Object.keys(mapAt(settings, "endpoints"));
+}
+
+/** Returns everything that a component can call: each system, and each endpoint as `system.endpoint`. */
+export function targetsOf(data: Data): string[] {
+  return componentsOf(data).flatMap((one) => {
+    const endpoints = one.kind === "store" ? ["read", "write"] : endpointsOf(one);
+    return one.kind === "clients" ? [] : [one.name, ...endpoints.map((name) => `${one.name}.${name}`)];
+  });
 }
 
 /** Returns the system of a target such as `shop` or `shop.page`. */
@@ -71,35 +79,52 @@ export function systemOf(target: string): string {
   return target.split(".", 1)[0]!;
 }
 
-/** The keys of a step whose value is a target or other steps. */
-const STEP_KEYS = ["call", "compensate", "update", "steps", "parallel", "fallback", "onFailure"];
-
-/** Returns a service's settings with `replace` applied to the target of each step and the store of each lease. */
-export function withStepTargets(settings: Data, replace: (target: string) => string): Data {
-  const visit = (value: unknown, keys: readonly string[]): unknown => {
-    if (typeof value === "string") return replace(value);
-    if (Array.isArray(value)) return value.map((item) => visit(item, keys));
-    return mapValues(value, (part, key) => (keys.includes(key) ? visit(part, keys) : part));
-  };
-  return mapValues(settings, (value, key) => {
-    if (key === "endpoints") return mapValues(value, (steps) => visit(steps, STEP_KEYS));
-    return key === "locks" ? mapValues(value, (lock) => visit(lock, ["store"])) : value;
-  });
-}
-
-function mapValues(map: unknown, change: (value: unknown, key: string) => unknown): Data {
-  return Object.fromEntries(Object.entries(entryOf(map)).map(([key, value]) => [key, change(value, key)]));
-}
+/** The keys, at any depth, whose value is a target or contains targets. */
+const TARGET_KEYS = new Set(
+  "calls consumer to call compensate update steps parallel fallback onFailure store".split(" "),
+);
+/** The settings that map names to values with targets. */
+const NAMED_KEYS = new Set(["endpoints", "locks", "consumerGroups"]);
 
 /**
- * Extracts the system names from a `calls` value such as `store`, `[cache, store]`, or `[[users, stock], { to: store,
- * probability: 10% }]`.
+ * Returns a component's settings with `replace` applied to everything that it calls. If that returns undefined, the
+ * call or consumer group is removed.
  */
-function calleeNames(calls: unknown): readonly string[] {
-  if (typeof calls === "string") return [systemOf(calls)];
-  if (Array.isArray(calls)) return calls.flatMap(calleeNames);
-  const { to } = entryOf(calls);
-  return typeof to === "string" ? [systemOf(to)] : [];
+export function withTargets(settings: Data, replace: (target: string) => string | undefined): Data {
+  const visit = (value: unknown): unknown => {
+    if (typeof value === "string") return replace(value);
+    if (Array.isArray(value)) {
+      const items = value.map(visit).filter((item) => item !== undefined);
+      const isSingle = items.length < value.length && items.length === 1 && typeof items[0] === "string";
+      return items.length === 0 ? undefined : isSingle ? items[0] : items;
+    }
+    const visited = mapValues(value, (part, key) => (TARGET_KEYS.has(key) ? visit(part) : part));
+    return Object.keys(visited).length < Object.keys(entryOf(value)).length ? undefined : visited;
+  };
+  return mapValues(settings, (value, key) =>
+    NAMED_KEYS.has(key) ? mapValues(value, visit) : TARGET_KEYS.has(key) ? visit(value) : value,
+  );
+}
+
+/** Changes each value of a map, and removes those that become undefined. */
+function mapValues(map: unknown, change: (value: unknown, key: string) => unknown): Data {
+  const entries = Object.entries(entryOf(map)).map(([key, value]) => [key, change(value, key)] as const);
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+/** Sets a key, or removes it if the value is undefined. */
+export function withKey(map: Data, key: string, value: unknown): Data {
+  return mapValues({ ...map, [key]: value }, (part) => part);
+}
+
+/** Removes the blank fields of a form, and the maps and lists that have nothing else. */
+export function withoutBlanks(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value === "" ? undefined : value;
+  if (!Array.isArray(value) && Object.keys(value).length === 0) return value;
+  const rest = Array.isArray(value)
+    ? value.map(withoutBlanks).filter((item) => item !== undefined)
+    : mapValues(value, withoutBlanks);
+  return Object.keys(rest).length === 0 ? undefined : rest;
 }
 
 /** Returns the scenario section that defines components of this kind. */
@@ -107,11 +132,13 @@ export const sectionOf = (kind: Component["kind"]): "clients" | "services" =>
   kind === "clients" ? "clients" : "services";
 
 /** Replaces a component's settings, or removes the component if `settings` is undefined. */
-export function withSettings(data: Data, { name, kind }: Component, settings: Data | undefined): Data {
+export function withSettings(
+  data: Data,
+  { name, kind }: Pick<Component, "name" | "kind">,
+  settings: Data | undefined,
+): Data {
   const section = sectionOf(kind);
-  const { [name]: _, ...others } = mapAt(data, section);
-  const all = mapAt(data, section);
-  return { ...data, [section]: settings === undefined ? others : { ...all, [name]: settings } };
+  return { ...data, [section]: withKey(mapAt(data, section), name, settings) };
 }
 
 export function mapAt(data: Data, key: string): Data {
@@ -120,11 +147,6 @@ export function mapAt(data: Data, key: string): Data {
 
 function entryOf(value: unknown): Data {
   return isRecord(value) ? value : {};
-}
-
-/** Returns the key under which a component names the systems that it calls. */
-export function callsKey(kind: Component["kind"]): "calls" | "consumer" {
-  return kind === "queue" ? "consumer" : "calls";
 }
 
 /** Duration of a trial: the pause fault that the builder injects to test whether the system recovers. */
@@ -178,10 +200,13 @@ export function withTrial(data: Data, pause: string, nowUs: number, untilUs: num
 }
 
 export function withoutTrial(data: Data): Data {
-  const { faults, ...rest } = data;
   const trial = trialOf(data);
-  const others = Array.isArray(faults) ? faults.filter((fault) => fault !== trial) : [];
-  return others.length === 0 ? rest : { ...rest, faults: others };
+  return withoutFaults(data, (fault) => fault === trial);
+}
+
+export function withoutFaults(data: Data, isRemoved: (fault: unknown) => boolean): Data {
+  const others = Array.isArray(data["faults"]) ? data["faults"].filter((fault) => !isRemoved(fault)) : [];
+  return withKey(data, "faults", others.length === 0 ? undefined : others);
 }
 
 function isTrial(fault: unknown): fault is Trial {

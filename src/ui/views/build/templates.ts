@@ -47,7 +47,7 @@ run: { until: 60s }`,
 services:
   ingress: { program: load-balancer, calls: app }
   app: { replicas: 3, concurrency: 8, serviceTime: 10ms, calls: cache }
-  cache: { program: cache, ttl: 30s, calls: database }
+  cache: { program: cache, ttl: 20s, calls: database }
   database: { concurrency: 4, serviceTime: 20ms }
 run: { until: 30s }`,
   },
@@ -69,7 +69,7 @@ services:
   frontend: { replicas: 3, concurrency: 8, serviceTime: 10ms, calls: [auth, catalog, checkout] }
   auth: { concurrency: 8, serviceTime: 5ms }
   catalog: { replicas: 2, concurrency: 8, serviceTime: 10ms, calls: redis }
-  redis: { program: cache, ttl: 30s, calls: postgres }
+  redis: { program: cache, ttl: 20s, calls: postgres }
   checkout: { replicas: 2, concurrency: 8, serviceTime: 20ms, calls: [payments, postgres] }
   payments: { concurrency: 8, serviceTime: 40ms }
   postgres: { concurrency: 4, serviceTime: 10ms }
@@ -86,6 +86,29 @@ services:
   api: { replicas: 2, concurrency: 8, serviceTime: 5ms, calls: jobs }
   jobs: { program: queue, consumer: workers, prefetch: 10 }
   workers: { replicas: 2, concurrency: 4, serviceTime: 40ms }
+run: { until: 30s }`,
+  },
+  {
+    name: "event-driven",
+    kind: "architecture",
+    title: "Endpoints and events",
+    summary: "An API with two endpoints. Checkout publishes to a stream that two consumer groups read.",
+    text: `clients:
+  users: { count: 10, rate: 100/s, keys: 200, mix: { browse: 8, checkout: 2 }, calls: api, policy: { timeout: 1s } }
+services:
+  api:
+    concurrency: 16
+    endpoints:
+      browse: [{ serviceTime: 5ms }, catalog]
+      checkout: [{ serviceTime: 10ms }, payments, events]
+  catalog: { concurrency: 8, serviceTime: 10ms }
+  payments: { concurrency: 4, serviceTime: 40ms }
+  events:
+    program: stream
+    partitions: 4
+    consumerGroups: { shipping: { consumer: shipping }, mail: { consumer: mail } }
+  shipping: { replicas: 2, concurrency: 2, serviceTime: 30ms }
+  mail: { concurrency: 2, serviceTime: 20ms }
 run: { until: 30s }`,
   },
   {

@@ -3,11 +3,50 @@ import { formatRecovery, type Recovery } from "../../../metrics/index.ts";
 import { dataOf } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import { compareWith, edit } from "../../run/engine/run-controller.ts";
+import { setView } from "../../run/state/view-store.ts";
+import { useSafeLoad } from "../experiments/experiment-memory.ts";
+import { useLoad } from "../services/data/use-load.ts";
+import { LoadBar, RecoveryThresholdButton } from "../services/load-dial.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
-import { componentsOf, describeTrial, trialOf, withoutTrial, withTrial } from "./systems.ts";
+import {
+  componentsOf,
+  describeTrial,
+  trialOf,
+  withKey,
+  withoutTrial,
+  withSettings,
+  withTrial,
+} from "./systems.ts";
+
+/** Sets the request rate of the selected client group, or of the first one, for the whole run. */
+export function BaseLoad(): ReactNode {
+  const load = useLoad()?.load;
+  const text = useRun((state) => state.info?.text ?? "");
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const found = useSafeLoad();
+  const { name, rate, safe } = useMemo(() => {
+    const all = componentsOf(dataOf(text)).filter(({ kind }) => kind === "clients");
+    const clients = all.find((one) => one.name === selected) ?? all[0];
+    if (clients === undefined) return { name: "", rate: NaN };
+    // The safe load holds for as long as nothing but the rate changes.
+    const withoutRate = (source: string): string => {
+      const { settings } = componentsOf(dataOf(source))[0] ?? clients;
+      return JSON.stringify(withSettings(dataOf(source), clients, withKey(settings, "rate", undefined)));
+    };
+    const isCurrent = all.length === 1 && found.text !== "" && withoutRate(found.text) === withoutRate(text);
+    const perSecond = Number(/^([\d.]+)\/s$/.exec(String(clients.settings["rate"]))?.[1]);
+    return { name: clients.name, rate: perSecond, safe: isCurrent ? found.perSecond : undefined };
+  }, [text, selected, found]);
+  const clients = load?.group(name);
+  if (load === undefined || clients === undefined || Number.isNaN(rate)) return null;
+  const onChange = (next: number) =>
+    edit({ do: "set", path: `clients.${name}.rate`, value: `${next}/s` }, false);
+  return <LoadBar {...{ load, clients, rate, safe, onChange }} row={-1} />;
+}
 
 /** Injects a short pause and shows whether the system recovers. The result is reevaluated after each edit. */
 export function Trial(): ReactNode {
@@ -28,7 +67,7 @@ export function Trial(): ReactNode {
     <section className="trial" aria-label="Trial">
       <h2 className="label">Test recovery</h2>
       {target !== undefined && (
-        <button type="button" className="outline" onClick={() => begin(target.name)}>
+        <button type="button" className="small outline" onClick={() => begin(target.name)}>
           Pause {target.name} for 3 s
         </button>
       )}
@@ -41,6 +80,10 @@ export function Trial(): ReactNode {
           >
             End the trial
           </button>
+          <RecoveryThresholdButton />
+          <button type="button" className="textual xs" onClick={compareMitigations}>
+            Compare mitigations
+          </button>
           <Result text={text} faultDescription={describeTrial(data)} />
         </>
       )}
@@ -49,14 +92,16 @@ export function Trial(): ReactNode {
   );
 }
 
+function compareMitigations(): void {
+  compareWith(undefined);
+  setView({ workspace: "compare" });
+}
+
 const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
 
 interface TrialSummary {
   readonly text: string;
-  /**
-   * Display text that names the injected pause and says whether the system recovered from it. It has the form
-   * `orders paused for 3 s: <verdict>`.
-   */
+  /** Such as `orders paused for 3 s: No recovery within 20 s`. */
   readonly label: string;
   readonly previousLabel: string | undefined;
 }
@@ -90,6 +135,7 @@ function Result({
           {recoveryText}
         </b>
       )}
+      {verdict === "invalid" && <span className="xs">{report?.diagnosis?.headline}</span>}
       {recoveryText !== undefined &&
         summary?.previousLabel !== undefined &&
         summary.previousLabel !== summary.label && (

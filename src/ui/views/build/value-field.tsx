@@ -7,11 +7,22 @@ interface Props {
   readonly defaultValue?: string;
   /** Autocomplete suggestions. */
   readonly choices?: readonly string[];
+  readonly description?: string | undefined;
   readonly commit: (text: string) => void;
+  /** Buttons to show after the field. */
+  readonly children?: ReactNode;
 }
 
 /** Text field for a scenario value. Commits on blur or Enter. */
-export function ValueField({ label, value, defaultValue, choices, commit }: Props): ReactNode {
+export function ValueField({
+  label,
+  value,
+  defaultValue,
+  choices,
+  description,
+  commit,
+  children,
+}: Props): ReactNode {
   const id = useId();
   const [typed, setTyped] = useState({ value, text: value });
   // Discard the draft when the scenario's value changes.
@@ -22,7 +33,9 @@ export function ValueField({ label, value, defaultValue, choices, commit }: Prop
   };
   return (
     <div className="build-field">
-      <label htmlFor={id}>{label}</label>
+      <label htmlFor={id} title={description}>
+        {label}
+      </label>
       <input
         id={id}
         type="text"
@@ -38,6 +51,7 @@ export function ValueField({ label, value, defaultValue, choices, commit }: Prop
           if (event.key === "Escape") setTyped({ value, text: value });
         }}
       />
+      {children}
       {choices !== undefined && (
         <datalist id={`${id}-choices`}>
           {choices.map((choice) => (

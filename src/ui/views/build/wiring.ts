@@ -1,13 +1,14 @@
+import { isRecord } from "../../../base/index.ts";
 import {
-  callsKey,
   componentsOf,
-  hasEndpoints,
+  endpointsOf,
   mapAt,
   PALETTE,
-  sectionOf,
   systemOf,
+  withKey,
+  withoutFaults,
   withSettings,
-  withStepTargets,
+  withTargets,
   type Component,
   type Data,
   type Kind,
@@ -18,24 +19,80 @@ import {
  * exactly one. The engine validates the result (no cycles, no unused components).
  */
 
-/** Makes `from` call `to`. A service gains an additional call; any other component has its call replaced. */
+/**
+ * Makes `from` call `to`. A service gains a call, or a step in its first endpoint, and a stream gains a consumer group.
+ * Any other component has its call replaced.
+ */
 export function connect(data: Data, from: string, to: string): Data {
-  const caller = componentsOf(data).find(({ name }) => name === from);
-  if (caller === undefined || caller.calls.includes(to)) return data;
-  const before = caller.settings[callsKey(caller.kind)];
-  const calls =
-    caller.kind !== "service" || before === undefined
-      ? to
-      : Array.isArray(before)
-        ? [...(before as readonly unknown[]), to]
-        : [before, to];
-  return withSettings(data, caller, { ...caller.settings, [callsKey(caller.kind)]: calls });
+  const [caller, callee] = [from, to].map((name) => componentsOf(data).find((one) => one.name === name));
+  if (caller === undefined || callee === undefined || caller.calls.includes(to)) return data;
+  const { kind, settings } = caller;
+  const [[own], called] = [endpointsOf(caller), endpointsOf(callee)];
+  const target =
+    called.length > 1 && kind !== "load-balancer" && kind !== "cache" ? `${to}.${called[0]}` : to;
+  const set = (key: string, value: unknown): Data =>
+    withSettings(data, caller, withKey(settings, key, value));
+  if (kind === "queue") return set("consumer", target);
+  if (kind === "stream")
+    return set("consumerGroups", withKey(mapAt(settings, "consumerGroups"), to, { consumer: target }));
+  if (own !== undefined) {
+    const endpoints = mapAt(settings, "endpoints");
+    return set("endpoints", withKey(endpoints, own, [endpoints[own], target].flat()));
+  }
+  // Queues and streams accept only updates.
+  const call = callee.kind === "queue" || callee.kind === "stream" ? { to, only: "writes" } : target;
+  return set(
+    "calls",
+    kind !== "service" ? target : "calls" in settings ? [settings["calls"], call].flat() : call,
+  );
 }
 
-/** Removes the call from `from` to `to`, or redirects it to `instead` if provided. */
-export function disconnect(data: Data, from: string, to: string, instead?: string): Data {
+/**
+ * Adds an endpoint to a service. The first one takes over the service's `calls`. With a second one, callers must name
+ * their endpoint, so they keep to the first.
+ */
+export function addEndpoint(data: Data, service: Component, name: string): Data | string {
+  const existing = endpointsOf(service);
+  if (existing.includes(name)) return `the name "${name}" is already in use`;
+  const { calls, ...settings } = service.settings;
+  const stepOf = (call: unknown): unknown => {
+    if (Array.isArray(call)) return { parallel: call.map(stepOf) };
+    if (!isRecord(call)) return call;
+    // An endpoint does not distinguish reads from writes, so `only` has no equivalent.
+    const { to, only: _, ...modifiers } = call;
+    return { call: to, ...modifiers };
+  };
+  const steps = calls === undefined ? [{ serviceTime: "1ms" }] : [calls].flat().map(stepOf);
+  const endpoints = withKey(mapAt(settings, "endpoints"), name, steps);
+  const added = withSettings(data, service, { ...settings, endpoints });
+  return existing.length === 1 ? withEndpointNamed(added, service.name, existing[0]!) : added;
+}
+
+/** Makes the callers of a system name an endpoint. Load balancers and caches pass it on, so their callers name it. */
+function withEndpointNamed(data: Data, system: string, endpoint: string): Data {
+  return callersOf(data, system).reduce((all, caller) => {
+    if (caller.kind === "load-balancer" || caller.kind === "cache")
+      return withEndpointNamed(all, caller.name, endpoint);
+    const named =
+      caller.kind === "clients" && caller.settings["calls"] === system
+        ? { ...caller.settings, mix: { [endpoint]: 1 } }
+        : withTargets(caller.settings, (target) => (target === system ? `${system}.${endpoint}` : target));
+    return withSettings(all, caller, named);
+  }, data);
+}
+
+const callersOf = (data: Data, name: string): Component[] =>
+  componentsOf(data).filter(({ calls }) => calls.includes(name));
+
+/** Makes all callers of `from` call `to` instead, or removes their calls if `to` is undefined. */
+function redirect(data: Data, from: string, to: string | undefined): Data {
+  return callersOf(data, from).reduce((all, caller) => rewire(all, caller, from, to), data);
+}
+
+/** Removes the call from `from` to `to`. */
+export function disconnect(data: Data, from: string, to: string): Data {
   const caller = componentsOf(data).find(({ name }) => name === from);
-  return caller === undefined ? data : rewire(data, caller, to, instead);
+  return caller === undefined ? data : rewire(data, caller, to, undefined);
 }
 
 /**
@@ -45,27 +102,24 @@ export function disconnect(data: Data, from: string, to: string, instead?: strin
 export function removeComponent(data: Data, name: string): Data | string {
   const removed = componentsOf(data).find((one) => one.name === name);
   if (removed === undefined) return data;
-  const callers = componentsOf(data).filter(({ calls }) => calls.includes(name));
-  const stranded = callers.find(({ kind }) => kind !== "service" && removed.calls.length === 0);
+  const callers = callersOf(data, name);
+  const stranded = callers.find(
+    ({ kind, calls }) => kind !== "service" && calls.length === 1 && removed.calls.length === 0,
+  );
   if (stranded !== undefined) return `${stranded.name} would have no system to call`;
   const dependent = callers.find(
-    (one) => hasEndpoints(removed) || (hasEndpoints(one) && removed.calls.length === 0),
+    (one) => endpointsOf(removed).length > 1 || (endpointsOf(one).length > 0 && removed.calls.length === 0),
   );
-  if (dependent !== undefined)
-    return `${dependent.name} calls ${name}; remove those calls in the scenario text first`;
-  const rewired = callers.reduce((all, caller) => rewire(all, caller, name, removed.calls[0]), data);
-  const { faults, ...rest } = withoutFigureOf(withSettings(rewired, removed, undefined), name);
-  if (!Array.isArray(faults)) return rest;
-  const others = faults.filter((fault) => isSame(replaceName(fault, name, `${name}-gone`), fault));
-  return others.length === 0 ? rest : { ...rest, faults: others };
-}
-
-/** Removes the key figure if it refers to a component, so that the default figure takes its place. */
-function withoutFigureOf(data: Data, name: string): Data {
+  if (dependent !== undefined) return `${dependent.name} calls ${name}; remove those calls first`;
+  const refersToIt = (value: unknown): boolean =>
+    JSON.stringify(replaceName(value, name, "")) !== JSON.stringify(value);
+  const rest = withoutFaults(
+    withSettings(redirect(data, name, removed.calls[0]), removed, undefined),
+    refersToIt,
+  );
+  // The default key figure takes the place of one that shows the component.
   const { figure, ...view } = mapAt(data, "view");
-  return figure === undefined || isSame(replaceName(figure, name, `${name}-gone`), figure)
-    ? data
-    : { ...data, view };
+  return refersToIt(figure) ? { ...rest, view } : rest;
 }
 
 /** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */
@@ -74,64 +128,31 @@ const REFERENCING_SECTIONS = ["faults", "metrics", "claims", "params", "view"];
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
   if (componentsOf(data).some((one) => one.name === next)) return `the name "${next}" is already in use`;
-  const renamedCalls = componentsOf(data)
-    .filter(({ calls }) => calls.includes(name))
-    .reduce((all, caller) => rewire(all, caller, name, next), data);
-  const sections = ["clients", "services"].map((section) => {
-    const entries = Object.entries((renamedCalls[section] ?? {}) as Data);
-    return [section, Object.fromEntries(entries.map(([key, value]) => [key === name ? next : key, value]))];
-  });
-  const referencingKeys = REFERENCING_SECTIONS.filter((key) => data[key] !== undefined);
-  const others = referencingKeys.map((key) => [key, replaceName(data[key], name, next)]);
-  const present = sections.filter(([section]) => data[section as string] !== undefined);
-  return { ...renamedCalls, ...Object.fromEntries([...present, ...others]) } as Data;
+  const renameKeys = (map: unknown): Data =>
+    Object.fromEntries(Object.entries(map as Data).map(([key, value]) => [key === name ? next : key, value]));
+  return Object.fromEntries(
+    Object.entries(redirect(data, name, next)).map(([key, value]) => {
+      if (key === "clients" || key === "services") return [key, renameKeys(value)];
+      return [key, REFERENCING_SECTIONS.includes(key) ? replaceName(value, name, next) : value];
+    }),
+  );
 }
 
+/** Replaces a component's calls to `from`, which keep their endpoints and policies, or removes them. */
 function rewire(data: Data, caller: Component, from: string, to: string | undefined): Data {
-  if (hasEndpoints(caller)) return to === undefined ? data : rewireSteps(data, caller, from, to);
-  const { [callsKey(caller.kind)]: _, ...settings } = caller.settings;
-  const calls = withCall(
-    caller.settings[callsKey(caller.kind)],
-    from,
-    caller.calls.includes(to ?? "") ? undefined : to,
+  // One call is enough, unless it is a step.
+  const next = caller.calls.includes(to ?? "") && endpointsOf(caller).length === 0 ? undefined : to;
+  const replace = (target: string): string | undefined =>
+    systemOf(target) === from ? next?.concat(target.slice(from.length)) : target;
+  const policies = Object.entries(mapAt(caller.settings, "policies")).flatMap(([key, policy]) =>
+    replace(key) === undefined ? [] : [[replace(key)!, policy] as const],
   );
+  const settings = withTargets(caller.settings, replace);
   return withSettings(
     data,
     caller,
-    calls === undefined ? settings : { ...settings, [callsKey(caller.kind)]: calls },
+    withKey(settings, "policies", policies.length > 0 ? Object.fromEntries(policies) : undefined),
   );
-}
-
-function rewireSteps(data: Data, caller: Component, from: string, to: string): Data {
-  const settings = withStepTargets(caller.settings, (target) => withCall(target, from, to) as string);
-  const policies = Object.entries(mapAt(settings, "policies")).map(([key, policy]) => [
-    withCall(key, from, to),
-    policy,
-  ]);
-  return withSettings(data, caller, {
-    ...settings,
-    ...(policies.length > 0 && { policies: Object.fromEntries(policies) }),
-  });
-}
-
-/**
- * Returns a `calls` value with `from` replaced by `to`, or removed if `to` is undefined. Returns undefined if no calls
- * remain. A call keeps its endpoint.
- */
-function withCall(calls: unknown, from: string, to: string | undefined): unknown {
-  if (typeof calls === "string")
-    return systemOf(calls) === from ? to?.concat(calls.slice(from.length)) : calls;
-  if (Array.isArray(calls)) {
-    const remaining = calls.map((call) => withCall(call, from, to)).filter((call) => call !== undefined);
-    return remaining.length === 0
-      ? undefined
-      : remaining.length === 1 && typeof remaining[0] === "string"
-        ? remaining[0]
-        : remaining;
-  }
-  if (typeof calls !== "object" || calls === null) return calls;
-  const target = withCall((calls as Data)["to"], from, to);
-  return target === undefined ? undefined : { ...calls, to: target };
 }
 
 /** Keys that hold free text, which a rename must not change. */
@@ -149,20 +170,16 @@ function replaceName(value: unknown, name: string, next: string): unknown {
   );
 }
 
-const isSame = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);
-
 /** Default component names, in order of assignment. */
 const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   clients: ["people", "robots", "devices", "visitors"],
-  "load-balancer": ["gateway", "router", "spreader"],
+  "load-balancer": ["gateway", "router", "proxy"],
   service: ["orders", "stock", "prices", "payments", "mail", "search"],
   cache: ["cache", "memory", "edge"],
-  queue: ["jobs", "messages", "events"],
+  queue: ["jobs", "messages", "tasks"],
+  stream: ["events", "changes", "clicks"],
   store: ["store", "ledger", "archive"],
 };
-
-/** Clients added along with a queue. A queue accepts only updates, and the existing clients might not send any. */
-const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
 /**
  * Default number of replicas for a service that gets a new load balancer, which would be pointless with one replica.
@@ -178,9 +195,9 @@ interface Added {
  * Adds a component and wires it in so that it is active immediately:
  *
  * - Clients call the same system as the existing clients.
- * - A load balancer is inserted in front of a service, and a cache in front of a store.
- * - A queue is added together with clients that send to it.
- * - A service or store is called by the selected service, or else by the last service in the call chain.
+ * - A load balancer is inserted in front of a service, and a cache in front of a store or service.
+ * - Any other component is called by the selected service, or else by the last service in the call chain.
+ * - A queue or stream is added together with a service that consumes it.
  *
  * @param stores - The systems that the current run displays as stores. The scenario's data alone does not show whether
  *   a program outside the palette is a store.
@@ -192,79 +209,39 @@ export function addComponent(
   stores: readonly string[] = [],
 ): Added {
   const all = componentsOf(data);
-  const name = unusedName(kind, all);
-  const section = sectionOf(kind);
+  const name = unusedName(NAMES[kind], all);
   const chosen = all.find((one) => one.name === selected);
-  const put = (settings: Data, into: Data = data): Data => ({
-    ...into,
-    [section]: { ...mapAt(into, section), [name]: { ...PALETTE[kind], ...settings } },
+  const service = chosen?.kind === "service" ? chosen : lastService(all);
+  const put = (into: Data, settings: Data = {}, own = { name, kind }): Data =>
+    withSettings(into, own, { ...PALETTE[own.kind], ...settings });
+  const inFrontOf = (to: string, into = data): Added => ({
+    name,
+    data: put(redirect(into, to, name), { calls: to }),
   });
-  if (kind === "clients") return { name, data: put({ calls: entryPoint(all, chosen) }) };
-  if (kind === "cache")
-    return { name, data: insertInFront(put, all, data, { name, to: cacheBackend(all, chosen, stores) }) };
-  if (kind === "queue") {
-    const consumers = chosen?.kind === "service" ? chosen : all.find((one) => one.kind === "service");
-    if (consumers === undefined) return addComponent(addComponent(data, "service").data, kind);
-    const senders = { ...SENDERS, calls: name };
-    const clients = { ...mapAt(data, "clients"), [unusedName("clients", all)]: senders };
-    return { name, data: put({ consumer: consumers.name }, { ...data, clients }) };
+  if (kind === "clients") return { name, data: connect(put(data), name, entryPoint(all, chosen)) };
+  if (kind === "cache") {
+    const isStore = (one: Component): boolean => one.kind === "store" || stores.includes(one.name);
+    const isBackend = chosen !== undefined && (chosen.kind === "service" || isStore(chosen));
+    return inFrontOf((isBackend ? chosen : (all.find(isStore) ?? service))?.name ?? entryPoint(all, chosen));
   }
-  if (kind === "load-balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
-  const caller = chosen?.kind === "service" ? chosen : lastService(all);
-  if (caller !== undefined) return { name, data: connect(put({}), caller.name, name) };
-  // No service exists that could call the new component. Instead, make the clients call it, and make it call the system
-  // that they called before.
-  const target = entryPoint(all, undefined);
-  const callers = all.filter(({ calls }) => calls.includes(target));
-  const added = put({ calls: target });
-  return { name, data: callers.reduce((current, one) => disconnect(current, one.name, target, name), added) };
-}
-
-function withBalancer(
-  data: Data,
-  all: readonly Component[],
-  put: (settings: Data, into?: Data) => Data,
-  { name, chosen }: { readonly name: string; readonly chosen: Component | undefined },
-): Data {
-  const isBehind = (one: Component): boolean =>
-    all.some(({ kind, calls }) => kind === "load-balancer" && calls.includes(one.name));
-  const unbalanced = all.filter((one) => one.kind === "service" && !isBehind(one));
-  const target = unbalanced.find((one) => one === chosen) ?? unbalanced[0];
-  const to = target?.name ?? entryPoint(all, chosen);
-  const replicated =
-    target === undefined || target.settings["replicas"] !== undefined
-      ? data
-      : withSettings(data, target, { replicas: DEFAULT_BALANCED_REPLICAS, ...target.settings });
-  return insertInFront(put, all, replicated, { name, to });
-}
-
-/**
- * Inserts a new component, `name`, between the component `to` and its callers. The callers then call the new component,
- * which calls `to`.
- */
-function insertInFront(
-  put: (settings: Data, into?: Data) => Data,
-  all: readonly Component[],
-  data: Data,
-  { name, to }: { readonly name: string; readonly to: string },
-): Data {
-  const callers = all.filter(({ calls }) => calls.includes(to));
-  return put(
-    { calls: to },
-    callers.reduce((current, one) => disconnect(current, one.name, to, name), data),
-  );
-}
-
-/** Returns the backend for a new cache: the selected store or service, or else the first store. */
-function cacheBackend(
-  all: readonly Component[],
-  chosen: Component | undefined,
-  stores: readonly string[],
-): string {
-  const isStore = ({ kind, name }: Component): boolean => kind === "store" || stores.includes(name);
-  const target =
-    chosen !== undefined && (chosen.kind === "service" || isStore(chosen)) ? chosen : all.find(isStore);
-  return target?.name ?? entryPoint(all, chosen);
+  if (kind === "load-balancer") {
+    const unbalanced = all.filter(
+      (one) => one.kind === "service" && callersOf(data, one.name).every((caller) => caller.kind !== kind),
+    );
+    const target = unbalanced.find((one) => one === chosen) ?? unbalanced[0];
+    if (target === undefined) return inFrontOf(entryPoint(all, chosen));
+    const replicated = { replicas: DEFAULT_BALANCED_REPLICAS, ...target.settings };
+    return inFrontOf(target.name, withSettings(data, target, replicated));
+  }
+  if (service === undefined) {
+    // No service could call the new component, so put one in front of the system that the clients call.
+    if (kind === "service") return inFrontOf(entryPoint(all, undefined));
+    return addComponent(addComponent(data, "service").data, kind);
+  }
+  const added = connect(put(data), service.name, name);
+  if (kind !== "queue" && kind !== "stream") return { name, data: added };
+  const consumer = unusedName(["workers", "consumers"], all);
+  return { name, data: connect(put(added, {}, { name: consumer, kind: "service" }), name, consumer) };
 }
 
 /**
@@ -286,9 +263,8 @@ function lastService(all: readonly Component[]): Component | undefined {
   return services.find(({ calls }) => !services.some(({ name }) => calls.includes(name)));
 }
 
-function unusedName(kind: Kind, all: readonly Component[]): string {
+function unusedName(names: readonly string[], all: readonly Component[]): string {
   const isFree = (name: string): boolean => !all.some((one) => one.name === name);
-  const names = NAMES[kind];
   for (let round = 0; ; round++) {
     // Avoid numeric suffixes, which identify replicas: `orders2` is the second node of `orders`.
     const found = names.map((name) => name + "-more".repeat(round)).find(isFree);

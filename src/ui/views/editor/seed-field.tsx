@@ -1,9 +1,10 @@
 import { useState, type ReactNode, type SyntheticEvent } from "react";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
 import { Popover } from "../../shared/components/popover.tsx";
+import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
+import "./seed.css";
 
-/** Shows the seed as a button that opens a form for rerunning the scenario with another seed. */
+/** Shows the seed as a button that opens a form to change it. */
 export function Seed({ seed }: { readonly seed: string }): ReactNode {
   const [error, setError] = useState("");
   const isReadOnly = useIsHidden("changes");
@@ -16,11 +17,11 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
   if (isReadOnly) return <b>{seed}</b>;
   return (
     <Popover
-      trigger={<b>{seed}</b>}
-      triggerClass="textual"
-      triggerLabel={`Seed ${seed}: change`}
       label="Seed"
       className="seed-form"
+      trigger={<b>{seed}</b>}
+      triggerLabel={`Seed ${seed}: change`}
+      triggerClass="seed-open"
     >
       {/* Using the seed as the React `key` remounts the form when the run's seed changes, which resets the text field. */}
       <form key={seed} onSubmit={onSubmit}>
@@ -34,11 +35,11 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
           autoComplete="off"
         />
         {error !== "" && (
-          <p className="has-error" role="alert">
+          <p className="seed-error" role="alert">
             {error}
           </p>
         )}
-        <p className="seed-buttons actions">
+        <p className="seed-buttons">
           <button type="submit" className="outline">
             Run with it
           </button>

@@ -1,3 +1,4 @@
+import { create } from "zustand";
 import { hashValue } from "../../../base/index.ts";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
@@ -72,3 +73,6 @@ export function experimentHash(scenario: ScenarioRef, kind = recall(scenario).la
     ? sweepHash({ ...scenario, vary: [], form: kind })
     : formHash(kind, scenario);
 }
+
+/** The safe load that the last recovery threshold search found, and the scenario text that it applies to. */
+export const useSafeLoad = create(() => ({ text: "", perSecond: 0 }));

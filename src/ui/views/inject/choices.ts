@@ -5,6 +5,7 @@ import { runNow } from "../../run/state/run-store.ts";
 import {
   clientFaults,
   fullFaultLabel,
+  flushCommand,
   leaderCommands,
   linkFaults,
   messageFaults,
@@ -45,12 +46,14 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
     const hasRoles = nodes.some(
       ({ group }, id) => group === target.name && data?.nodes.at(id, playheadNow().event).role,
     );
-    return systemFaults(
+    const isCache = nodes.some(({ group, displayKind }) => group === target.name && displayKind === "cache");
+    const faults = systemFaults(
       target.name,
       groups.map(({ name }) => name),
       hasRoles,
       atUs,
     );
+    return isCache ? [flushCommand(target.name), ...faults] : faults;
   }
   if (target.kind !== "node") return [];
   if (info?.nodes[target.node]?.kind === "client") {
@@ -66,6 +69,7 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   const name = names[target.node] ?? "";
   const phase = data?.nodes.at(target.node, event);
   const groups = nodeFaults(name, phase?.status ?? "up", active, atUs);
+  if (info?.nodes[target.node]?.displayKind === "cache") return [flushCommand(name), ...groups];
   if (phase?.status !== "up" || styleOfRole(phase.role) !== "leader") return groups;
   const system = info?.nodes[target.node]?.group;
   const others =

@@ -105,6 +105,13 @@ export function systemFaults(
   return [hasRoles ? leader : [], whole, partitions].filter((group) => group.length > 0);
 }
 
+/** Returns the menu item that empties a cache, or one of its nodes. */
+export function flushCommand(name: string): FaultChoice[] {
+  return [
+    { label: "Flush the cache", fullLabel: `Flush ${name}`, yaml: `{ admin: ${name}, command: purge }` },
+  ];
+}
+
 /**
  * Returns the extra menu items for the leader `name`: one per node in `others`, which transfers leadership to that
  * node.

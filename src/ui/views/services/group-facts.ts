@@ -2,16 +2,28 @@ import { formatTime } from "../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../shared/format/time.ts";
 import type { Fact } from "../../shared/components/facts.tsx";
 import { cacheFacts, queueFacts, streamFacts } from "./data/system-labels.ts";
-import { cacheLoad, queueLoad, streamLoad, type CallGroup, type RunLoad } from "../../../session/index.ts";
+import {
+  cacheLoad,
+  queueLoad,
+  streamLoad,
+  type CallGroup,
+  type RateWindow,
+  type RunLoad,
+} from "../../../session/index.ts";
 import type { SampledFact } from "./data/load-labels.ts";
 
 /**
  * Returns the metrics of a system or client group, from the last sample at or before `timeUs`. If one of its nodes has
  * crashed, paused, or come back up since that sample, gauges are shown as unknown.
  */
-export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): readonly Fact[] {
+export function groupFacts(
+  load: RunLoad,
+  group: CallGroup,
+  timeUs: number,
+  window?: RateWindow,
+): readonly Fact[] {
   const row = load.rowAt(timeUs);
-  const facts = ownFacts(load, group, row);
+  const facts = ownFacts(load, group, row, window);
   return load.isStale(group.nodes, timeUs)
     ? facts.map((fact) => (fact.isGauge === true ? { ...fact, value: "–" } : fact))
     : [...facts, ...waitFacts(load, group, row)];
@@ -36,42 +48,39 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
   );
 }
 
-function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly SampledFact[] {
+function ownFacts(load: RunLoad, group: CallGroup, row: number, window?: RateWindow): readonly SampledFact[] {
   const { name, kind } = group;
   if (kind === "store") return [];
-  if (kind === "cache") return cacheFacts(cacheLoad(load, group, row));
-  if (kind === "queue") return queueFacts(queueLoad(load, group, row));
-  if (kind === "stream") return streamFacts(streamLoad(load, group, row));
+  if (kind === "cache") return cacheFacts(cacheLoad(load, group, row, window));
+  if (kind === "queue") return queueFacts(queueLoad(load, group, row, window));
+  if (kind === "stream") return streamFacts(streamLoad(load, group, row, window));
   const facts = kind === "clients" ? clientFacts : kind === "load-balancer" ? balancerFacts : serviceFacts;
-  return facts(load, name, row);
+  return facts(load, name, row, window);
 }
 
-function clientFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const { started, ok, failed, repeated } = load.clients(name, row);
+function clientFacts(load: RunLoad, name: string, row: number, window?: RateWindow): readonly SampledFact[] {
+  const { started, ok, failed, repeated } = load.clients(name, row, window);
   return [
     { label: "request rate", value: formatRate(started) },
     { label: "retries", value: formatRate(repeated) },
     { label: "goodput", value: formatRate(ok) },
     { label: "errors", value: formatRate(failed) },
-    ...nonzeroRates(load, name, row, { degraded: "degraded responses", slow: "slower than the SLO" }),
+    ...nonzeroRate("degraded responses", load.rate(name, "degraded", row, window)),
+    ...nonzeroRate("slower than the SLO", load.rate(name, "slow", row, window)),
   ];
 }
 
-/** Returns the nonzero rates of some counters. `labels` maps each counter's name to its label. */
-function nonzeroRates(
+function nonzeroRate(label: string, rate = 0): Fact[] {
+  return rate > 0 ? [{ label, value: formatRate(rate) }] : [];
+}
+
+function balancerFacts(
   load: RunLoad,
   name: string,
   row: number,
-  labels: Readonly<Record<string, string>>,
-): Fact[] {
-  return Object.entries(labels).flatMap(([measure, label]) => {
-    const rate = load.rate(name, measure, row) ?? 0;
-    return rate > 0 ? [{ label, value: formatRate(rate) }] : [];
-  });
-}
-
-function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const counterRate = (measure: string): string => formatRate(load.rate(name, measure, row) ?? 0);
+  window?: RateWindow,
+): readonly SampledFact[] {
+  const counterRate = (measure: string): string => formatRate(load.rate(name, measure, row, window) ?? 0);
   const gauge = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
   return [
     { label: "offered load", value: counterRate("offered") },
@@ -83,20 +92,10 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Sampl
   ];
 }
 
-function serviceFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const {
-    offered,
-    repeated,
-    rejected,
-    inFlight,
-    residenceUs,
-    isSteady,
-    busy,
-    slots,
-    waiting,
-    maxInFlight,
-    capacity,
-  } = load.service(name, row);
+function serviceFacts(load: RunLoad, name: string, row: number, window?: RateWindow): readonly SampledFact[] {
+  const { offered, repeated, rejected, busy, slots, waiting, maxInFlight } = load.service(name, row, window);
+  // These estimates need more requests than a short window has.
+  const { inFlight, residenceUs, isSteady, capacity } = load.service(name, row);
   const littlesLaw =
     residenceUs === undefined || !isSteady
       ? ""
@@ -118,6 +117,6 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     },
     { label: "retries", value: formatRate(repeated) },
     { label: "rejected", value: formatRate(rejected) },
-    ...nonzeroRates(load, name, row, { degraded: "degraded responses" }),
+    ...nonzeroRate("degraded responses", load.rate(name, "degraded", row, window)),
   ];
 }

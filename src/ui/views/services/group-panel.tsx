@@ -1,4 +1,4 @@
-import { useMemo, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
@@ -33,12 +33,11 @@ export function GroupPanel(): ReactNode {
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const group = now?.load.group(selected) ?? now?.load.groups.find(isMeasured) ?? now?.load.groups[0];
   if (now === undefined || group === undefined) return null;
-  const { load, row, timeUs } = now;
-  const facts = groupFacts(load, group, timeUs);
+  const { load, row, window, timeUs } = now;
+  const facts = groupFacts(load, group, timeUs, window);
   const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
   return (
     <>
-      {load.groups.length > MAX_SHOWN_GROUPS && <GroupSelect groups={load.groups} selected={group.name} />}
       <h2>
         {group.name} <small className="second">{sizeOf(load, group, row)}</small>
       </h2>
@@ -47,7 +46,7 @@ export function GroupPanel(): ReactNode {
       {group.kind === "service" && <Resources group={group} />}
       {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
       {group.kind === "stream" && <Partitions group={group} />}
-      {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row)} />}
+      {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row, window)} />}
       {["service", "cache", "clients"].includes(group.kind) && (
         <LatencyBreakdownBar {...{ load, group, row }} />
       )}
@@ -55,35 +54,6 @@ export function GroupPanel(): ReactNode {
       {isMeasured(group) && <IncidentList {...now} service={group.name} />}
       <LoadDials {...now} group={group} />
     </>
-  );
-}
-
-/** With more groups than this, one is easier to find by name than in the topology view. */
-const MAX_SHOWN_GROUPS = 30;
-
-/** Dropdown of all groups. */
-function GroupSelect({
-  groups,
-  selected,
-}: {
-  readonly groups: readonly CallGroup[];
-  readonly selected: string;
-}): ReactNode {
-  // The panel rerenders on every sample, but the options do not change.
-  return useMemo(
-    () => (
-      <select
-        className="group-select"
-        aria-label="Group"
-        value={selected}
-        onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
-      >
-        {groups.map(({ name }) => (
-          <option key={name}>{name}</option>
-        ))}
-      </select>
-    ),
-    [groups, selected],
   );
 }
 

@@ -1,4 +1,4 @@
-import { useMemo, useRef, useState, type ReactNode } from "react";
+import { useMemo, useRef, useState, type CSSProperties, type ReactNode } from "react";
 import {
   limitApplies,
   estimateThroughputLimit,
@@ -8,14 +8,15 @@ import {
   type RunLoad,
 } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
-import { formatInteger, formatMean, formatRate, formatSeconds } from "../../shared/format/time.ts";
+import { formatInteger, formatMean, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { RecoveryThresholdButton } from "./recovery-threshold-button.tsx";
-import { scaleTop } from "./data/scale-top.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { openExperiment } from "../experiments/open-experiment.ts";
+import "./group-panel.css";
 
 interface Props {
   readonly load: RunLoad;
@@ -40,8 +41,36 @@ const DEBOUNCE_MS = 600;
  */
 export function LoadDial({ load, clients, row }: Props): ReactNode {
   const { isMain } = useSide();
+  if (!isMain || runNow().info?.nodes[clients.nodes[0]!]?.hasRate !== true) return null;
+  const rate = unsampledLoad(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
+  return (
+    <>
+      <LoadBar {...{ load, clients, row, rate }} onChange={(next) => applyLoadChange(clients.name, next)} />
+      <RecoveryThresholdButton />
+    </>
+  );
+}
+
+/** Opens the search for the highest load at which the system recovers. An embedded run has no other pages. */
+export function RecoveryThresholdButton(): ReactNode {
+  if (isEmbedded) return null;
+  return (
+    <button type="button" className="textual xs" onClick={() => openExperiment("threshold")}>
+      Recovery threshold
+    </button>
+  );
+}
+
+interface BarProps extends Props {
+  readonly rate: number;
+  /** The highest load at which the system is known to recover. */
+  readonly safe?: number | undefined;
+  readonly onChange: (perSecond: number) => Promise<unknown>;
+}
+
+/** Slider for a request rate. Its track shows the loads at which the system recovers, is vulnerable, or is overloaded. */
+export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps): ReactNode {
   const isReadOnly = useIsHidden("changes");
-  const now = unsampledLoad(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
   const [draftRate, setDraftRate] = useState<number>();
   const debounceTimer = useRef(0);
   const { sampledUs } = load;
@@ -55,9 +84,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
       limits.set(key, estimateThroughputLimit(load, clients.calls[0], at));
     return limits.get(key);
   };
-  const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
-  if (!hasRate || !isMain) return null;
-  const peakLoad = load.maxLoad(clients.name);
+  const peakLoad = Math.max(rate, load.maxLoad(clients.name));
   // Base the slider's maximum on the throughput limit at the start of the run, so that the maximum does not change
   // while the user drags the slider.
   const initial = limitAt(-1)?.perSecond ?? 0;
@@ -65,23 +92,30 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
     Math.max(2 * peakLoad, initial <= MAX_LIMIT_RATIO * peakLoad ? SCALE_HEADROOM * initial : 0),
   );
   const limit = limitAt(row);
-  const mark = limit !== undefined && limit.perSecond <= top ? limit : undefined;
-  const markAt = `${((mark?.perSecond ?? 0) / top) * 100}%`;
-  const shown = draftRate ?? now;
+  const capacity =
+    limit !== undefined && limit.perSecond <= top && limitApplies(load, clients.calls[0]!, row)
+      ? limit
+      : undefined;
+  const percentOf = (perSecond: number): string => `${Math.min(100, (perSecond / top) * 100)}%`;
+  const zones = { "--safe": percentOf(safe ?? 0), "--capacity": percentOf(capacity?.perSecond ?? top) };
+  const shown = draftRate ?? rate;
+  const zone =
+    shown > (capacity?.perSecond ?? Infinity)
+      ? "Overloaded"
+      : safe !== undefined && (shown <= safe ? "Recovers" : "Vulnerable to metastable failure");
   const commit = (): void => {
     clearTimeout(debounceTimer.current);
     if (draftRate === undefined) return;
-    void applyLoadChange(clients.name, draftRate).then(() =>
-      setDraftRate((value) => (value === draftRate ? undefined : value)),
-    );
+    void onChange(draftRate).then(() => setDraftRate((value) => (value === draftRate ? undefined : value)));
   };
   return (
-    <div className="load-dial">
-      <h3>
-        <span>Load of {clients.name}</span>
-        <span>{isReadOnly ? "read-only in this class link" : "a change makes a branch"}</span>
-      </h3>
-      <b>{formatMean(shown)} requests per second</b>
+    <div className={safe === undefined ? "load-dial" : "load-dial tested"} style={zones as CSSProperties}>
+      <p className="load-scale">
+        <span>
+          Load of {clients.name}: <b>{formatMean(shown)} req/s</b>
+        </span>
+        <span>{isReadOnly ? "read-only in this class link" : zone}</span>
+      </p>
       <input
         type="range"
         disabled={isReadOnly}
@@ -99,21 +133,24 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
         }}
         onBlur={commit}
       />
-      <p className="load-scale" aria-hidden="true">
-        <span>0</span>
-        {mark !== undefined && limitApplies(load, clients.calls[0]!, row) && (
-          <>
-            <i style={{ left: markAt }} />
-            <span className="load-mark" style={{ left: `clamp(80px, ${markAt}, 100% - 80px)` }}>
-              {mark.service} capacity ≈ {formatRate(mark.perSecond)}
-            </span>
-          </>
+      <p className="load-scale">
+        <span>{safe === undefined ? 0 : `Safe load ${formatMean(safe)}`}</span>
+        {capacity !== undefined && (
+          <span>
+            Capacity {formatMean(capacity.perSecond)} ({capacity.service})
+          </span>
         )}
         <span>{formatInteger(top)}</span>
       </p>
-      <RecoveryThresholdButton />
     </div>
   );
+}
+
+/** Rounds up to 1, 1.5, 2, 3, 5, or 7 times a power of ten, so that the scale changes infrequently. */
+function scaleTop(peak: number): number {
+  const minTop = Math.max(10, peak);
+  const decade = 10 ** Math.floor(Math.log10(minTop));
+  return [1, 1.5, 2, 3, 5, 7, 10].map((step) => step * decade).find((top) => top >= minTop)!;
 }
 
 /** Returns a slider step of 1, 2, or 5 times a power of ten. */

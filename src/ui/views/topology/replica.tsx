@@ -1,6 +1,7 @@
 import { memo, useContext, type ReactNode } from "react";
 import { sum } from "../../../base/index.ts";
 import {
+  chartedWindow,
   isStaleReplica,
   loadOf,
   nodeRate,
@@ -73,7 +74,7 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
   const valueSize = inside.length > 1 ? 12 : Math.min(20, (r * 1.5) / textWidth(inside[0] ?? "", 0.95));
 
   const load = data.samples === undefined ? undefined : loadOf(info, data);
-  const offered = load && nodeRate(load, node, "offered", load.rowAt(frameUs));
+  const offered = load && nodeRate(load, node, "offered", chartedWindow(info, load, frameUs, isFigure));
   const lines: Line[] = [
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
     ...(offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"] as const]),

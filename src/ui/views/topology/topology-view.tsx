@@ -1,5 +1,5 @@
 import { MinusIcon, PlusIcon } from "lucide-react";
-import { useMemo, useRef, useState, type ReactNode } from "react";
+import { useEffect, useMemo, useRef, useState, type ReactNode } from "react";
 import { clamp } from "../../../base/index.ts";
 import {
   callGraphOf,
@@ -10,6 +10,7 @@ import {
 } from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
+import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
@@ -130,6 +131,35 @@ function Drawing({ figure, ...props }: DrawingProps & { readonly figure: boolean
   return <Layout key={info.file} {...props} partitions={partitions} />;
 }
 
+/** With more groups than this, one is easier to find by name than in the drawing. */
+const MAX_BROWSED_GROUPS = 20;
+
+/** Selects a group by name, and brings the selected group of a large graph into view. */
+function GroupFinder({ controls }: { readonly controls: ZoomControls | undefined }): ReactNode {
+  const info = useRun((state) => state.info);
+  const names = useMemo(() => (info === undefined ? [] : callGraphOf(info).map(({ name }) => name)), [info]);
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const isLarge = names.length > MAX_BROWSED_GROUPS;
+  useEffect(() => {
+    if (isLarge) controls?.reveal(selected);
+  }, [controls, isLarge, selected]);
+  if (!isLarge) return null;
+  return (
+    <select
+      aria-label="Group"
+      value={selected}
+      onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
+    >
+      <option value="" disabled>
+        Find…
+      </option>
+      {names.toSorted().map((name) => (
+        <option key={name}>{name}</option>
+      ))}
+    </select>
+  );
+}
+
 function ViewTools({ controls }: { readonly controls: ZoomControls | undefined }): ReactNode {
   const isShown = useBackgroundTraffic((state) => state.isShown);
   const hasProtocol = useRun(
@@ -139,6 +169,7 @@ function ViewTools({ controls }: { readonly controls: ZoomControls | undefined }
   );
   return (
     <>
+      <GroupFinder controls={controls} />
       {hasProtocol && (
         <button
           type="button"

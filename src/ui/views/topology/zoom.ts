@@ -3,10 +3,14 @@ import { select, zoom, zoomIdentity, zoomTransform, type D3ZoomEvent, type ZoomT
 export interface ZoomControls {
   scaleBy(factor: number): void;
   fit(): void;
+  /** Centers a group of the call graph at a readable size, unless it is readable and in view already. */
+  reveal(group: string): void;
 }
 
 /** Parts that have their own drag gesture: wiring, moving a node and drawing a partition. */
 const DRAGGABLE = "[data-group], .edit-handle, .partitioning";
+
+const MIN_READABLE_SCALE = 0.75;
 
 /** Pans an element by dragging, and zooms it with Ctrl+wheel or a pinch, until `signal` is aborted. */
 export function attachZoom(
@@ -16,7 +20,7 @@ export function attachZoom(
 ): ZoomControls {
   const selection = select(element);
   const behavior = zoom<HTMLDivElement, unknown>()
-    .scaleExtent([0.5, 16])
+    .scaleExtent([0.5, 32])
     .clickDistance(4)
     .filter((event: MouseEvent | TouchEvent) => {
       if (event.type === "wheel") return event.ctrlKey;
@@ -31,15 +35,22 @@ export function attachZoom(
   const fit = (): void => behavior.transform(selection, zoomIdentity);
   selection.call(behavior).on("dblclick.zoom", null);
   fit();
-  // Keyboard users pan by moving the focus.
-  const reveal = ({ target }: FocusEvent): void => {
-    const [part, view] = [(target as Element).getBoundingClientRect(), element.getBoundingClientRect()];
+  /** Centers a part that is out of view. Unless `factor` is 1, zooms in on it too. */
+  const show = (target: Element, factor: number): void => {
+    const [part, view] = [target.getBoundingClientRect(), element.getBoundingClientRect()];
     const [x, y] = [part.x + part.width / 2 - view.x, part.y + part.height / 2 - view.y];
-    if (x >= 0 && x <= view.width && y >= 0 && y <= view.height) return;
+    if (factor === 1 && x >= 0 && x <= view.width && y >= 0 && y <= view.height) return;
     const { k } = zoomTransform(element);
     behavior.translateBy(selection, (view.width / 2 - x) / k, (view.height / 2 - y) / k);
+    behavior.scaleBy(selection, factor);
   };
-  element.addEventListener("focusin", reveal, { signal });
+  const reveal = (group: string): void => {
+    const mark = element.querySelector<SVGGElement>(`[data-group="${CSS.escape(group)}"]`);
+    const scale = mark?.getCTM()?.a ?? 1;
+    if (mark !== null) show(mark, scale < MIN_READABLE_SCALE ? 1 / scale : 1);
+  };
+  // Keyboard users pan by moving the focus.
+  element.addEventListener("focusin", ({ target }) => show(target as Element, 1), { signal });
   signal.addEventListener("abort", () => selection.on(".zoom", null));
-  return { scaleBy: (factor) => behavior.scaleBy(selection, factor), fit };
+  return { scaleBy: (factor) => behavior.scaleBy(selection, factor), fit, reveal };
 }

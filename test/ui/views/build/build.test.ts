@@ -3,6 +3,7 @@ import type { InputError, Result } from "../../../../src/base/index.ts";
 import { dataOf, editData, parseScenario } from "../../../../src/scenario/index.ts";
 import {
   addComponent,
+  addEndpoint,
   connect,
   disconnect,
   removeComponent,
@@ -46,7 +47,8 @@ describe("a new component is connected immediately", () => {
     ["load-balancer", "people>gateway gateway>orders"],
     ["service", "people>orders orders>stock"],
     ["cache", "people>cache cache>orders"],
-    ["queue", "people>orders robots>jobs jobs>orders"],
+    ["queue", "people>orders orders>jobs jobs>workers"],
+    ["stream", "people>orders orders>events events>workers"],
     ["store", "people>orders orders>store"],
   ])("%s", (kind, expected) => expect(wires(after(START, add(kind)))).toBe(expected));
 
@@ -123,6 +125,63 @@ describe("a component", () => {
     expect(text).toContain("pause: shop1");
     expect(text).not.toContain("orders");
   });
+});
+
+it("puts a new cache behind the load balancer", () =>
+  expect(wires(after(START, add("load-balancer"), add("service"), add("cache")))).toBe(
+    "people>gateway orders>cache gateway>orders cache>stock",
+  ));
+
+it("gives a stream one consumer group per connection", () => {
+  const text = after(START, add("stream"), add("service", "orders"), (data) =>
+    connect(data, "events", "stock"),
+  );
+  expect(wires(text)).toContain("events>workers events>stock");
+  expect(wires(after(text, (data) => renameComponent(data, "workers", "mail")))).toContain(
+    "events>mail events>stock",
+  );
+  expect(wires(after(text, (data) => removeComponent(data, "workers")))).toBe(
+    "people>orders orders>events orders>stock events>stock",
+  );
+});
+
+describe("a new endpoint", () => {
+  const endpoint = (service: string, name: string) => (data: Data) =>
+    addEndpoint(
+      data,
+      componentsOf(data).find((one) => one.name === service)!,
+      name,
+    );
+
+  it("takes over the calls of its service, and leaves the clients with the first endpoint", () => {
+    const text = after(
+      START,
+      add("load-balancer"),
+      add("store"),
+      add("queue"),
+      endpoint("orders", "buy"),
+      endpoint("orders", "browse"),
+    );
+    expect(dataOf(text)).toMatchObject({
+      clients: { people: { calls: "gateway", mix: { buy: 1 } } },
+      services: {
+        orders: { endpoints: { buy: ["store", { call: "jobs" }], browse: [{ serviceTime: "1ms" }] } },
+      },
+    });
+  });
+
+  it.each<Kind>(["clients", "load-balancer", "service", "cache", "queue", "stream", "store"])(
+    "does not prevent adding %s",
+    (kind) => {
+      const text = after(START, endpoint("orders", "buy"), endpoint("orders", "browse"));
+      expect(componentsOf(dataOf(after(text, add(kind)))).length).toBeGreaterThan(2);
+    },
+  );
+
+  it("is named by the services that call it", () =>
+    expect(after(START, add("service"), endpoint("stock", "count"), endpoint("stock", "reserve"))).toContain(
+      "calls: stock.count",
+    ));
 });
 
 it("puts a new cache in front of a store, not a stream", () => {

@@ -30,10 +30,7 @@ function loadWith(
   return load;
 }
 
-const wordsOf = (load: RunLoad): string =>
-  formatSystemLabels(load, load.groups[0]!, ROWS - 1)!
-    .flatMap(([longest]) => longest ?? [])
-    .join(", ");
+const wordsOf = (load: RunLoad): string => formatSystemLabels(load, load.groups[0]!, ROWS - 1).join(", ");
 
 test("shows a cache's hit ratio, including stale hits", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, limit: 10 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { graphLayouts, type GraphGroup } from "../../../../src/ui/views/topology/graph/graph-layout.ts";
 
 /** Lays out calls such as `a>b c`, which means that a calls b and c. */
-function layout(text: string, expanded: readonly string[] = []) {
+function layout(text: string, expanded: readonly string[] = [], width = 980, height = 300) {
   const calls = text.split(",").flatMap((entry) => {
     const [from, to] = entry.trim().split(">");
     return to!.split(" ").map((one) => ({ from: from!, to: one }));
@@ -14,7 +14,7 @@ function layout(text: string, expanded: readonly string[] = []) {
     nodes: [0, 1, 2].map((node) => 3 * index + node),
     isExpanded: expanded.includes(name),
   }));
-  return graphLayouts(groups, calls)(980, 300, []);
+  return graphLayouts(groups, calls).fit(width, height, []);
 }
 
 const SHOP =
@@ -25,10 +25,20 @@ test.each([SHOP, TWELVE])("fits %s into the Run tab at 1280 × 720 without scali
   const { width, height, groups, routes } = layout(text);
   expect(width).toBeLessThanOrEqual(980.01);
   expect(height).toBeLessThanOrEqual(300.01);
-  for (const { source, target } of routes) expect(source.x).toBeLessThan(target.x);
+  for (const { source, target, label } of routes) {
+    expect(source.x).toBeLessThan(target.x);
+    expect(label).toBeDefined();
+  }
+  for (const { captions } of groups) expect(captions).toBeGreaterThan(0);
   for (const [index, a] of groups.entries())
     for (const b of groups.slice(index + 1))
       expect(Math.abs(a.x - b.x) >= (a.width + b.width) / 2 || Math.abs(a.y - b.y) >= a.height).toBe(true);
+});
+
+test.each([SHOP, TWELVE])("runs %s from top to bottom on a phone, without scaling", (text) => {
+  const { width, routes } = layout(text, [], 390, 700);
+  expect(width).toBe(390);
+  for (const { source, target } of routes) expect(source.y).toBeLessThan(target.y);
 });
 
 test("lays out 100 services, a cycle and any name", () => {

@@ -6,28 +6,28 @@ import {
   type CacheLoad,
   type CallGroup,
   type QueueLoad,
+  type RateWindow,
   type RunLoad,
   type StreamLoad,
 } from "../../../../session/index.ts";
-import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
+import { formatTime, toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
 
-/** Variants of a label, from longest to shortest. */
-type LabelVariants = readonly string[];
-
-/**
- * Returns the labels of a cache, queue, or stream at the metrics sample with index `row`, most important first. Returns
- * undefined for other groups.
- */
+/** Returns the labels of a cache, queue, or stream at the metrics sample with index `row`, most important first. */
 export function formatSystemLabels(
   load: RunLoad,
   group: CallGroup,
   row: number,
-): readonly LabelVariants[] | undefined {
-  if (group.kind === "cache") return formatCacheLabels(cacheLoad(load, group, row));
-  if (group.kind === "queue") return formatQueueLabels(queueLoad(load, group, row));
-  return group.kind === "stream" ? formatStreamLabels(streamLoad(load, group, row)) : undefined;
+  window?: RateWindow,
+): string[] {
+  const labels =
+    group.kind === "cache"
+      ? formatCacheLabels(cacheLoad(load, group, row, window))
+      : group.kind === "queue"
+        ? formatQueueLabels(queueLoad(load, group, row, window))
+        : formatStreamLabels(streamLoad(load, group, row, window));
+  return labels.filter((label) => label !== false);
 }
 
 /** Formats a fraction as a whole percentage, without rounding to 0% or 100%. */
@@ -38,21 +38,15 @@ export function formatWholePercent(fraction: number | undefined): string {
   return rounded === 0 && fraction > 0 ? "< 1%" : `${rounded}%`;
 }
 
-function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
+function formatCacheLabels(now: CacheLoad): (string | false)[] {
   const { misses, stale, evicted, unwritten } = now;
   const ratio = hitRatio(now);
-  const [percent, missesText, staleText, evictedText] = [
-    formatWholePercent(ratio),
-    ...[misses, stale, evicted].map(formatMean),
-  ];
   return [
-    ratio === undefined ? ["no reads"] : [`${percent} hit ratio`, `${percent} hits`, percent],
-    misses === 0 ? [] : [`${missesText} misses/s`, `${missesText} miss/s`],
-    stale === 0 ? [] : [`${staleText} stale hits/s`, `${staleText}/s stale`],
-    unwritten < 0.5
-      ? []
-      : [pluralize(Math.round(unwritten), "unflushed write"), `${formatInteger(unwritten)} dirty`],
-    evicted === 0 ? [] : [`${evictedText} evictions/s`, `${evictedText}/s evicted`],
+    ratio === undefined ? "no reads" : `${formatWholePercent(ratio)} hit ratio`,
+    misses > 0 && `${formatMean(misses)} misses/s`,
+    stale > 0 && `${formatMean(stale)} stale hits/s`,
+    unwritten > 0 && `${formatInteger(unwritten)} unflushed`,
+    evicted > 0 && `${formatMean(evicted)} evictions/s`,
   ];
 }
 
@@ -72,24 +66,18 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   ];
 }
 
-function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
-  const { waiting, out, blocked, dead, redelivered, ageUs } = now;
-  const [waitingText, inFlight, deadLetters, redeliveredText] = [waiting, out, dead, redelivered].map(
-    formatMean,
-  );
-  const age = formatTime(ageUs);
+function formatQueueLabels(now: QueueLoad): (string | false)[] {
+  const { waiting, out, blocked, rejected, dropped, lost, dead, redelivered, ageUs } = now;
   return [
-    waiting < 0.5 ? ["empty"] : [`${waitingText} queued`],
-    ageUs <= 0 || waiting < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
-    out < 0.5 ? [] : [`${inFlight} in flight`],
-    blocked < 0.5
-      ? []
-      : [pluralize(Math.round(blocked), "blocked producer"), `${formatInteger(blocked)} blocked`],
-    now.rejected === 0 ? [] : [`${formatRate(now.rejected)} rejected`],
-    now.dropped === 0 ? [] : [`${formatRate(now.dropped)} dropped`],
-    now.lost === 0 ? [] : [`${formatInteger(now.lost)} lost`],
-    dead < 0.5 ? [] : [`${deadLetters} dead-lettered`, `${deadLetters} in DLQ`],
-    redelivered === 0 ? [] : [`${redeliveredText}/s redelivered`, `${redeliveredText}/s resent`],
+    waiting > 0 ? `${formatInteger(waiting)} queued` : "empty",
+    waiting > 0 && ageUs > 0 && `oldest: ${formatTime(ageUs)}`,
+    out > 0 && `${formatInteger(out)} in flight`,
+    blocked > 0 && `${formatInteger(blocked)} blocked`,
+    rejected > 0 && `${formatRate(rejected)} rejected`,
+    dropped > 0 && `${formatRate(dropped)} dropped`,
+    lost > 0 && `${formatInteger(lost)} lost`,
+    dead > 0 && `${formatInteger(dead)} dead-lettered`,
+    redelivered > 0 && `${formatRate(redelivered)} redelivered`,
   ];
 }
 
@@ -113,14 +101,12 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   ];
 }
 
-function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): readonly LabelVariants[] {
-  const [lagText, redeliveredText, lostText] = [lag, redelivered, lost].map(formatMean);
-  const age = formatTime(ageUs);
+function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): (string | false)[] {
   return [
-    lag < 0.5 ? ["no lag"] : [`consumer lag ${lagText}`, `lag ${lagText}`],
-    lag < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
-    redelivered === 0 ? [] : [`${redeliveredText}/s redelivered`, `${redeliveredText}/s resent`],
-    lost < 0.5 ? [] : [`${lostText} lost`],
+    lag > 0 ? `consumer lag ${formatInteger(lag)}` : "no lag",
+    lag > 0 && `oldest: ${formatTime(ageUs)}`,
+    redelivered > 0 && `${formatRate(redelivered)} redelivered`,
+    lost > 0 && `${formatInteger(lost)} lost`,
   ];
 }
 

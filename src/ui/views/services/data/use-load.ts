@@ -1,12 +1,14 @@
 import { useRun } from "../../../run/state/run-store.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
-import { loadOf, type RunLoad } from "../../../../session/index.ts";
+import { chartedWindow, loadOf, type RateWindow, type RunLoad } from "../../../../session/index.ts";
 
 export interface LoadNow {
   readonly load: RunLoad;
   /** Index of the last metrics sample at or before the playhead. */
   readonly row: number;
+  /** The samples over which to average a rate, so that it has the value that the charts show. */
+  readonly window: RateWindow;
   /**
    * Time of the last change at or before the playhead: a metrics sample, or a change of a node's status or role. No
    * node's status changes between this time and the playhead.
@@ -18,8 +20,10 @@ export interface LoadNow {
  * Returns the run's load metrics (request rates, queue lengths, and so on) and the index of the sample at the playhead.
  * Returns undefined if no run is open. During a comparison, the result is for the run (A or B) that the calling
  * component shows.
+ *
+ * @param isFigure - Whether the chart next to the caller is the key figure instead of a standard chart.
  */
-export function useLoad(): LoadNow | undefined {
+export function useLoad(isFigure = false): LoadNow | undefined {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   const { playhead } = useSide();
@@ -32,5 +36,7 @@ export function useLoad(): LoadNow | undefined {
   // Also update when the run finishes, because capacity estimates use the samples after the playhead too.
   useRun((state) => state.done);
   const timeUs = changedUs();
-  return load === undefined ? undefined : { load, row: load.rowAt(timeUs), timeUs };
+  return (
+    load && { load, row: load.rowAt(timeUs), window: chartedWindow(info!, load, timeUs, isFigure), timeUs }
+  );
 }

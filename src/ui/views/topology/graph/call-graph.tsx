@@ -11,8 +11,6 @@ import { isWithheld, useLesson } from "../../../run/state/lesson-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { useSelection } from "../../../run/state/selection-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
-import type { Size } from "../../../shared/browser/use-size.ts";
-import type { Point } from "../../../shared/components/glyphs.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import { useLoad } from "../../services/data/use-load.ts";
 import { Canvas, type DrawingProps } from "../canvas.tsx";
@@ -21,8 +19,16 @@ import { Arrowhead, Cross } from "../links.tsx";
 import type { Partition } from "../partition-sides.ts";
 import { IsFigure } from "../pressable.tsx";
 import type { Place } from "../scene.ts";
-import { graphLayouts, type Call, type GraphGroup, type GraphLayout, type Route } from "./graph-layout.ts";
-import { GroupMark, QUEUE_WIDTH } from "./group-mark.tsx";
+import {
+  graphLayouts,
+  LEGEND,
+  QUEUE_WIDTH,
+  type Call,
+  type GraphGroup,
+  type GraphLayout,
+} from "./graph-layout.ts";
+import { controlsOf, type Route } from "./graph-routes.ts";
+import { GroupMark } from "./group-mark.tsx";
 import { groupState, type GroupState } from "./group-state.ts";
 import { abridgeGroups } from "./shown-groups.ts";
 import "./graph.css";
@@ -38,7 +44,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const everyGroup = useMemo(() => callGraphOf(info), [info]);
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const all = useMemo(() => abridgeGroups(everyGroup, selected), [everyGroup, selected]);
-  const { fit, calls } = useMemo(() => {
+  const { layouts, calls } = useMemo(() => {
     const groups = all.map((group): GraphGroup => ({
       ...group,
       title:
@@ -61,12 +67,12 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
     const names = new Set([...groups, ...added].map(({ name }) => name));
     const edges = direct.filter(({ from, to }) => from !== to && names.has(from) && names.has(to));
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
-    return { fit: graphLayouts([...groups, ...added], distinct), calls: distinct };
+    return { layouts: graphLayouts([...groups, ...added], distinct), calls: distinct };
   }, [info, all, preview, toggled, isFigure, isEditing]);
   const layout = useMemo(() => {
-    const found = fit(width, height, partitions);
+    const found = layouts.fit(width, height, partitions);
     return { ...found, places: info.nodes.map((_, node) => found.places[node] ?? OMITTED) };
-  }, [info, fit, width, height, partitions]);
+  }, [info, layouts, width, height, partitions]);
   const groups = useMemo(() => {
     const toggle = (name: string): void =>
       setToggled((names) => (names.includes(name) ? names.filter((one) => one !== name) : [...names, name]));
@@ -79,14 +85,13 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
     <>
       {all.length < everyGroup.length && (
         <p className="topology-note quiet">
-          {all.length} of {formatInteger(everyGroup.length)} groups shown. Select another in the inspector.
+          {all.length} of {formatInteger(everyGroup.length)} groups shown. Find the others by name.
         </p>
       )}
+      <div style={{ height: layouts.heightFor(width) * props.unit }} />
       <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown }}>
         {groups}
-        {data.samples !== undefined && !isScripted(info) && (
-          <Legend layout={layout} view={{ width, height }} />
-        )}
+        {data.samples !== undefined && !isScripted(info) && <Legend layout={layout} />}
       </Canvas>
     </>
   );
@@ -132,7 +137,7 @@ interface GroupsProps {
 
 /** Draws the groups and edges. It rerenders once per metrics sample, and not on every animation frame. */
 const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProps): ReactNode {
-  const now = useLoad();
+  const now = useLoad(useContext(IsFigure));
   const isQuestionPending = useLesson(isWithheld);
   const diagnosis = useRun((state) => state.report?.diagnosis);
   const links = useRun(({ frame }) => (frame?.links.length === 0 ? undefined : frame?.links)) ?? [];
@@ -165,10 +170,10 @@ const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProp
           <Edge
             key={`${from} ${to}`}
             route={route}
-            rate={hasRates && !isNew ? callRate(info, data, from, to, now.row) : undefined}
+            rate={hasRates && !isNew ? callRate(info, data, from, to, now.row, now.window) : undefined}
             peak={now.load.peak}
             target={states.get(to)!}
-            isOnlyCaller={layout.routes.every((other) => other.to !== to || other === route)}
+            isVertical={layout.isVertical}
             className={isNew ? "new" : path.has(from) && path.has(to) ? "to-bottleneck" : ""}
             fault={links.find((link) => isOn(info, route, link))?.kind}
           />
@@ -193,7 +198,7 @@ interface EdgeProps {
   /** The rate that gets the widest line. */
   readonly peak: number;
   readonly target: GroupState;
-  readonly isOnlyCaller: boolean;
+  readonly isVertical: boolean;
   readonly className: string;
   readonly fault: LinkFrame["kind"] | undefined;
 }
@@ -201,87 +206,49 @@ interface EdgeProps {
 const MAX_EDGE_WIDTH = 7;
 
 /** Draws a call. Its width shows its rate, and its amber part the retries. */
-function Edge({ route, rate, peak, target, isOnlyCaller, className, fault }: EdgeProps): ReactNode {
-  const direction = Math.sign(route.target.x - route.source.x);
+function Edge({ route, rate, peak, target, isVertical, className, fault }: EdgeProps): ReactNode {
+  const { label } = route;
+  const axis = isVertical ? "y" : "x";
+  const direction = Math.sign(route.target[axis] - route.source[axis]);
   const last = route.points.at(-1)!;
-  const hasQueue = target.queued > 0 && direction > 0 && !route.target.group.isExpanded;
+  const hasQueue = target.queued > 0 && direction > 0 && !isVertical && !route.target.group.isExpanded;
   const tip = { x: last.x - (hasQueue ? QUEUE_WIDTH + 2 : 0), y: last.y };
   const width =
     rate === undefined ? 1.5 : 1.25 + (MAX_EDGE_WIDTH - 1.25) * Math.min(1, rate.sent / (peak || 1));
   const head = 3.5 + width / 2;
-  const end = tip.x - direction * head * 1.4;
-  const points = route.points.map(({ x, y }) => ({
-    x: direction > 0 ? Math.min(x, end) : Math.max(x, end),
-    y,
+  const end = tip[axis] - direction * head * 1.4;
+  const points = route.points.map((point) => ({
+    ...point,
+    [axis]: direction > 0 ? Math.min(point[axis], end) : Math.max(point[axis], end),
   }));
-  const d = `M${points[0]!.x} ${points[0]!.y}${points
-    .slice(1)
-    .map((to, index) => curve(points[index]!, to))
-    .join("")}`;
-  // The label goes in the first gap between columns.
-  const isBent = Math.abs(points[2]!.y - points[1]!.y) >= 24;
-  const [a, b] = isBent || points.length > 4 ? [points[1]!, points[2]!] : [points[0]!, points[3]!];
-  const at = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
-  const label = !isBent
-    ? { x: at.x, y: at.y - width / 2 - 6, className: "mid halo" }
-    : isOnlyCaller
-      ? { x: at.x + 2, y: b.y + (b.y < a.y ? -3 : 12), className: "end halo" }
-      : { x: at.x + 8, y: at.y + (b.y < a.y ? 10 : 0), className: "halo" };
+  const curves = points.slice(1).flatMap((to, index) => [...controlsOf(points[index]!, to, isVertical), to]);
+  const d = `M${points[0]!.x} ${points[0]!.y}C${curves.map(({ x, y }) => `${x} ${y}`).join(" ")}`;
   const retryWidth =
     rate === undefined || rate.sent === 0 ? 0 : width * Math.min(1, rate.retries / rate.sent);
-  const hasUnit = route.source.group.kind === "clients" && Math.abs(b.x - a.x) > 66;
   return (
     <g
       className={`call ${className} ${rate?.sent === 0 ? "idle" : ""}`}
       data-call={`${route.from} ${route.to}`}
     >
+      <title>{`${route.from} → ${route.to}${rate ? `: ${formatMean(rate.sent)} req/s` : ""}`}</title>
       <path className="call-line" d={d} strokeWidth={width} />
-      {retryWidth > 0.3 && (
-        <path
-          className="call-retries"
-          d={d}
-          strokeWidth={retryWidth}
-          transform={`translate(0 ${(width - retryWidth) / 2})`}
-        />
-      )}
-      <Arrowhead from={{ x: end, y: tip.y }} to={tip} size={head} />
-      {rate !== undefined && (
-        <text {...label}>
-          {formatMean(rate.sent)}
-          {hasUnit && " req/s"}
-        </text>
-      )}
-      {(fault === "cut" || fault === "partition") && <Cross at={at} />}
-      {fault !== undefined && (
-        <text className="mid tf halo" x={at.x} y={at.y + 19}>
-          {fault}
+      {retryWidth > 0.3 && <path className="call-retries" d={d} strokeWidth={retryWidth} />}
+      <Arrowhead from={points.at(-1)!} to={tip} size={head} />
+      {(fault === "cut" || fault === "partition") && <Cross at={route.middle} />}
+      {label !== undefined && (
+        <text className={fault === undefined ? "mid halo" : "mid tf halo"} x={label.x} y={label.y + 4}>
+          {fault ?? (rate && formatMean(rate.sent) + (label.hasUnit ? " req/s" : ""))}
         </text>
       )}
     </g>
   );
 }
 
-function curve(from: Point, to: Point): string {
-  const middle = (from.x + to.x) / 2;
-  return `C${middle} ${from.y} ${middle} ${to.y} ${to.x} ${to.y}`;
-}
-
-const LEGEND = { width: 250, height: 38 };
-
 /** Explains the marks in the lower left corner, if that is free. */
-function Legend({ layout, view }: { readonly layout: GraphLayout; readonly view: Size }): ReactNode {
-  // The scene is centered in the view, so the corner may be outside of it.
-  const x = Math.min(0, (layout.width - view.width) / 2) + 24;
-  const y = Math.max(layout.height, (layout.height + view.height) / 2) - LEGEND.height;
-  const isCovered = layout.groups.some(
-    (one) =>
-      one.x - one.width / 2 < x + LEGEND.width &&
-      one.y + one.height - (one.group.isExpanded ? one.height / 2 : one.r) > y,
-  );
-  if (isCovered || !layout.groups.some(({ group }) => group.kind === "service" && !group.isExpanded))
-    return null;
+function Legend({ layout: { hasLegend, groups, height } }: { readonly layout: GraphLayout }): ReactNode {
+  if (!hasLegend || !groups.some(({ group }) => group.kind === "service" && !group.isExpanded)) return null;
   return (
-    <g className="graph-legend" transform={`translate(${x} ${y + 12})`} aria-hidden="true">
+    <g className="graph-legend" transform={`translate(24 ${height - LEGEND.height + 12})`} aria-hidden="true">
       <path className="ring-working" d="M0 -4h16" strokeWidth="6" />
       <path className="legend-blocked" d="M104 -4h16" />
       <path className="call-line" d="M0 14h16" strokeWidth="3" />

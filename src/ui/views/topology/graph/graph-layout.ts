@@ -1,10 +1,13 @@
 import { Graph, layout } from "@dagrejs/dagre";
-import { clamp } from "../../../../base/index.ts";
+import { addToGroup, clamp, groupBy, sum } from "../../../../base/index.ts";
 import type { CallGroup } from "../../../../session/index.ts";
+import type { Size } from "../../../shared/browser/use-size.ts";
 import type { Point } from "../../../shared/components/glyphs.ts";
 import { ringOf } from "../cluster-layout.ts";
 import { partitionSides, type Partition } from "../partition-sides.ts";
 import { LINE_HEIGHT, meshOf, textWidth, type Place, type Scene, type Wall } from "../scene.ts";
+import { coverRoutes, type Route } from "./graph-routes.ts";
+import { LabelSpace } from "./label-space.ts";
 
 export interface GraphGroup extends Pick<CallGroup, "name" | "kind" | "nodes"> {
   /** The name to show. */
@@ -29,97 +32,152 @@ export interface GroupPlace extends Point {
   readonly captions: number;
 }
 
-export interface Route extends Call {
-  readonly source: GroupPlace;
-  readonly target: GroupPlace;
-  /** Points at which the edge is horizontal. It bends between each pair. */
-  readonly points: readonly Point[];
-}
-
 export interface GraphLayout extends Scene {
   readonly groups: readonly GroupPlace[];
   readonly routes: readonly Route[];
+  /** Whether calls run from top to bottom instead of from left to right. */
+  readonly isVertical: boolean;
+  /** Whether the lower left corner is free. */
+  readonly hasLegend: boolean;
 }
 
-interface Density {
+interface Style {
   readonly r: number;
   readonly captions: number;
   readonly minWidth: number;
+  /** The space between two ranks. */
   readonly gap: number;
+  readonly isVertical: boolean;
 }
 
 /** Sizes of the marks, in order of preference. Text keeps its size, so a large graph drops captions instead. */
-const DENSITIES: readonly Density[] = [
+const STYLES: readonly Style[] = [
   { r: 32, captions: 3, minWidth: 132, gap: 56 },
   { r: 28, captions: 2, minWidth: 108, gap: 46 },
   { r: 24, captions: 2, minWidth: 94, gap: 34 },
   { r: 22, captions: 1, minWidth: 92, gap: 34 },
-  { r: 20, captions: 0, minWidth: 56, gap: 30 },
-  { r: 16, captions: 0, minWidth: 56, gap: 30 },
-];
-/** A graph with more groups never fits, so it is laid out once, with captions, for zooming in. */
-const MAX_FITTED_GROUPS = 30;
+  { r: 18, captions: 1, minWidth: 92, gap: 24 },
+  { r: 18, captions: 0, minWidth: 56, gap: 30 },
+].flatMap((style) => [
+  { ...style, isVertical: false },
+  // Side by side, captions cannot extend into the gap between ranks.
+  { ...style, isVertical: true, gap: 38, minWidth: Math.max(style.minWidth, style.captions > 0 ? 112 : 0) },
+]);
 /** Height of a group's name. */
-export const TITLE_HEIGHT = 20;
-const MARGIN = 5;
+export const TITLE_HEIGHT = 18;
+/** Width of the queue to the left of a group. */
+export const QUEUE_WIDTH = 24;
+export const LEGEND = { width: 250, height: 38 };
+const MARGIN = 3;
+/** Width of the lane in which an edge passes a rank. */
+const LANE = 6;
 /** A small graph is spread over the view, up to this multiple of its size. */
-const MAX_STRETCH = { x: 1.9, y: 1.35 };
+const MAX_STRETCH = { along: 1.9, across: 1.35 };
+/** A narrower view prefers a vertical graph to smaller marks, and grows up to this height for it. */
+const NARROW = { width: 600, height: 700 };
 
-/**
- * Returns a function that fits a call graph to a view, with calls running from left to right. Dagre runs at most once
- * per density, so resizing is cheap.
- */
-export function graphLayouts(
-  groups: readonly GraphGroup[],
-  calls: readonly Call[],
-): (width: number, height: number, partitions: readonly Partition[]) => GraphLayout {
-  const graphs = new Map<Density, Graph>();
-  const graphOf = (density: Density): Graph => {
-    if (!graphs.has(density)) graphs.set(density, runDagre(groups, calls, density));
-    return graphs.get(density)!;
+/** A group, or an edge that passes, in one rank of the graph. */
+interface Slot {
+  readonly content: GraphGroup | Call;
+  /** The position across the rank that dagre chose. */
+  readonly wanted: number;
+}
+
+/** How far a slot extends before and after the point at which its edges attach. */
+type Extent = readonly [before: number, after: number];
+
+interface GraphLayouts {
+  fit(width: number, height: number, partitions: readonly Partition[]): GraphLayout;
+  /** Returns the height that a narrow view needs to show the graph without scaling it, or 0 for a wide view. */
+  heightFor(width: number): number;
+}
+
+/** Lays out a call graph for any view. Dagre ranks and orders the groups once, so resizing is cheap. */
+export function graphLayouts(groups: readonly GraphGroup[], calls: readonly Call[]): GraphLayouts {
+  const ranks = rankWithDagre(groups, calls);
+  const options = STYLES.map((style) => ({ style, size: measure(ranks, style) }));
+  const choose = (width: number, height: number) => {
+    const scaled = options.map((one) => ({
+      ...one,
+      scale: Math.min(width / one.size.width, height / one.size.height),
+    }));
+    // If no style fits, drop the captions or turn the graph only if that makes the names clearly larger.
+    return (
+      scaled.find(({ style, scale }) => scale >= 1 && (width < NARROW.width || !style.isVertical)) ??
+      scaled.reduce((best, one) => (one.scale > best.scale * 1.08 ? one : best))
+    );
   };
-  const densities = groups.length > MAX_FITTED_GROUPS ? [DENSITIES[1]!] : DENSITIES;
-  return (width, height, partitions) => {
-    const scaleOf = (density: Density): number => {
-      const size = graphOf(density).graph() as { width: number; height: number };
-      return Math.min(width / size.width, height / size.height);
-    };
-    // If no density fits, drop the captions only if that makes the names clearly larger.
-    const density =
-      densities.find((one) => scaleOf(one) >= 1) ??
-      densities.reduce((best, one) => (scaleOf(one) > scaleOf(best) * 1.08 ? one : best));
-    return place(graphOf(density), density, { groups, calls, width, height, partitions });
+  return {
+    fit(width, height, partitions) {
+      const { style, scale } = choose(width, height);
+      const size = { width: width / Math.min(1, scale), height: height / Math.min(1, scale) };
+      return place(ranks, calls, style, size, partitions);
+    },
+    heightFor(width) {
+      const { size, scale } = choose(width, NARROW.height);
+      return width < NARROW.width ? Math.ceil(size.height * Math.min(1, scale)) + 1 : 0;
+    },
   };
 }
 
-function runDagre(groups: readonly GraphGroup[], calls: readonly Call[], density: Density): Graph {
+/** Returns the slots of each rank, in order. */
+function rankWithDagre(groups: readonly GraphGroup[], calls: readonly Call[]): Slot[][] {
+  // Dagre keeps nodes in plain objects, where a name such as `constructor` is taken.
+  const idOf = (name: string): string => `group ${name}`;
   const graph = new Graph();
-  graph.setGraph({
-    rankdir: "LR",
-    nodesep: 4,
-    edgesep: 8,
-    ranksep: density.gap,
-    marginx: MARGIN,
-    marginy: MARGIN,
-  });
-  for (const group of groups) graph.setNode(idOf(group.name), sizeOf(group, density));
+  graph.setGraph({ rankdir: "LR", nodesep: 4, edgesep: 8 });
+  for (const group of groups) graph.setNode(idOf(group.name), sizeOf(group, STYLES[0]!));
   for (const { from, to } of calls) {
     // Keep a group next to its only caller.
     const isOnlyCaller = calls.every((other) => other.to !== to || other.from === from);
     graph.setEdge(idOf(from), idOf(to), { weight: isOnlyCaller ? 3 : 1 });
   }
   layout(graph);
-  return graph;
+  const slots = [
+    ...groups.map((content) => ({ content, at: graph.node(idOf(content.name)) as Point })),
+    // Between its ends, the points of an edge alternate between the gaps and the ranks.
+    ...calls.flatMap((content) =>
+      (graph.edge(idOf(content.from), idOf(content.to)) as { points: Point[] }).points
+        .slice(1, -1)
+        .flatMap((at, index) => (index % 2 === 1 ? { content, at } : [])),
+    ),
+  ].sort((a, b) => Math.round(a.at.x) - Math.round(b.at.x) || a.at.y - b.at.y);
+  return Array.from(groupBy(slots, ({ at }) => Math.round(at.x)).values(), (rank) =>
+    rank.map(({ content, at }) => ({ content, wanted: at.y })),
+  );
 }
 
-/** Dagre keeps nodes in plain objects, where a name such as `constructor` is taken. */
-const idOf = (name: string): string => `group ${name}`;
+/** Returns the extents of a slot in the direction of the calls and across it. */
+function extentsOf({ content }: Slot, style: Style): Record<"along" | "across", Extent> {
+  if (!("name" in content)) return { along: [0, 0], across: [LANE / 2, LANE / 2] };
+  const { width, height } = sizeOf(content, style);
+  const above = content.isExpanded ? height / 2 : style.r;
+  const horizontal: Extent = [width / 2, width / 2];
+  const vertical: Extent = [above, height - above];
+  return style.isVertical ? { along: vertical, across: horizontal } : { along: horizontal, across: vertical };
+}
+
+function depthOf(rank: readonly Slot[], style: Style): Extent {
+  const all = rank.map((slot) => extentsOf(slot, style).along);
+  return [Math.max(...all.map(([before]) => before)), Math.max(...all.map(([, after]) => after))];
+}
+
+function breadthOf(rank: readonly Slot[], style: Style): number {
+  return sum(rank.map((slot) => sum(extentsOf(slot, style).across) + MARGIN)) + MARGIN;
+}
+
+/** Returns the size of the graph with its slots packed together. */
+function measure(ranks: readonly Slot[][], style: Style): Size {
+  const along = sum(ranks.map((rank) => sum(depthOf(rank, style)) + style.gap)) - style.gap + 4 * MARGIN;
+  const across = Math.max(...ranks.map((rank) => breadthOf(rank, style)));
+  return style.isVertical ? { width: across, height: along } : { width: along, height: across };
+}
 
 /** The cell of one node in an expanded group that is not a ring. */
 const CELL = { width: 136, height: 96 };
 const MAX_LABELED_NODES = 12;
 
-function sizeOf(group: GraphGroup, { r, captions, minWidth }: Density): { width: number; height: number } {
+function sizeOf(group: GraphGroup, { r, captions, minWidth }: Style): Size {
   const { title, kind, nodes, isExpanded } = group;
   const titleWidth = textWidth(title, 14) + 6;
   if (!isExpanded)
@@ -147,114 +205,125 @@ function gridOf({ kind, nodes: { length } }: GraphGroup): { columns: number; row
   return { columns: Math.ceil(length / rows), rows };
 }
 
-interface PlaceInput {
-  readonly groups: readonly GraphGroup[];
-  readonly calls: readonly Call[];
-  readonly width: number;
-  readonly height: number;
-  readonly partitions: readonly Partition[];
+/** A slot's position in the direction of the calls (`u`) and across it (`v`), and the range of its rank. */
+interface Position {
+  readonly u: number;
+  readonly v: number;
+  readonly range: Extent;
 }
 
-function place(graph: Graph, density: Density, input: PlaceInput): GraphLayout {
-  const size = graph.graph() as { width: number; height: number };
-  const stretchX = clamp(input.width / size.width, 1, MAX_STRETCH.x);
-  const stretchY = clamp(input.height / size.height, 1, MAX_STRETCH.y);
-  // Edges attach to a mark, which is above the center of its box by half the height of its labels.
-  const lift = (TITLE_HEIGHT + density.captions * LINE_HEIGHT) / 2;
-  const hasFrames = input.groups.some(({ isExpanded }) => isExpanded);
-  const toScene = ({ x, y }: Point): Point => ({ x: x * stretchX, y: y * stretchY - lift });
-  const byName = new Map(
-    input.groups.map((group): [string, GroupPlace] => {
-      const { width, height, ...center } = graph.node(idOf(group.name)) as Point & {
-        width: number;
-        height: number;
-      };
-      const { x, y } = toScene(center);
-      const r = group.isExpanded ? width / 2 : density.r;
-      // Next to a frame, marks keep to its center line if there is space for their labels.
-      const isLevel =
-        group.isExpanded ||
-        (hasFrames &&
-          y + 3 * lift + density.r <= size.height * stretchY &&
-          isAlone(graph, group, input.groups));
-      return [
-        group.name,
-        { group, x, y: isLevel ? y + lift : y, width, height, r, captions: density.captions },
-      ];
-    }),
+/** Spreads the ranks over the view. Each slot stays as near to dagre's position as its neighbors and the view allow. */
+function positionsOf(ranks: readonly Slot[][], style: Style, view: Size): Map<Slot["content"], Position[]> {
+  const [along, across] = style.isVertical ? (["height", "width"] as const) : (["width", "height"] as const);
+  const packed = measure(ranks, style)[along];
+  const stretch = clamp(view[along] / packed, 1, MAX_STRETCH.along);
+  const wanted = ranks.flat().map((slot) => slot.wanted);
+  const [min, max] = [Math.min(...wanted), Math.max(...wanted)];
+  const markOf = ({ r, captions }: Style): number => 2 * r + TITLE_HEIGHT + captions * LINE_HEIGHT;
+  const mark = style.isVertical ? style.minWidth : markOf(style);
+  const scale = Math.min(
+    (MAX_STRETCH.across * mark) / markOf(STYLES[0]!),
+    (view[across] - mark) / (max - min),
   );
-  // Order the ends of edges by where the edges lead next, so that they do not cross.
-  const headingOf = (call: Call, end: keyof Call): number => {
-    const { points } = graph.edge(idOf(call.from), idOf(call.to)) as { points: Point[] };
-    const other = byName.get(end === "from" ? call.to : call.from)!;
-    return points.length > 3 ? points.at(end === "from" ? 2 : -3)!.y * stretchY : other.y;
-  };
-  const routes = input.calls.map((call): Route => {
-    const [source, target] = [byName.get(call.from)!, byName.get(call.to)!];
-    const direction = Math.sign(target.x - source.x);
-    // Dagre's points alternate between the gaps and the columns. The edge passes each column horizontally.
-    const { points } = graph.edge(idOf(call.from), idOf(call.to)) as { points: Point[] };
-    const passes = points
-      .slice(1, -1)
-      .filter((_, index) => index % 2 === 1)
-      .map(({ x, y }) => ({ x: x * stretchX, y: y * stretchY }));
-    const half = (direction * density.minWidth) / 2;
-    const [fromY, toY] = [
-      source.y + portOf(call, "from", input.calls, byName, headingOf),
-      target.y + portOf(call, "to", input.calls, byName, headingOf),
+  // Edges attach to a mark, which is above the center of its box. Next to a frame, marks keep to its center line.
+  const hasFrames = ranks.flat().some(({ content }) => "name" in content && content.isExpanded);
+  const center = view[across] / 2 - (style.isVertical || hasFrames ? 0 : mark / 2 - style.r);
+  const positions = new Map<Slot["content"], Position[]>();
+  let start = 2 * MARGIN;
+  for (const rank of ranks) {
+    const [before, after] = depthOf(rank, style);
+    const u = (view[along] - packed * stretch) / 2 + (start + before) * stretch;
+    start += before + after + style.gap;
+    let end = 0;
+    const tight = rank.map((slot) => {
+      const extent = extentsOf(slot, style).across;
+      end += MARGIN + sum(extent);
+      return end - extent[1];
+    });
+    // Slots do not overlap if their shifts from the packed positions never decrease.
+    const shifts = rank.map((slot, at) => center + (slot.wanted - (min + max) / 2) * scale - tight[at]!);
+    for (const [at, { content }] of rank.entries()) {
+      const shift = (Math.max(...shifts.slice(0, at + 1)) + Math.min(...shifts.slice(at))) / 2;
+      const v = tight[at]! + clamp(shift, 0, Math.max(0, view[across] - end - MARGIN));
+      addToGroup(positions, content, { u, v, range: [u - before, u + after] });
+    }
+  }
+  return positions;
+}
+
+function place(
+  ranks: readonly Slot[][],
+  calls: readonly Call[],
+  style: Style,
+  size: Size,
+  partitions: readonly Partition[],
+): GraphLayout {
+  const { isVertical, captions } = style;
+  const positions = positionsOf(ranks, style, size);
+  const toPoint = (u: number, v: number): Point => (isVertical ? { x: v, y: u } : { x: u, y: v });
+  const space = new LabelSpace(size);
+  const byName = new Map<string, GroupPlace & Position>();
+  for (const [group, [at]] of positions) {
+    if (!("name" in group)) continue;
+    const [{ x, y }, { width, height }] = [toPoint(at!.u, at!.v), sizeOf(group, style)];
+    const r = group.isExpanded ? (isVertical ? height : width) / 2 : style.r;
+    byName.set(group.name, { ...at!, group, x, y, width, height, r, captions });
+    const top = group.isExpanded ? y - height / 2 : y + r;
+    space.cover({ x: x - width / 2, y: top, width, height: height - (group.isExpanded ? 0 : 2 * r) });
+    // The mark, and the queue that may appear to its left.
+    const above = r > 24 ? 40 : 26;
+    const left = group.kind === "clients" ? 0 : QUEUE_WIDTH + 8;
+    if (!group.isExpanded)
+      space.cover({ x: x - r - left, y: y - above, width: 2 * r + left + 3, height: above + r });
+  }
+  const pathOf = (call: Call): Position[] => {
+    const [source, target, passes] = [
+      byName.get(call.from)!,
+      byName.get(call.to)!,
+      positions.get(call) ?? [],
     ];
-    return {
-      ...call,
-      source,
-      target,
-      points: [
-        { x: source.x + direction * (source.r + 4), y: fromY },
-        { x: source.x + direction * Math.max(source.r + 4, source.width / 2 - 12), y: fromY },
-        ...passes.flatMap(({ x, y }) => [
-          { x: x - half, y },
-          { x: x + half, y },
-        ]),
-        { x: target.x - direction * Math.max(target.r + 14, target.width / 2), y: toY },
-        { x: target.x - direction * (target.r + 6), y: toY },
-      ],
+    return [source, ...(source.u < target.u ? passes : passes.toReversed()), target];
+  };
+  // The edges of a group fan out in the order of where they lead next, so that they do not cross.
+  const portOf = (call: Call, end: keyof Call): number => {
+    const headingOf = (one: Call): number => pathOf(one).at(end === "from" ? 1 : -2)!.v;
+    const siblings = calls
+      .filter((one) => one[end] === call[end])
+      .sort((a, b) => headingOf(a) - headingOf(b));
+    const { v, r } = byName.get(call[end])!;
+    return (
+      v + (siblings.indexOf(call) - (siblings.length - 1) / 2) * Math.min(11, (r * 1.2) / siblings.length)
+    );
+  };
+  const unlabeled = calls.map((call) => {
+    const [source, target] = [byName.get(call.from)!, byName.get(call.to)!];
+    const direction = Math.sign(target.u - source.u);
+    /** Returns the points from a mark to the border of its rank. Below a mark, an edge begins after its labels. */
+    const stubOf = (
+      { u, r, range, group, height }: GroupPlace & Position,
+      side: number,
+      v: number,
+    ): Point[] => {
+      const from = (isVertical && side > 0 && !group.isExpanded ? height - r : r) + 4;
+      const to = Math.max(from + (side === direction ? 0 : 10), Math.abs(range[side > 0 ? 1 : 0] - u) - 8);
+      return [toPoint(u + side * from, v), toPoint(u + side * to, v)];
     };
+    const points = [
+      ...stubOf(source, direction, portOf(call, "from")),
+      ...pathOf(call)
+        .slice(1, -1)
+        .flatMap(({ range, v }) => (direction > 0 ? range : range.toReversed()).map((u) => toPoint(u, v))),
+      ...stubOf(target, -direction, portOf(call, "to")).toReversed(),
+    ];
+    return { ...call, source, target, points };
   });
+  const label = coverRoutes(unlabeled, space, isVertical);
+  const hasLegend = space.claim({ x: 0, y: size.height - LEGEND.height - 1, ...LEGEND });
   const groups = [...byName.values()];
   const places: Place[] = [];
-  const walls = groups.flatMap((one) => placeNodes(one, input.partitions, places));
-  const links = input.groups.flatMap((group) =>
-    group.isExpanded && isRing(group) ? meshOf(group.nodes) : [],
-  );
-  return {
-    width: size.width * stretchX,
-    height: size.height * stretchY,
-    groups,
-    routes,
-    places,
-    walls,
-    links,
-  };
-}
-
-/** Returns whether a group is the only one in its column. */
-function isAlone(graph: Graph, group: GraphGroup, groups: readonly GraphGroup[]): boolean {
-  const xOf = ({ name }: GraphGroup): number => (graph.node(idOf(name)) as Point).x;
-  return groups.every((other) => other === group || xOf(other) !== xOf(group));
-}
-
-/** Returns the vertical offset of one end of an edge, so that the edges of a group fan out in order. */
-function portOf(
-  call: Call,
-  end: keyof Call,
-  calls: readonly Call[],
-  places: ReadonlyMap<string, GroupPlace>,
-  headingOf: (call: Call, end: keyof Call) => number,
-): number {
-  const siblings = calls
-    .filter((one) => one[end] === call[end])
-    .toSorted((a, b) => headingOf(a, end) - headingOf(b, end));
-  const step = Math.min(11, (places.get(call[end])!.r * 1.2) / siblings.length);
-  return (siblings.indexOf(call) - (siblings.length - 1) / 2) * step;
+  const walls = groups.flatMap((one) => placeNodes(one, partitions, places));
+  const links = groups.flatMap(({ group }) => (group.isExpanded && isRing(group) ? meshOf(group.nodes) : []));
+  return { ...size, groups, routes: label(), places, walls, links, isVertical, hasLegend };
 }
 
 /** Adds a group's nodes to `places`. Returns the walls between them. */

@@ -9,7 +9,7 @@ import { Lines, type Line } from "../label.tsx";
 import { IsFigure, Pressable } from "../pressable.tsx";
 import { LINE_HEIGHT } from "../scene.ts";
 import { usePress } from "../use-press.ts";
-import { TITLE_HEIGHT, type GroupPlace } from "./graph-layout.ts";
+import { QUEUE_WIDTH, TITLE_HEIGHT, type GroupPlace } from "./graph-layout.ts";
 import type { GroupState } from "./group-state.ts";
 
 interface Props {
@@ -19,8 +19,6 @@ interface Props {
   readonly onToggle: (name: string) => void;
 }
 
-/** Width of the queue in front of a group. */
-export const QUEUE_WIDTH = 24;
 /** More nodes are counted instead of drawn. */
 const MAX_DRAWN_NODES = 9;
 
@@ -107,11 +105,8 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
           {state.queued > 0 && (
             <Queue length={state.queued} r={r} label={kind === "stream" ? "Lag" : "Queue"} />
           )}
-          {isBottleneck && (
-            <g
-              className="bottleneck-badge"
-              transform={badges > 0 ? `translate(0 ${top + 1})` : `translate(${r + 44} -8)`}
-            >
+          {badges > 0 && (
+            <g className="bottleneck-badge" transform={`translate(0 ${top + 1})`}>
               <rect x="-38" width="76" height="16" rx="3" />
               <text className="mid tb" y="12">
                 Bottleneck
@@ -143,7 +138,9 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
 }
 
 /** Icons in a box of 24 by 24 around the origin. */
-const ICONS: Partial<Record<CallGroup["kind"], string>> = {
+export const ICONS: Readonly<Record<CallGroup["kind"], string>> = {
+  clients: "M-10 -6H6V10H-10ZM-6 -6V-10H10V6H6",
+  service: "M0 -10a10 10 0 1 0 10 10a10 10 0 0 0 -10 -10v3a7 7 0 0 1 7 7h3",
   "load-balancer": "M-11 0H11M11 -7H3L-3 0L3 7H11",
   cache: "M2 -11L-7 2H0L-2 11L7 -2H0Z",
   queue: "M-11 -7H11V7H-11M6 -7V7M1 -7V7M-4 -7V7",
@@ -163,7 +160,7 @@ function Shape({
   const { nodes, working, blocked } = state;
   if (kind === "clients") return <ClientStack count={nodes.length} r={r * 0.8} />;
   const isAll = (status: string): boolean => nodes.length > 0 && nodes.every((one) => one === status);
-  const thickness = r > 24 ? 6 : 4;
+  const thickness = r > 24 ? 6 : r > 20 ? 4 : 3;
   const ring = r - thickness / 2;
   return (
     <>
@@ -177,8 +174,7 @@ function Shape({
           <path className="ring-working" d={arc(ring, 0, working)} strokeWidth={thickness} />
           <path className="ring-blocked" d={arc(ring, working, working + blocked)} strokeWidth={thickness} />
           <text className="mid tb ring-text" y="4">
-            {Math.round(working * 100)}
-            {r >= 20 && "%"}
+            {Math.round(working * 100)}%
           </text>
         </>
       ) : kind === "store" && nodes.length > 1 && nodes.length <= MAX_DRAWN_NODES ? (

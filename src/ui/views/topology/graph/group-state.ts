@@ -89,7 +89,12 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
   };
 }
 
-function captionsOf(info: RunInfo, data: RunData, { load, row, timeUs }: LoadNow, group: CallGroup): Line[] {
+function captionsOf(
+  info: RunInfo,
+  data: RunData,
+  { load, row, window, timeUs }: LoadNow,
+  group: CallGroup,
+): Line[] {
   const { name, kind, nodes } = group;
   const when = (rate: number, text: string, className = "tf"): Line[] =>
     rate > 0 ? [[text, className]] : [];
@@ -103,7 +108,7 @@ function captionsOf(info: RunInfo, data: RunData, { load, row, timeUs }: LoadNow
   }
   if (data.samples === undefined) return [];
   if (kind === "clients") {
-    const { retries, sent, inTime, errors } = exchangeOf(load, group, row);
+    const { retries, sent, inTime, errors } = exchangeOf(load, group, row, window);
     return [
       ...when(retries, `${formatWholePercent(retries / sent)} retries`, "tc tb"),
       [`Goodput ${formatRate(inTime)}`, inTime > 0 || errors === 0 ? "t2" : "tf tb"],
@@ -115,13 +120,9 @@ function captionsOf(info: RunInfo, data: RunData, { load, row, timeUs }: LoadNow
     const [healthy, all] = [load.serversInUse(name, row), backend?.nodes.length ?? 0];
     return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} healthy`), ["Load balancer", "t2"]];
   }
-  if (kind !== "service")
-    return formatSystemLabels(load, group, row)!.flatMap((variants): Line[] => {
-      const text = variants.find(({ length }) => length <= 18) ?? variants.at(-1);
-      return text === undefined ? [] : [[text, "t2"]];
-    });
-  const { rejected, failed, capacity } = load.service(name, row);
-  const degraded = load.rate(name, "degraded", row) ?? 0;
+  if (kind !== "service") return formatSystemLabels(load, group, row, window).map((text) => [text, "t2"]);
+  const { rejected, failed, capacity } = load.service(name, row, window);
+  const degraded = load.rate(name, "degraded", row, window) ?? 0;
   return [
     ...when(rejected, `${formatRate(rejected)} rejected`),
     ...when(failed, `${formatMean(failed)} errors/s`),

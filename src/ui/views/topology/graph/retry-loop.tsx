@@ -1,4 +1,4 @@
-import type { ReactNode } from "react";
+import { useContext, type ReactNode } from "react";
 import { clamp, formatTime, pluralize } from "../../../../base/index.ts";
 import { retryLoopAt, type RetryChain, type RetryLoop } from "../../../../session/index.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
@@ -9,6 +9,7 @@ import { useLoad } from "../../services/data/use-load.ts";
 import { formatSent, rejectionCause } from "../../services/exchange.ts";
 import type { DrawingProps } from "../canvas.tsx";
 import { Lines, type Line } from "../label.tsx";
+import { IsFigure } from "../pressable.tsx";
 import "./graph.css";
 
 const MIN_SIZE = { width: 340, height: 170 };
@@ -58,11 +59,11 @@ export function RetryLoopFigure({
   unit,
   ...view
 }: DrawingProps & { readonly chain: RetryChain }): ReactNode {
-  const now = useLoad();
+  const now = useLoad(useContext(IsFigure));
   if (now === undefined) return null;
   const { load, row, timeUs } = now;
   const { clients, server, store } = chain;
-  const loop = retryLoopAt(info, load, chain, row);
+  const loop = retryLoopAt(info, load, chain, row, now.window);
   const width = clamp(view.width - (view.width < 640 ? 16 : 48), MIN_SIZE.width, MAX_SIZE.width);
   const height = clamp(view.height - 8, MIN_SIZE.height, Math.min(MAX_SIZE.height, width * 0.55));
   const fit = Math.min(1, view.width / width, view.height / height);

@@ -1,0 +1,266 @@
+import { ArrowUpIcon, XIcon } from "lucide-react";
+import { createContext, useContext, useState, type ReactNode } from "react";
+import { hashValue, isRecord } from "../../../base/index.ts";
+import { declaredAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { useScenarioSchema } from "../editor/scenario-schema.ts";
+import { applyBuilderEdit, EditError } from "./edits.tsx";
+import {
+  sectionOf,
+  targetsOf,
+  withKey,
+  withoutBlanks,
+  withSettings,
+  type Component,
+  type Data,
+} from "./systems.ts";
+import { ValueField } from "./value-field.tsx";
+
+type Path = readonly (string | number)[];
+
+/** The schema, and the scenario with the form's draft. */
+const Form = createContext<{ readonly root: JsonSchema; readonly data: Data }>({ root: {}, data: {} });
+
+/** The nested settings that define what a component does. The others are collapsed. */
+const MAIN_KEYS = ["endpoints", "consumerGroups", "mix"];
+
+/**
+ * Form for the maps and lists in a component's settings, generated from the schema. Some changes are valid only
+ * together, such as a pool and the step that uses it, so a rejected change stays in the form until it is completed.
+ */
+export function SettingsTree({
+  data,
+  component,
+}: {
+  readonly data: Data;
+  readonly component: Component;
+}): ReactNode {
+  const root = useScenarioSchema();
+  const { name, kind, settings } = component;
+  const [draft, setDraft] = useState({ base: hashValue(settings), settings });
+  const isApplied =
+    hashValue(withoutBlanks(draft.settings) ?? {}) === hashValue(withoutBlanks(settings) ?? {});
+  if (draft.base !== hashValue(settings))
+    setDraft({ base: hashValue(settings), settings: isApplied ? draft.settings : settings });
+  if (root === undefined) return null;
+  const apply = (next: Data): void => {
+    setDraft({ ...draft, settings: next });
+    const complete = (withoutBlanks(next) ?? {}) as Data;
+    void applyBuilderEdit("settings", (now) => withSettings(now, component, complete), `${name} changed`);
+  };
+  const change = (key: string, value: unknown): void => apply(withKey(draft.settings, key, value));
+  const path = [sectionOf(kind), name];
+  // A service's first endpoint replaces its `calls`, so the panel has its own field for adding one.
+  const keys = keysOf(schemasAt(root, path, data)).filter(
+    (key) =>
+      (key !== "endpoints" || key in draft.settings) &&
+      (/^(calls|consumer)$/.test(key) || schemasAt(root, [...path, key], data).some(isNested)),
+  );
+  const present = keys.filter((key) => key in draft.settings);
+  const nodes = (isMain: boolean): ReactNode[] =>
+    present
+      .filter((key) => MAIN_KEYS.includes(key) === isMain)
+      .map((key) => (
+        <Setting
+          key={key}
+          path={[...path, key]}
+          value={draft.settings[key]}
+          onChange={(value) => change(key, value)}
+        />
+      ));
+  return (
+    <Form value={{ root, data: withSettings(data, component, draft.settings) }}>
+      {nodes(true)}
+      <details className="all-settings">
+        <summary>Nested settings</summary>
+        {nodes(false)}
+        <AddSelect
+          label={`Add a setting to ${name}`}
+          keys={keys.filter((key) => !present.includes(key))}
+          onAdd={(key) => change(key, blankOf(schemasAt(root, [...path, key], data)))}
+        />
+      </details>
+      <EditError at="settings" />
+      {!isApplied && (
+        <button type="button" className="textual" onClick={() => apply(settings)}>
+          Discard this change
+        </button>
+      )}
+    </Form>
+  );
+}
+
+const keysOf = (forms: readonly JsonSchema[]): string[] => [
+  ...new Set(forms.flatMap(({ properties = {} }) => Object.keys(properties))),
+];
+const isNested = ({ type }: JsonSchema): boolean => type === "object" || type === "array";
+const isStep = ({ properties }: JsonSchema): boolean => properties?.["parallel"] !== undefined;
+
+/** Returns the value that a new setting starts with. Blank fields and empty lists are not applied. */
+function blankOf(forms: readonly JsonSchema[]): unknown {
+  const map = forms.find(({ type }) => type === "object");
+  if (forms.some(isStep) || forms.every(({ type }) => type === "array")) return [];
+  if (map === undefined || forms.some(({ title }) => title === TARGET)) return "";
+  return Object.fromEntries((map.required ?? []).map((key) => [key, ""]));
+}
+
+/** The schema's title for a value that names what to call. */
+const TARGET = "a system or endpoint";
+
+/** A new step for each action. */
+const NEW_STEPS: Data = {
+  serviceTime: { serviceTime: "1ms" },
+  call: { call: "" },
+  parallel: { parallel: [] },
+  update: { update: "" },
+  steps: { steps: [] },
+  saga: { saga: "", steps: [] },
+};
+
+interface SettingProps {
+  readonly path: Path;
+  readonly value: unknown;
+  /** Called with undefined to remove the setting. */
+  readonly onChange: (value: unknown) => void;
+  /** Defined for an item of a list, other than the first. */
+  readonly onMoveUp?: (() => void) | undefined;
+}
+
+function Setting({ path, value: written, onChange, onMoveUp }: SettingProps): ReactNode {
+  const { root, data } = useContext(Form);
+  const forms = schemasAt(root, path, data);
+  const key = path.at(-1)!;
+  const label = typeof key === "string" ? key : `${forms.some(isStep) ? "step" : "item"} ${key + 1}`;
+  // A name is short for a step that calls it.
+  const value = forms.some(isStep) && typeof written === "string" ? { call: written } : written;
+  const tools = (
+    <>
+      {onMoveUp !== undefined && (
+        <button type="button" className="small" aria-label={`Move ${label} up`} onClick={onMoveUp}>
+          <ArrowUpIcon />
+        </button>
+      )}
+      <button
+        type="button"
+        className="small"
+        aria-label={`Delete ${label}`}
+        onClick={() => onChange(undefined)}
+      >
+        <XIcon />
+      </button>
+    </>
+  );
+  const description = declaredAt(root, path, data)[0]?.description;
+  if (typeof value !== "object" || value === null) {
+    const choices = forms.flatMap(({ title, type, enum: values, examples = [] }) =>
+      title === TARGET
+        ? targetsOf(data)
+        : type === "boolean"
+          ? [true, false]
+          : (values ?? (title === "a name" ? [] : examples)),
+    );
+    return (
+      <ValueField
+        {...{ label, description }}
+        value={String(value)}
+        choices={[...new Set(choices.map(String))]}
+        commit={(text) => onChange(text === "" ? undefined : parseSettingValue(text))}
+      >
+        {tools}
+      </ValueField>
+    );
+  }
+  const list = Array.isArray(value) ? (value as readonly unknown[]) : undefined;
+  // The last entry takes its map or list with it.
+  const update = (next: object): void => onChange(Object.keys(next).length === 0 ? undefined : next);
+  const takesSteps = forms.some(
+    ({ type }) => type === "array" && schemasAt(root, [...path, 0], data).some(isStep),
+  );
+  const append = (item: unknown): void => update([...(list ?? [written]), item]);
+  return (
+    <fieldset className="settings-tree" aria-label={label}>
+      <div className="settings-tree-head">
+        <span title={description}>{label}</span>
+        {isRecord(value) && (
+          <AddSelect
+            label={`Add a setting to ${label}`}
+            keys={keysOf(forms).filter((one) => !(one in value))}
+            onAdd={(one) => update({ ...value, [one]: blankOf(schemasAt(root, [...path, one], data)) })}
+          />
+        )}
+        {tools}
+      </div>
+      {isRecord(value) &&
+        Object.entries(value).map(([one, part]) => (
+          <Setting
+            key={one}
+            path={[...path, one]}
+            value={part}
+            onChange={(next) => update(withKey(value, one, next))}
+          />
+        ))}
+      {list?.map((item, at) => (
+        <Setting
+          // An item has no identity other than its position.
+          // oxlint-disable-next-line react/no-array-index-key
+          key={at}
+          path={[...path, at]}
+          value={item}
+          onChange={(next) => update(next === undefined ? list.toSpliced(at, 1) : list.with(at, next))}
+          onMoveUp={at === 0 ? undefined : () => update(list.toSpliced(at - 1, 2, item, list[at - 1]))}
+        />
+      ))}
+      {takesSteps ? (
+        (list !== undefined || typeof key === "string") && (
+          <AddSelect
+            label={`Add a step to ${label}`}
+            keys={Object.keys(NEW_STEPS)}
+            onAdd={(one) => append(NEW_STEPS[one])}
+          />
+        )
+      ) : list !== undefined ? (
+        <button
+          type="button"
+          className="textual"
+          onClick={() => append(blankOf(schemasAt(root, [...path, 0], data)))}
+        >
+          Add an item
+        </button>
+      ) : (
+        key !== "endpoints" &&
+        forms.some(({ additionalProperties }) => typeof additionalProperties === "object") && (
+          <ValueField
+            key={Object.keys(value).length}
+            label="add by name"
+            value=""
+            commit={(one) =>
+              one in value || update({ ...value, [one]: blankOf(schemasAt(root, [...path, one], data)) })
+            }
+          />
+        )
+      )}
+    </fieldset>
+  );
+}
+
+interface AddProps {
+  readonly label: string;
+  readonly keys: readonly string[];
+  readonly onAdd: (key: string) => void;
+}
+
+function AddSelect({ label, keys, onAdd }: AddProps): ReactNode {
+  if (keys.length === 0) return null;
+  return (
+    <select
+      className="settings-add"
+      aria-label={label}
+      value=""
+      onChange={(event) => onAdd(event.currentTarget.value)}
+    >
+      <option value="">{label.replace(/ to .*/, "")}</option>
+      {keys.map((key) => (
+        <option key={key}>{key}</option>
+      ))}
+    </select>
+  );
+}
