@@ -119,7 +119,7 @@ describe("the scenario editor", () => {
     const setLoss = async (value: string): Promise<void> => {
       const before = await waitForFingerprint(page);
       await page.getByRole("tab", { name: "Diagram" }).click();
-      await page.getByLabel("loss", { exact: true }).fill(value);
+      await page.getByLabel("message loss", { exact: true }).fill(value);
       await page.keyboard.press("Enter");
       await waitForFingerprint(page, before);
       await page.getByRole("tab", { name: "YAML" }).click();
@@ -161,7 +161,7 @@ describe("parameter controls", () => {
     await page.mouse.down();
     await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2, { steps: 5 });
     await waitForFrame(page);
-    expect(Number(await page.getByLabel("loss", { exact: true }).inputValue())).toBeGreaterThan(0.05);
+    expect(Number(await page.getByLabel("message loss", { exact: true }).inputValue())).toBeGreaterThan(0.05);
     expect(await fingerprintOf(page)).toBe(before);
     await page.mouse.up();
     await waitForFingerprint(page, before);
@@ -214,8 +214,8 @@ params: { load: { path: clients.students.rate } }
     await field.fill("43");
     await field.press("Enter");
     await waitForFingerprint(page, before);
-    await page.getByRole("textbox", { name: /^Seed/ }).fill("42");
-    await page.getByRole("button", { name: "Run with it" }).click();
+    await field.fill("42");
+    await page.getByRole("button", { name: "Run with it" }).press("Enter");
     await until("it is the first run again", async () => (await fingerprintOf(page)) === before);
   });
 });
@@ -252,9 +252,7 @@ describe("the cluster editor", () => {
     await page.locator(".cm-content").focus();
     await page.keyboard.press("Control+End");
     await until("the document has it", async () =>
-      /view: \{ .*selected: n4, positions: \{ n2: \[/.test(
-        (await page.locator(".cm-content").textContent())!,
-      ),
+      /selected: n4.*positions: \{ n2: \[/.test((await page.locator(".cm-content").textContent())!),
     );
     expect(await fingerprintOf(page)).toBe(before);
     expect(problems).toEqual([]);

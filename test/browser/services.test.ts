@@ -57,6 +57,7 @@ run: { until: 2s }
   const { page, problems } = await visit(await scenarioUrl("crash.yaml", source, 1_500_000));
   await page.locator(".call-drawing").getByText("1 of 3 down", { exact: true }).waitFor();
   expect(await page.locator(".replica-pip.down, .call-group .cross").count()).toBe(1);
+  await openInspector(page, "Selection");
   await inspector(page).getByRole("row", { name: "api2 down" }).waitFor();
   expect(problems).toEqual([]);
 });
@@ -71,6 +72,7 @@ run: { until: 61s }
 `;
   const { page, problems } = await visit(await scenarioUrl("crashes.yaml", source, 22_430_000));
   await waitForFingerprint(page);
+  await openInspector(page, "Selection");
   await page.locator(".call-drawing").getByText("no current counts", { exact: true }).waitFor();
   expect(await page.locator(".replica-pip.down, .call-group .cross").count()).toBe(0);
   expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 queued/);
@@ -113,6 +115,8 @@ browserTest("reports that a run with services does not recover, and why", async 
   await page.emulateMedia({ colorScheme: "dark" });
   for (const part of [page.locator(".topology"), inspector(page)])
     expect(await axeFindings(part, "colors")).toEqual([]);
+  await openInspector(page, "Selection");
+  expect(await axeFindings(inspector(page))).toEqual([]);
   const why = inspector(page).getByRole("list", { name: "Why does it not recover?" });
   await why.getByRole("button", { name: "alert: 14.4× over 1 h" }).waitFor();
   await why.getByRole("button", { name: /crash store.leader$/ }).click();
@@ -253,7 +257,9 @@ browserTest("abridges a scenario with many groups, and shows any group on reques
   });
   const { page, problems } = await visit(await scenarioUrl("groups.json", source));
   await mark(page, "s49x").waitFor();
+  await openInspector(page, "Settings");
   await page.getByText("This form omits 102 groups.").waitFor();
+  await openInspector(page, "Selection");
   await page.getByText("and 39 more; select a client group").waitFor();
   expect(await page.locator(".call-drawing .group-name").count()).toBe(150);
   expect(await page.locator(".group-names button").count()).toBe(60);
@@ -278,6 +284,7 @@ clients: { users: { calls: api, count: 1, script: [{ at: 100ms, client: users1, 
 run: { until: 1s }
 `;
     const { page, problems } = await visit(await scenarioUrl("deadlock.yaml", source, 500_000));
+    await openInspector(page, "Selection");
     await inspector(page).getByRole("row", { name: "pool db 1 of 1 1" }).waitFor();
     await page
       .getByRole("table", { name: "Endpoints of api" })

@@ -108,7 +108,7 @@ function Wiring({ component, all, children }: Props): ReactNode {
       </ValueField>
       {children}
       {hasEditableCalls(kind) && endpoints.length === 0 && others.length > 0 && (
-        <fieldset className="build-calls">
+        <fieldset className="build-calls actions">
           <legend>{name} calls</legend>
           {others.map(({ name: to }) => (
             <button

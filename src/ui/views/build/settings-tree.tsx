@@ -1,5 +1,5 @@
 import { ArrowUpIcon, XIcon } from "lucide-react";
-import { createContext, useContext, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { hashValue, isRecord } from "../../../base/index.ts";
 import { declaredAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { useScenarioSchema } from "../editor/scenario-schema.ts";
@@ -16,9 +16,6 @@ import {
 import { ValueField } from "./value-field.tsx";
 
 type Path = readonly (string | number)[];
-
-/** The schema, and the scenario with the form's draft. */
-const Form = createContext<{ readonly root: JsonSchema; readonly data: Data }>({ root: {}, data: {} });
 
 /** The nested settings that define what a component does. The others are collapsed. */
 const MAIN_KEYS = ["endpoints", "consumerGroups", "mix"];
@@ -56,11 +53,13 @@ export function SettingsTree({
       (/^(calls|consumer)$/.test(key) || schemasAt(root, [...path, key], data).some(isNested)),
   );
   const present = keys.filter((key) => key in draft.settings);
+  const form = { root, data: withSettings(data, component, draft.settings) };
   const nodes = (isMain: boolean): ReactNode[] =>
     present
       .filter((key) => MAIN_KEYS.includes(key) === isMain)
       .map((key) => (
         <Setting
+          {...form}
           key={key}
           path={[...path, key]}
           value={draft.settings[key]}
@@ -68,7 +67,7 @@ export function SettingsTree({
         />
       ));
   return (
-    <Form value={{ root, data: withSettings(data, component, draft.settings) }}>
+    <>
       {nodes(true)}
       <details className="all-settings">
         <summary>Nested settings</summary>
@@ -85,7 +84,7 @@ export function SettingsTree({
           Discard this change
         </button>
       )}
-    </Form>
+    </>
   );
 }
 
@@ -117,6 +116,9 @@ const NEW_STEPS: Data = {
 };
 
 interface SettingProps {
+  readonly root: JsonSchema;
+  /** The scenario, with the draft of the form. */
+  readonly data: Data;
   readonly path: Path;
   readonly value: unknown;
   /** Called with undefined to remove the setting. */
@@ -125,8 +127,8 @@ interface SettingProps {
   readonly onMoveUp?: (() => void) | undefined;
 }
 
-function Setting({ path, value: written, onChange, onMoveUp }: SettingProps): ReactNode {
-  const { root, data } = useContext(Form);
+function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingProps): ReactNode {
+  const { root, data } = form;
   const forms = schemasAt(root, path, data);
   const key = path.at(-1)!;
   const label = typeof key === "string" ? key : `${forms.some(isStep) ? "step" : "item"} ${key + 1}`;
@@ -192,6 +194,7 @@ function Setting({ path, value: written, onChange, onMoveUp }: SettingProps): Re
       {isRecord(value) &&
         Object.entries(value).map(([one, part]) => (
           <Setting
+            {...form}
             key={one}
             path={[...path, one]}
             value={part}
@@ -200,6 +203,7 @@ function Setting({ path, value: written, onChange, onMoveUp }: SettingProps): Re
         ))}
       {list?.map((item, at) => (
         <Setting
+          {...form}
           // An item has no identity other than its position.
           // oxlint-disable-next-line react/no-array-index-key
           key={at}

@@ -64,7 +64,7 @@ export function Trial(): ReactNode {
       `${name} pauses for three seconds`,
     );
   return (
-    <section className="trial" aria-label="Trial">
+    <section className="trial actions" aria-label="Trial">
       <h2 className="label">Test recovery</h2>
       {target !== undefined && (
         <button type="button" className="small outline" onClick={() => begin(target.name)}>

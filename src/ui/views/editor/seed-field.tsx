@@ -21,7 +21,7 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
       className="seed-form"
       trigger={<b>{seed}</b>}
       triggerLabel={`Seed ${seed}: change`}
-      triggerClass="seed-open"
+      triggerClass="textual"
     >
       {/* Using the seed as the React `key` remounts the form when the run's seed changes, which resets the text field. */}
       <form key={seed} onSubmit={onSubmit}>
@@ -35,11 +35,11 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
           autoComplete="off"
         />
         {error !== "" && (
-          <p className="seed-error" role="alert">
+          <p className="has-error" role="alert">
             {error}
           </p>
         )}
-        <p className="seed-buttons">
+        <p className="seed-buttons actions">
           <button type="submit" className="outline">
             Run with it
           </button>

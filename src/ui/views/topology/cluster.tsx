@@ -94,7 +94,7 @@ function Stack({ nodes, place }: { readonly nodes: readonly number[]; readonly p
   return (
     <g transform={`translate(${place.x} ${place.y})`}>
       <Pressable className="client-mark" label={`${nodes.length} clients`} onPress={onPress}>
-        <ClientStack count={nodes.length} r={place.r} />
+        <ClientStack count={nodes.length} r={place.r} />{" "}
         <text className="mid tb halo" y={place.r + 17}>
           clients
         </text>

@@ -127,17 +127,17 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
             {mark}
           </text>
         )}
-        {inside.map((text, index) => (
-          <text
-            key={text}
-            className="node-value mid tb"
-            y={(inside.length > 1 ? 3 + index * 14 : r * 0.2 + valueSize * 0.36) - (hasName ? 0 : r * 0.2)}
-            style={{ fontSize: Math.max(12, valueSize) }}
-          >
-            {text}
-          </text>
-        ))}
       </Pressable>
+      {inside.map((text, index) => (
+        <text
+          key={text}
+          className="node-value mid tb"
+          y={(inside.length > 1 ? 3 + index * 14 : r * 0.2 + valueSize * 0.36) - (hasName ? 0 : r * 0.2)}
+          style={{ fontSize: Math.max(12, valueSize) }}
+        >
+          {text}
+        </text>
+      ))}
     </g>
   );
 });

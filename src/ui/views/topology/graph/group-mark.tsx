@@ -65,6 +65,7 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
   ];
   return (
     <g className={className.filter(Boolean).join(" ")} data-group={name} transform={`translate(${x} ${y})`}>
+      <g aria-hidden="true">{!isExpanded && <Shape kind={kind} state={state} r={r} />}</g>
       <Pressable
         className="call-press"
         label={description.join(", ") + (press.hasMenu ? ": faults" : "")}
@@ -93,7 +94,6 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
           <>
             <circle className="hit" r={r + 4} />
             {isSelected && <circle className="node-selected" r={r + (kind === "clients" ? 8 : 5)} />}
-            <Shape kind={kind} state={state} r={r} />
             <text className="mid tb halo group-name" y={top - 3}>
               {title}
             </text>
