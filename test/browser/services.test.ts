@@ -291,6 +291,7 @@ run: { until: 1s }
       .getByRole("row", { name: "1 0 0 5 ms 5 ms" })
       .waitFor();
     expect(await axeFindings(inspector(page))).toEqual([]);
+    await openInspector(page, "Results");
     await inspector(page).getByRole("button", { name: "users1 save" }).click();
     await scrubTo(page, 0.9);
     await page

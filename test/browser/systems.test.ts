@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot, type OpenedPage, type Visit } from "./browser.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { nodeButton, scrubTo, until, openTab, openInspector } from "./run-page-steps.ts";
+import { nodeButton, waitForRun, until, openTab, openInspector } from "./run-page-steps.ts";
 
 /** A scenario with a three-node Raft cluster and a primary-backup pair, each with its own clients. */
 
@@ -20,9 +20,9 @@ faults:
   - { at: 2s, partition: [[store, people], rest], for: 1s }
 `;
 
-async function openSystems(visit: Visit): Promise<OpenedPage> {
-  const opened = await visit(await scenarioUrl("systems.yaml", text));
-  await opened.page.locator('[data-group="store"]').waitFor();
+async function openSystems(visit: Visit, timeUs = 0): Promise<OpenedPage> {
+  const opened = await visit(await scenarioUrl("systems.yaml", text, timeUs));
+  await waitForRun(opened.page);
   return opened;
 }
 
@@ -36,8 +36,7 @@ function positionsOf(page: Page, group: string): Promise<number[]> {
 browserTest(
   "groups each system with its clients, and draws a partition between the groups",
   async ({ visit }) => {
-    const { page, problems } = await openSystems(visit);
-    await scrubTo(page, 0.6);
+    const { page, problems } = await openSystems(visit, 2_400_000);
     const edge = page.locator(".wall");
     await edge.waitFor();
     const wall = (await edge.boundingBox())!.x;
@@ -55,8 +54,7 @@ browserTest(
 );
 
 browserTest("injects a fault into one system and adds a node to it", async ({ visit }) => {
-  const { page, problems } = await openSystems(visit);
-  await scrubTo(page, 0.4);
+  const { page, problems } = await openSystems(visit, 1_600_000);
   await page.getByRole("button", { name: /^store, / }).press("Enter");
   await page.getByRole("button", { name: /^store, .*: faults$/ }).press("Enter");
   await page.getByRole("menuitem", { name: "Partition from backup" }).click();

@@ -46,8 +46,8 @@ async function executeEdit(at: BuilderSection, change: Change, announcement: str
 async function write({ text, file }: RunInfo, data: Data): Promise<string> {
   const edited = editData(text, file, () => data);
   const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
-  const { problem = "", nearest } = errors[0] ?? {};
-  return nearest === undefined ? problem : `${problem} (did you mean ${nearest}?)`;
+  const { problem = "", accepted = [] } = errors[0] ?? {};
+  return accepted.length === 0 ? problem : `${problem}; expected: ${accepted.slice(0, 6).join(", ")}`;
 }
 
 /**

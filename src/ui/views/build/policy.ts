@@ -115,7 +115,8 @@ export function attemptsOf(policy: Data): Attempts | undefined {
  * there is no budget.
  */
 export function retriesOfBudget(policy: Data): number | undefined {
-  const { maxTokens = 0, retryCost = 0 } = callPolicy.safeParse(policy).data?.retryBudget ?? {};
+  const { maxTokens = 0, retryCost = 0 } =
+    callPolicy.safeParse({ retry: {}, ...policy }).data?.retryBudget ?? {};
   return retryCost > 0 && maxTokens > 0 ? Math.floor(maxTokens / retryCost) : undefined;
 }
 

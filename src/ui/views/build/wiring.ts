@@ -2,6 +2,7 @@ import { isRecord } from "../../../base/index.ts";
 import {
   componentsOf,
   endpointsOf,
+  hasEditableCalls,
   mapAt,
   PALETTE,
   systemOf,
@@ -37,7 +38,7 @@ export function connect(data: Data, from: string, to: string): Data {
     return set("consumerGroups", withKey(mapAt(settings, "consumerGroups"), to, { consumer: target }));
   if (own !== undefined) {
     const endpoints = mapAt(settings, "endpoints");
-    return set("endpoints", withKey(endpoints, own, [endpoints[own], target].flat()));
+    return set("endpoints", withKey(endpoints, own, [endpoints[own], stepTarget(data, target)].flat()));
   }
   // Queues and streams accept only updates.
   const call = callee.kind === "queue" || callee.kind === "stream" ? { to, only: "writes" } : target;
@@ -57,15 +58,26 @@ export function addEndpoint(data: Data, service: Component, name: string): Data 
   const { calls, ...settings } = service.settings;
   const stepOf = (call: unknown): unknown => {
     if (Array.isArray(call)) return { parallel: call.map(stepOf) };
-    if (!isRecord(call)) return call;
-    // An endpoint does not distinguish reads from writes, so `only` has no equivalent.
-    const { to, only: _, ...modifiers } = call;
-    return { call: to, ...modifiers };
+    if (!isRecord(call)) return stepTarget(data, String(call));
+    const { to, only, ...modifiers } = call;
+    return { call: stepTarget(data, String(to), only === "writes" ? "write" : "read"), ...modifiers };
   };
   const steps = calls === undefined ? [{ serviceTime: "1ms" }] : [calls].flat().map(stepOf);
   const endpoints = withKey(mapAt(settings, "endpoints"), name, steps);
   const added = withSettings(data, service, { ...settings, endpoints });
   return existing.length === 1 ? withEndpointNamed(added, service.name, existing[0]!) : added;
+}
+
+/** Returns the target for a step, which must say whether it reads or writes if the request reaches a store. */
+function stepTarget(data: Data, target: string, operation = "read"): string {
+  const reachesStore = (name: string): boolean => {
+    const system = componentsOf(data).find((one) => one.name === name);
+    if (system === undefined || system.kind === "queue" || system.kind === "stream") return false;
+    return (
+      !hasEditableCalls(system.kind) || (endpointsOf(system).length === 0 && system.calls.some(reachesStore))
+    );
+  };
+  return reachesStore(target) ? `${target}.${operation}` : target;
 }
 
 /** Makes the callers of a system name an endpoint. Load balancers and caches pass it on, so their callers name it. */

@@ -13,7 +13,6 @@ export function toDiagnostics(document: Text, errors: readonly InputError[]): Di
       to,
       severity: "error",
       message: messageOf(error),
-      renderMessage: () => render(error),
       ...(fix === undefined ? {} : { actions: [fix] }),
     };
   });
@@ -59,28 +58,11 @@ function fixOf(
   return { name: `Change to ${nearest}`, apply };
 }
 
-/** Returns the plain-text message for screen readers and the list of problems. */
+/** Returns the message for the tooltip and for screen readers. */
 function messageOf({ problem, found, nearest, accepted = [] }: InputError): string {
   const parts = [problem];
   if (found !== undefined && !problem.includes(found)) parts.push(`found ${found}`);
   if (nearest !== undefined) parts.push(`did you mean ${nearest}?`);
   if (accepted.length > 0) parts.push(`expected: ${accepted.join(", ")}`);
   return parts.join("; ");
-}
-
-function render({ problem, found, nearest, accepted = [] }: InputError): HTMLElement {
-  const box = document.createElement("span");
-  box.className = "editor-problem";
-  const isNew = found !== undefined && !problem.includes(found);
-  box.append(span("editor-problem-what", isNew ? `${problem}: found ${found}` : problem));
-  if (nearest !== undefined) box.append(span("", `Did you mean ${nearest}?`));
-  if (accepted.length > 0) box.append(span("second", `expected: ${accepted.join(", ")}`));
-  return box;
-}
-
-function span(className: string, text: string): HTMLElement {
-  const element = document.createElement("span");
-  element.className = className;
-  element.textContent = text;
-  return element;
 }

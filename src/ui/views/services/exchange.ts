@@ -41,7 +41,7 @@ export function roundAttempts({
  *   earlier.
  * - `90/s forwarded`: a load balancer passed on 90, although the clients sent a different number.
  */
-export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
+export function formatSent(exchange: Exchange): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
   // Show the load balancer's forwarding rate only if it differs from the clients' sending rate by more than 5% and more
   // than 1 per second. A smaller difference can be caused by requests that are still in flight to the load balancer.
@@ -51,9 +51,6 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
   if (retries <= 0 && unsent <= 0) return undefined;
   const shown = formatInteger(sent);
   if (unsent === 0) return `${shown}/s sent`;
-  if (unsent < 0)
-    return `${shown}/s sent (${formatInteger(-unsent)}/s ${isWide ? "other attempts" : "other"})`;
-  return isWide
-    ? `${shown}/s sent, ${formatInteger(unsent)}/s client-limited`
-    : `${shown} of ${formatInteger(sent + unsent)}/s sent`;
+  if (unsent < 0) return `${shown}/s sent (${formatInteger(-unsent)}/s other attempts)`;
+  return `${shown}/s sent, ${formatInteger(unsent)}/s client-limited`;
 }

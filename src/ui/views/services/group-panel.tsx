@@ -4,7 +4,6 @@ import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
-import { useSide } from "../../run/state/sides.ts";
 import {
   cacheLoad,
   clientLatencyBreakdown,
@@ -15,6 +14,7 @@ import {
   type RunLoad,
 } from "../../../session/index.ts";
 import { CallTables, Resources } from "./data/call-tables.tsx";
+import { CountTable } from "./count-table.tsx";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { IncidentList } from "./incident-list.tsx";
@@ -42,14 +42,16 @@ export function GroupPanel(): ReactNode {
         {group.name} <small className="second">{sizeOf(load, group, row)}</small>
       </h2>
       {group.kind !== "store" && stopped !== "" && <p className="look-fault">{stopped}</p>}
-      {group.kind === "store" ? <StoreFacts group={group} measured={facts} /> : <Facts facts={facts} />}
+      {group.kind === "store" ? (
+        <StoreFacts {...now} group={group} measured={facts} />
+      ) : (
+        <Facts facts={facts} />
+      )}
       {group.kind === "service" && <Resources group={group} />}
       {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row, window)} />}
-      {["service", "cache", "clients"].includes(group.kind) && (
-        <LatencyBreakdownBar {...{ load, group, row }} />
-      )}
+      {["service", "cache", "clients"].includes(group.kind) && <LatencyBreakdownBar {...now} group={group} />}
       <CallTables group={group} />
       {isMeasured(group) && <IncidentList {...now} service={group.name} />}
       <LoadDials {...now} group={group} />
@@ -90,79 +92,40 @@ function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string 
 
 function StoreFacts({
   group,
+  timeUs,
   measured,
-}: {
-  readonly group: CallGroup;
-  readonly measured: readonly Fact[];
-}): ReactNode {
-  const data = useRun((state) => state.data);
-  const nodes = useRun((state) => state.info?.nodes);
-  const { playhead } = useSide();
-  if (data === undefined || nodes === undefined) return null;
-  const { down, status } = systemAt(data, group.nodes, nodes, playhead.getState().timeUs);
-  const up = `${group.nodes.length - down} of ${group.nodes.length}`;
-  return (
-    <Facts
-      facts={[
-        ...(status === "" ? [] : [{ label: "status", value: status }]),
-        { label: "up", value: up },
-        ...measured,
-      ]}
-    />
-  );
+}: GroupProps & { readonly measured: readonly Fact[] }): ReactNode {
+  const { info, data } = useRun((state) => state);
+  if (data === undefined || info === undefined) return null;
+  const { down, status } = systemAt(data, group.nodes, info.nodes, timeUs);
+  const up = { label: "up", value: `${group.nodes.length - down} of ${group.nodes.length}` };
+  return <Facts facts={[...(status === "" ? [] : [{ label: "status", value: status }]), up, ...measured]} />;
 }
 
 interface GroupProps extends LoadNow {
   readonly group: CallGroup;
 }
 
-/** Maximum number of replicas listed, to keep the table readable. */
-const MAX_REPLICAS = 12;
-
 /** Shows the load per replica, where a slow replica stands out by its queue length. */
 function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
-  const busy = load.levels("active", nodes, row);
-  const waiting = load.levels("queued", nodes, row);
-  return (
-    <table className="replicas" aria-label={`Nodes of ${name}`}>
-      <thead>
-        <tr>
-          <th scope="col">node</th>
-          <th scope="col">active</th>
-          <th scope="col">queued</th>
-        </tr>
-      </thead>
-      <tbody>
-        {nodes.slice(0, MAX_REPLICAS).map((node, index) => (
-          <tr key={node}>
-            <th scope="row">
-              <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
-                {names?.[node]?.name}
-              </button>
-              {load.statusOf(node, timeUs) !== "up" && (
-                <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
-              )}
-              {load.isEjected(node, row) && <small className="second"> ejected</small>}
-            </th>
-            <td>{load.isStale([node], timeUs) ? "–" : formatInteger(busy[index] ?? 0)}</td>
-            <td>{load.isStale([node], timeUs) ? "–" : formatInteger(waiting[index] ?? 0)}</td>
-          </tr>
-        ))}
-        {nodes.length > MAX_REPLICAS && (
-          <tr>
-            <td colSpan={3}>and {formatInteger(nodes.length - MAX_REPLICAS)} more</td>
-          </tr>
+  const levels = ["active", "queued"].map((measure) => load.levels(measure, nodes, row));
+  const rows = nodes.map((node, index) => ({
+    key: node,
+    name: (
+      <>
+        <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
+          {names?.[node]?.name}
+        </button>
+        {load.statusOf(node, timeUs) !== "up" && (
+          <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
         )}
-      </tbody>
-    </table>
-  );
-}
-
-interface Props {
-  readonly load: RunLoad;
-  readonly group: CallGroup;
-  readonly row: number;
+        {load.isEjected(node, row) && <small className="second"> ejected</small>}
+      </>
+    ),
+    counts: levels.map((all) => (load.isStale([node], timeUs) ? "–" : formatInteger(all[index] ?? 0))),
+  }));
+  return <CountTable label={`Nodes of ${name}`} columns={["node", "active", "queued"]} rows={rows} />;
 }
 
 /**
@@ -170,7 +133,7 @@ interface Props {
  * successful requests. If none succeeded recently, shows the components of the time that requests spend inside the
  * service instead, including requests that their clients have abandoned.
  */
-function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
+function LatencyBreakdownBar({ load, group, row }: GroupProps): ReactNode {
   const clientComponents = clientLatencyBreakdown(load, group, row);
   const components =
     clientComponents.length > 0 || group.kind === "clients"
@@ -203,45 +166,22 @@ function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
 export function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
   const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
   const readers = partitions[0]?.readers ?? [];
-  const tables = readers.map(({ name }, groupIndex) => (
-    <table key={name} className="replicas" aria-label={`Partitions of consumer group ${name}`}>
-      <thead>
-        <tr>
-          <th scope="col">{name}</th>
-          <th scope="col">committed</th>
-          <th scope="col">end</th>
-          <th scope="col">lag</th>
-        </tr>
-      </thead>
-      <tbody>
-        {partitions.slice(0, MAX_PARTITIONS).map(({ end, readers: all }, partition) => {
-          const { consumer, committed, done } = all[groupIndex]!;
-          return (
-            // A partition is identified by its index.
-            // oxlint-disable-next-line react/no-array-index-key
-            <tr key={partition}>
-              <th scope="row">
-                {partition} <small className="second">{consumer ?? "none"}</small>
-              </th>
-              <td>{formatInteger(committed)}</td>
-              <td>{formatInteger(end)}</td>
-              <td>{formatInteger(end - done)}</td>
-            </tr>
-          );
-        })}
-      </tbody>
-    </table>
-  ));
+  const tables = readers.map(({ name }, groupIndex) => {
+    const rows = partitions.map(({ end, readers: all }, key) => {
+      const { consumer, committed, done } = all[groupIndex]!;
+      return {
+        key,
+        name: `${key} ${consumer ?? "none"}`,
+        counts: [committed, end, end - done].map(formatInteger),
+      };
+    });
+    const columns = [name, "committed", "end", "lag"];
+    return <CountTable key={name} label={`Partitions of consumer group ${name}`} {...{ columns, rows }} />;
+  });
   return (
     <>
       <StaleNote />
       {tables}
-      {partitions.length > MAX_PARTITIONS && (
-        <p className="quiet">and {formatInteger(partitions.length - MAX_PARTITIONS)} more</p>
-      )}
     </>
   );
 }
-
-/** Maximum number of partitions listed, to keep the table readable. */
-const MAX_PARTITIONS = 16;

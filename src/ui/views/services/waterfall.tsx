@@ -1,14 +1,20 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useCallback, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { outcomeAt, type AttemptInfo, type Operation } from "../../../session/index.ts";
 import { attemptsOf } from "../../run/engine/run-controller.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useFetched } from "./data/use-fetched.ts";
 import "./waterfall.css";
 
 /** Shows a request's attempts as bars on a shared time axis. Clicking an attempt seeks to its arrival. */
 export function Waterfall({ operation }: { readonly operation: Operation }): ReactNode {
-  const all = useAttempts(operation);
+  const { invokeEvent, process, node, completeUs: untilUs } = operation;
+  const fetch = useCallback(
+    () => attemptsOf({ event: invokeEvent, process, node, untilUs }),
+    [invokeEvent, process, node, untilUs],
+  );
+  const all = useFetched(operation, fetch) ?? [];
   const seenUs = usePlayhead((state) => state.seenUs);
   const isOver = usePlayhead((state) => outcomeAt(operation, state.seenEvent) !== "open");
   const attempts = all.filter(({ sentUs }) => sentUs <= seenUs);
@@ -76,19 +82,4 @@ function formatAttemptOutcome(
   const late =
     respondedUs > abandonedUs ? `, ${formatTime(respondedUs - abandonedUs)} after it was abandoned` : "";
   return `${verb} after ${formatTime(respondedUs - sentUs)}${late}`;
-}
-
-function useAttempts(operation: Operation): readonly AttemptInfo[] {
-  const [found, setFound] = useState<{ readonly of: Operation; readonly attempts: readonly AttemptInfo[] }>();
-  const { invokeEvent: event, process, node, completeUs: untilUs } = operation;
-  useEffect(() => {
-    let isStale = false;
-    void attemptsOf({ event, process, node, untilUs }).then((attempts) => {
-      if (!isStale) setFound({ of: operation, attempts });
-    });
-    return () => {
-      isStale = true;
-    };
-  }, [operation, event, process, node, untilUs]);
-  return found?.of === operation ? found.attempts : [];
 }

@@ -165,7 +165,7 @@ describe("a new endpoint", () => {
     expect(dataOf(text)).toMatchObject({
       clients: { people: { calls: "gateway", mix: { buy: 1 } } },
       services: {
-        orders: { endpoints: { buy: ["store", { call: "jobs" }], browse: [{ serviceTime: "1ms" }] } },
+        orders: { endpoints: { buy: ["store.read", { call: "jobs" }], browse: [{ serviceTime: "1ms" }] } },
       },
     });
   });
@@ -177,6 +177,11 @@ describe("a new endpoint", () => {
       expect(componentsOf(dataOf(after(text, add(kind)))).length).toBeGreaterThan(2);
     },
   );
+
+  it("reads a store behind a forwarding service", () =>
+    expect(after(START, add("service"), add("store"), endpoint("orders", "buy"))).toContain(
+      "buy: [stock.read]",
+    ));
 
   it("is named by the services that call it", () =>
     expect(after(START, add("service"), endpoint("stock", "count"), endpoint("stock", "reserve"))).toContain(

@@ -267,7 +267,7 @@ test.each([
   ["retry: { maxAttempts: 3, initialBackoff: 10s, jitter: 100%..100% }", undefined],
 ])("accounts for every new request and retry with %s", async (retry, expected) => {
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, policy: { timeout: 1s, ${retry} }`));
-  expect(formatSent(exchangeAt(outage, 7e6), true)).toBe(expected);
+  expect(formatSent(exchangeAt(outage, 7e6))).toBe(expected);
 });
 
 test("matches the trace's request count in each window, even if backoffs cross its edges", async () => {
@@ -286,7 +286,7 @@ test("matches the trace's request count in each window, even if backoffs cross i
   for (let toUs = 3e6; toUs < 10e6; toUs += 100_000) {
     const sent = Math.round(sentUs.filter((atUs) => atUs > toUs - 3e6 && atUs <= toUs).length / 3);
     const exchange = exchangeAt(storm, toUs);
-    expect(formatSent(exchange, true)).toBe(`${sent}/s sent`);
+    expect(formatSent(exchange)).toBe(`${sent}/s sent`);
     expect(Math.round(exchange.first) + roundAttempts(exchange).retries).toBe(sent);
   }
 });
@@ -295,7 +295,7 @@ test("shows the requests that an open circuit breaker rejects", async () => {
   const policy =
     "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }";
   const outage = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
-  expect(formatSent(exchangeAt(outage, 9e6), true)).toBe("0/s sent, 100/s client-limited");
+  expect(formatSent(exchangeAt(outage, 9e6))).toBe("0/s sent, 100/s client-limited");
 });
 
 test("shows attempts that are neither new requests nor retries", () => {
@@ -307,9 +307,7 @@ test("shows attempts that are neither new requests nor retries", () => {
     inTime: 0,
     errors: 0,
   };
-  expect(formatSent({ first: 10, retries: 5, sent: 16, ...rest }, true)).toBe(
-    "16/s sent (1/s other attempts)",
-  );
+  expect(formatSent({ first: 10, retries: 5, sent: 16, ...rest })).toBe("16/s sent (1/s other attempts)");
 });
 
 test.each([
@@ -622,9 +620,9 @@ test.each(["concurrency: 4, serviceTime: 1ms", "program: single-node, nodes: 1"]
       "{ at: 4s, crash: w, for: 6s }",
     );
     expect(forwardedAt(down, 3.9e6)).toBeCloseTo(100, -1);
-    expect(formatSent(exchangeAt(down, 3.9e6), true)).toBeUndefined();
+    expect(formatSent(exchangeAt(down, 3.9e6))).toBeUndefined();
     expect(exchangeAt(down, 9e6).sent).toBeCloseTo(100);
-    expect(formatSent(exchangeAt(down, 9e6), true)).toBe("0/s forwarded");
+    expect(formatSent(exchangeAt(down, 9e6))).toBe("0/s forwarded");
     expect(forwardedAt(await behind("rateLimit: { rate: 40/s }", ""), 9e6)).toBeCloseTo(40, -1);
     expect(forwardedAt(await behind("", "{ at: 4s, crash: s, for: 6s }"), 9e6)).toBe(0);
   },

@@ -4,6 +4,7 @@ import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger, formatRate } from "../../../shared/format/time.ts";
 import { StaleNote } from "../../common/stale-frame.tsx";
+import { CountTable } from "../count-table.tsx";
 
 interface Props {
   readonly group: CallGroup;
@@ -22,30 +23,22 @@ export function Resources({ group }: Props): ReactNode {
   const nodes = useRun((state) => state.frame?.nodes);
   const resources = sumResources(group.nodes.flatMap((node) => nodes?.[node]?.resources ?? []));
   if (resources.length === 0) return null;
+  const rows = resources.map(({ name, held, size, waiting }) => ({
+    key: name,
+    name,
+    counts: [
+      formatInteger(held) + (size === undefined ? "" : ` of ${formatInteger(size)}`),
+      formatInteger(waiting),
+    ],
+  }));
   return (
     <>
       <StaleNote />
-      <table className="replicas" aria-label={`Pools and locks of ${group.name}`}>
-        <thead>
-          <tr>
-            <th scope="col">resource</th>
-            <th scope="col">held</th>
-            <th scope="col">waiting</th>
-          </tr>
-        </thead>
-        <tbody>
-          {resources.map(({ name, held, size, waiting }) => (
-            <tr key={name}>
-              <th scope="row">{name}</th>
-              <td>
-                {formatInteger(held)}
-                {size !== undefined && ` of ${formatInteger(size)}`}
-              </td>
-              <td>{formatInteger(waiting)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <CountTable
+        label={`Pools and locks of ${group.name}`}
+        columns={["resource", "held", "waiting"]}
+        rows={rows}
+      />
     </>
   );
 }

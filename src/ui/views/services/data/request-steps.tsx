@@ -1,11 +1,12 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useCallback, useState, type ReactNode } from "react";
 import { formatTime } from "../../../../base/index.ts";
-import type { Operation, RequestSteps, StepInfo } from "../../../../session/index.ts";
+import type { Operation, StepInfo } from "../../../../session/index.ts";
 import { stepsOf } from "../../../run/engine/run-controller.ts";
 import { goToEvent } from "../../../run/state/player.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
+import { useFetched } from "./use-fetched.ts";
 import "../waterfall.css";
 
 interface Props {
@@ -31,11 +32,18 @@ export function Steps({ operation }: Props): ReactNode {
 
 /** Lists the steps that playback has reached. Clicking a step seeks to its start. */
 function StepList({ operation }: Props): ReactNode {
-  const found = useSteps(operation);
+  const { index, invokeUs, invokeEvent, completeUs } = operation;
+  const isDone = useRun((state) => state.done);
+  // The steps are final only once the run is done, so they are fetched again then.
+  // oxlint-disable-next-line react/exhaustive-deps
+  const fetch = useCallback(
+    () => stepsOf({ index, invokeEvent, completeUs }),
+    [index, invokeEvent, completeUs, isDone],
+  );
+  const found = useFetched(operation, fetch);
   const lastUs = Math.max(operation.invokeUs, ...(found?.steps ?? []).map(({ endUs }) => endUs));
   const nowUs = usePlayhead(({ seenUs }) => Math.min(seenUs, lastUs, found?.untilUs ?? 0));
   if (found === undefined) return <p className="quiet">Loading…</p>;
-  const { index, invokeUs } = operation;
   const steps = found.steps.filter(({ startUs }) => startUs <= nowUs);
   const percentOf = (us: number): number =>
     (100 * (Math.min(us, nowUs) - invokeUs)) / Math.max(1, nowUs - invokeUs);
@@ -81,26 +89,4 @@ function StepOutcome({
       {error}, {duration}
     </span>
   );
-}
-
-function useSteps(operation: Operation): RequestSteps | undefined {
-  const [found, setFound] = useState<{
-    readonly of: Operation;
-    readonly isFinal: boolean;
-    readonly steps: RequestSteps;
-  }>();
-  const isFinal = useRun((state) => state.done);
-  const { index, invokeEvent, completeUs } = operation;
-  const isCurrent = found?.of === operation && found.isFinal;
-  useEffect(() => {
-    if (isCurrent) return;
-    let isStale = false;
-    void stepsOf({ index, invokeEvent, completeUs }).then((steps) => {
-      if (!isStale && steps !== undefined) setFound({ of: operation, isFinal, steps });
-    });
-    return () => {
-      isStale = true;
-    };
-  }, [operation, index, invokeEvent, completeUs, isFinal, isCurrent]);
-  return found?.of === operation ? found.steps : undefined;
 }

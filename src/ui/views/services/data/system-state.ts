@@ -1,12 +1,8 @@
 import { isLeadingRole } from "../../../../base/index.ts";
-import { phaseAt, isActiveLeader, type NodePhase, type RunData } from "../../../../session/index.ts";
+import { phaseAt, isActiveLeader, type RunData } from "../../../../session/index.ts";
 
-/**
- * The state at a given time of a system such as a Raft cluster, which reports no load metrics. It consists of the
- * status and role of each node.
- */
+/** The state at a given time of a system that reports no load metrics, such as a Raft cluster. */
 interface SystemState {
-  readonly phases: readonly (NodePhase | undefined)[];
   /** ID of the leader, if any. */
   readonly leader: number | undefined;
   readonly down: number;
@@ -24,12 +20,7 @@ export function systemAt(
   const leader = group.find((_, index) => isActiveLeader(phases[index]));
   const hasRoles = group.some((node) => data.nodes.phases(node).some(({ role }) => isLeadingRole(role)));
   const down = phases.filter((phase) => phase?.status === "down").length;
-  if (group.length === 1) return { phases, leader, down, status: phases[0]?.status ?? "" };
+  if (group.length === 1) return { leader, down, status: phases[0]?.status ?? "" };
   const leaderlessText = hasRoles ? "no leader" : down > 0 ? `${down} of ${phases.length} down` : "";
-  return {
-    phases,
-    leader,
-    down,
-    status: leader === undefined ? leaderlessText : `${names[leader]?.name} leads`,
-  };
+  return { leader, down, status: leader === undefined ? leaderlessText : `${names[leader]?.name} leads` };
 }

@@ -118,7 +118,7 @@ function startsExpanded(
   if (kind === "store" && isEditing) return true;
   if (nodes.length > MAX_EXPANDED_NODES || all.length > 5) return false;
   if (kind === "clients") return isScripted(info);
-  if (kind === "store") return isScripted(info) || info.measures.length === 0;
+  if (kind === "store") return isScripted(info) || (isFigure && info.measures.length === 0);
   // A lesson with a load balancer is about how its backends differ.
   return isFigure && nodes.length > 1 && all.length <= 3 && all.some(({ through }) => through.has(name));
 }

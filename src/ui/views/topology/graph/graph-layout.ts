@@ -61,7 +61,7 @@ const STYLES: readonly Style[] = [
 ].flatMap((style) => [
   { ...style, isVertical: false },
   // Side by side, captions cannot extend into the gap between ranks.
-  { ...style, isVertical: true, gap: 38, minWidth: Math.max(style.minWidth, style.captions > 0 ? 112 : 0) },
+  { ...style, isVertical: true, gap: 46, minWidth: Math.max(style.minWidth, style.captions > 0 ? 112 : 0) },
 ]);
 /** Height of a group's name. */
 export const TITLE_HEIGHT = 18;
@@ -269,7 +269,14 @@ function place(
     const r = group.isExpanded ? (isVertical ? height : width) / 2 : style.r;
     byName.set(group.name, { ...at!, group, x, y, width, height, r, captions });
     const top = group.isExpanded ? y - height / 2 : y + r;
-    space.cover({ x: x - width / 2, y: top, width, height: height - (group.isExpanded ? 0 : 2 * r) });
+    // A caption can extend into the gap between ranks.
+    const spill = isVertical || group.isExpanded ? 0 : 8;
+    space.cover({
+      x: x - width / 2 - spill,
+      y: top,
+      width: width + 2 * spill,
+      height: height - (group.isExpanded ? 0 : 2 * r),
+    });
     // The mark, and the queue that may appear to its left.
     const above = r > 24 ? 40 : 26;
     const left = group.kind === "clients" ? 0 : QUEUE_WIDTH + 8;

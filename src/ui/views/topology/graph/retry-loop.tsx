@@ -200,7 +200,7 @@ function Flows({ frame, loop, scale }: PartProps & { readonly scale: number }): 
       )
       .join("");
   const size = Math.min(7, retries / 2 - 2);
-  const limited = formatSent(loop, true);
+  const limited = formatSent(loop);
   return (
     <>
       <path className="band first" d={`M${left} ${firstY}H${queueLeft}`} strokeWidth={first} />
