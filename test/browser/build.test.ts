@@ -154,9 +154,12 @@ browserTest("builds a system on a phone", async ({ visit }) => {
   await panel(page)
     .getByRole("button", { name: /^Clients/ })
     .click();
-  await mark(page, "robots").waitFor();
-  expect(await axeFindings(page)).toEqual([]);
+  await page.locator('.call-group.selected[data-group="robots"]').waitFor();
+  await page.getByLabel("count", { exact: true }).waitFor();
   await page.getByLabel("Policy preset").waitFor();
+  // Anywhere else, the sticky playback bar may cover a part of a control, which axe reports as too small.
+  await page.locator(".run-tab").evaluate((tab) => tab.scrollTo(0, tab.scrollHeight));
+  expect(await axeFindings(page)).toEqual([]);
   expect(await axeFindings(settings(page))).toEqual([]);
   await screenshot(page, "build-phone");
   expect(problems).toEqual([]);

@@ -55,12 +55,14 @@ browserTest(
 
 browserTest("injects a fault into one system and adds a node to it", async ({ visit }) => {
   const { page, problems } = await openSystems(visit, 1_600_000);
+  await openTab(page, "Edit");
+  await page.getByRole("button", { name: "Add: select a node" }).waitFor();
+  await openTab(page, "Run");
   await page.getByRole("button", { name: /^store, / }).press("Enter");
   await page.getByRole("button", { name: /^store, .*: faults$/ }).press("Enter");
   await page.getByRole("menuitem", { name: "Partition from backup" }).click();
   await page.locator(".wall").waitFor();
   await openTab(page, "Edit");
-  await page.getByRole("button", { name: "Add: select a node" }).waitFor();
   await page.getByRole("button", { name: /^store1: arrow/ }).press("Enter");
   await page.getByRole("button", { name: "Add to store" }).click();
   await openTab(page, "Run");

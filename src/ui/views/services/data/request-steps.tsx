@@ -34,10 +34,10 @@ export function Steps({ operation }: Props): ReactNode {
 function StepList({ operation }: Props): ReactNode {
   const { index, invokeUs, invokeEvent, completeUs } = operation;
   const isDone = useRun((state) => state.done);
-  // The steps are final only once the run is done, so they are fetched again then.
-  // oxlint-disable-next-line react/exhaustive-deps
   const fetch = useCallback(
     () => stepsOf({ index, invokeEvent, completeUs }),
+    // The steps are final only once the run is done, so they are fetched again then.
+    // oxlint-disable-next-line react/exhaustive-deps
     [index, invokeEvent, completeUs, isDone],
   );
   const found = useFetched(operation, fetch);
