@@ -253,7 +253,11 @@ export function addComponent(
   const added = connect(put(data), service.name, name);
   if (kind !== "queue" && kind !== "stream") return { name, data: added };
   const consumer = unusedName(["workers", "consumers"], all);
-  return { name, data: connect(put(added, {}, { name: consumer, kind: "service" }), name, consumer) };
+  // A higher concurrency than the queue or stream can use would cause a warning.
+  return {
+    name,
+    data: connect(put(added, { concurrency: 4 }, { name: consumer, kind: "service" }), name, consumer),
+  };
 }
 
 /**

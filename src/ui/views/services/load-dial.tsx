@@ -92,10 +92,7 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
     Math.max(2 * peakLoad, initial <= MAX_LIMIT_RATIO * peakLoad ? SCALE_HEADROOM * initial : 0),
   );
   const limit = limitAt(row);
-  const capacity =
-    limit !== undefined && limit.perSecond <= top && limitApplies(load, clients.calls[0]!, row)
-      ? limit
-      : undefined;
+  const capacity = limit !== undefined && limitApplies(load, clients.calls[0]!, row) ? limit : undefined;
   const percentOf = (perSecond: number): string => `${Math.min(100, (perSecond / top) * 100)}%`;
   const zones = { "--safe": percentOf(safe ?? 0), "--capacity": percentOf(capacity?.perSecond ?? top) };
   const shown = draftRate ?? rate;
@@ -135,11 +132,11 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
       />
       <p className="load-scale">
         <span>{safe === undefined ? 0 : `Safe load ${formatMean(safe)}`}</span>
-        {capacity !== undefined && (
-          <span>
-            Capacity {formatMean(capacity.perSecond)} ({capacity.service})
-          </span>
-        )}
+        <span>
+          {capacity === undefined
+            ? "No capacity estimate"
+            : `Capacity ${formatMean(capacity.perSecond)} (${capacity.service})`}
+        </span>
         <span>{formatInteger(top)}</span>
       </p>
     </div>

@@ -89,11 +89,13 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
   const value = formatValue(now ?? defaultAt(declared, path, data));
   const range = rangeOf(scalar, value);
   const choices = choicesOf(scalar, path, data);
+  // A component that was added later has no earlier settings.
+  const isNew = /^(services|clients)$/.test(path[0]!) && valueAt(opened, path.slice(0, 2)) === undefined;
   return {
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    initialValue: formatValue(valueAt(opened, path) ?? defaultAt(declared, path, opened)),
+    initialValue: isNew ? value : formatValue(valueAt(opened, path) ?? defaultAt(declared, path, opened)),
     ...(declared.description === undefined ? {} : { description: declared.description }),
     ...(range === undefined ? {} : { range }),
     ...(choices === undefined ? {} : { choices }),

@@ -78,8 +78,9 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
       setToggled((names) => (names.includes(name) ? names.filter((one) => one !== name) : [...names, name]));
     return <Groups {...{ info, data, layout }} onToggle={toggle} />;
   }, [info, data, layout]);
-  // A fault between groups that call each other is marked on their edge.
-  const isFaultShown = (link: LinkFrame): boolean => !calls.some((call) => isOn(info, call, link));
+  // A fault between two groups is marked on their edge. Without one, no message is affected.
+  const isFaultShown = ({ from, to }: LinkFrame): boolean =>
+    all.some(({ nodes }) => nodes.includes(from) && nodes.includes(to));
   const hasMessages = data.samples === undefined || layout.groups.some(({ group }) => group.isExpanded);
   return (
     <>

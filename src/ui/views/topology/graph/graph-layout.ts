@@ -270,7 +270,7 @@ function place(
     byName.set(group.name, { ...at!, group, x, y, width, height, r, captions });
     const top = group.isExpanded ? y - height / 2 : y + r;
     // A caption can extend into the gap between ranks.
-    const spill = isVertical || group.isExpanded ? 0 : 8;
+    const spill = isVertical || group.isExpanded ? 0 : 4;
     space.cover({
       x: x - width / 2 - spill,
       y: top,

@@ -41,7 +41,7 @@ function samplesOf(points: readonly Point[], isVertical: boolean): Point[] {
 /** Widths of a rate with and without its unit, and the height of its digits. */
 const LABEL = { withUnit: 62, plain: 28, height: 11 };
 /** The distances from an edge at which a label is tried. */
-const OFFSETS = [6, 9];
+const OFFSETS = [5, 7, 10];
 
 /** Covers the edges in `space`, and returns a function that labels them in the free spots nearest to their middles. */
 export function coverRoutes(
@@ -74,7 +74,7 @@ export function coverRoutes(
     });
 }
 
-const MAX_SPOTS = 40;
+const MAX_SPOTS = 100;
 /** Above, right, below and left. */
 const SIDES = [
   [0, -1],

@@ -93,7 +93,7 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
         ) : (
           <>
             <circle className="hit" r={r + 4} />
-            {isSelected && <circle className="node-selected" r={r + (kind === "clients" ? 8 : 5)} />}
+            {isSelected && <circle className="node-selected" r={r + (kind === "clients" ? 6 : 3)} />}
             <text className="mid tb halo group-name" y={top - 3}>
               {title}
             </text>
