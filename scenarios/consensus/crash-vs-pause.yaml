@@ -1,7 +1,7 @@
 lightcone: 2
 title: Crash vs. pause
 concept: consensus
-summary: Followers detect a killed leader immediately, because its connections close. They detect a paused leader only by timeout.
+summary: One Raft leader is killed, and the next one is paused. How quickly does the cluster replace each?
 keywords: [connection refused, connection reset, read timeout, kill -9, SIGSTOP, failure detection]
 cluster:
   nodes: 5
@@ -26,17 +26,20 @@ params:
 checks: [linearizable, raft/*]
 metrics: [time-to-leader, elections, write-latency max]
 predict:
-  question: "The leader was killed at 2 s and replaced 0.1 s later. Now the new leader is paused instead of killed. When will it be replaced?"
+  question: "The killed leader was replaced within 0.1 s. At 6 s, the new leader is paused for 5 s. When is it replaced?"
   at: 5900ms
-  choices: [After 0.1 s again, After about 2 s, Not until it resumes]
+  choices: ["Within 0.1 s again", "After about 2 s", "Only when it resumes"]
   answer: 2
-  revealAt: 8.2s
-  explanation: The connections of a paused process stay open, so the followers get no signal. They wait for their election timeout.
+  revealAt: 8s
+  explanation: The followers get no signal, so they wait for their election timeout.
 claims:
   - { description: "The killed leader is replaced within 0.2 s.", expect: "count(elected, from=2s, to=2.2s) == 1" }
   - { description: "No leader is elected in the first 1.5 s of the pause.", expect: "count(elected, from=6s, to=7.5s) == 0" }
   - { description: "Then an election timeout expires, and a new leader is elected between 7.5 s and 9.2 s.", expect: "count(elected, from=7.5s, to=9.2s) == 1" }
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
+  - { description: "The crash is handled within 0.1 s, and n3 replaces the paused leader just before 8 s.", expect: "count(elected, from=2s, to=2.1s) == 1 and count(elected, from=7.9s, to=8s) == 1 and leader(at=8s) == n3" }
+  - { description: "The paused leader is now replaced within 0.3 s.", with: { electionTimeout: 500ms..1s }, expect: "count(elected, from=6s, to=6.3s) == 1" }
+  - { description: "Replacing the killed leader now takes 2 s, too.", with: { disconnectTimeout: 2s..3s }, expect: "count(elected, from=2s, to=4s) == 0 and count(elected, from=4s, to=4.1s) == 1" }
 lesson: ./crash-vs-pause.md
 next: consensus/lease-read
 view: { figure: { kind: history, title: Roles, lanes: [replicas] } }

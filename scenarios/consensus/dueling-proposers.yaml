@@ -1,7 +1,7 @@
 lightcone: 2
 title: Dueling proposers
 concept: consensus
-summary: Two Paxos proposers keep preempting each other. No node crashes and no message is lost, yet no value is ever chosen.
+summary: Two Paxos nodes propose different values at nearly the same time. No node crashes, and no message is lost.
 keywords: [Paxos livelock, dueling proposers, FLP impossibility, backoff]
 cluster:
   nodes: 5
@@ -18,26 +18,25 @@ workload:
 run: { until: 3s }
 seed: 1
 params:
-  backoff: { path: cluster.options.backoff, choices: ["0s", "20ms", "exponential(50ms)"] }
+  backoff: { path: cluster.options.backoff, choices: ["0s", "20ms", "exponential(50ms)"], label: backoff }
   accept: { path: network.latencyByMessage.Accept, choices: ["5ms", "30ms"], label: latency of Accept }
 checks: [multi-paxos/*]
 metrics: [elections, operations-ok, messages]
 predict:
-  question: Two nodes propose at nearly the same time. When is a value chosen?
+  question: "n1 proposes a value, and n5 proposes another 20 ms later. A rejected proposer retries immediately. Which value is chosen first?"
   at: 100ms
-  choices:
-    - Immediately, because a majority votes for the first
-    - After a few rounds, when the higher ballot has won
-    - Never, as long as both retry immediately
+  choices: ["n1's, which came first", "n5's, with the higher ballot", "Neither"]
   answer: 3
   revealAt: 400ms
-  explanation: Each proposer completes phase 1 just before the other's phase 2 messages arrive. The acceptors keep their promises, so phase 2 always fails.
+  explanation: Each completes phase 1 just before the other's phase 2 messages arrive.
 claims:
   - { description: "Neither write completes in three seconds.", expect: "metric(operations-ok) == 0" }
   - { description: "More than 60 ballots have been prepared.", expect: "count(prepare) > 60 and metric(elections) > 60" }
   - { description: "The proposers complete phase 1 more than 60 times.", expect: "count(elected) > 60" }
   - { description: "No value is chosen for any slot.", expect: "count(commit) == 0" }
   - { description: "Safety holds: no slot has two values.", expect: "check(multi-paxos/agreement) == valid" }
+  - { description: "Both writes succeed, and only three ballots are used.", with: { backoff: "exponential(50ms)" }, expect: "metric(operations-ok) == 2 and metric(elections) == 3" }
+  - { description: "n1 finishes before n5 can interrupt it. Both writes succeed.", with: { accept: 5ms }, expect: "metric(operations-ok) == 2 and metric(elections) == 2" }
 lesson: ./dueling-proposers.md
 next: consensus/random-nemesis
 view:

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Random nemesis
 concept: consensus
-summary: A nemesis injects crashes, partitions, pauses, slow links and packet loss for 43 seconds. The history stays linearizable.
+summary: A nemesis injects crashes, partitions, pauses, slow links and packet loss into a Raft cluster for 43 seconds.
 keywords: [chaos testing, fault injection, Jepsen, linearizable]
 cluster:
   nodes: 5
@@ -21,15 +21,24 @@ seed: 6
 params:
   preVote: { path: cluster.options.preVote, choices: [false, true], label: PreVote }
   checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
-  reads: { path: cluster.options.reads, choices: [read-index, lease, log, local] }
+  reads: { path: cluster.options.reads, choices: [read-index, lease, log, local], label: reads }
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
+predict:
+  question: "Faults strike at random for 43 s, and they can overlap. What is the worst that the clients experience?"
+  at: 2s
+  choices: ["Operations without a result", "Reads of outdated values", "Lost acknowledged writes"]
+  answer: 1
+  revealAt: 45s
+  explanation: Raft gives up availability when it must, but never consistency.
 claims:
   - { description: "The history is linearizable despite all these faults.", expect: "check(linearizable) == valid" }
   - { description: "No term has two leaders.", expect: "check(raft/election-safety) == valid" }
   - { description: "No committed entry is ever lost.", expect: "check(raft/leader-completeness) == valid" }
   - { description: "After the faults end, there is one stable leader.", expect: "leaders() == 1 and count(elected, from=50s) == 0" }
   - { description: "After the faults end, every operation gets a response.", expect: "metric(operations-info, from=50s) == 0" }
+  - { description: "Some operations get no result, but no read is stale.", expect: "metric(operations-info) > 0 and metric(stale-reads) == 0" }
+  - { description: "Seven reads return outdated values, and the checker rejects the history.", with: { reads: local }, expect: "metric(stale-reads) == 7 and check(linearizable) == invalid" }
 lesson: ./random-nemesis.md
 next: replication/what-is-a-replica
 view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }

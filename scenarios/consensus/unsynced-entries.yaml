@@ -1,7 +1,7 @@
 lightcone: 2
 title: Unsynced entries
 concept: consensus
-summary: The leader crashes before fsync completes and loses a log entry. The write was never acknowledged.
+summary: A Raft leader crashes while a write is on its way from memory to disk. What happens to the write?
 keywords: [fsync, durability, crash recovery]
 cluster:
   nodes: 5
@@ -28,17 +28,19 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, operations-ok, operations-info]
 predict:
-  question: "c1's write of 2 reaches n1 7 ms before it crashes, and an fsync takes 20 ms. What does c2 read at 3 s?"
-  choices: ["1", "2", "Either, by chance", Nothing]
-  answer: 1
+  question: "c1's write of 2 reaches n1 7 ms before n1 crashes. n1 restarts at 2.5 s. What does c2 read at 3 s?"
+  at: 980ms
+  choices: ["2, recovered from n1's log", "1, the earlier value", "It depends on the node"]
+  answer: 2
   revealAt: 3020ms
-  explanation: The entry was only in n1's memory. n1 had not acknowledged it, so no guarantee is violated.
+  explanation: The 2 existed only in n1's memory.
 claims:
   - { description: "The first write is acknowledged.", expect: "outcome(c1, 1) == ok" }
   - { description: "The second write is not acknowledged: its outcome is unknown to the client.", expect: "outcome(c1, 2) == info" }
   - { description: "Both reads return the first write.", expect: "result(c2, 1) == 1 and result(c2, 2) == 1" }
   - { description: "n1 restarts as a follower.", expect: "role(n1, at=3s) == follower" }
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
+  - { description: "c2 reads 2. The write took effect, although it was never acknowledged.", with: { faults: [{ at: 990ms, crash: n1, for: 1500ms }] }, expect: "outcome(c1, 2) == info and result(c2, 2) == 2 and check(linearizable) == valid" }
 lesson: ./unsynced-entries.md
 next: consensus/minority-partition
 view: { figure: { kind: history } }

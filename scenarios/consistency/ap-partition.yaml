@@ -1,7 +1,7 @@
 lightcone: 2
 title: "AP under partition"
 concept: consistency
-summary: Both sides of a partition stay available. Their values diverge, and one write is lost.
+summary: A store without a leader accepts writes on both sides of a partition. What remains when the partition heals?
 keywords: [CAP, AP, eventual consistency, Dynamo, conflict]
 # Everything below `cluster` up to `seed` is the same as in cp-partition.yaml.
 cluster:
@@ -34,12 +34,12 @@ params:
 checks: [linearizable: invalid, convergence, quorum/*]
 metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:
-  question: "During the partition, c1 writes 2 on n1's side. Half a second later, c2 writes 3 on the other side. Both writes are acknowledged. What does c1 read at 7 s, after the partition heals?"
+  question: "c1 wrote 2, and then c2 wrote 3. Both writes were acknowledged. What does c1 read after the partition heals?"
   at: 5s
-  choices: ["2, its own write", "3", Both]
+  choices: ["2, its own write", "3, the other write", "Both"]
   answer: 2
   revealAt: 7.02s
-  explanation: The writes are concurrent. The 3 has the later timestamp, so it wins, and the 2 is silently discarded.
+  explanation: The later timestamp wins, and the 2 is silently discarded.
 claims:
   - { description: "Before the partition c2 reads what c1 wrote.", expect: "result(c2, 1) == 1" }
   - { description: "Every operation succeeds, on both sides.", expect: "metric(availability) == 100%" }
@@ -47,6 +47,8 @@ claims:
   - { description: "After the partition heals, the replicas detect the conflict and converge.", expect: "count(conflict, from=6s) > 0 and check(convergence) == valid" }
   - { description: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "After the partition, both clients read both values, 2 and 3.", with: { conflicts: siblings }, expect: "result(c1, 4) == '{\"siblings\":[2,3]}' and result(c2, 4) == result(c1, 4)" }
+  - { description: "c1's side becomes unavailable, as in the CP store, and this history is linearizable.", with: { w: 3, r: 3 }, expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail and check(linearizable) == valid" }
 lesson: ./ap-partition.md
 next: consistency/follower-reads
 view: { selected: n1, figure: { kind: history } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Causal consistency and availability
 concept: consistency
-summary: Through 16 seconds of crashes, partitions and packet loss, every request succeeds and causal consistency holds.
+summary: A causally consistent store faces 16 seconds of crashes, partitions and packet loss. How many requests fail?
 keywords: [high availability, causal consistency, chaos testing]
 cluster:
   nodes: 5
@@ -31,12 +31,22 @@ params:
   session: { path: workload.session, choices: [token, none], label: session state }
 checks: [linearizable: invalid, causal-convergence, convergence, causal/*]
 metrics: [operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
+predict:
+  question: "Replicas crash, pause and are partitioned, often several at a time. How many of about 1,700 operations fail?"
+  at: 1s
+  choices: ["About one in five", "About one in fifty", "None"]
+  answer: 3
+  revealAt: 17s
+  explanation: Each client always finds a replica that can respond in time.
 claims:
   - { description: "Every request succeeds despite all these faults.", expect: "metric(operations-fail) == 0 and metric(operations-info) == 0" }
   - { description: "Half of the requests take one round trip.", expect: "metric(latency p50) < 15ms" }
   - { description: "The history is causally convergent.", expect: "check(causal-convergence) == valid" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "After the faults end, all replicas converge.", expect: "check(convergence) == valid" }
+  - { description: "Of about 1,700 operations, 148 are stale reads.", expect: "metric(operations-ok) > 1650 and metric(operations-ok) < 1750 and metric(stale-reads) == 148" }
+  - { description: "Clients that switch replicas now observe violations of causal order.", with: { session: none }, expect: "check(causal-convergence) == invalid" }
+  - { description: "Replicas hold effects without their causes, although no client notices in this run.", with: { dependencies: false }, expect: "violated(causal/causal-order) and check(causal-convergence) == valid" }
 lesson: ./causal-availability.md
 next: clocks/clock-skew
 view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }

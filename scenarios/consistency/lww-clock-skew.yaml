@@ -1,7 +1,7 @@
 lightcone: 2
 title: Last write wins with clock skew
 concept: consistency
-summary: One replica's clock is two seconds fast. Acknowledged writes at the other replicas are silently lost.
+summary: Replicas resolve conflicts by timestamp, and one replica's clock is two seconds fast. Which writes survive?
 keywords: [last write wins, clock skew, lost write]
 cluster:
   nodes: 3
@@ -28,22 +28,25 @@ run: { until: 5s }
 seed: 1
 params:
   skew: { path: "faults[0].by", choices: ["0", 50ms, 2s, -2s], label: clock skew of n1 }
-  clock: { path: cluster.options.clock, choices: [physical, lamport, hybrid] }
+  clock: { path: cluster.options.clock, choices: [physical, lamport, hybrid], label: clock }
   maxSkew: { path: cluster.options.maxSkew, choices: [500ms, 10s], label: maximum clock skew }
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  question: "c2 has just read \"milk\" from n2. At 1.6 s it writes \"milk, bread\" there, and the write is acknowledged. At 1.8 s it reads from n2 again. What does it get?"
-  choices: [Milk and bread, Milk, Nothing until n1's clock is corrected]
+  question: "c2 has read \"milk\" at n2. It now writes \"milk, bread\" there and gets an acknowledgment. What does it read from n2 next?"
+  at: 1550ms
+  choices: ["Milk and bread", "Milk", "Nothing until n1's clock is corrected"]
   answer: 2
   revealAt: 1820ms
-  explanation: n1 gave "milk" a timestamp two seconds in the future. c2's write has an earlier timestamp, so it is discarded immediately.
+  explanation: The older value has the later timestamp.
 claims:
   - { description: "c2 reads milk, and its write of milk and bread is acknowledged.", expect: 'result(c2, 1) == "milk" and outcome(c2, 2) == ok' }
   - { description: "When c2 reads again from the same replica, the bread is missing.", expect: 'result(c2, 3) == "milk"' }
   - { description: "c2 reads a value that it has already overwritten, so causal consistency is violated.", expect: "violated(causal)" }
   - { description: "The tea is also lost, although no later write overwrote it.", expect: "metric(lost-updates) == 1" }
   - { description: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
+  - { description: "c2 reads its bread back. But the eggs and the tea are added concurrently, and the eggs are lost.", with: { skew: "0" }, expect: "result(c2, 3) == \"milk, bread\" and result(c3, 1) == \"milk, tea\"" }
+  - { description: "The bread survives despite the skew, until the next write. The tea is still lost.", with: { clock: hybrid }, expect: "result(c2, 3) == \"milk, bread\" and result(c3, 1) == \"milk, eggs\"" }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set
 view: { figure: { kind: history } }

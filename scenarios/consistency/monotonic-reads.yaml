@@ -1,7 +1,7 @@
 lightcone: 2
 title: Monotonic reads
 concept: consistency
-summary: A client's replica crashes, and the client fails over to one that lags. It reads an older value than it has already seen.
+summary: A client always reads from the same replica, until that replica crashes. What does it see at the next one?
 keywords: [monotonic reads, sticky sessions, failover]
 cluster:
   nodes: 3
@@ -33,12 +33,12 @@ params:
 checks: [monotonic-reads: invalid, read-your-writes, causal/*]
 metrics: [read-latency mean, operations-ok, operations-fail]
 predict:
-  question: "eve has read the evening news from n1. Then n1 crashes. At 400 ms she reads again, and her client fails over to n2. What does she read?"
+  question: "eve has read the evening news, and n1 has crashed. At 400 ms she reads again. What does she get?"
   at: 390ms
-  choices: [The evening news, The morning news, Nothing]
+  choices: ["The evening news", "The morning news", "An empty result"]
   answer: 2
   revealAt: 515ms
-  explanation: n2 is far from n1. It has the morning news, but the evening news is still in flight, and n2 does not know what eve has seen.
+  explanation: n2 lags behind, and it does not know what eve has seen.
 claims:
   - { description: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
   - { description: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }
@@ -51,6 +51,7 @@ claims:
       faults: [{ at: 150ms, cut: [n1, [n2, n3]] }, { at: 350ms, crash: n1, for: 1s }]
       run.until: 2s
     expect: 'result(eve, 2) == "evening" and metric(read-latency max) == 1130ms'
+  - { description: "n2 delays the read by 6 ms, until it has the evening news.", with: { session: token }, expect: "result(eve, 2) == \"evening\" and metric(read-latency max) == 116ms and check(monotonic-reads) == valid" }
 lesson: ./monotonic-reads.md
 next: consistency/causality-violation
 view: { selected: n2, figure: { kind: history } }

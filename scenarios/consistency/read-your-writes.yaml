@@ -1,7 +1,7 @@
 lightcone: 2
 title: Read your writes
 concept: consistency
-summary: A client writes to one replica, reads from another, and does not see its own write.
+summary: A client uploads a photo to one replica and reloads the page from another. Does it see its photo?
 keywords: [read your writes, stale read, replication lag]
 cluster:
   nodes: 3
@@ -30,12 +30,12 @@ params:
 checks: [read-your-writes: invalid, monotonic-reads, causal: invalid, causal/*]
 metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
-  question: "c1 writes a photo to n1 at 200 ms, and the write is acknowledged. At 300 ms it reads the photo from n2. What does it see?"
+  question: "c1's upload was acknowledged at 211 ms. At 300 ms, c1 reads the photo from n2. What does it get?"
   at: 250ms
-  choices: [The photo, Nothing, "The photo, but only after a while"]
-  answer: 2
+  choices: ["The photo, immediately", "The photo, after a wait", "An empty result"]
+  answer: 3
   revealAt: 315ms
-  explanation: n2 serves the read from its local state. The write is still in flight from n1, and nothing in the request links the read to that write.
+  explanation: Nothing in the request links the read to the earlier write.
 claims:
   - { description: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
   - { description: "The client does not see its own write.", expect: "result(c1, 2) == none" }
@@ -44,6 +44,7 @@ claims:
   - { description: "Read your writes is violated.", expect: "check(read-your-writes) == invalid" }
   - { description: "Causal consistency, which implies read your writes, is also violated.", expect: "check(causal) == invalid" }
   - { description: "The store's own guarantee, causal order, holds.", expect: "check(causal/causal-order) == valid" }
+  - { description: "c1 gets its photo, and read your writes holds.", with: { readTarget: n1 }, expect: "result(c1, 2) == \"beach\" and check(read-your-writes) == valid" }
 lesson: ./read-your-writes.md
 next: consistency/session-token
 view: { selected: n2, figure: { kind: history } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Session token
 concept: consistency
-summary: "The client sends a token that records the writes it has seen. A replica that lags waits to catch up before it responds."
+summary: A client sends a token that records the writes it has seen. What does a lagging replica do with it?
 keywords: [session token, causal token, read your writes]
 cluster:
   nodes: 3
@@ -30,12 +30,12 @@ params:
 checks: [read-your-writes, monotonic-reads, causal, causal/*]
 metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
-  question: "As before, c1 writes to n1 at 200 ms and reads from n2 at 300 ms. This time it sends the token that n1 returned. What happens?"
+  question: "At 300 ms, c1 reads from n2 with its token. n2 does not have the photo yet. What does c1 get?"
   at: 290ms
-  choices: [n2 immediately returns nothing, "n2 waits for the write, then responds", n2 rejects the read]
-  answer: 2
+  choices: ["The photo, after a wait", "An empty result", "An error"]
+  answer: 1
   revealAt: 475ms
-  explanation: The token shows that the session has seen write 1 of n1. n2 does not have this write, so it delays the read until the write arrives at 466 ms.
+  explanation: n2 can tell from the token that its copy is too old for c1.
 claims:
   - { description: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
   - { description: "The client sees its own write.", expect: 'result(c1, 2) == "beach"' }
@@ -45,6 +45,8 @@ claims:
   - description: If n1 crashes after sending the write to the other replicas, c1 still reads its photo.
     with: { faults: [{ at: 250ms, crash: n1 }] }
     expect: 'result(c1, 2) == "beach" and check(read-your-writes) == valid'
+  - { description: "c1's read takes 172 ms.", expect: "metric(read-latency max) == 172ms" }
+  - { description: "n2 redirects c1, which gets its photo after 40 ms.", with: { cluster.options.dependencyTimeout: 20ms }, expect: "result(c1, 2) == \"beach\" and metric(read-latency max) == 40ms" }
 lesson: ./session-token.md
 next: consistency/monotonic-reads
 view: { selected: n2, figure: { kind: history } }

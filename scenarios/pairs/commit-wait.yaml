@@ -41,5 +41,7 @@ predict:
 claims:
   - { description: "Without commit wait, ben misses the acknowledged post.", expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
   - { description: "With commit wait, the commit takes over 40 ms, and the history is strictly serializable.", with: { cluster.options.commitWait: true }, expect: "metric(latency max) > 40ms and check(strict-serializable) == valid" }
+  - { description: "Without commit wait, the commit stays fast, and Ben still misses the post.", with: { clockUncertainty: 50ms }, expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
+  - { description: "A smaller uncertainty does not correct the clocks, so Ben still misses the post.", with: { clockUncertainty: 5ms }, expect: "check(strict-serializable) == invalid" }
 lesson: ./commit-wait.md
 view: { figure: { kind: history, from: 480ms, to: 620ms } }

@@ -47,6 +47,7 @@ predict:
 claims:
   - { description: "Without fencing, the 3 is acknowledged and then lost.", expect: "outcome(c1, 2) == ok and result(c2, 3) == 2 and check(linearizable) == invalid" }
   - { description: "With fencing, c1's write and read do not succeed, and the history is linearizable.", with: { cluster.options.fencing: true }, expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail and check(linearizable) == valid" }
+  - { description: "Without fencing, n1 still acknowledges the 3, and the history is not linearizable.", with: { mode: async }, expect: "outcome(c1, 2) == ok and check(linearizable) == invalid" }
 lesson: ./fencing.md
 next: pairs/lww-or-merge
 view: { figure: { kind: history, from: 0s, to: 4500ms } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Fencing
 concept: replication
-summary: A majority promises to reject the old primary's epoch, so only the new primary can acknowledge writes.
+summary: A backup takes over while the old primary is still running. This time, each primary has an epoch number.
 keywords: [fencing token, epoch, split brain]
 cluster:
   nodes: 3
@@ -27,23 +27,24 @@ faults:
 run: { until: 4.5s }
 seed: 1
 params:
-  fencing: { path: cluster.options.fencing, choices: [true, false] }
+  fencing: { path: cluster.options.fencing, choices: [true, false], label: fencing }
   mode: { path: cluster.options.mode, choices: [async, semi-sync, sync], label: replication }
 checks: [linearizable, primary-backup/*]
 metrics: [operations-ok, operations-info, stale-reads]
 predict:
-  question: "n1 and n2 cannot reach each other, but both can reach n3. n2 took over at 1.3 s. What does n1 do when c1 writes 3 at 1.9 s?"
-  at: 1.8s
-  choices: ["It acknowledges the 3, because it can still reach n3", It does not acknowledge it, It crashes]
-  answer: 2
+  question: "n2 has just taken over, and it cannot tell n1. At 1.9 s, c1 sends n1 a write. What happens to it?"
+  at: 1280ms
+  choices: ["It is not acknowledged", "It is acknowledged, then lost", "It is acknowledged and kept"]
+  answer: 1
   revealAt: 1.92s
-  explanation: n3 promised n2 to reject earlier epochs. It has rejected n1's messages, and n1 has stepped down.
+  explanation: n1 needs a backup to store the write, and n3 no longer accepts its epoch.
 claims:
   - { description: "n2 takes over with n3's promise.", expect: "leader(at=2s) == n2 and count(failover) == 1" }
   - { description: "n3 rejects n1's messages, and n1 steps down. One primary remains.", expect: "count(fenced) >= 1 and leaders(at=1.5s) == 1 and role(n1, at=1.5s) == backup" }
   - { description: "c1's write and read at n1 do not succeed.", expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail" }
   - { description: "c2's write is acknowledged and is not lost.", expect: "outcome(c2, 1) == ok and result(c2, 2) == 2 and result(c2, 3) == 2" }
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
+  - { description: "n1 acknowledges the 3, which is later lost: c2 reads 2 at the end.", with: { fencing: false }, expect: "outcome(c1, 2) == ok and result(c2, 3) == 2 and check(linearizable) == invalid" }
 lesson: ./fencing.md
 next: replication/chain-reads
 view: { selected: n3, figure: { kind: history } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Quorum overlap
 concept: replication
-summary: Writes and reads each wait for two of three replicas, so every read reaches at least one replica with the latest write.
+summary: Writes and reads each wait for two of three replicas. A client reads at the replica that missed the latest write.
 keywords: [quorum overlap, R + W > N, read repair, Dynamo]
 cluster:
   nodes: 3
@@ -31,18 +31,20 @@ params:
 checks: [linearizable, quorum/*]
 metrics: [stale-reads, operations-ok, read-latency mean, write-latency mean]
 predict:
-  question: "The 2 was written while n3 was isolated, so only n1 and n2 have it. n2 crashes at 3 s. Then c2 reads from n3, which never received the 2. What does c2 read?"
+  question: "Only n1 and n2 have the 2, and n2 has crashed. n3 is reachable again, and c2 sends it a read. What does c2 get?"
   at: 3.2s
-  choices: ["1, because that is all n3 has", "2", "Nothing, because one of the two replicas with the 2 is down"]
-  answer: 2
+  choices: ["1, the value at n3", "An error", "2, the value at n1"]
+  answer: 3
   revealAt: 3.53s
-  explanation: n3 waits for two responses. One is its own value, 1. The other can only come from n1, which has the newer version, 2.
+  explanation: n3 needs a second response, which can only come from n1.
 claims:
   - { description: "The write of 2 is acknowledged without n3.", expect: "outcome(c1, 2) == ok" }
   - { description: "c2 reads the 2 from n3.", expect: "result(c2, 1) == 2" }
   - { description: "The read also brings n3 up to date.", expect: "count(read-repair, from=3.5s, to=4s) == 1 and result(c2, 2) == 2" }
   - { description: "When n3 is alone it has the latest value, but the read fails.", expect: "outcome(c2, 3) == fail" }
   - { description: "No read is stale.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
+  - { description: "Every read succeeds, but the first returns the outdated 1.", with: { r: 1 }, expect: "metric(reads-ok) == 3 and result(c2, 1) == 1" }
+  - { description: "The write of 2 times out, because n3 cannot acknowledge it.", with: { w: 3 }, expect: "outcome(c1, 2) == info" }
 lesson: ./quorum-overlap.md
 next: replication/quorum-too-small
 view: { selected: n3, figure: { kind: history } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Sentinel discovery
 concept: replication
-summary: Three Sentinels replace a paused Redis primary. Clients that use them for discovery are unavailable for two seconds; a job with a fixed address loses ten seconds of writes.
+summary: Three Sentinels replace a paused Redis primary. One client asks them for the new address, and another uses a fixed one.
 keywords: [Redis Sentinel, failover manager, service discovery, split brain]
 # Matches Redis 7.0.15 with three Sentinels and down-after-milliseconds 1000: see validation/sentinel-failover.
 services:
@@ -21,12 +21,12 @@ params:
 checks: [linearizable: invalid]
 metrics: [time-to-leader, time-to-leader-known, split-brain, discarded-writes of shop, discarded-writes of job]
 predict:
-  question: "store1 was paused for 5 s, and store2 or store3 has replaced it. Now it resumes. How long does it keep accepting writes?"
+  question: "store2 has replaced store1, which is about to resume. For how long will store1 keep accepting writes?"
   at: 8900ms
-  choices: [Not at all, "Until its first heartbeat, within a second", About ten seconds]
+  choices: ["Not at all", "For about a second", "For about ten seconds"]
   answer: 3
-  revealAt: 19.5s
-  explanation: store1 is not notified immediately. The Sentinels poll each node's role every ten seconds, and wait eight seconds before they correct it.
+  revealAt: 19.1s
+  explanation: The Sentinels check roles only every ten seconds, and wait before they correct one.
 claims:
   - { description: "A replica is promoted after 1.3 to 2.5 s.", expect: "metric(time-to-leader) > 1.3s and metric(time-to-leader) < 2.5s" }
   - { description: "The Sentinels announce the new primary after 2 to 3.5 s.", expect: "metric(time-to-leader-known) > 2s and metric(time-to-leader-known) < 3.5s" }
@@ -38,11 +38,9 @@ claims:
   - description: If a write requires one replica, the job loses fewer than 100 writes.
     with: { minReplicas: 1 }
     expect: "metric(discarded-writes of job) > 0 and metric(discarded-writes of job) < 100"
+  - { description: "store1 resumes before it is replaced, so no write is lost. A real crash would take longer to detect.", with: { downAfter: 6s }, expect: "metric(split-brain) == 0ms and metric(discarded-writes of job) == 0" }
 lesson: ./sentinel-discovery.md
 next: replication/split-brain
 view:
   selected: store1
-  figure:
-    kind: time-series
-    title: Goodput
-    series: [goodput of shop as Shop (discovery), goodput of job as Job (fixed address)]
+  figure: { kind: history, title: Roles, lanes: [store], to: 22s }

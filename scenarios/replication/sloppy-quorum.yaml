@@ -1,7 +1,7 @@
 lightcone: 2
 title: Sloppy quorum
 concept: replication
-summary: Two fallback replicas acknowledge a write on behalf of the key's owners. Both crash before the hinted handoff, and the write is lost.
+summary: During a partition, two fallback nodes accept a write on behalf of the key's owners. How safe is that write?
 keywords: [sloppy quorum, hinted handoff, lost write, Dynamo]
 cluster:
   nodes: 5
@@ -29,12 +29,12 @@ params:
 checks: [linearizable: invalid, quorum/*]
 metrics: [stale-reads, operations-ok, operations-info, operations-fail]
 predict:
-  question: "The key x is owned by n1, n2 and n3, which never crash. Two nodes have acknowledged c1's write of 2, as w = 2 requires, and c1 has read it back. What does c2 read at 7 s?"
+  question: "n4 and n5 acknowledged the 2. They crash at 5 s, and the partition heals at 6 s. What does c2 read at 7 s?"
   at: 4.5s
-  choices: ["2, because two nodes acknowledged it", "1", "Nothing: the read fails"]
-  answer: 2
+  choices: ["1, the old value", "2, the acknowledged value", "An error"]
+  answer: 1
   revealAt: 7.03s
-  explanation: n4 and n5 acknowledged the write on behalf of unreachable owners. They crashed before they could hand it off.
+  explanation: Two owners are a valid read quorum, and neither knows of the 2.
 claims:
   - { description: "The write of 2 is acknowledged, and c1 reads it.", expect: "outcome(c1, 2) == ok and result(c1, 3) == 2" }
   - { description: "n4 and n5 store it with a hint.", expect: "count(hint, from=3s, to=4s) == 2" }
@@ -42,6 +42,8 @@ claims:
   - { description: "No hinted handoff takes place.", expect: "count(handoff) == 0" }
   - { description: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "The handoff completes in time, and c2 reads 2 at 7 s.", with: { crash: 6.8s }, expect: "count(handoff) > 0 and result(c2, 2) == 2" }
+  - { description: "c1's write times out, so no acknowledged write is lost.", with: { sloppy: false }, expect: "outcome(c1, 2) == info and check(linearizable) == valid" }
 lesson: ./sloppy-quorum.md
 next: replication/tombstone-resurrection
 view: { selected: n4, figure: { kind: history } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Stale primary
 concept: replication
-summary: A primary pauses for four seconds and is replaced. After resuming, it accepts writes for ten more seconds, and all of them are lost.
+summary: A primary pauses for four seconds and is replaced. Then it resumes, and its clients are still writing to it.
 keywords: [Redis Sentinel failover, split brain, lost write, GC pause]
 # Measured with Redis 7.0.15 and three Sentinels (down-after 1 s): a replica was promoted 1.4 to 2.4 s after the primary paused.
 # After resuming, the old primary accepted about 500 writes per second for 10.0 s, until the Sentinels demoted it.
@@ -34,18 +34,18 @@ faults:
 run: { until: 19s }
 seed: 1
 params:
-  fencing: { path: cluster.options.fencing, choices: [false, true] }
+  fencing: { path: cluster.options.fencing, choices: [false, true], label: fencing }
   mode: { path: cluster.options.mode, choices: [async, semi-sync], label: replication }
   isolated: { path: "faults[1].for", choices: [5s, 9s, 14s], label: duration of n1's isolation }
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [lost-updates, operations-ok, time-to-leader]
 predict:
-  question: "n1 was paused for 4 s, and n2 has replaced it. Now n1 resumes, and c1 sends it 500 writes per second. What happens to them?"
+  question: "n2 has replaced n1. Now n1 resumes, and c1 keeps sending it writes. What happens to them?"
   at: 5900ms
-  choices: [n1 rejects them, "n1 acknowledges them, and all are lost", n1 forwards them to n2]
+  choices: ["n1 rejects them", "Acknowledged, then lost", "Acknowledged, then merged"]
   answer: 2
   revealAt: 16.1s
-  explanation: n1 is unaware of the failover. It still acts as the primary, and asynchronous replication does not wait for a backup.
+  explanation: n1 asks no other node, so it does not notice the failover.
 claims:
   - { description: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
   - { description: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
@@ -54,6 +54,9 @@ claims:
   - { description: "When n1 learns of n2, it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
   - { description: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
+  - { description: "About 5,000 writes are discarded.", expect: "metric(lost-updates) > 4700 and metric(lost-updates) < 5300" }
+  - { description: "n1 reaches no backup and cannot acknowledge writes, so none is lost.", with: { mode: semi-sync }, expect: "metric(lost-updates) == 0 and check(linearizable) == valid" }
+  - { description: "Fencing alone does not help, because n1 asks no other node. About 5,000 writes are still lost.", with: { fencing: true }, expect: "metric(lost-updates) > 4700 and metric(lost-updates) < 5300" }
 lesson: ./stale-primary.md
 next: replication/sentinel-discovery
-view: { selected: n1, figure: { kind: history, title: Roles, lanes: [replicas] } }
+view: { selected: n1, figure: { kind: history, lanes: [n1, n2, c2, c3] } }

@@ -1,8 +1,8 @@
 lightcone: 2
-title: Stale redelivery
+title: Redelivery to a search index
 concept: replication
-summary: A search index receives changes through a queue. The queue redelivers an old write after the row has been deleted.
-keywords: [derived data, search index, change data capture, at-least-once delivery, redelivery, reordering]
+summary: A search index receives a database's changes through a queue, and one acknowledgment is lost.
+keywords: [stale redelivery, derived data, search index, change data capture, at-least-once delivery, redelivery, reordering]
 services:
   database: { program: single-node, nodes: 1, options: { cdc: changes } }
   changes: { program: queue, consumer: search, prefetch: 10, visibilityTimeout: 2s }
@@ -30,12 +30,12 @@ params:
 checks: []
 metrics: [operations-ok]
 predict:
-  question: "The row was deleted at 2 s, the index has removed it, and no client writes it again. The index's acknowledgment of the first write was lost. What does a search return at 4.5 s?"
+  question: "The index has applied the deletion, and no client writes x again. What does a search for x return at 4.5 s?"
   at: 2.7s
-  choices: ["Nothing, as at 2.5 s", The deleted row, "Nothing: the index rejects an old message"]
-  answer: 2
+  choices: ["Nothing, as at 2.5 s", "An error", "The deleted row"]
+  answer: 3
   revealAt: 4.51s
-  explanation: The queue received no acknowledgment for the first message, so it redelivered the write. The index cannot detect that it is stale.
+  explanation: The index cannot tell that the redelivered write is older than the deletion.
 claims:
   - { description: "The index applies the deletion.", expect: "outcome(reader1, 1) == ok and result(reader1, 1) == none" }
   - { description: "Two seconds later, the row is back in the index but not in the database.", expect: "result(reader1, 2) == 1 and outcome(editor1, 3) == ok and result(editor1, 3) == none" }

@@ -29,16 +29,20 @@ params:
 checks: [linearizable, primary-backup/*]
 metrics: [write-latency min, write-latency p50, write-latency max, operations-ok]
 predict:
-  question: "n1 waits until one backup has each write on disk. n2 is 5 ms away, and n3 is 40 ms away. At 3.5 s, n2 pauses for a second. What happens to writes?"
+  question: "n3's pause had no effect. At 3.5 s, the near backup, n2, pauses for a second. What happens to writes?"
   at: 3.4s
-  choices: [They block until n2 resumes, They continue at n3's latency, They continue as fast as before]
-  answer: 2
-  explanation: One acknowledgment from either backup is enough. n3's takes 40 ms each way plus an fsync.
+  choices: ["They block until n2 resumes", "They are as fast as before", "They slow down"]
+  answer: 3
+  revealAt: 4s
+  explanation: Either backup will do, but a round trip to n3 takes 80 ms.
 claims:
   - { description: "A write takes 22 ms: a round trip to n1, a round trip to the near backup, and its fsync.", expect: "metric(write-latency min) == 22ms" }
   - { description: "While the far backup is paused, writes still take less than 30 ms.", expect: "metric(write-latency max, from=2s, to=3s) < 30ms" }
   - { description: "While the near backup is paused, writes wait for the far one: the median latency is above 80 ms.", expect: "metric(write-latency p50, from=3.6s, to=4.4s) > 80ms" }
   - { description: "No write takes 200 ms or more, and no acknowledged write is lost.", expect: "metric(write-latency max) < 200ms and check(primary-backup/durability) == valid" }
+  - { description: "A write that waits for n3 takes 92 ms.", expect: "metric(write-latency p50, from=3.6s, to=4.4s) == 92ms" }
+  - { description: "Writes take 12 ms, and the pauses have no effect.", with: { mode: async }, expect: "metric(write-latency p50) == 12ms and metric(write-latency max) < 15ms" }
+  - { description: "Writes take 92 ms, and a paused backup blocks them for a second.", with: { mode: sync }, expect: "metric(write-latency p50) == 92ms and metric(write-latency max) > 1s and metric(write-latency max) < 1.1s" }
 lesson: ./synchronous-replication.md
 next: replication/async-failover
 view: { selected: n1, figure: { kind: time-series, title: Write latency, series: [latency-p99, latency-p50] } }

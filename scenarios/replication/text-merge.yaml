@@ -1,7 +1,7 @@
 lightcone: 2
 title: Text merge
 concept: replication
-summary: During a partition, two users type at the same position in a sentence. A text CRDT merges their edits without interleaving them.
+summary: During a partition, two users type at the same position in a sentence. How does a text CRDT merge their edits?
 keywords: [collaborative editing, CRDT, Fugue]
 cluster:
   nodes: 3
@@ -33,20 +33,23 @@ faults:
 run: { until: 5s }
 seed: 1
 params:
-  replication: { path: cluster.options.replication, choices: [operation, state] }
+  replication: { path: cluster.options.replication, choices: [operation, state], label: what replicas send }
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
 predict:
-  question: "n1 has \"Hello my dear!\", and n2 has \"Hello old friend!\". What do both have after the partition heals?"
-  choices: ["Hello my old dear friend!", "Hello my dear old friend!", Only the text that was typed last]
+  question: "n1 has \"Hello my dear!\", and n2 has \"Hello old friend!\" What do both have after the partition heals?"
+  at: 1950ms
+  choices: ["Hello my old dear friend!", "Hello my dear old friend!", "Hello old friend!"]
   answer: 2
-  explanation: Every character references the one after which it was typed. "dear" was typed after "my" and "friend" after "old", so each pair stays together.
+  revealAt: 3.02s
+  explanation: Each word is attached to the one that it was typed after.
 claims:
   - { description: "During the partition each client sees only its own words.", expect: 'result(c1, 4) == "Hello my dear!" and result(c2, 3) == "Hello old friend!"' }
   - { description: "After the partition both see all words, and each client's words stay together.", expect: 'result(c1, 5) == "Hello my dear old friend!" and result(c2, 4) == result(c1, 5)' }
   - { description: "A deletion and an insertion just before the deleted text, 10 ms later, both take effect.", expect: 'result(c3, 2) == "Ahoy,  my dear old friend!"' }
   - { description: "No character is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
   - { description: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'result(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
+  - { description: "The merged text is the same.", with: { replication: state }, expect: "result(c1, 5) == \"Hello my dear old friend!\" and check(convergence) == valid" }
 lesson: ./text-merge.md
 next: consistency/cp-partition
 view: { figure: { kind: history } }

@@ -1,8 +1,8 @@
 lightcone: 2
-title: Tombstone resurrection
+title: Deleting with tombstones
 concept: replication
-summary: A replica is down when a row is deleted. The others purge the tombstone before it recovers, and read repair restores the deleted row.
-keywords: [tombstone, gc_grace_seconds, zombie row, resurrection, Cassandra]
+summary: A replica is down while a row is deleted, and it returns after the others have purged their tombstones.
+keywords: [tombstone resurrection, tombstone, gc_grace_seconds, zombie row, resurrection, Cassandra]
 cluster:
   nodes: 3
   program: quorum
@@ -26,12 +26,12 @@ params:
 checks: [linearizable: invalid, quorum/*]
 metrics: [resurrected-keys, stale-reads, operations-ok]
 predict:
-  question: "x was deleted at 2 s, and c2's reads at 3 s and 7 s returned nothing. All three replicas are up, and no client writes. What does c2 read at 9 s?"
-  at: 8s
-  choices: ["Nothing, as before", "1, the deleted value", "Nothing: the read fails"]
+  question: "n3 is back with x = 1, and the tombstones are gone. c2 reads x at 7 s and at 9 s. What does it get?"
+  at: 6.5s
+  choices: ["Nothing both times", "Nothing, then 1", "1, then nothing"]
   answer: 2
   revealAt: 9.02s
-  explanation: n3 missed the deletion and still had the 1. The others had purged their tombstones, so the read at 7 s repaired them with n3's value.
+  explanation: The first read spreads n3's old value, and the second returns it.
 claims:
   - { description: "n1 and n2 acknowledge the deletion, and the next read returns nothing.", expect: "outcome(c1, 2) == ok and outcome(c2, 1) == ok and result(c2, 1) == none" }
   - { description: "Both purge the tombstone after three seconds, while n3 is still down.", expect: "count(forget, from=5s, to=5.1s) == 2 and count(forget) == 2" }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Commit wait
 concept: transactions
-summary: A commit is acknowledged only after its timestamp is guaranteed to be in the past, so timestamps follow real-time order.
+summary: A commit is acknowledged only after its timestamp is guaranteed to be in the past. How long does that take?
 keywords: [commit wait, TrueTime, Spanner, external consistency]
 cluster:
   nodes: 2
@@ -22,22 +22,25 @@ run: { until: 700ms }
 seed: 1
 params:
   commitWait: { path: cluster.options.commitWait, choices: [true, false], label: commit wait }
-  clockUncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms] }
+  clockUncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms], label: clock uncertainty }
   offset: { path: cluster.clocks.n2.offset, choices: ["0", -18ms, -40ms], label: clock offset of n2 }
 checks: [serializable, strict-serializable, spanner/*]
 metrics: [latency max]
 predict:
-  question: "The uncertainty is 20 ms. How long does Ann wait for her commit to be acknowledged, if messages and disk writes take less than 10 ms?"
+  question: "Ann commits a post. Messages and disk writes take only a few milliseconds. How long does she wait for the acknowledgment?"
   at: 500ms
-  choices: [Less than 10 ms, About 20 ms, More than 40 ms]
+  choices: ["About 5 ms", "About 20 ms", "About 40 ms"]
   answer: 3
   revealAt: 545ms
-  explanation: Her timestamp is the upper bound of the clock interval, 20 ms ahead. It is guaranteed to be in the past only when the lower bound, 20 ms behind, has passed it.
+  explanation: The timestamp is 20 ms ahead of the clock, which must then pass it by 20 ms.
 claims:
   - { description: "Ann waits for more than 40 ms, twice an uncertainty of 20 ms.", expect: "metric(latency max) > 40ms" }
   - { description: "Ben sees nothing at 520 ms, but Ann's commit is not yet acknowledged.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
   - { description: "Every read after the acknowledgment sees the post.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { description: "Timestamp order matches real-time order.", expect: "check(strict-serializable) == valid" }
+  - { description: "Ann's commit takes 44 ms.", expect: "metric(latency max of ann) == 44ms" }
+  - { description: "The commit now takes 104 ms.", with: { clockUncertainty: 50ms }, expect: "metric(latency max of ann) == 104ms" }
+  - { description: "The commit takes only 14 ms, but Ben misses an acknowledged post. The stated uncertainty must be true.", with: { clockUncertainty: 5ms }, expect: "metric(latency max of ann) == 14ms and check(strict-serializable) == invalid" }
 lesson: ./commit-wait.md
 next: transactions/two-phase-commit-blocking
 view: { selected: n1, figure: { kind: history } }

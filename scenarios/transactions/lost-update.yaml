@@ -1,7 +1,7 @@
 lightcone: 2
 title: Lost update
 concept: transactions
-summary: Two transactions read that a seat is free, and both book it. The second write overwrites the first.
+summary: Two transactions read that a seat is free, and both try to book it under read committed isolation.
 keywords: [lost update, double booking, read committed, PostgreSQL]
 cluster:
   nodes: 1
@@ -21,21 +21,22 @@ workload:
 run: { until: 1500ms }
 seed: 1
 params:
-  isolation:
-    { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable] }
+  isolation: { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable], label: isolation level }
 checks: [read-committed, snapshot-isolation: invalid, serializable: invalid, transactional/*]
 predict:
-  question: Ann and Ben have both read that the seat is free. Ann writes first, and Ben's write waits for her lock. Who is told that the seat is theirs?
+  question: "Both have read that the seat is free. Ann writes first, and Ben's write waits for her lock. Who gets a confirmation?"
   at: 550ms
-  choices: ["Ann, because she was first", "Ben, because his name remains", Both]
+  choices: ["Only Ann", "Only Ben", "Both"]
   answer: 3
   revealAt: 595ms
-  explanation: A write lock only serializes the two writes. The database does not check whether the value that Ben read has changed.
+  explanation: The lock orders the two writes, but it does not protect Ben's read.
 claims:
   - { description: "Both bookings are acknowledged.", expect: "outcome(ann, 1) == ok and outcome(ben, 1) == ok" }
   - { description: "In the end the seat is Ben's.", expect: 'result(eve, 2) == ''[["r","seat","ben"]]''' }
   - { description: "Read committed holds.", expect: "check(read-committed) == valid" }
   - { description: "An update is lost, which snapshot isolation and serializability do not allow.", expect: "check(snapshot-isolation) == invalid and check(serializable) == invalid" }
+  - { description: "Ben's transaction fails, and the seat is Ann's.", with: { isolation: snapshot-isolation }, expect: "outcome(ben, 1) == fail and result(eve, 2) == '[[\"r\",\"seat\",\"ann\"]]'" }
+  - { description: "Ann's write conflicts with Ben's read lock. His transaction is aborted, and she gets the seat.", with: { isolation: serializable }, expect: "outcome(ben, 1) == fail and result(eve, 2) == '[[\"r\",\"seat\",\"ann\"]]'" }
 lesson: ./lost-update.md
 next: transactions/write-skew
-view: { selected: n1, figure: { kind: history } }
+view: { selected: n1, figure: { kind: history, lanes: [ann, ben], from: 480ms, to: 620ms } }

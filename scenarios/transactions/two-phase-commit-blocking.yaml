@@ -1,7 +1,7 @@
 lightcone: 2
-title: Blocking in two-phase commit
+title: Two-phase commit
 concept: transactions
-summary: Three participants are prepared. The coordinator crashes before it sends a decision, and none of them can proceed alone.
+summary: Three databases have voted to commit a transaction. Then the coordinator crashes, before it sends its decision.
 keywords: [two-phase commit, 2PC, blocking, XA transaction]
 cluster:
   nodes: 4
@@ -17,12 +17,12 @@ params:
   crash: { path: "faults[0].at", choices: [10ms, 35ms, 100ms], label: time of the coordinator's crash }
 checks: [two-phase-commit/*]
 predict:
-  question: n2, n3 and n4 are prepared. At 35 ms the coordinator n1 crashes. What do the three do?
+  question: "n2, n3 and n4 are prepared. Now the coordinator crashes for three seconds. What do they do?"
   at: 35ms
-  choices: ["They commit, since all are prepared", "They abort after a timeout", "They wait until n1 recovers"]
-  answer: 3
+  choices: ["They commit", "They wait for n1", "They time out and abort"]
+  answer: 2
   revealAt: 3s
-  explanation: Each has promised to follow n1's decision, and none knows what it is. n1 may have sent it to one of the others.
+  explanation: Each has promised to follow n1's decision, and none knows what it is.
 claims:
   - description: Three seconds later, all three are still blocked.
     expect: role(n2, at=3s) == prepared and role(n3, at=3s) == prepared and role(n4, at=3s) == prepared
@@ -31,6 +31,7 @@ claims:
   - description: Had it crashed after the decision, all would have committed.
     with: { crash: 100ms }
     expect: role(n2, at=200ms) == committed and role(n3, at=200ms) == committed and role(n4, at=200ms) == committed
+  - { description: "The participants do not know of the crash. They prepare and are blocked just the same.", with: { crash: 10ms }, expect: "role(n2, at=3s) == prepared and role(n3, at=3s) == prepared and role(n4, at=3s) == prepared" }
 lesson: ./two-phase-commit-blocking.md
 next: overload/utilization-and-latency
 view: { selected: n1, figure: { kind: history, title: Participant states } }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: Timestamps without commit wait
 concept: transactions
-summary: Timestamps come from clocks that differ by 36 ms. A later read gets an earlier timestamp and misses an acknowledged post.
+summary: Transactions get their timestamps from two clocks that differ by 36 ms. Does a read see a post that was just committed?
 keywords: [strict serializability, external consistency, clock uncertainty]
 cluster:
   nodes: 2
@@ -22,23 +22,24 @@ run: { until: 700ms }
 seed: 1
 params:
   commitWait: { path: cluster.options.commitWait, choices: [true, false], label: commit wait }
-  clockUncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms] }
+  clockUncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms], label: clock uncertainty }
   offset: { path: cluster.clocks.n2.offset, choices: ["0", -18ms, -40ms], label: clock offset of n2 }
 checks: [serializable, strict-serializable: invalid, spanner/*]
 metrics: [latency max]
 predict:
-  question: "At 508 ms Ann is told that her post is committed. She phones Ben, who reads at 520 ms through n2, whose clock is slow. What does he see?"
+  question: "Ann's commit is acknowledged at 508 ms. She phones Ben, who reads x and y through n2 at 520 ms. What does he see?"
   at: 508ms
-  choices: [The post, Nothing, "Half of it: x and not y"]
-  answer: 2
+  choices: ["The whole post", "Only the half on n1", "No post"]
+  answer: 3
   revealAt: 530ms
-  explanation: Ann's timestamp comes from a fast clock, Ben's from a slow one. In timestamp order, he read before she wrote.
+  explanation: In timestamp order, he read before she wrote.
 claims:
   - { description: "Ann's commit is acknowledged within 20 ms, before Ben reads.", expect: "outcome(ann, 1) == ok and metric(latency max) < 20ms" }
   - { description: "Ben does not see it at 520 ms.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
   - { description: "Later he sees both halves.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { description: "In timestamp order, all results are correct.", expect: "check(serializable) == valid" }
   - { description: "Timestamp order differs from real-time order.", expect: "check(strict-serializable) == invalid" }
+  - { description: "Ann waits 44 ms, so Ben's first read overlaps her commit and may miss it. The history is strictly serializable.", with: { commitWait: true }, expect: "metric(latency max) == 44ms and check(strict-serializable) == valid" }
 lesson: ./without-commit-wait.md
 next: transactions/commit-wait
 view: { selected: n2, figure: { kind: history } }

@@ -136,13 +136,15 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit("#/handout/consistency/lww-clock-skew");
     await page.getByText("Nothing until n1's clock is corrected").waitFor();
-    expect(await page.locator(".prose").count()).toBe(0);
+    await page.getByText("Three replicas store a shopping cart").waitFor();
+    const explanation = page.getByText("The rule compares timestamps");
+    expect(await explanation.count()).toBe(0);
     const text = readFileSync("scenarios/consistency/lww-clock-skew.yaml", "utf8");
     const summary = page.getByText(/^summary: "?(.{40})/m.exec(text)![1]!);
     expect(await summary.count()).toBe(0);
     await page.getByRole("checkbox", { name: "With answers" }).check();
     await summary.first().waitFor();
-    await page.locator(".prose").waitFor();
+    await explanation.waitFor();
     await page.locator(".sheet .plot svg text").first().waitFor();
     await selectFromMenu(page, "Dark theme");
     const themes = await page.evaluate(() =>

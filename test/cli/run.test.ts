@@ -18,9 +18,10 @@ describe("lightcone run", () => {
   });
 
   it("accepts the setting that the session token lesson asks the reader to change", async () => {
-    const [, path] = /`(\S+)` setting/.exec(readFileSync("scenarios/consistency/session-token.md", "utf8"))!;
+    const text = readFileSync("scenarios/consistency/session-token.yaml", "utf8");
+    const [, path] = /with: \{ (\S+): 20ms/.exec(text)!;
     const { out } = await run("run", "consistency/session-token", "--set", `${path!}=20ms`);
-    expect(out).toMatch(/✗ invalid +n2 delays the read for more than 150 ms/);
+    expect(out).toMatch(/✓ valid +n2 redirects c1, which gets its photo after 40 ms/);
   });
 
   it("prints the result as one JSON object", async () => {

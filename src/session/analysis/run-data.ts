@@ -40,6 +40,8 @@ export class RunData {
   readonly samples: Samples | undefined;
   /** Timestamps that the nodes assigned to events, keyed by event. Empty unless the program demonstrates clocks. */
   readonly stamps = new Map<number, string>();
+  /** The events that received a message with a timestamp that is not before their own. */
+  readonly backwardReceipts = new Set<number>();
   /**
    * Raw trace annotations (notes) and history entries, retained so that a branch with a common prefix can copy them.
    */
@@ -100,6 +102,7 @@ export class RunData {
       this.backendHealth.add(note);
       if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.keyEvents.addNote(note);
       if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
+      if (note.kind === "backwards") this.backwardReceipts.add(note.event);
     }
     if (progress.faults !== undefined)
       this.faults.spans = progress.faults.map((span) => ({

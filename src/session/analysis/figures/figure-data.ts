@@ -65,9 +65,17 @@ export interface HistoryBar {
   readonly operation?: number;
 }
 
+/** A message between two timestamped events. Each end has the index of its lane. */
+export interface HistoryMessage {
+  readonly from: { readonly lane: number; readonly timeUs: number };
+  readonly to: { readonly lane: number; readonly timeUs: number };
+  readonly isViolation: boolean;
+}
+
 export interface History {
   readonly title: string;
   readonly fromUs: number;
   readonly toUs: number;
   readonly lanes: readonly { readonly name: string; readonly bars: readonly HistoryBar[] }[];
+  readonly messages: readonly HistoryMessage[];
 }

@@ -3,7 +3,7 @@ import type { Figure } from "../../../scenario/index.ts";
 import type { CheckView } from "../../api.ts";
 import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
 import { isStaleRead } from "../trace/staleness.ts";
-import type { History, HistoryBar } from "./figure-data.ts";
+import type { History, HistoryBar, HistoryMessage } from "./figure-data.ts";
 import type { RunSoFar } from "./run-series.ts";
 import { nodesNamed } from "./time-series.ts";
 
@@ -40,7 +40,8 @@ export function historyOf(
     shown.map((node, lane) =>
       [
         ...operations[lane]!.map((one) => operationBar(run, hasOneKey, one, untilUs, violations)),
-        ...replicaBars(run, node, untilUs),
+        ...roleBars(run, node, untilUs),
+        ...timestampBars(run, node, checks !== undefined),
       ].filter(({ fromUs, toUs }) => fromUs <= untilUs && toUs >= from),
     );
   // The axis is that of the whole run, so that it does not change during playback.
@@ -60,6 +61,9 @@ export function historyOf(
       name: info.nodes[shown[lane]!]!.name,
       bars: bars.filter((bar) => bar.fromUs < toUs),
     })),
+    messages: timestampedMessages(run, shown, checks !== undefined).filter(
+      (message) => message.from.timeUs >= fromUs && message.to.timeUs <= Math.min(seenUs, toUs),
+    ),
   };
 }
 
@@ -98,23 +102,64 @@ function operationBar(
 }
 
 /** The roles that are the absence of news. */
-const PASSIVE_ROLES = ["", "follower", "backup", "replica"];
+const PASSIVE_ROLES = ["", "follower", "backup", "replica", "acceptor"];
 
-function replicaBars({ info, data }: RunSoFar, node: number, seenUs: number): HistoryBar[] {
+/** The roles of nodes that seek votes, wait for a decision or have learned it. */
+const ROLE_KINDS: Readonly<Record<string, HistoryBar["kind"]>> = {
+  "pre-candidate": "candidate",
+  candidate: "candidate",
+  preparing: "candidate",
+  prepared: "pending",
+  committed: "ok",
+  aborted: "failed",
+};
+
+function roleBars({ info, data }: RunSoFar, node: number, seenUs: number): HistoryBar[] {
   const bars: HistoryBar[] = [];
   const phases = data.nodes.phases(node);
   for (const [index, { role, term, status, timeUs, termLabel = "term" }] of phases.entries()) {
     if (PASSIVE_ROLES.includes(role) || status === "down" || timeUs > seenUs) continue;
+    const endUs = phases[index + 1]?.timeUs ?? info.untilUs;
+    // A node that restarts has its old role until it reports the new one, at the same instant.
+    if (endUs === timeUs) continue;
+    const span = { fromUs: timeUs, toUs: Math.min(seenUs, endUs) };
     const label = term > 0 ? `${role}, ${termLabel} ${term}` : role;
-    const toUs = Math.min(seenUs, phases[index + 1]?.timeUs ?? info.untilUs);
-    // A pause starts a new phase with the same role.
-    const fromUs = bars.at(-1)?.label === label && bars.at(-1)!.toUs === timeUs ? bars.pop()!.fromUs : timeUs;
-    const kind = isLeadingRole(role) ? "leader" : role.includes("candidate") ? "candidate" : "event";
-    bars.push({ label, fromUs, toUs, kind });
-  }
-  for (const [event, label] of data.stamps) {
-    const timeUs = data.columns.timeUs[event]!;
-    if (data.columns.node[event] === node) bars.push({ label, fromUs: timeUs, toUs: timeUs, kind: "event" });
+    if (status === "paused") bars.push({ ...span, label: "paused", kind: "event" });
+    else bars.push({ ...span, label, kind: isLeadingRole(role) ? "leader" : (ROLE_KINDS[role] ?? "event") });
   }
   return bars;
+}
+
+function timestampBars({ data }: RunSoFar, node: number, marksViolations: boolean): HistoryBar[] {
+  const bars: HistoryBar[] = [];
+  for (const [event, stamp] of data.stamps) {
+    if (data.columns.node[event] !== node) continue;
+    const timeUs = data.columns.timeUs[event]!;
+    const span = { fromUs: timeUs, toUs: timeUs };
+    const label = stamp.replace(/\d+\.\d+/, (ms) => String(Math.round(Number(ms))));
+    if (marksViolations && data.backwardReceipts.has(event))
+      bars.push({ ...span, label: `${label}: before it was sent`, kind: "violation" });
+    else bars.push({ ...span, label, kind: "event" });
+  }
+  return bars;
+}
+
+/** Returns the messages between the timestamped events of `nodes`, without which timestamps say nothing about causality. */
+function timestampedMessages(
+  { data: { columns, stamps, backwardReceipts } }: RunSoFar,
+  nodes: readonly number[],
+  marksViolations: boolean,
+): HistoryMessage[] {
+  const endAt = (event: number): HistoryMessage["from"] => ({
+    lane: nodes.indexOf(columns.node[event]!),
+    timeUs: columns.timeUs[event]!,
+  });
+  return Array.from(stamps.keys())
+    .filter((event) => stamps.has(columns.cause[event]!))
+    .map((event) => ({
+      from: endAt(columns.cause[event]!),
+      to: endAt(event),
+      isViolation: marksViolations && backwardReceipts.has(event),
+    }))
+    .filter(({ from, to }) => from.lane >= 0 && to.lane >= 0 && from.lane !== to.lane);
 }

@@ -129,6 +129,40 @@ run: { until: 4s }`);
   expect(labels(4e6, [])[1]).toBe("read null: stale (violation)");
 });
 
+test("interrupts a leader's bar while it is paused, and ends it at a crash", async () => {
+  const raft =
+    await run(`cluster: { nodes: 3, program: raft, options: { initialLeader: n1, electionTimeout: 5s..6s } }
+faults: [{ at: 1s, pause: n1, for: 1s }, { at: 3s, crash: n1, for: 500ms }]
+run: { until: 4s }`);
+  const { bars } = historyOf(raft, figureOf(raft.info), Infinity).lanes[0]!;
+  expect(bars.map(({ label, fromUs, toUs }) => [label, fromUs, toUs])).toEqual([
+    ["leader, term 1", 0, 1e6],
+    ["paused", 1e6, 2e6],
+    ["leader, term 1", 2e6, 3e6],
+  ]);
+});
+
+test("connects timestamps by their messages, and marks those from a fast clock if verdicts may be shown", async () => {
+  const skewed = await run(`cluster:
+  nodes: 2
+  program: clocks
+  options: { clock: physical, interval: 100ms, sendProbability: 1 }
+  clocks: { n2: { offset: 40ms } }
+run: { until: 150ms }`);
+  const figure = { kind: "history", from: 0 } as const;
+  const { lanes, messages } = historyOf(skewed, figure, Infinity, []);
+  expect(lanes.map(({ bars }) => bars.map(({ label }) => label))).toEqual([
+    ["100 ms", "101 ms: before it was sent"],
+    ["140 ms", "141 ms"],
+  ]);
+  expect(messages.toSorted((a, b) => a.from.lane - b.from.lane)).toEqual([
+    { from: { lane: 0, timeUs: 100_000 }, to: { lane: 1, timeUs: 101_000 }, isViolation: false },
+    { from: { lane: 1, timeUs: 100_000 }, to: { lane: 0, timeUs: 101_000 }, isViolation: true },
+  ]);
+  expect(JSON.stringify(historyOf(skewed, figure, Infinity))).not.toMatch(/before it|true/);
+  expect(historyOf(skewed, figure, 100_500, []).messages).toEqual([]);
+});
+
 test("assigns a latency to the bucket whose range contains it", () => {
   for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
     expect(bucketLowerBoundUs(bucketOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));

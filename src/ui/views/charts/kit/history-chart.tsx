@@ -71,6 +71,7 @@ function Drawing({
   fromUs,
   toUs,
   lanes,
+  messages,
   faults,
   playhead,
   onSeek,
@@ -88,6 +89,8 @@ function Drawing({
   const plot = { left, right: width - textSize, top, bottom: top + laneHeight * lanes.length, textSize };
   const x = scaleLinear([fromUs, toUs], [left, plot.right]).clamp(true);
   const hasTwoRows = laneHeight >= 3.9 * textSize;
+  const laneY = (lane: number): number =>
+    top + (lane + 0.5) * laneHeight + (hasTwoRows ? 0 : 0.55 * textSize);
   return (
     <>
       <Faults {...{ plot, x, faults }} hasLabels />
@@ -98,8 +101,19 @@ function Drawing({
         {...{ width, height }}
         onClick={(event) => onSeek?.(Math.round(x.invert(pointOf(event).x)))}
       />
+      {messages.map(({ from, to, isViolation }) => {
+        const direction = Math.sign(to.lane - from.lane);
+        const tipY = laneY(to.lane) - 0.6 * direction * textSize;
+        return (
+          <path
+            key={`${from.lane} ${from.timeUs} ${to.lane}`}
+            className={`history-message tone-${isViolation ? "fault" : "blue"}`}
+            d={`M${x(from.timeUs)} ${laneY(from.lane)}L${x(to.timeUs)} ${tipY}l-3 ${-6 * direction}h6l-3 ${6 * direction}`}
+          />
+        );
+      })}
       {lanes.map(({ name, bars }, lane) => {
-        const y = top + (lane + 0.5) * laneHeight + (hasTwoRows ? 0 : 0.55 * textSize);
+        const y = laneY(lane);
         const boxes = bars.map((bar) => {
           const size = Math.max(x(bar.toUs) - x(bar.fromUs), (bars.length > 12 ? 0.4 : 0.9) * textSize);
           return { at: (x(bar.fromUs) + x(bar.toUs)) / 2, size };
