@@ -39,7 +39,7 @@ claims:
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
   - { description: "The crash is handled within 0.1 s, and n3 replaces the paused leader just before 8 s.", expect: "count(elected, from=2s, to=2.1s) == 1 and count(elected, from=7.9s, to=8s) == 1 and leader(at=8s) == n3" }
   - { description: "The paused leader is now replaced within 0.3 s.", with: { electionTimeout: 500ms..1s }, expect: "count(elected, from=6s, to=6.3s) == 1" }
-  - { description: "Replacing the killed leader now takes 2 s, too.", with: { disconnectTimeout: 2s..3s }, expect: "count(elected, from=2s, to=4s) == 0 and count(elected, from=4s, to=4.1s) == 1" }
+  - { description: "Recovering from the crash now takes 2 s, too.", with: { disconnectTimeout: 2s..3s }, expect: "count(elected, from=2s, to=4s) == 0 and count(elected, from=4s, to=4.1s) == 1" }
 lesson: ./crash-vs-pause.md
 next: consensus/lease-read
 view: { figure: { kind: history, title: Roles, lanes: [replicas] } }

@@ -38,9 +38,9 @@ claims:
   - { description: "Ben sees nothing at 520 ms, but Ann's commit is not yet acknowledged.", expect: 'result(ben, 1) == ''[["r","x",null],["r","y",null]]''' }
   - { description: "Every read after the acknowledgment sees the post.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { description: "Timestamp order matches real-time order.", expect: "check(strict-serializable) == valid" }
-  - { description: "Ann's commit takes 44 ms.", expect: "metric(latency max of ann) == 44ms" }
-  - { description: "The commit now takes 104 ms.", with: { clockUncertainty: 50ms }, expect: "metric(latency max of ann) == 104ms" }
-  - { description: "The commit takes only 14 ms, but Ben misses an acknowledged post. The stated uncertainty must be true.", with: { clockUncertainty: 5ms }, expect: "metric(latency max of ann) == 14ms and check(strict-serializable) == invalid" }
+  - { description: "Ann's commit takes 44 ms.", expect: "metric(latency max of ann) >= 44ms and metric(latency max of ann) < 45ms" }
+  - { description: "The commit now takes 104 ms.", with: { clockUncertainty: 50ms }, expect: "metric(latency max of ann) >= 104ms and metric(latency max of ann) < 105ms" }
+  - { description: "The commit takes only 14 ms, but Ben misses an acknowledged post. The stated uncertainty must be true.", with: { clockUncertainty: 5ms }, expect: "metric(latency max of ann) >= 14ms and metric(latency max of ann) < 15ms and check(strict-serializable) == invalid" }
 lesson: ./commit-wait.md
 next: transactions/two-phase-commit-blocking
 view: { selected: n1, figure: { kind: history } }

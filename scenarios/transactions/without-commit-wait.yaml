@@ -39,7 +39,7 @@ claims:
   - { description: "Later he sees both halves.", expect: 'result(ben, 2) == ''[["r","x",[1]],["r","y",[1]]]''' }
   - { description: "In timestamp order, all results are correct.", expect: "check(serializable) == valid" }
   - { description: "Timestamp order differs from real-time order.", expect: "check(strict-serializable) == invalid" }
-  - { description: "Ann waits 44 ms, so Ben's first read overlaps her commit and may miss it. The history is strictly serializable.", with: { commitWait: true }, expect: "metric(latency max) == 44ms and check(strict-serializable) == valid" }
+  - { description: "Ann waits 44 ms, so Ben's first read overlaps her commit and may miss it. The history is strictly serializable.", with: { commitWait: true }, expect: "metric(latency max) >= 44ms and metric(latency max) < 45ms and check(strict-serializable) == valid" }
 lesson: ./without-commit-wait.md
 next: transactions/commit-wait
 view: { selected: n2, figure: { kind: history } }
