@@ -45,10 +45,6 @@ function lazily<T>(make: () => T): () => T {
 /** A step has about 50 words, so that it fits the lesson column of a projector. */
 const MAX_STEP_WORDS = 65;
 
-function hasSteps({ lesson = "" }: Scenario): boolean {
-  return /^## (Setup|Watch|Explain|Try)\b/m.test(lesson);
-}
-
 function isKept({ verdict }: CheckResult): boolean {
   return verdict === "valid" || verdict === "inapplicable";
 }
@@ -150,7 +146,8 @@ describe.each(files)("%s", (file) => {
     expect(scenario.summary).not.toBe("");
   });
 
-  it.runIf(hasSteps(scenario))("has four short steps, a question and something to try", () => {
+  it.runIf(scenario.lesson !== undefined)("has four short steps and a question", () => {
+    expect(scenario.lesson!.match(/^## \w+/gm)).toEqual(["## Setup", "## Watch", "## Explain", "## Try"]);
     const { setup, watch, explain, try: tryIt, sources } = splitLesson(scenario.lesson!, true);
     for (const { text, headline = "", timeUs = 0 } of [setup, watch, explain, tryIt]) {
       expect(text).not.toBe("");
@@ -162,24 +159,28 @@ describe.each(files)("%s", (file) => {
     const { predict } = scenario.document;
     expect(predict).toBeDefined();
     expect(watch.timeUs ?? Infinity, "Watch shows the answer").toBeGreaterThanOrEqual(predict?.revealAt ?? 0);
-    expect(scenario.params.length + scenario.variantClaims.length).toBeGreaterThan(0);
-    for (const { name, label } of scenario.params.slice(0, 3)) expect(label, name).toBeDefined();
-    // Inline code in the Try step becomes a button if exactly one parameter offers it as a value.
-    for (const [, value] of tryIt.text.matchAll(/`(.+?)`/g))
-      expect(scenario.params.filter(({ choices }) => choices?.includes(value!) === true), value).toHaveLength(1);
-    const variants = scenario.variantClaims.map(({ description }) => description);
-    for (const [, quote] of tryIt.text.matchAll(/\]\(claim:(.*?)\)/g))
-      expect(variants.filter((one) => one.includes(JSON.parse(quote!) as string)), quote).toHaveLength(1);
+  });
+
+  it.runIf(scenario.lesson !== undefined)("has buttons to try, each with a claim about its outcome", () => {
+    const { text } = splitLesson(scenario.lesson!, true).try;
+    const { params, variantClaims } = scenario;
+    const values = Array.from(text.matchAll(/`(.+?)`/g), ([, value]) => value!);
+    const quotes = Array.from(text.matchAll(/\]\(claim:(.*?)\)/g), ([, quote]) => JSON.parse(quote!) as string);
+    expect([...values, ...quotes], text).not.toEqual([]);
+    for (const { name, label } of params.slice(0, 3)) expect(label, name).toBeDefined();
+    for (const value of values) {
+      // Inline code in the Try step becomes a button if exactly one parameter offers it as a value.
+      const offering = params.filter(({ choices }) => choices?.includes(value) === true);
+      expect(offering, value).toHaveLength(1);
+      expect(variantClaims.map(({ set }) => set)).toContainEqual([[offering[0]!.name, value]]);
+    }
+    for (const quote of quotes)
+      expect(variantClaims.filter(({ description }) => description.includes(quote)), quote).toHaveLength(1);
   });
 
   it.runIf(scenario.document.pair !== undefined)("has a claim about the second side of its pair", () => {
     expect(scenario.document.claims.map((claim) => claim.with)).toContainEqual(scenario.document.pair!.sides[1].with);
   });
-});
-
-it("writes the lessons of the first course and all pairs in steps", () => {
-  const courses = ["start-here", "pairs"].map((name) => readFileSync(`courses/${name}.yaml`, "utf8")).join("");
-  for (const [, name] of courses.matchAll(/- lesson: (\S+)/g)) expect(hasSteps(scenarios.get(`${name}.yaml`)!), name).toBe(true);
 });
 
 /**
