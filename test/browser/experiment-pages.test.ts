@@ -67,7 +67,7 @@ browserTest("experiments on a pair run its first side, and only where they apply
     "#/sweep/pairs/cap?vary=partitionDuration=200ms,4500ms&constraint=metric(availability)>0.9&cost=availability&lightcone=2",
   );
   await page.getByText("Experiments run the first side of this pair: CP: Raft").waitFor();
-  await page.getByText(/^The cheapest .*partitionDuration 200ms/).waitFor();
+  await page.getByText(/partitionDuration 200ms, at a cost of 1 /).waitFor();
   await page.locator(".workspace-bar .verdict").waitFor();
   expect(await page.getByRole("link", { name: "Recovery threshold" }).count()).toBe(0);
   await page.evaluate(() => void (location.hash = "#/threshold/pairs/cap"));

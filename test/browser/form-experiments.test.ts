@@ -20,7 +20,7 @@ browserTest("model checking opens its counterexample as a run, and keeps the res
 
 browserTest("a rare-event search can be canceled, and opens a run with the event", async ({ visit }) => {
   const { page, problems } = await visit(
-    "#/rare-event/overload/utilization-and-latency?splits=100000&run=true",
+    "#/rare-event/overload/utilization-and-latency?precision=50&splits=100000&run=true",
   );
   await page.getByRole("button", { name: "Cancel" }).click();
   await page.getByRole("heading", { name: /^Canceled/ }).waitFor();

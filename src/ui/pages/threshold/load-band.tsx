@@ -11,7 +11,7 @@ const ZONE_LABELS = {
   unconfirmed: ["Most recover", "most runs recover, no safe load confirmed"],
   risky: ["At risk", "may not recover"],
   fragile: ["Metastable", "no recovery after a fault"],
-  nearCapacity: ["Near capacity", "no recovery, may be over capacity"],
+  nearCapacity: ["No recovery", "no recovery, may be over capacity"],
   overCapacity: ["Overloaded", "over capacity even without faults"],
 } as const;
 

@@ -43,9 +43,9 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
     title: "Recovery threshold",
     description: "Find the highest load at which a system recovers from a fault on its own.",
     keywords: ["breaking point", "tipping point", "safe load", "load test", "experiment"],
-    // A slower database at a lower load shows the same effect with far fewer events.
+    // A slower database needs fewer events, and with a bounded queue, few runs have to be extended.
     example:
-      "#/threshold/overload/stall-tolerance?set=services.db.serviceTime=40ms&set=load=15/s&set=run.until=30s&range=3/s..24/s",
+      "#/threshold/overload/stall-tolerance?set=services.db.serviceTime=25ms&set=services.db.maxInFlight=40&set=load=30/s&set=run.until=20s&range=5/s..38/s",
     scenarios: { experiment: "threshold", hashOf: (name) => `#/threshold/${name}` },
   },
   {
@@ -67,7 +67,7 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
       "experiment",
     ],
     example:
-      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=40&precision=50&run=true",
+      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=20&precision=50&run=true",
     scenarios: { experiment: "rare-event", hashOf: (name) => `#/rare-event/${name}` },
   },
   {

@@ -53,7 +53,8 @@ function formatProgress(props: Props): string {
     return cached > 0
       ? countOf(runs)
       : `${countOf(runs)} in ${formatTime(elapsedMs * 1_000)} on ${pluralize(workerPoolSize(), "core")}`;
-  if (expected === undefined) return runs === 0 ? "Computing…" : `${countOf(runs)} so far`;
+  if (runs === 0) return "Computing…";
+  if (expected === undefined) return `${countOf(runs)} so far`;
   const count = `${formatInteger(runs)} of ${bound === "exactly" ? "" : `${bound} `}${countOf(Math.max(runs, expected))}`;
   if (runs <= cached) return count;
   const remainingMs = (Math.max(0, expected - runs) * elapsedMs) / (runs - cached);
