@@ -62,7 +62,7 @@ browserTest(
     onTestFinished(() => page.context().close());
     const exceptions: string[] = [];
     page.on("pageerror", (error) => exceptions.push(error.message));
-    await page.goto(url);
+    await page.goto(`${url}#/run/consensus/leader-partition`);
     await waitForRun(page);
     await kept(page);
     expect(await page.evaluate(async () => (await navigator.serviceWorker.ready).scope)).toBe(url);

@@ -87,7 +87,7 @@ browserTest("offers unsaved work after its tab is closed, until it is saved", as
   await until("the same state", async () => (await readShareDetails(next)) === facts);
   // The prompt appears only once. After that, the run is listed in My work.
   await next.goto(base);
-  await waitForRun(next);
+  await next.locator(".home-cluster .node").first().waitFor();
   await next.waitForTimeout(500);
   expect(await next.getByText(/You were at/).count()).toBe(0);
 

@@ -85,7 +85,8 @@ export function XAxis({
   title,
 }: XAxisProps): ReactNode {
   const wishes = ticks.map(({ at, label }) => ({ at, size: textWidth(label, textSize) + 6 }));
-  const centers = thin(wishes, -3, width + 3);
+  // The margins keep the outer labels clear of the y axis labels and the edge, even if they are wider than estimated.
+  const centers = thin(wishes, left - 11 + textSize / 4, width + 3 - textSize / 2);
   const y = Math.round(bottom) + 0.5;
   return (
     <g className="plot-x">
