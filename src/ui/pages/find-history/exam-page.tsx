@@ -6,6 +6,7 @@ import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, formatExamQuestion, HistoryExplanation, toPageWitness } from "./history-explanation.tsx";
 import { useSearch } from "./use-search.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { Select } from "../../shared/components/controls.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
@@ -24,11 +25,11 @@ export function ExamPage(): ReactNode {
         <p className="handout-tools actions">
           <label>
             Questions{" "}
-            <select value={count} onChange={(event) => setCount(Number(event.currentTarget.value))}>
-              {EXAM_PAIRS.map((wanted, index) => (
-                <option key={`${wanted.holds} ${wanted.broken}`}>{index + 1}</option>
-              ))}
-            </select>
+            <Select
+              value={count}
+              options={EXAM_PAIRS.map((_, index) => index + 1)}
+              onChange={(n) => setCount(Number(n))}
+            />
           </label>
           <label>
             <input type="checkbox" checked={hasKey} onChange={() => setKey(!hasKey)} /> With answer key

@@ -22,6 +22,7 @@ import {
 import { useSearch } from "./use-search.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import { SitePage } from "../../views/site/site-page.tsx";
+import { Select } from "../../shared/components/controls.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 
@@ -71,19 +72,11 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
         <form className="find-form fields actions" onSubmit={(event) => event.preventDefault()}>
           <label>
             A history of
-            <select
+            <Select
               value={family}
-              onChange={(event) => {
-                const chosen = familyOf(event.currentTarget.value);
-                choose({ family: chosen, ...DEFAULT_MODELS[chosen] });
-              }}
-            >
-              {FAMILIES.map(([name, title]) => (
-                <option key={name} value={name}>
-                  {title}
-                </option>
-              ))}
-            </select>
+              options={FAMILIES}
+              onChange={(name) => choose({ family: familyOf(name), ...DEFAULT_MODELS[familyOf(name)] })}
+            />
           </label>
           <ModelChoice
             family={family}
@@ -124,13 +117,7 @@ function ModelChoice({ family, label, value, onChange }: ChoiceProps): ReactNode
   return (
     <label>
       {label}
-      <select value={value} onChange={(event) => onChange(event.currentTarget.value)}>
-        {levelsOf(family).map(({ name, title }) => (
-          <option key={name} value={name}>
-            {title}
-          </option>
-        ))}
-      </select>
+      <Select {...{ value, onChange }} options={levelsOf(family).map(({ name, title }) => [name, title])} />
     </label>
   );
 }

@@ -7,6 +7,7 @@ import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.t
 import { changedValues, readValues, validateField, type Field, type Values } from "./fields.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command } from "../../views/experiments/experiment-parts.tsx";
+import { Select } from "../../shared/components/controls.tsx";
 import "./form-experiment.css";
 
 /** An experiment whose inputs are a flat list of fields. */
@@ -153,14 +154,11 @@ function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
           {...common}
         />
       ) : (
-        <select onChange={(event) => onChange(event.currentTarget.value)} {...common}>
-          {error !== undefined && <option>{value}</option>}
-          {choices.map(([choice, text]) => (
-            <option key={choice} value={choice}>
-              {text}
-            </option>
-          ))}
-        </select>
+        <Select
+          options={error === undefined ? choices : [value, ...choices]}
+          onChange={onChange}
+          {...common}
+        />
       )}
       {suggestions !== undefined && (
         <datalist id={`${id}-list`}>

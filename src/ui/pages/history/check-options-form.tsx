@@ -3,6 +3,7 @@ import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
 import type { Value } from "../../../history/index.ts";
 import type { CheckReport, HistoryCheckOptions } from "../../../checkers/report/index.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { Select } from "../../shared/components/controls.tsx";
 
 interface Props {
   readonly question: HistoryCheckOptions;
@@ -30,6 +31,8 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
     onChange(Object.fromEntries(entries));
   };
   const guessed = report?.guess === undefined ? "" : `: ${report.model}`;
+  const models = [["", `detected${guessed}`] as const, ...modelNames];
+  const levels = ["all", ...levelsOf(report?.family ?? "objects").map(({ name }) => name)];
   const [initialError, setInitialError] = useState<string>();
   const setInitial = (input: HTMLInputElement): void => {
     const parsed = input.value.trim() === "" ? undefined : parseInitial(input.value);
@@ -43,21 +46,11 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
     <form className="question-form" onSubmit={(event) => event.preventDefault()}>
       <label>
         Model
-        <select value={model} onChange={(event) => change({ model: event.currentTarget.value || undefined })}>
-          <option value="">detected{guessed}</option>
-          {modelNames.map((name) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
+        <Select value={model} options={models} onChange={(name) => change({ model: name || undefined })} />
       </label>
       <label>
         Levels
-        <select value={level ?? "all"} onChange={(event) => change({ level: event.currentTarget.value })}>
-          <option value="all">all</option>
-          {levelsOf(report?.family ?? "objects").map(({ name }) => (
-            <option key={name}>{name}</option>
-          ))}
-        </select>
+        <Select value={level ?? "all"} options={levels} onChange={(name) => change({ level: name })} />
       </label>
       <label>
         Initial value
@@ -76,29 +69,22 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
       </label>
       <label>
         Keys
-        <select
-          value={independent === undefined ? "" : String(independent)}
-          onChange={({ currentTarget: { value } }) =>
-            change({ independent: value === "" ? undefined : value === "true" })
-          }
+        <Select
+          value={String(independent ?? "")}
+          onChange={(value) => change({ independent: value === "" ? undefined : value === "true" })}
         >
           <option value="">detected</option>
           <option value="true">values are [key value]</option>
           <option value="false">one object</option>
-        </select>
+        </Select>
       </label>
       <label>
         Time
-        <select
+        <Select
           value={timeUs ?? TIME_LIMITS[1][0]}
-          onChange={(event) => change({ timeUs: Number(event.currentTarget.value) })}
-        >
-          {TIME_LIMITS.map(([us, text]) => (
-            <option key={us} value={us}>
-              {text}
-            </option>
-          ))}
-        </select>
+          options={TIME_LIMITS}
+          onChange={(us) => change({ timeUs: Number(us) })}
+        />
       </label>
     </form>
   );

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { SHORTCUT_ROWS } from "../../views/playback/shortcut-table.ts";
+import { Checkbox } from "../../shared/components/controls.tsx";
 import "./help.css";
 
 /** Shows the keyboard shortcuts. */
@@ -32,14 +33,14 @@ function Keys(): ReactNode {
           </div>
         ))}
       </dl>
-      <label className="help-switch">
-        <input
-          type="checkbox"
-          checked={singleKeys}
-          onChange={(event) => setView({ singleKeys: event.currentTarget.checked })}
-        />
+      <Checkbox
+        className="help-switch"
+
+        checked={singleKeys}
+        onChange={(isOn) => setView({ singleKeys: isOn })}
+      >
         Enable single-key shortcuts while the timeline or the diagram has focus
-      </label>
+      </Checkbox>
     </section>
   );
 }

@@ -26,6 +26,7 @@ import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { Warnings } from "../../views/experiments/experiment-parts.tsx";
+import { Select } from "../../shared/components/controls.tsx";
 
 interface ResultsProps {
   readonly document: SweepScenario;
@@ -157,24 +158,20 @@ function MeasureChoice({
   return (
     <p className="sweep-choice actions">
       <label htmlFor={id}>Show</label>
-      <select
-        id={id}
-        value={measure.name}
-        onChange={(event) => onViewChange({ show: event.currentTarget.value })}
-      >
+      <Select id={id} value={measure.name} onChange={(show) => onViewChange({ show })}>
         <Measures results={results} />
-      </select>
+      </Select>
       {hasSeveral && others.length > 0 && (
         <>
           <label htmlFor={`${id}-against`}>plotted against</label>
-          <select
+          <Select
             id={`${id}-against`}
             value={against?.name ?? ""}
-            onChange={(event) => onViewChange({ against: event.currentTarget.value })}
+            onChange={(name) => onViewChange({ against: name })}
           >
             <option value="">nothing</option>
             <Measures results={others} />
-          </select>
+          </Select>
         </>
       )}
     </p>

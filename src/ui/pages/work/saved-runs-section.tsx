@@ -17,22 +17,15 @@ import "./saved-runs-section.css";
 
 /** Lists the runs saved in this browser: named runs, and autosaved runs from closed tabs. */
 export function SavedRunsSection(): ReactNode {
-  const { runs, error, remove, rename, restore } = useSavedRunList();
+  const { runs, error, ...actions } = useSavedRunList();
   const named = runs.filter(({ run }) => run.name !== undefined);
   const unsaved = runs.filter(({ run }) => run.name === undefined);
   const list = (title: string, subtitle: string, rows: readonly Row[]): ReactNode => (
     <SiteSection title={title} description={subtitle}>
       <ul className="saved-runs">
         {rows.length === 0 && <li className="quiet">None yet</li>}
-        {rows.map(({ run, isDeleted }) => (
-          <SavedRunRow
-            key={run.id}
-            run={run}
-            isDeleted={isDeleted}
-            onDelete={() => void remove(run)}
-            onUndo={() => void restore(run)}
-            onRename={(name) => void rename(run, name)}
-          />
+        {rows.map((row) => (
+          <SavedRunRow key={row.run.id} {...row} {...actions} />
         ))}
       </ul>
     </SiteSection>
@@ -56,15 +49,7 @@ interface Row {
   readonly isDeleted: boolean;
 }
 
-interface SavedRunList {
-  readonly runs: readonly Row[];
-  readonly error: string | undefined;
-  remove(run: StoredRun): Promise<void>;
-  restore(run: StoredRun): Promise<void>;
-  rename(run: StoredRun, name: string): Promise<void>;
-}
-
-function useSavedRunList(): SavedRunList {
+function useSavedRunList() {
   const [runs, setRuns] = useState<readonly Row[]>([]);
   const [error, setErrorMessage] = useState<string>();
   useEffect(() => {
@@ -87,9 +72,11 @@ function useSavedRunList(): SavedRunList {
   return {
     runs,
     error,
-    remove: (run) => change(deleteStoredRun(run.id), { run, isDeleted: true }, `Deleted ${nameOf(run)}`),
-    restore: (run) => change(putStoredRun(run), { run, isDeleted: false }, `Restored ${nameOf(run)}`),
-    rename: (run, name) => {
+    remove: (run: StoredRun) =>
+      change(deleteStoredRun(run.id), { run, isDeleted: true }, `Deleted ${nameOf(run)}`),
+    restore: (run: StoredRun) =>
+      change(putStoredRun(run), { run, isDeleted: false }, `Restored ${nameOf(run)}`),
+    rename: (run: StoredRun, name: string) => {
       if (runs.some((other) => other.run.id !== run.id && !other.isDeleted && other.run.name === name)) {
         setErrorMessage(`A saved run named “${name}” already exists.`);
         return Promise.resolve();
@@ -104,24 +91,23 @@ function nameOf({ name, title }: StoredRun): string {
   return name ?? title;
 }
 
-interface Props {
-  readonly run: StoredRun;
-  readonly isDeleted: boolean;
-  readonly onDelete: () => void;
-  readonly onUndo: () => void;
-  readonly onRename: (name: string) => void;
-}
+type Props = Row & Omit<ReturnType<typeof useSavedRunList>, "runs" | "error">;
 
 /** Renders one saved run with its actions. */
-function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): ReactNode {
+function SavedRunRow({ run, isDeleted, remove, restore, rename }: Props): ReactNode {
   const [isNaming, setNaming] = useState(false);
   const { id, name, title } = run;
   const shown = name ?? title;
+  const action = (verb: string, onClick: () => void): ReactNode => (
+    <button type="button" className="textual" onClick={onClick} aria-label={`${verb} ${shown}`}>
+      {verb}
+    </button>
+  );
   if (isDeleted)
     return (
       <li className="quiet">
         <span>Deleted “{shown}”</span>
-        <button type="button" className="textual" onClick={onUndo}>
+        <button type="button" className="textual" onClick={() => void restore(run)}>
           Undo
         </button>
       </li>
@@ -133,7 +119,7 @@ function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): Rea
           name={shown}
           onName={(next) => {
             setNaming(false);
-            if (next !== undefined) onRename(next);
+            if (next !== undefined) void rename(run, next);
           }}
         />
       ) : (
@@ -144,25 +130,9 @@ function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Props): Rea
       <span className="second">{formatDetails(run)}</span>
       {!isNaming && (
         <span className="actions">
-          <button
-            type="button"
-            className="textual"
-            onClick={() => setNaming(true)}
-            aria-label={`${name === undefined ? "Save" : "Rename"} ${shown}`}
-          >
-            {name === undefined ? "Save" : "Rename"}
-          </button>
-          <button
-            type="button"
-            className="textual"
-            onClick={() => void download(run)}
-            aria-label={`Download ${shown}`}
-          >
-            Download
-          </button>
-          <button type="button" className="textual" onClick={onDelete} aria-label={`Delete ${shown}`}>
-            Delete
-          </button>
+          {action(name === undefined ? "Save" : "Rename", () => setNaming(true))}
+          {action("Download", () => void download(run))}
+          {action("Delete", () => void remove(run))}
         </span>
       )}
     </li>

@@ -5,7 +5,7 @@ import { mostRelevantEvent } from "../../../session/index.ts";
 import { filterNow, noFilter, setFilter, type DiagramFilter } from "../state/filter-store.ts";
 import { goToEvent, resetPlayhead, seek, seekEvent } from "../state/player.ts";
 import { playheadNow } from "../state/playhead-store.ts";
-import { runNow, useCompared, useRun } from "../state/run-store.ts";
+import { runNow, useCompared, useRun, type RunState } from "../state/run-store.ts";
 import { select, selectionNow, type Selection } from "../state/selection-store.ts";
 import { setView, useView } from "../state/view-store.ts";
 import { tabsOf, type SavedViewState, type RunPosition } from "./link-state.ts";
@@ -71,11 +71,11 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
   setBookmarks(position.marks ?? []);
   // Simulating up to the position can take seconds, so show the target time meanwhile.
   if (runNow().computedUs < timeUs) resetPlayhead(timeUs);
-  await waitUntilSimulated(
-    seenUs,
-    selection.kind === "event" ? Math.max(event, selection.event) : event,
-    isCanceled,
-  );
+  const lastEvent = selection.kind === "event" ? Math.max(event, selection.event) : event;
+  await waitForRun(({ data, computedUs, done, budget, phase }) => {
+    if (isCanceled() || data === undefined || phase === "bug") return true;
+    return done || budget !== undefined || (computedUs >= seenUs && data.columns.length > lastEvent);
+  });
   const { data, info } = runNow();
   if (isCanceled() || data === undefined || info === undefined) return;
   if (seenUs > timeUs) seek(seenUs);
@@ -96,21 +96,13 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
  * Waits until the run has been checked, and then seeks to the first violation, or else to the last role change or
  * fault. Does nothing if the user has already moved the playhead.
  */
-export function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
-  return new Promise((resolve) => {
-    const trySeek = (): void => {
-      const { data, report, budget, phase } = runNow();
-      const isOver = report !== undefined || budget !== undefined || phase === "bug";
-      if (!isOver && !isCanceled()) return;
-      unsubscribe();
-      const isUntouched = !isCanceled() && playheadNow().event < 0;
-      const event = data === undefined ? -1 : mostRelevantEvent(data, report);
-      if (isUntouched && event >= 0) goToEvent(event);
-      resolve();
-    };
-    const unsubscribe = useRun.subscribe(trySeek);
-    trySeek();
-  });
+export async function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
+  await waitForRun(
+    ({ report, budget, phase }) => (report ?? budget) !== undefined || phase === "bug" || isCanceled(),
+  );
+  const { data, report } = runNow();
+  const event = data === undefined ? -1 : mostRelevantEvent(data, report);
+  if (!isCanceled() && playheadNow().event < 0 && event >= 0) goToEvent(event);
 }
 
 /** Warns if the locally computed state differs from the state that the link was created from. */
@@ -128,34 +120,22 @@ async function compareState(expected: string, isCanceled: () => boolean): Promis
 export function compareFingerprint(expected: string | undefined): void {
   const branch = runNow().info?.branch;
   if (expected === undefined) return;
-  const compare = (): void => {
-    const { info, fingerprint } = runNow();
-    if (info?.branch !== branch) unsubscribe();
-    else if (fingerprint !== undefined) {
-      unsubscribe();
-      if (fingerprint !== expected)
-        notify({
-          subject: "result",
-          text: `This run differs from the one that was shared: found ${fingerprint}, expected ${expected}.`,
-        });
-    }
-  };
-  const unsubscribe = useRun.subscribe(compare);
-  compare();
+  void waitForRun(({ info, fingerprint }) => info?.branch !== branch || fingerprint !== undefined).then(
+    ({ info, fingerprint }) => {
+      const text = `This run differs from the one that was shared: found ${fingerprint}, expected ${expected}.`;
+      if (info?.branch === branch && fingerprint !== expected) notify({ subject: "result", text });
+    },
+  );
 }
 
-function waitUntilSimulated(timeUs: number, event: number, isCanceled: () => boolean): Promise<void> {
+/** Resolves to the first state of the run that meets a condition. */
+function waitForRun(isMet: (run: RunState) => boolean): Promise<RunState> {
   return new Promise((resolve) => {
-    const isReached = (): boolean => {
-      const { data, computedUs, done, budget, phase } = runNow();
-      if (isCanceled() || data === undefined || phase === "bug") return true;
-      return done || budget !== undefined || (computedUs >= timeUs && data.columns.length > event);
-    };
-    if (isReached()) return resolve();
-    const unsubscribe = useRun.subscribe(() => {
-      if (!isReached()) return;
+    if (isMet(runNow())) return resolve(runNow());
+    const unsubscribe = useRun.subscribe((run) => {
+      if (!isMet(run)) return;
       unsubscribe();
-      resolve();
+      resolve(run);
     });
   });
 }

@@ -22,6 +22,9 @@ export const useTheme = create<ThemeState>(() => {
   return resolve(theme === "light" || theme === "dark" ? theme : "system", isProjector);
 });
 
+/** Returns the font size of labels in drawings (`--text-xs`), in pixels. */
+export const useTextSize = (): number => useTheme((state) => (state.isProjector ? 20 : 12));
+
 export const prefersReducedMotion = (): boolean => reducedMotion.matches;
 
 /**

@@ -20,6 +20,7 @@ import { formatValue } from "./kit/labels.ts";
 import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
 import { useTraceCharts, type Chart } from "./trace-charts.ts";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
+import { Select } from "../../shared/components/controls.tsx";
 import "./charts.css";
 
 const DEFAULT_CHARTS = 3;
@@ -66,18 +67,12 @@ function RunCharts({ run }: { readonly run: RunSoFar }): ReactNode {
     <div className={isExpanded ? "charts expanded" : "charts"}>
       <div className="charts-tools">
         {systems.length > 0 && (
-          <select
+          <Select
             aria-label="System to chart"
             value={selected?.name ?? ""}
-            onChange={({ currentTarget: { value: name } }) =>
-              select(name === "" ? { kind: "none" } : { kind: "group", name })
-            }
-          >
-            <option value="">All clients</option>
-            {systems.map(({ name }) => (
-              <option key={name}>{name}</option>
-            ))}
-          </select>
+            options={[["", "All clients"], ...systems.map(({ name }) => name)]}
+            onChange={(name) => select(name === "" ? { kind: "none" } : { kind: "group", name })}
+          />
         )}
         {isExpanded && (
           <button type="button" className="small" aria-pressed={isTable} onClick={() => setTable(!isTable)}>

@@ -9,6 +9,7 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 import { defaultComparisonScenario } from "./default-comparison.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
+import { Select } from "../../shared/components/controls.tsx";
 import "./compare.css";
 
 /**
@@ -74,28 +75,19 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         option(
           "branch",
           "a branch",
-          <select
+          <Select
             aria-label="Branch"
             value={branch}
-            onChange={(event) => setBranch(Number(event.currentTarget.value))}
-          >
-            {others.map(({ id, name }) => (
-              <option key={id} value={id}>
-                {name}
-              </option>
-            ))}
-          </select>,
+            options={others.map(({ id, name }) => [id, name])}
+            onChange={(id) => setBranch(Number(id))}
+          />,
         )}
       {option(
         "scenario",
         "another scenario",
-        <select
-          aria-label="Scenario"
-          value={scenario}
-          onChange={(event) => setScenario(event.currentTarget.value)}
-        >
+        <Select aria-label="Scenario" value={scenario} onChange={setScenario}>
           <ScenarioOptions without={open} />
-        </select>,
+        </Select>,
       )}
       {option(
         "seed",
@@ -112,21 +104,15 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
           "parameter",
           "another value of",
           <>
-            <select
+            <Select
               aria-label="Parameter"
               value={path}
-              onChange={(event) => {
-                const next = event.currentTarget.value;
+              options={info.params.map((other) => [other.path, other.name])}
+              onChange={(next) => {
                 setPath(next);
                 setValue(info.params.find((other) => other.path === next)?.value ?? "");
               }}
-            >
-              {info.params.map((other) => (
-                <option key={other.path} value={other.path}>
-                  {other.name}
-                </option>
-              ))}
-            </select>
+            />
             <input
               type="text"
               aria-label="Value"

@@ -20,6 +20,7 @@ import {
   subjectOf,
   useMitigations,
 } from "./mitigation-store.ts";
+import { Select, Checkbox } from "../../shared/components/controls.tsx";
 
 /** The number of best mitigations that the charts show at first, and the most that they can tell apart. */
 const [DEFAULT_LINES, MAX_LINES] = [3, 7];
@@ -109,11 +110,7 @@ function Seeds({ info }: { readonly info: RunInfo }): ReactNode {
   return (
     <label>
       Seeds{" "}
-      <select value={seeds} onChange={(event) => startMitigations(info, Number(event.currentTarget.value))}>
-        {SEED_CHOICES.map((count) => (
-          <option key={count}>{count}</option>
-        ))}
-      </select>
+      <Select value={seeds} options={SEED_CHOICES} onChange={(n) => startMitigations(info, Number(n))} />
     </label>
   );
 }
@@ -152,19 +149,17 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
           return (
             <tr key={name}>
               <th scope="row">
-                <label>
-                  <input
-                    type="checkbox"
-                    aria-label={`Show ${name} in the charts`}
-                    checked={line >= 0}
-                    disabled={outcome === baseline}
-                    onChange={() => onToggle(name)}
-                  />
+                <Checkbox
+                  aria-label={`Show ${name} in the charts`}
+                  checked={line >= 0}
+                  disabled={outcome === baseline}
+                  onChange={() => onToggle(name)}
+                >
                   <svg width="26" height="8" aria-hidden="true">
                     {line >= 0 && <path className={lineClass(lineStyleOf({}, line))} d="M1 4h24" />}
                   </svg>
                   {name}
-                </label>
+                </Checkbox>
               </th>
               <td className="second">{change}</td>
               {hasFault && (

@@ -19,6 +19,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";
+import { Select } from "../../shared/components/controls.tsx";
 import "./fault-menu.css";
 
 /** Context menu for a node, link, message or fault plan marker. */
@@ -249,13 +250,7 @@ function Field({ id, field, value, onChange }: FieldProps): ReactNode {
           onChange={(event) => onChange(event.currentTarget.value)}
         />
       ) : (
-        <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
-          {choices.map(([choice, choiceLabel]) => (
-            <option key={choice} value={choice}>
-              {choiceLabel}
-            </option>
-          ))}
-        </select>
+        <Select {...{ id, value, onChange }} options={choices} />
       )}
       {hint !== undefined && (
         <span id={`${id} hint`} className="quiet">

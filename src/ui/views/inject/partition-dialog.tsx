@@ -9,6 +9,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
 import { endPartition } from "./partition-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
+import { Checkbox } from "../../shared/components/controls.tsx";
 import "../../shared/components/dialog.css";
 import "./partition.css";
 
@@ -44,10 +45,9 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const setSide = (nodes: readonly number[], isFirst: boolean): void =>
     setFirst(new Set(ids.filter((id) => (nodes.includes(id) ? isFirst : first.has(id)))));
   const renderNode = (id: number): ReactNode => (
-    <label key={id}>
-      <input type="checkbox" checked={first.has(id)} onChange={() => setSide([id], !first.has(id))} />
+    <Checkbox key={id} checked={first.has(id)} onChange={() => setSide([id], !first.has(id))}>
       {names[id]}
-    </label>
+    </Checkbox>
   );
   const renderGroup = ({ name, nodes }: NodeGroup): ReactNode => {
     const count = nodes.filter((node) => first.has(node)).length;
@@ -56,15 +56,15 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
     };
     return (
       <div key={name} className="partition-nodes">
-        <label className="partition-group">
-          <input
-            ref={mark}
-            type="checkbox"
-            checked={count === nodes.length}
-            onChange={() => setSide(nodes, count < nodes.length)}
-          />
+        <Checkbox
+          className="partition-group"
+          ref={mark}
+
+          checked={count === nodes.length}
+          onChange={() => setSide(nodes, count < nodes.length)}
+        >
           {name}
-        </label>
+        </Checkbox>
         {nodes.slice(0, MAX_LISTED).map(renderNode)}
       </div>
     );

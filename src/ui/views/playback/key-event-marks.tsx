@@ -5,7 +5,7 @@ import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { useTheme } from "../../shared/theme/theme-store.ts";
+import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
 import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 
@@ -35,7 +35,7 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   const violations = usePlayhead((state) => keyEvents?.rankFrom("violation", state.seenEvent + 1) ?? 0);
   const marks = useBookmarks((state) => state.marks);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
-  const size = useTheme((state) => state.isProjector) ? 20 : 12;
+  const size = useTextSize();
   if (keyEvents === undefined) return null;
   const groups = [
     ...groupKeyEvents(keyEvents, "leader", leaders, x),

@@ -15,6 +15,7 @@ import { formatClock, formatInteger } from "../../shared/format/time.ts";
 import { handlePageKeys } from "./keys.ts";
 import { stepKeyEventAndAnnounce, toggleReversePlayback } from "./play-actions.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
+import { Checkbox } from "../../shared/components/controls.tsx";
 
 const TITLES: Readonly<Record<KeyEventKind, string>> = {
   leader: "a node becomes leader",
@@ -105,14 +106,14 @@ function Kinds(): ReactNode {
     <fieldset>
       <legend>A key event occurs when</legend>
       {KEY_EVENT_KINDS.map((kind) => (
-        <label key={kind}>
-          <input
-            type="checkbox"
-            checked={chosen.includes(kind)}
-            onChange={(event) => toggle(kind, event.currentTarget.checked)}
-          />
+        <Checkbox
+          key={kind}
+
+          checked={chosen.includes(kind)}
+          onChange={(isOn) => toggle(kind, isOn)}
+        >
           {TITLES[kind]}
-        </label>
+        </Checkbox>
       ))}
     </fieldset>
   );
@@ -124,22 +125,12 @@ function PlaybackBehavior(): ReactNode {
   return (
     <fieldset>
       <legend>While playing</legend>
-      <label>
-        <input
-          type="checkbox"
-          checked={stops}
-          onChange={(event) => setView({ stopsAtKeyEvents: event.currentTarget.checked })}
-        />
+      <Checkbox checked={stops} onChange={(isOn) => setView({ stopsAtKeyEvents: isOn })}>
         stop at each of them
-      </label>
-      <label>
-        <input
-          type="checkbox"
-          checked={isAuto}
-          onChange={(event) => setPace(event.currentTarget.checked ? "auto" : "fixed")}
-        />
+      </Checkbox>
+      <Checkbox checked={isAuto} onChange={(isOn) => setPace(isOn ? "auto" : "fixed")}>
         slow down at role changes and failures
-      </label>
+      </Checkbox>
     </fieldset>
   );
 }

@@ -8,7 +8,7 @@ import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { useTheme } from "../../shared/theme/theme-store.ts";
+import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { faultLabels, type FaultLabels } from "./fault-labels.ts";
 import { faultMarks, thinMarks, type FaultMark } from "./fault-mark-list.ts";
 import { FaultMarks } from "./fault-marks.tsx";
@@ -40,7 +40,7 @@ export function Timeline({ compact }: { readonly compact: boolean }): ReactNode 
   const box = useRef<HTMLDivElement>(null);
   const { width } = useSize(box);
   const isPhone = useIsPhone();
-  const textSize = useTheme((state) => (state.isProjector ? 20 : 12));
+  const textSize = useTextSize();
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const marks = useFaultMarks(untilUs);
   const branches = useBranchRows();

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { describeTopic, groupByTopic, shownEntries, type GalleryEntry } from "./entries.ts";
+import { Select } from "../../shared/components/controls.tsx";
 
 interface OptionsProps {
   readonly without?: string | undefined;
@@ -32,13 +33,9 @@ interface ChooserProps {
 /** A list that opens a tool for the chosen entry. */
 export function ScenarioChooser({ tool, prompt, onChoose, children }: ChooserProps): ReactNode {
   return (
-    <select
-      aria-label={`${tool}: ${prompt}`}
-      value=""
-      onChange={(event) => onChoose(event.currentTarget.value)}
-    >
+    <Select aria-label={`${tool}: ${prompt}`} value="" onChange={onChoose}>
       <option value="">{prompt}…</option>
       {children}
-    </select>
+    </Select>
   );
 }

@@ -1,10 +1,10 @@
 import type { ReactNode } from "react";
 import { countLeading } from "../../../base/index.ts";
 import type { Firing } from "../../../metrics/index.ts";
-import { pause, seek } from "../../run/state/player.ts";
+import { pauseAt } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { useTheme } from "../../shared/theme/theme-store.ts";
+import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 import { formatAlertLabel } from "./data/load-labels.ts";
 import { loadOf } from "../../../session/index.ts";
@@ -32,7 +32,7 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
   const count = usePlayhead(({ seenUs }) =>
     countLeading(firings.length, (index) => firings[index]!.fromUs <= seenUs),
   );
-  const size = useTheme((state) => state.isProjector) ? 20 : 12;
+  const size = useTextSize();
   const widthOf = (firing: Firing): number => textWidth(formatAlertLabel(firing), size);
   const labels = placeLabels(
     firings.slice(0, count),
@@ -45,12 +45,7 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
     <g
       key={uniqueKey(`${item.alert.name} ${item.fromUs}`)}
       className="key-event-mark"
-      onPointerDown={() =>
-        onPress(() => {
-          pause();
-          seek(item.fromUs);
-        })
-      }
+      onPointerDown={() => onPress(() => pauseAt(item.fromUs))}
     >
       <title>{formatAlertLabel(item)}</title>
       <circle cx={x(item.fromUs)} cy={rows.line} r="9" fill="transparent" />

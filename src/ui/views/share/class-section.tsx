@@ -13,6 +13,7 @@ import { onlyShownBranch } from "./shown-branch.ts";
 import { toAbsoluteUrl } from "./use-shared.ts";
 import { setShareOpen } from "./share-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
+import { Checkbox } from "../../shared/components/controls.tsx";
 
 /** Student permissions, as pairs of URL keyword and label. */
 const PERMISSIONS = [
@@ -53,35 +54,29 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       <fieldset>
         <legend>Students may</legend>
         {PERMISSIONS.map(([permission, words]) => (
-          <label key={permission}>
-            <input
-              type="checkbox"
-              checked={!hidden.includes(permission)}
-              onChange={({ currentTarget }) =>
-                setHidden(
-                  PERMISSIONS.map(([one]) => one).filter((one) =>
-                    one === permission ? !currentTarget.checked : hidden.includes(one),
-                  ),
-                )
-              }
-            />
+          <Checkbox
+            key={permission}
+
+            checked={!hidden.includes(permission)}
+            onChange={(isOn) =>
+              setHidden(
+                PERMISSIONS.map(([one]) => one).filter((one) =>
+                  one === permission ? !isOn : hidden.includes(one),
+                ),
+              )
+            }
+          >
             {words}
-          </label>
+          </Checkbox>
         ))}
       </fieldset>
-      <label>
-        <input
-          type="checkbox"
-          checked={startsAtPlayhead}
-          onChange={() => setStartsAtPlayhead(!startsAtPlayhead)}
-        />
+      <Checkbox checked={startsAtPlayhead} onChange={setStartsAtPlayhead}>
         Start at this time, {formatSeconds(state.position.timeUs)} s
-      </label>
+      </Checkbox>
       {state.run.branches.length > 0 && (
-        <label>
-          <input type="checkbox" checked={hasBranches} onChange={() => setHasBranches(!hasBranches)} />
+        <Checkbox checked={hasBranches} onChange={setHasBranches}>
           Include the other branches
-        </label>
+        </Checkbox>
       )}
       <label className="class-code">
         Class code{" "}

@@ -12,6 +12,7 @@ import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { historyEntryState, isFile } from "../../shared/navigation/url.ts";
 import { listStoredRuns, storeNamedRun, unusedRunName } from "../../run/saved-runs/stored-runs.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
+import { Checkbox } from "../../shared/components/controls.tsx";
 import "./share-dialog.css";
 
 /** Dialog for sharing, saving, and exporting the run. */
@@ -140,14 +141,9 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
             </CopyButton>
           </p>
           <p className="share-actions actions">
-            <label>
-              <input
-                type="checkbox"
-                checked={startsAtPlayhead}
-                onChange={(event) => setStartsAtPlayhead(event.currentTarget.checked)}
-              />
+            <Checkbox checked={startsAtPlayhead} onChange={setStartsAtPlayhead}>
               Open at this time, {formatSeconds(position.timeUs)} s
-            </label>
+            </Checkbox>
             <span className="quiet">
               {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}
             </span>

@@ -22,7 +22,7 @@ import {
 import type { PageCommands, SearchItem } from "../../../views/search/search-store.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
 import { VIEWS } from "../run-tab.tsx";
-import { faultItems, positionItems, runItems } from "./run-items.ts";
+import { faultItems, positionItems, runItems, createItem } from "./run-items.ts";
 import type { RunInfo } from "../../../../session/index.ts";
 import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
 import { chooseFiles } from "../../../views/file-import/opened-file.ts";
@@ -90,13 +90,7 @@ export function commandItems(isPhone: boolean): SearchItem[] {
     ["Projector mode on or off", toggleProjector],
     ["Keyboard shortcuts", () => setView({ isHelpOpen: true }), "?"],
   ];
-  return lines.map(([title, run, keys]) => ({
-    id: `command ${title}`,
-    kind: "command",
-    title,
-    run,
-    ...(keys === undefined ? {} : { detail: keys }),
-  }));
+  return lines.map(([title, run, keys = ""]) => createItem("command", title, keys, run));
 }
 
 /** Returns items that open files, copy links and commands, download the run, and change the seed. */
@@ -109,13 +103,7 @@ export function shareItems(): SearchItem[] {
       ? []
       : [["Copy fingerprint", fingerprint, () => copy(fingerprint, "fingerprint")] as const]),
   ];
-  return lines.map(([title, detail, run]) => ({
-    id: `run ${title}`,
-    kind: "run",
-    title,
-    detail,
-    run,
-  }));
+  return lines.map((line) => createItem("run", ...line));
 }
 
 function runActions(info: RunInfo): (readonly [title: string, detail: string, run: () => void])[] {
@@ -163,29 +151,14 @@ function branchItems(): SearchItem[] {
   return others.flatMap(({ id, name, divergeUs, parent }) => {
     const from = parent === undefined || divergeUs === Infinity ? "" : `from ${formatSeconds(divergeUs)}`;
     return [
-      {
-        id: `branch show ${id}`,
-        kind: "branch",
-        title: `Show ${name}`,
-        detail: from,
-        run: () => switchBranch(id, name),
-      },
-      {
-        id: `branch compare ${id}`,
-        kind: "branch",
-        title: `Compare with ${name}`,
-        detail: from,
-        run: () => compareWith(id),
-      },
+      createItem("branch", `Show ${name}`, from, () => switchBranch(id, name), `show ${id}`),
+      createItem("branch", `Compare with ${name}`, from, () => compareWith(id), `compare ${id}`),
     ];
   });
 }
 
 function viewItems(): SearchItem[] {
-  return VIEWS.map(({ id, title }) => ({
-    id: `view ${id}`,
-    kind: "view",
-    title,
-    run: () => setView({ workspace: "run", tab: id }),
-  }));
+  return VIEWS.map(({ id, title }) =>
+    createItem("view", title, "", () => setView({ workspace: "run", tab: id }), id),
+  );
 }

@@ -14,7 +14,7 @@ import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { formatPhase } from "../../../views/common/role-style.ts";
 import { goToBookmark } from "../../../views/bookmarks/bookmark-actions.ts";
 import { useBookmarks } from "../../../run/state/bookmarks-store.ts";
-import { goToEvent, pause, seek } from "../../../run/state/player.ts";
+import { goToEvent, pauseAt } from "../../../run/state/player.ts";
 import { playheadNow } from "../../../run/state/playhead-store.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
@@ -55,12 +55,7 @@ export function positionItems(search: string): SearchItem[] {
   }
   if (position.timeUs > info.untilUs) return [];
   const title = `Go to ${formatSeconds(position.timeUs, 6)} s`;
-  return [
-    createItem("time", title, "", () => {
-      pause();
-      seek(position.timeUs);
-    }),
-  ];
+  return [createItem("time", title, "", () => pauseAt(position.timeUs))];
 }
 
 /** Returns items for the nodes, links, bookmarks, key events, and operations in the part of the run played so far. */
@@ -138,7 +133,14 @@ function operationItems(all: readonly Operation[], seenEvent: number): SearchIte
     });
 }
 
-function createItem(kind: string, title: string, detail: string, run: () => void, at?: number): SearchItem {
+/** @param at - Tells items with the same title apart. */
+export function createItem(
+  kind: string,
+  title: string,
+  detail: string,
+  run: () => void,
+  at?: number | string,
+): SearchItem {
   return { id: `${kind} ${at ?? title}`, kind, title, detail, run };
 }
 
@@ -179,13 +181,10 @@ export function faultItems(): SearchItem[] {
   ];
   // Deduplicate by label, since many menus offer to heal the network.
   const byTitle = new Map(choices.map((choice) => [fullFaultLabel(choice), choice]));
-  return Array.from(byTitle, ([title, choice]) => ({
-    id: `fault ${title}`,
-    kind: "fault",
-    title,
-    run: () => {
+  return Array.from(byTitle, ([title, choice]) =>
+    createItem("fault", title, "", () => {
       centerFaultMenu();
       chooseFault(choice);
-    },
-  }));
+    }),
+  );
 }

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import type { SampleMethod } from "../../../../experiments/index.ts";
 import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "../form/parse-plan.ts";
+import { Select } from "../../../shared/components/controls.tsx";
 
 interface Props {
   readonly sample: string | undefined;
@@ -21,21 +22,16 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
     <>
       <label className="sweep-field">
         Combinations
-        <select
+        <Select
           value={plan?.method ?? ""}
-          onChange={(event) => {
-            const method = event.currentTarget.value as SampleMethod | "";
+          options={Object.entries(SAMPLE_METHOD_LABELS).map(([name, label]) => [name, `a sample: ${label}`])}
+          onChange={(name) => {
             const points = plan?.points || DEFAULT_SAMPLE_PLAN.points;
-            onChange(method === "" ? undefined : formatSamplePlan({ method, points }));
+            onChange(name === "" ? undefined : formatSamplePlan({ method: name as SampleMethod, points }));
           }}
         >
           <option value="">all of them</option>
-          {Object.entries(SAMPLE_METHOD_LABELS).map(([method, label]) => (
-            <option key={method} value={method}>
-              a sample: {label}
-            </option>
-          ))}
-        </select>
+        </Select>
       </label>
       {plan !== undefined && (
         <label className="sweep-seeds">

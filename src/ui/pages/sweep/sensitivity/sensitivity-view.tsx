@@ -27,6 +27,7 @@ import { useExperiment } from "../../../run/worker-pool/use-experiment.ts";
 import { commandLine } from "../../../views/experiments/command-line.ts";
 import { Command, SettingList, Warnings } from "../../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
+import { Select } from "../../../shared/components/controls.tsx";
 
 interface SensitivityViewProps {
   readonly document: SweepScenario;
@@ -98,11 +99,7 @@ export function SensitivityView({ document, urlParams, onVary, onChange }: Sensi
           <>
             <p className="sweep-choice actions">
               <label htmlFor={id}>What changes</label>
-              <select id={id} value={metric} onChange={(event) => setShown(event.currentTarget.value)}>
-                {names.map((name) => (
-                  <option key={name}>{name}</option>
-                ))}
-              </select>
+              <Select id={id} value={metric} options={names} onChange={setShown} />
             </p>
             <Effects {...{ factors, result, metric, units }} />
             <p className="actions">

@@ -1,7 +1,8 @@
+import { DownloadIcon } from "lucide-react";
 import { useRef, type MouseEvent, type ReactNode } from "react";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { Popover } from "../../../shared/components/popover.tsx";
-import { useTheme } from "../../../shared/theme/theme-store.ts";
+import { useTextSize } from "../../../shared/theme/theme-store.ts";
 import { downloadCsv, downloadSvg, type Rows } from "./download.ts";
 import "./kit.css";
 
@@ -55,7 +56,7 @@ export function ChartFrame(props: Props): ReactNode {
           {Boolean(note) && <span className="plot-note">{note}</span>}
         </span>
         <Popover
-          trigger={DOWNLOAD_ICON}
+          trigger={<DownloadIcon />}
           triggerLabel={`Download ${title}`}
           triggerClass="small"
           label="Download"
@@ -97,17 +98,6 @@ export function ChartFrame(props: Props): ReactNode {
       </div>
     </figure>
   );
-}
-
-const DOWNLOAD_ICON = (
-  <svg viewBox="0 0 16 16" fill="none" stroke="currentColor" strokeWidth="1.25" aria-hidden="true">
-    <path d="M8 2.5v8M4.75 7.5 8 10.75l3.25-3.25M3 13.5h10" />
-  </svg>
-);
-
-/** Returns the font size of chart labels (`--text-xs`), in pixels. */
-function useTextSize(): number {
-  return useTheme((state) => (state.isProjector ? 20 : 12));
 }
 
 /** Returns the position of a pointer event within the drawing. */

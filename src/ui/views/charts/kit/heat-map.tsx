@@ -141,7 +141,10 @@ function Drawing(props: Props & { readonly surface: Surface }): ReactNode {
           <g
             key={String(at)}
             data-cell={String(at)}
-            className={value === undefined ? "heat-none" : `heat-${scale.stepOf(value)}`}
+            className={
+              value === undefined ? "heat-none" : scale.stepOf(value) < HEAT_STEPS / 2 ? "heat-dark" : ""
+            }
+            fill={value === undefined ? undefined : `var(--q-${scale.stepOf(value)})`}
             // SVG has no button element.
             // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
             role="button"
@@ -186,7 +189,7 @@ function Legend({ scale: { bounds }, format, right, width, textSize }: LegendPro
         {Array.from({ length: HEAT_STEPS }, (_, at) => (
           <rect
             key={at}
-            className={`heat-${at}`}
+            fill={`var(--q-${at})`}
             x={from + at * step}
             y={0.8 * textSize}
             width={step}

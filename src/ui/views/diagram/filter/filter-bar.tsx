@@ -19,6 +19,7 @@ import { useLaneWindow } from "../lanes.ts";
 import { currentSearch } from "./search.ts";
 import { Glyph } from "../cone-line.tsx";
 import { Popover } from "../../../shared/components/popover.tsx";
+import { Select, Checkbox } from "../../../shared/components/controls.tsx";
 import "./filter-bar.css";
 
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
@@ -121,19 +122,12 @@ function Timestamps(): ReactNode {
   const choices = hasStamps ? OWN : COMPUTED;
   return (
     <>
-      <select
+      <Select
         aria-label="Timestamps"
         value={choices.some(([value]) => value === timestamps) ? timestamps : choices[0]![0]}
-        onChange={(event) =>
-          setFilter({ timestamps: event.currentTarget.value as DiagramFilter["timestamps"] })
-        }
-      >
-        {choices.map(([value, label]) => (
-          <option key={value} value={value}>
-            {label}
-          </option>
-        ))}
-      </select>
+        options={choices}
+        onChange={(kind) => setFilter({ timestamps: kind as DiagramFilter["timestamps"] })}
+      />
       {timestamps === "vector" && <VectorOrder />}
     </>
   );
@@ -150,16 +144,14 @@ function LaneHeights(): ReactNode {
   const isMany = useRun((state) => (state.info?.nodes.length ?? 0) > MANY_NODES);
   if (!isMany) return null;
   return (
-    <select
+    <Select
       aria-label="Lanes"
       value={isTall ? "named" : "all"}
-      onChange={(event) =>
-        useLaneWindow.setState({ isTall: event.currentTarget.value === "named", fromPx: undefined })
-      }
+      onChange={(value) => useLaneWindow.setState({ isTall: value === "named", fromPx: undefined })}
     >
       <option value="all">fit all lanes</option>
       <option value="named">label every lane</option>
-    </select>
+    </Select>
   );
 }
 
@@ -183,15 +175,16 @@ function MessageFilter(): ReactNode {
   return (
     <Menu label="Messages" hidden={hidden} onShowAll={() => setFilter({ hiddenTags: [] })}>
       {messages.map((tag) => (
-        <label key={tag.name} className="filter-row">
-          <input
-            type="checkbox"
-            checked={!hiddenTags.includes(tag.name)}
-            onChange={() => setFilter({ hiddenTags: toggleName(hiddenTags, tag.name) })}
-          />
+        <Checkbox
+          key={tag.name}
+          className="filter-row"
+
+          checked={!hiddenTags.includes(tag.name)}
+          onChange={() => setFilter({ hiddenTags: toggleName(hiddenTags, tag.name) })}
+        >
           <Glyph tag={tag} />
           {tag.name}
-        </label>
+        </Checkbox>
       ))}
     </Menu>
   );
@@ -207,24 +200,22 @@ function NodeFilter(): ReactNode {
     <Menu label="Nodes" hidden={hidden} onShowAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
       {nodes.map(({ name }) => (
         <div key={name} className="filter-row">
-          <label>
-            <input
-              type="checkbox"
-              checked={!hiddenNodes.includes(name)}
-              onChange={() => setFilter({ hiddenNodes: toggleName(hiddenNodes, name) })}
-            />
+          <Checkbox
+            checked={!hiddenNodes.includes(name)}
+            onChange={() => setFilter({ hiddenNodes: toggleName(hiddenNodes, name) })}
+          >
             {name}
-          </label>
-          <label className="second">
-            <input
-              type="checkbox"
-              aria-label={`${name} thin`}
-              disabled={hiddenNodes.includes(name)}
-              checked={thinNodes.includes(name)}
-              onChange={() => setFilter({ thinNodes: toggleName(thinNodes, name) })}
-            />
+          </Checkbox>
+          <Checkbox
+            className="second"
+
+            aria-label={`${name} thin`}
+            disabled={hiddenNodes.includes(name)}
+            checked={thinNodes.includes(name)}
+            onChange={() => setFilter({ thinNodes: toggleName(thinNodes, name) })}
+          >
             thin
-          </label>
+          </Checkbox>
         </div>
       ))}
     </Menu>

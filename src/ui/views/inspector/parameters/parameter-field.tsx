@@ -7,6 +7,7 @@ import { useIsHidden } from "../../../run/state/view-store.ts";
 import { listChoices } from "./parameter-choices.ts";
 import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
 import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
+import { Select } from "../../../shared/components/controls.tsx";
 
 /** An adjustable value: a declared parameter or any other scenario setting. */
 export interface Setting {
@@ -97,18 +98,12 @@ function Control(props: ControlProps): ReactNode {
       <label htmlFor={id} title={description}>
         {label}
       </label>
-      <select
-        disabled={disabled}
-        id={id}
+      <Select
+        {...{ id, disabled }}
         value={setting.value}
-        onChange={(event) => commit(event.currentTarget.value)}
-      >
-        {listChoices(choices, setting.value).map(({ value, text }) => (
-          <option key={value} value={value}>
-            {text}
-          </option>
-        ))}
-      </select>
+        options={listChoices(choices, setting.value).map(({ value, text }) => [value, text])}
+        onChange={commit}
+      />
     </>
   );
 }
