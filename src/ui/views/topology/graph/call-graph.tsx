@@ -44,7 +44,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const everyGroup = useMemo(() => callGraphOf(info), [info]);
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const all = useMemo(() => abridgeGroups(everyGroup, selected), [everyGroup, selected]);
-  const { layouts, calls } = useMemo(() => {
+  const layouts = useMemo(() => {
     const groups = all.map((group): GraphGroup => ({
       ...group,
       title:
@@ -67,7 +67,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
     const names = new Set([...groups, ...added].map(({ name }) => name));
     const edges = direct.filter(({ from, to }) => from !== to && names.has(from) && names.has(to));
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
-    return { layouts: graphLayouts([...groups, ...added], distinct), calls: distinct };
+    return graphLayouts([...groups, ...added], distinct);
   }, [info, all, preview, toggled, isFigure, isEditing]);
   const layout = useMemo(() => {
     const found = layouts.fit(width, height, partitions);
