@@ -155,7 +155,7 @@ browserTest("builds a system on a phone", async ({ visit }) => {
     .getByRole("button", { name: /^Clients/ })
     .click();
   await page.locator('.call-group.selected[data-group="robots"]').waitFor();
-  await page.getByLabel("count", { exact: true }).waitFor();
+  await page.getByRole("textbox", { name: "count", exact: true }).waitFor();
   await page.getByLabel("Policy preset").waitFor();
   // Anywhere else, the sticky playback bar may cover a part of a control, which axe reports as too small.
   await page.locator(".run-tab").evaluate((tab) => tab.scrollTo(0, tab.scrollHeight));

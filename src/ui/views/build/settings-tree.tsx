@@ -19,6 +19,8 @@ type Path = readonly (string | number)[];
 
 /** The nested settings that define what a component does. The others are collapsed. */
 const MAIN_KEYS = ["endpoints", "consumerGroups", "mix"];
+/** The panel has other fields for these settings, until they are a map or a list. */
+const ELSEWHERE = ["endpoints", "replicas", "nodes", "count"];
 
 /**
  * Form for the maps and lists in a component's settings, generated from the schema. Some changes are valid only
@@ -46,10 +48,9 @@ export function SettingsTree({
   };
   const change = (key: string, value: unknown): void => apply(withKey(draft.settings, key, value));
   const path = [sectionOf(kind), name];
-  // A service's first endpoint replaces its `calls`, so the panel has its own field for adding one.
   const keys = keysOf(schemasAt(root, path, data)).filter(
     (key) =>
-      (key !== "endpoints" || key in draft.settings) &&
+      (!ELSEWHERE.includes(key) || typeof draft.settings[key] === "object") &&
       (/^(calls|consumer)$/.test(key) || schemasAt(root, [...path, key], data).some(isNested)),
   );
   const present = keys.filter((key) => key in draft.settings);
