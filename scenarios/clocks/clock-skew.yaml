@@ -30,4 +30,4 @@ claims:
   - { description: "The counters ignore the skew, so the clock condition holds.", with: { clock: lamport }, expect: "count(backwards) == 0 and check(clocks/clock-condition) == valid" }
 lesson: ./clock-skew.md
 next: clocks/lamport-and-vector
-view: { selected: n1, figure: { kind: history, title: Timestamps, from: 400ms, to: 700ms } }
+view: { selected: n1, figure: { kind: history, title: Timestamps, from: 400ms, to: 580ms } }

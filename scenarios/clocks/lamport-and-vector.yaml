@@ -16,11 +16,11 @@ params:
   nodes: { path: cluster.nodes, choices: [2, 3, 5, 8], label: nodes }
 checks: [clocks/*]
 predict:
-  question: "n2's latest event has the timestamp 5, and n1's has 11. Which of them happened before the other?"
-  at: 590ms
-  choices: ["n2's event 5", "n1's event 11", "Neither"]
+  question: "n2's latest event has the timestamp 4, and n1's has 8. Which of them happened before the other?"
+  at: 490ms
+  choices: ["n2's event 4", "n1's event 8", "Neither"]
   answer: 3
-  revealAt: 600ms
+  revealAt: 500ms
   explanation: No chain of messages connects the two events.
 claims:
   - { description: "Whatever the physical clocks show, a cause has a smaller timestamp than its effect.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
@@ -29,4 +29,4 @@ claims:
   - { description: "The vectors identify concurrent events and put none of them in order.", with: { clock: vector }, expect: "count(concurrent) > 0 and count(ordered) == 0" }
 lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock
-view: { selected: n1, figure: { kind: history, title: Timestamps, from: 400ms, to: 700ms } }
+view: { selected: n1, figure: { kind: history, title: Timestamps, from: 400ms, to: 580ms } }

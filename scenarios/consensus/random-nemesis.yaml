@@ -41,4 +41,4 @@ claims:
   - { description: "Seven reads return outdated values, and the checker rejects the history.", with: { reads: local }, expect: "metric(stale-reads) == 7 and check(linearizable) == invalid" }
 lesson: ./random-nemesis.md
 next: replication/what-is-a-replica
-view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }
+view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors], to: 55s } }

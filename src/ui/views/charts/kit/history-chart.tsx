@@ -118,11 +118,12 @@ function Drawing({
           const size = Math.max(x(bar.toUs) - x(bar.fromUs), (bars.length > 12 ? 0.4 : 0.9) * textSize);
           return { at: (x(bar.fromUs) + x(bar.toUs)) / 2, size };
         });
-        const wishes = bars.map(({ label, kind }, index) => ({
-          at: boxes[index]!.at,
-          size: textWidth(label, textSize) + 0.75 * textSize,
-          isImportant: kind === "violation" || kind === "leader",
-        }));
+        const wishes = bars.map(({ label, kind }, index) => {
+          const size = textWidth(label, textSize) + 0.75 * textSize;
+          // Arrows reach a bar from above or below, so its label moves to the right of them.
+          const at = boxes[index]!.at + (messages.length > 0 ? size / 2 : 0);
+          return { at, size, isImportant: kind === "violation" || kind === "leader" };
+        });
         const places = placeBarLabels(wishes, hasTwoRows ? 2 : 1, left - textSize / 2, width);
         return (
           <g key={name} className="history-lane">
@@ -133,7 +134,8 @@ function Drawing({
             {bars.map((bar, index) => {
               const [{ at, size }, place] = [boxes[index]!, places[index]];
               const side = place?.row === 1 ? 1 : -1;
-              const isDisplaced = place !== undefined && Math.abs(place.at - at) > size / 2 + textSize;
+              const isDisplaced =
+                place !== undefined && Math.abs(place.at - wishes[index]!.at) > size / 2 + textSize;
               return (
                 <g
                   // Bars can coincide, and are only ever appended.
