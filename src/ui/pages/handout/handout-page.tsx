@@ -154,7 +154,7 @@ function Sheet({ lesson, run, neutralTitle, hasAnswers }: SheetProps): ReactNode
     sources,
   } = splitLesson(lesson.text, predict !== undefined);
   const rest = [watch, explain, tryIt].map(({ headline, text }) =>
-    headline === undefined ? text : `### ${headline}\n\n${text}`,
+    headline === undefined ? text : `## ${headline}\n\n${text}`,
   );
   return (
     <article className="sheet">
