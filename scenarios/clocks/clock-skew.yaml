@@ -17,7 +17,7 @@ params:
 checks: [clocks/*, clocks/clock-condition: invalid]
 predict:
   question: "n2 sends a message to n3 when its own clock shows 530 ms. The message takes 5 ms. What timestamp does n3 give its arrival?"
-  at: 490ms
+  at: 492ms
   choices: ["495 ms", "535 ms", "575 ms"]
   answer: 1
   revealAt: 496ms

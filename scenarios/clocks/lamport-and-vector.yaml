@@ -17,7 +17,7 @@ params:
 checks: [clocks/*]
 predict:
   question: "n2's latest event has the timestamp 4, and n1's has 8. Which of them happened before the other?"
-  at: 490ms
+  at: 492ms
   choices: ["n2's event 4", "n1's event 8", "Neither"]
   answer: 3
   revealAt: 500ms
