@@ -4,6 +4,7 @@ import { clone, parseDuration } from "../base/index.ts";
 import type { SweepSource } from "../experiments/index.ts";
 import {
   createRun,
+  isDeclaredVariant,
   singleRunRecording,
   untriggeredSettings,
   warningsOf,
@@ -220,7 +221,8 @@ function evaluate(
 ): SimulationResult {
   const { scenario, cluster } = run;
   const warnings = warningsOf(scenario);
-  const result = run.result({ countsDiscarded: true, diagnoses: true, ...paused });
+  const isVariant = isDeclaredVariant(scenario);
+  const result = run.result({ countsDiscarded: true, diagnoses: true, isVariant, ...paused });
   const untriggered = outcome === "done" ? untriggeredSettings(scenario, cluster, warnings) : [];
   return { ...result, warnings, untriggered };
 }

@@ -3,7 +3,7 @@ export { appendFault, moveFault, setFaultDisabled, removeFault, replaceFault } f
 export { type CheckResult, historyModelOf, isSelfCheck } from "./evaluate/checks.ts";
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
 export { describeChecks } from "./schema/describe-checks.ts";
-export { hasOtherSettings, toSettingTexts } from "./claims/validate-claims.ts";
+export { hasOtherSettings, isDeclaredVariant, toSettingTexts } from "./claims/validate-claims.ts";
 export type { ClaimResult } from "./claims/claim.ts";
 export { columnsOf, type Column } from "./run/columns.ts";
 export { compile, hasInstantFsync } from "./compile/compile.ts";

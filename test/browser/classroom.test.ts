@@ -21,7 +21,7 @@ import {
   openInspector,
 } from "./run-page-steps.ts";
 
-const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
+const QUESTION = "#/lesson/replication/what-is-a-replica?class=7b&hide=changes+details";
 
 browserTest(
   "a class sees only what the teacher allowed, and its answers are collected without a server",
@@ -31,13 +31,13 @@ browserTest(
     await page.getByText("Prepared for a class").waitFor();
     expect(await page.getByRole("complementary", { name: "Inspector" }).isVisible()).toBe(false);
     expect(await page.getByRole("button", { name: "Inject" }).isVisible()).toBe(false);
-    await answerQuestion(page, "Milk", "n1 is fast");
+    await answerQuestion(page, "1, the old value", "n1 is fast");
     await page.getByRole("button", { name: "Show all" }).click();
     await openTab(page, "Run");
     await page.getByRole("complementary", { name: "Inspector" }).waitFor();
 
     await page.evaluate(() => (location.hash = "#/answers"));
-    await page.getByText("because n1 is fast").waitFor();
+    await page.getByText("Because n1 is fast").waitFor();
     expect(await page.getByRole("textbox", { name: "Class" }).inputValue()).toBe("7b");
     await page.getByRole("textbox", { name: "Your name" }).fill("Kim");
     await page.getByRole("img", { name: /submits your answers/ }).waitFor();
@@ -134,17 +134,14 @@ browserTest("a teacher selects what a class may do and gets a link", async ({ vi
 browserTest(
   "renders a lesson as a handout, and histories as an exam with an answer key",
   async ({ visit }) => {
-    const { page, problems } = await visit("#/handout/consistency/lww-clock-skew");
-    await page.getByText("Nothing until n1's clock is corrected").waitFor();
-    await page.getByText("Three replicas store a shopping cart").waitFor();
-    const explanation = page.getByText("The rule compares timestamps");
-    expect(await explanation.count()).toBe(0);
-    const text = readFileSync("scenarios/consistency/lww-clock-skew.yaml", "utf8");
-    const summary = page.getByText(/^summary: "?(.{40})/m.exec(text)![1]!);
-    expect(await summary.count()).toBe(0);
+    const name = "replication/what-is-a-replica";
+    const { page, problems } = await visit(`#/handout/${name}`);
+    await page.getByText("1, the old value").waitFor();
+    const summary = /^summary: "?(.{40})/m.exec(readFileSync(`scenarios/${name}.yaml`, "utf8"))![1]!;
+    const headline = /^## Explain.*?: (.+)/m.exec(readFileSync(`scenarios/${name}.md`, "utf8"))![1]!;
+    for (const answer of [summary, headline]) expect(await page.getByText(answer).count()).toBe(0);
     await page.getByRole("checkbox", { name: "With answers" }).check();
-    await summary.first().waitFor();
-    await explanation.waitFor();
+    for (const answer of [summary, headline]) await page.getByText(answer).first().waitFor();
     await page.locator(".sheet .plot svg text").first().waitFor();
     await selectFromMenu(page, "Dark theme");
     const themes = await page.evaluate(() =>

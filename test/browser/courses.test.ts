@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
 import { goToStep } from "./lesson-steps.ts";
-import { escape, waitForRun, predict } from "./run-page-steps.ts";
+import { escape, waitForRun } from "./run-page-steps.ts";
 
 browserTest("a course leads from lesson to lesson and remembers which ones were read", async ({ visit }) => {
   const { page, problems } = await visit("#/courses");
@@ -29,20 +29,11 @@ browserTest("a course leads from lesson to lesson and remembers which ones were 
 });
 
 browserTest("clicking a term in a lesson shows its definition and an example run", async ({ visit }) => {
-  const { page, problems } = await visit("#/lesson/replication/quorum-overlap");
+  const { page, problems } = await visit("#/lesson/pairs/cap?step=watch");
   await waitForRun(page);
-  await predict(page);
-  await page
-    .getByRole("button", { name: /^majority/i })
-    .or(page.getByRole("button", { name: /^quorums?$/i }))
-    .first()
-    .click();
+  await page.getByRole("button", { name: "quorum", exact: true }).click();
   const definition = page.getByRole("dialog", { name: "Definition" });
-  await definition
-    .getByRole("link", { name: "Quorum overlap" })
-    .or(definition.getByRole("link"))
-    .first()
-    .waitFor();
+  await definition.getByRole("link").first().waitFor();
   await definition.getByText("See it in").waitFor();
   expect(await axeFindings(definition)).toEqual([]);
   await escape(page);

@@ -1,7 +1,16 @@
 import { expect } from "vitest";
 import type { Locator, Page } from "playwright-core";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { waitForFingerprint, waitForRun, openFaults, scrubTo, until, openYaml } from "./run-page-steps.ts";
+import { waitForUrlState } from "./scenario-url.ts";
+import {
+  waitForFingerprint,
+  waitForRun,
+  openFaults,
+  scrubTo,
+  until,
+  openTab,
+  openYaml,
+} from "./run-page-steps.ts";
 
 const address = "#/exercise/database-1";
 
@@ -12,7 +21,7 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit(address, { viewport: { width: 390, height: 844 } });
     await panelOf(page).getByText("No check is violated").waitFor();
-    await page.getByRole("tab", { name: "Space-time" }).click();
+    await openTab(page, "Run");
     await losePower(page);
     await page.getByRole("button", { name: "Identify the bug" }).click();
     await panelOf(page).getByText("Which rule does the code break?").waitFor();
@@ -32,21 +41,24 @@ browserTest(
     await page.getByText("so it is hidden until you find it").waitFor();
     expect(await page.locator("body").textContent()).not.toMatch(/ack-before-sync|Known bad/);
 
+    await openTab(page, "Lesson");
     await losePower(page);
     await panel.getByText("This run violates strict-serializable").waitFor();
     await panel.getByLabel("A commit is acknowledged before it is on disk.").check();
     await panel.getByRole("button", { name: "Answer" }).click();
-    await panel.getByRole("heading", { name: "Correct", exact: true }).waitFor();
+    await panel.getByText(/^Correct: /).waitFor();
     expect(await panel.textContent()).toContain("fsync");
     expect(await axeFindings(panel)).toEqual([]);
     await screenshot(page, "find-the-bug");
+    await openYaml(page);
     await page.locator(".cm-content").getByText("ack-before-sync").waitFor();
+    await openTab(page, "Lesson");
+    await waitForUrlState(page, "the tab", ({ position }) =>
+      JSON.stringify(position.view).includes('"workspace":"lesson"'),
+    );
 
     await page.reload();
-    await until(
-      "it stays found",
-      async () => (await panel.getByText("Correct", { exact: true }).count()) > 0,
-    );
+    await until("it stays found", async () => (await panel.getByText(/^Correct: /).count()) > 0);
     await panel.getByRole("link", { name: "All exercises" }).click();
     await page.getByRole("link", { name: "Transactions 1 (found)" }).waitFor();
     expect(await axeFindings(page.locator(".exercises"))).toEqual([]);

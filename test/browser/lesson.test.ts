@@ -16,7 +16,7 @@ browserTest(
   async ({ openPage }) => {
     const { page, problems } = await openPage("#/", STILL);
     await until("two lead", async () => (await page.locator(".node-disc").count()) === 2);
-    await page.locator(".wall-edge").first().waitFor();
+    await page.locator(".wall").first().waitFor();
     expect(await page.getByRole("navigation", { name: "Entrances" }).getByRole("link").count()).toBe(4);
     expect(await page.getByText("never commits").count()).toBe(0);
     expect(await axeFindings(page)).toEqual([]);
@@ -24,6 +24,9 @@ browserTest(
     await page.getByRole("button", { name: "It is discarded, unacknowledged" }).click();
     await page.getByText(/^Correct/).waitFor();
     await page.getByText("never commits").waitFor();
+    await page.locator(".node", { hasText: "n5" }).click();
+    await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
+    await page.locator(".replica.down").waitFor();
     expect(hashOf(page)).toBe("#/");
     await page.getByRole("link", { name: "Start with the basics" }).click();
     await lessonColumn(page).getByText("Lesson 1 of 11").waitFor();
@@ -60,6 +63,13 @@ browserTest(
     await page.reload();
     await waitForStep(page, "Explain");
     await page.getByText("Correct: 2, the latest value").waitFor();
+    // The prediction is not part of the link, but the question is not asked again.
+    for (const step of ["Watch", "Predict"]) {
+      await page.getByRole("button", { name: "Back", exact: true }).click();
+      await waitForStep(page, step);
+    }
+    await page.getByRole("radio", { name: "2, the latest value", checked: true, disabled: true }).waitFor();
+    expect(await page.getByRole("button", { name: "Skip the question" }).count()).toBe(0);
     await goToStep(page, "Try");
     await lessonColumn(page)
       .getByRole("button", { name: /^2\ss$/ })
@@ -97,6 +107,49 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("a teacher projects the CAP pair with text of 20 px", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/teach", STILL);
+  await page.getByRole("combobox", { name: /^Present/ }).selectOption("pairs/cap");
+  await page.getByRole("button", { name: "Share" }).waitFor();
+  for (const step of ["Predict", "Watch"]) {
+    await page.keyboard.press("PageDown");
+    await waitForStep(page, step);
+  }
+  await page.getByText("2 stale reads").waitFor();
+  await page.getByText("Reads x = 1").waitFor();
+  const smallest = (): Promise<number> =>
+    page
+      .locator(".lesson-picture text")
+      .evaluateAll((texts: SVGTextElement[]) =>
+        Math.min(
+          ...texts.map((text) => Number.parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM()!.a),
+        ),
+      );
+  await until("no text is smaller than 20 px", async () => (await smallest()) > 19.9);
+  expect(await axeFindings(page)).toEqual([]);
+  expect(problems).toEqual([]);
+});
+
+browserTest("a pair shows both histories on a phone", async ({ visit }) => {
+  const { page } = await visit(`${CAP}?step=explain`, { viewport: { width: 390, height: 844 } });
+  await page.locator(".pair-side").getByText("read: timeout").first().waitFor();
+  await page.locator(".pair-side").getByText("read 1: stale").first().waitFor();
+});
+
+browserTest("a setting that fixes the expected violation is reported as a result", async ({ visit }) => {
+  const { page } = await visit("#/lesson/replication/split-brain?step=try&set=fencing=true");
+  const result = page.locator(".run-result");
+  await result.getByText(/^Linearizable/).waitFor();
+  expect(await result.innerText()).not.toMatch(/expected|claim/i);
+});
+
+browserTest("a scenario without a lesson explains which checks it violates", async ({ visit }) => {
+  const { page } = await visit("#/lesson/known-bad/ack-before-sync?step=explain");
+  await lessonColumn(page)
+    .getByText(/^This run violates linearizable/)
+    .waitFor();
+});
 
 browserTest("a control of a pair changes both runs", async ({ openPage }) => {
   const { page, problems } = await openPage(`${CAP}?step=try`, STILL);
@@ -141,6 +194,7 @@ browserTest("the first course ends with a quiz", async ({ openPage }) => {
     await page.getByRole("radio", { name }).check();
   await page.getByRole("group", { name: /^4\./ }).getByRole("radio", { name: "Linearizability" }).check();
   for (const name of ["Causal consistency", "An OR-set"]) await page.getByRole("radio", { name }).check();
+  await page.reload();
   await page.getByRole("button", { name: "Check answers" }).click();
   await page.getByText("5 of 6 correct").waitFor();
   expect(await axeFindings(page)).toEqual([]);

@@ -52,10 +52,14 @@ claims: [{ description: Cured, with: { cluster.options.failover: manual }, expec
   expect(out).toMatch(/manual\n {4}✓ Linearizable\n/);
   expect(code).toBe(0);
   const cured = await run("run", "cure.yaml", "--set", "cluster.options.failover=manual");
-  expect(cured.out).toMatch(
+  expect(cured.out).toMatch(/^Split brain\n✓ Linearizable\n/);
+  expect(cured.code).toBe(0);
+  // No claim declares these settings, so the scenario's expectation still applies.
+  const other = await run("run", "cure.yaml", "--set", "faults=[]");
+  expect(other.out).toMatch(
     /^Split brain\n✗ Expected violation did not occur: linearizable\n {2}✓ Linearizable\n/,
   );
-  expect(cured.code).toBe(1);
+  expect(other.code).toBe(1);
   const swept = await run(
     "sweep",
     "cure.yaml",

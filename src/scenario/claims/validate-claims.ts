@@ -3,6 +3,7 @@ import { valueAtPath, withValueAt, type Path } from "../parse/source-location.ts
 import type { Sections } from "../parse/parsed-sections.ts";
 import { findSetting, type SettingText } from "../settings/settings.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
+import type { Scenario } from "../scenario.ts";
 import { parseClaim, type Claim, type VariantClaim } from "./claim.ts";
 import type { KnownNames } from "./functions.ts";
 
@@ -55,6 +56,20 @@ export function validateClaims(
       })),
     problems,
   };
+}
+
+/**
+ * Returns whether the scenario's overrides produce exactly the system that a claim's `with` describes. Such a variant
+ * may fix a violation that the scenario expects. Overriding `checks` states new expectations, which must be met.
+ */
+export function isDeclaredVariant({ claims, document, original, set, written }: Scenario): boolean {
+  const hasSettings = ({ description }: Claim): boolean =>
+    document.claims.some((one) => one.description === description && Object.keys(one.with ?? {}).length > 0);
+  return (
+    hasOtherSettings(written, original) &&
+    !set.some(([path]) => path.startsWith("checks")) &&
+    claims.some((claim) => claim.isForOtherSettings !== true && hasSettings(claim))
+  );
 }
 
 /**
@@ -170,12 +185,12 @@ function matchesSettings(
   });
 }
 
-/** Formats a value for `--set`. JSON is valid here because it is a subset of YAML. */
 /** Converts the contents of a `with` key to the form that `--set` takes. */
 export function toSettingTexts(settings: Readonly<Record<string, unknown>>): SettingText[] {
   return Object.entries(settings).map(([name, value]) => [name, formatSettingValue(value)]);
 }
 
+/** Formats a value for `--set`. JSON is valid here because it is a subset of YAML. */
 function formatSettingValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }

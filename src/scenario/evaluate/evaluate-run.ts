@@ -155,7 +155,8 @@ export interface EvaluateOptions {
   readonly isVariant?: boolean;
   /**
    * Whether the summary is for a user who explores the scenario and does not see the run's verdict. The headline then
-   * always describes the simulated system, and a false claim that was written for other settings is not a failure.
+   * always describes the simulated system. Neither a missing expected violation nor a false claim that was written for
+   * other settings is a failure.
    */
   readonly isInteractive?: boolean;
   /**

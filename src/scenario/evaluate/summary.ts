@@ -706,7 +706,8 @@ function concludeExpectations({
   isInteractive = false,
 }: RunFacts): Conclusion[] {
   if (stoppedEarly !== undefined) return [];
-  const missing = checks
+  // A user who explores a scenario usually removes its violation on purpose.
+  const missing = (isInteractive ? [] : checks)
     .filter(
       ({ expected, verdict }) =>
         expected === "invalid" && (verdict === "valid" || verdict === "inapplicable"),

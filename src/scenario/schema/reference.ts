@@ -208,7 +208,7 @@ function checksPart(): string[] {
     "",
     "A scenario that reproduces a known violation names it: `checks: [linearizable: invalid, raft/*]`. Its run is valid, with exit",
     "code 0, when the violation occurs; it is invalid, with exit code 1, when it does not. `lightcone compare` does not require",
-    "the violation of a variant that a claim's `with` creates.",
+    "the violation of a variant that a claim's `with` creates, and neither does a single `lightcone run` whose `--set` options produce exactly that variant.",
     "",
     "`lightcone run`, `lightcone compare` and the web app lead with the run's main result (`summary` in JSON). It is the first of these",
     "that applies:",

@@ -259,6 +259,17 @@ checks: [linearizable]`);
       "Claim is false",
     ]);
   });
+
+  it("does not mention a missing expected violation in an interactive session", () => {
+    const { title, others } = summarize({
+      checks: [check("linearizable", "valid", expected)],
+      isInteractive: true,
+    });
+    expect([title, ...others.map((one) => one.title)]).toEqual([
+      "Linearizable",
+      "100% of requests succeeded",
+    ]);
+  });
 });
 
 describe("the wording of a check", () => {

@@ -16,6 +16,7 @@ import {
   isFractionMetric,
   reportedChecks,
   singleRunRecording,
+  isDeclaredVariant,
   LIVELOCK_LIMIT,
   summarizeRun,
   untriggeredSettings,
@@ -174,7 +175,7 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   const evaluationStartMs = performance.now();
   const evaluated = await evaluate(
     simulation,
-    { ...limits, shouldStop, countsDiscarded: true, diagnoses: true },
+    { ...limits, shouldStop, countsDiscarded: true, diagnoses: true, isVariant: isDeclaredVariant(scenario) },
     cancellation,
   );
   const evaluationMs = wallMsSince(evaluationStartMs);

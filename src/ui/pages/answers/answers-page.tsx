@@ -1,8 +1,9 @@
-import { CheckIcon, XIcon } from "lucide-react";
-import { useEffect, useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
+import { useAsync } from "../../shared/browser/use-async.ts";
+import { Grade } from "../../views/common/question.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { encodeAnswers } from "./submission-code.ts";
@@ -52,23 +53,19 @@ export function AnswersPage(): ReactNode {
 }
 
 function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
-  const { title, hash, question, choice, isRight } = resolveAnswer(answer);
+  const { title, hash, question, choice } = resolveAnswer(answer);
   return (
     <>
       {hash === undefined ? title : <a href={hash}>{title}</a>}
       <p className="read">{question?.question}</p>
-      <p>
-        {isRight ? <CheckIcon /> : <XIcon />}
-        <span className="visually-hidden">{isRight ? "Right: " : "Wrong: "}</span>
-        {choice}
-        {answer.reason !== "" && <span className="quiet"> because {answer.reason}</span>}
-      </p>
+      {question === undefined ? <p>{choice}</p> : <Grade item={question} choice={answer.choice - 1} />}
+      {answer.reason !== "" && <p className="quiet">Because {answer.reason}</p>}
     </>
   );
 }
 
 function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
-  const text = useSubmissionCode(answers);
+  const text = useAsync(answers, encodeAnswers) ?? "";
   const link = linkTo(`#/class/${text}`);
   return (
     <section aria-label="Submit answers">
@@ -107,40 +104,23 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
               {!isFile() && " Or let your teacher scan the code: it opens the class page with your answers."}
             </p>
           </div>
-          {!isFile() && <QrCode text={link} label="The link that submits your answers" />}
+          {!isFile() && <QrCode text={link} />}
         </div>
       )}
     </section>
   );
 }
 
-function useSubmissionCode(answers: Answers): string {
-  const [text, setText] = useState("");
-  useEffect(() => {
-    let isCurrent = true;
-    void encodeAnswers(answers).then((code) => isCurrent && setText(code));
-    return () => {
-      isCurrent = false;
-    };
-  }, [answers]);
-  return text;
-}
-
 /** The maximum length of the text in a QR code. A larger code is hard to scan from a screen. */
 const MAX_CHARACTERS = 1_000;
 
-interface Props {
-  readonly text: string;
-  readonly label: string;
-}
-
 /** Renders a QR code. It is dark on light in every theme because scanners expect that. */
-function QrCode({ text, label }: Props): ReactNode {
+function QrCode({ text }: { readonly text: string }): ReactNode {
   if (text.length > MAX_CHARACTERS) return <p className="quiet">Too long for a QR code. Send the text.</p>;
   return (
     <img
       className="qr-code"
-      alt={label}
+      alt="The link that submits your answers"
       src={`data:image/svg+xml,${encodeURIComponent(renderSVG(text, { border: 2 }))}`}
     />
   );

@@ -2,12 +2,13 @@ import { useEffect, useState, type ReactNode } from "react";
 import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
+import { useAsync } from "../../shared/browser/use-async.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { isFile, replaceUrl } from "../../shared/navigation/url.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
-import { saveCourse } from "../../views/courses/course-storage.ts";
+import { EMPTY_COURSE, saveCourse, useCourseDraft } from "../../views/courses/course-storage.ts";
 import {
   parseCourseFile,
   unpackCourse,
@@ -15,7 +16,6 @@ import {
   serializeCourse,
 } from "../../views/courses/course-file.ts";
 import { CourseSection } from "./course-section.tsx";
-import { EMPTY_COURSE, useCourseDraft } from "./course-draft.ts";
 import { START_COURSE, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import "./course-page.css";
 
@@ -41,7 +41,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   const { steps } = course;
   const setSteps = (changed: readonly CourseStep[]): void => setCourse({ ...course, steps: changed });
   const validated = parseCourseFile(serializeCourse(course));
-  const link = useLink(course);
+  const hash = useAsync(course, courseHash);
   return (
     <>
       <SiteHeader place="teach" />
@@ -97,7 +97,11 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
         {validated.ok && (
           <p className="actions">
             {!isFile() && (
-              <CopyButton className="primary" text={link} itemName="the link to this course">
+              <CopyButton
+                className="primary"
+                text={hash === undefined ? "" : toAbsoluteUrl(hash)}
+                itemName="the link to this course"
+              >
                 Copy link
               </CopyButton>
             )}
@@ -201,16 +205,4 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
       </details>
     </div>
   );
-}
-
-function useLink(course: Omit<Course, "name">): string {
-  const [link, setLink] = useState("");
-  useEffect(() => {
-    let isCurrent = true;
-    void courseHash(course).then((hash) => isCurrent && setLink(toAbsoluteUrl(hash)));
-    return () => {
-      isCurrent = false;
-    };
-  }, [course]);
-  return link;
 }

@@ -1,6 +1,6 @@
 import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { quizOf, stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
+import { quizOf, stepOf, type Course } from "../../views/courses/courses.ts";
 import { useCompletedLessons } from "../../views/courses/course-storage.ts";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./course-page.css";
@@ -40,17 +40,21 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
       }
     >
       <ol className="course-lessons">
-        {steps.map((step, index) => (
-          <li key={step.lesson}>
-            <Step
-              course={course}
-              step={step}
-              number={index + 1}
-              isRead={completed.includes(step.lesson)}
-              onOpen={onBegin}
-            />
-          </li>
-        ))}
+        {steps.map((step, index) => {
+          const link = stepOf(course, step);
+          const isRead = completed.includes(step.lesson);
+          return (
+            <li key={step.lesson}>
+              <a href={link?.href} className={link ? undefined : "quiet"} onClick={onBegin}>
+                <span className="course-number">
+                  {isRead ? <CheckIcon /> : index + 1}
+                  {isRead && <span className="visually-hidden">Read: </span>}
+                </span>
+                {link?.title ?? `There is no lesson “${step.lesson}”`}
+              </a>
+            </li>
+          );
+        })}
       </ol>
     </SiteSection>
   );
@@ -70,37 +74,6 @@ export function CourseProgress({ course, onBegin }: Props): ReactNode {
       {index < 0
         ? "Completed. Start again"
         : `${index === 0 ? "Start" : "Continue"} with lesson ${index + 1} of ${steps.length}`}
-    </a>
-  );
-}
-
-interface StepProps {
-  readonly course: Course;
-  readonly step: CourseStep;
-  readonly number: number;
-  readonly isRead: boolean;
-  readonly onOpen: (() => void) | undefined;
-}
-
-function Step({ course, step, number, isRead, onOpen }: StepProps): ReactNode {
-  const mark = (
-    <span className="course-number">
-      {isRead ? <CheckIcon /> : number}
-      {isRead && <span className="visually-hidden">Read: </span>}
-    </span>
-  );
-  const found = stepOf(course, step);
-  if (found === undefined)
-    return (
-      <span className="quiet">
-        {mark}
-        There is no lesson “{step.lesson}”
-      </span>
-    );
-  return (
-    <a href={found.href} onClick={onOpen}>
-      {mark}
-      {found.title}
     </a>
   );
 }

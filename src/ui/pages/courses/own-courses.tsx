@@ -3,10 +3,14 @@ import { pluralize } from "../../../base/index.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { courseHash } from "../../views/courses/course-file.ts";
-import { deleteCourse, saveCourse, useSavedCourses } from "../../views/courses/course-storage.ts";
+import {
+  deleteCourse,
+  saveCourse,
+  useCourseDraft,
+  useSavedCourses,
+} from "../../views/courses/course-storage.ts";
 import type { Course } from "../../views/courses/courses.ts";
 import { SiteCard, SiteSection } from "../../views/site/site-page.tsx";
-import { useCourseDraft } from "./course-draft.ts";
 import "./course-page.css";
 
 /** Lists the courses that the user created or imported. Hidden if there are none. */

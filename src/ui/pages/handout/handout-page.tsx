@@ -1,7 +1,8 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { figureOf } from "../../../session/index.ts";
 import { readLink } from "../../run/link/read-link.ts";
 import { askedAtUs } from "../../run/state/lesson-store.ts";
+import { useAsync } from "../../shared/browser/use-async.ts";
 import { entryOf } from "../../views/scenario-list/entries.ts";
 import { RunFigure } from "../../views/charts/run-figure.tsx";
 import {
@@ -45,7 +46,7 @@ const NONE: readonly Lesson[] = [];
 /** Renders printable lessons, each with its text, its key figure, its question, and optionally the answer. */
 export function HandoutPage({ of }: Props): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
-  const lessons = useLessons(of);
+  const lessons = useAsync(of, loadLessons) ?? NONE;
   const runs = useSheetRuns(lessons);
   const isComputing = lessons === NONE || runs.length < lessons.length;
   const uniqueKey = createUniqueKeys();
@@ -78,7 +79,7 @@ export function HandoutPage({ of }: Props): ReactNode {
             <Sheet key={uniqueKey(lesson.name)} {...{ lesson, run, neutralTitle, hasAnswers }} />
           );
         })}
-        {quiz !== undefined && (
+        {quiz !== undefined && !isComputing && (
           <article className="sheet">
             <h1>Quiz</h1>
             {quiz.map((item) => (
@@ -91,22 +92,10 @@ export function HandoutPage({ of }: Props): ReactNode {
   );
 }
 
-function useLessons(of: string): readonly Lesson[] {
-  const [lessons, setLessons] = useState(NONE);
-  useEffect(() => {
-    let isCurrent = true;
-    const names = findCourse(of)?.steps.map(({ lesson }) => lesson) ?? [of.startsWith("x/") ? `#/${of}` : of];
-    const all = names.map((name) =>
-      loadLesson(name).catch(() =>
-        missing("A lesson could not be loaded. Reload the page when you are back online"),
-      ),
-    );
-    void Promise.all(all).then((found) => isCurrent && setLessons(found));
-    return () => {
-      isCurrent = false;
-    };
-  }, [of]);
-  return lessons;
+function loadLessons(of: string): Promise<Lesson[]> {
+  const names = findCourse(of)?.steps.map(({ lesson }) => lesson) ?? [of.startsWith("x/") ? `#/${of}` : of];
+  const offline = missing("A lesson could not be loaded. Reload the page when you are back online");
+  return Promise.all(names.map((name) => loadLesson(name).catch(() => offline)));
 }
 
 /** @param name - A scenario name or a URL fragment. */
@@ -145,16 +134,9 @@ function Sheet({ lesson, run, neutralTitle, hasAnswers }: SheetProps): ReactNode
   const { predict, pair } = run.info;
   const showsAll = hasAnswers || predict === undefined;
   const questionUs = showsAll ? undefined : askedAtUs(predict);
-  const {
-    title,
-    setup,
-    watch,
-    explain,
-    try: tryIt,
-    sources,
-  } = splitLesson(lesson.text, predict !== undefined);
-  const rest = [watch, explain, tryIt].map(({ headline, text }) =>
-    headline === undefined ? text : `## ${headline}\n\n${text}`,
+  const { title, setup, sources, ...steps } = splitLesson(lesson.text, predict !== undefined);
+  const rest = [steps.watch, steps.explain, steps.try].map(({ headline, text }) =>
+    headline === undefined ? text : `### ${headline}\n\n${text}`,
   );
   return (
     <article className="sheet">
@@ -166,7 +148,7 @@ function Sheet({ lesson, run, neutralTitle, hasAnswers }: SheetProps): ReactNode
         <SheetFigure {...{ questionUs, hasAnswers }} run={run.second} name={pair?.sides[1].name} />
       )}
       {predict !== undefined && <Question predict={predict} hasAnswer={hasAnswers} />}
-      {showsAll && <Markdown text={[...rest, sources].join("\n\n")} />}
+      {showsAll && <Markdown text={[...rest, sources].join("\n\n")} hasGlossary={false} />}
       {showsAll && lesson.hash !== undefined && !isFile() && (
         <p className="xs quiet">{toAbsoluteUrl(lesson.hash)}</p>
       )}

@@ -1,16 +1,18 @@
 import { BookOpenIcon, ChartSplineIcon, NetworkIcon, PresentationIcon } from "lucide-react";
-import type { ReactNode } from "react";
+import { Suspense, type ReactNode } from "react";
 import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
 import { play, seek } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { runHash, type RunRoute } from "../../shared/navigation/route.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { orderChoices } from "../../views/common/choice-order.ts";
+import { Grade } from "../../views/common/question.tsx";
 import { saveLessonAnswer } from "../../views/common/save-answer.ts";
 import { useLastLesson } from "../../views/courses/course-storage.ts";
+import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
+import { FaultMenu } from "../../views/inject/on-demand.ts";
 import { setRequestedSpeed } from "../../views/lesson/begin-run.ts";
 import { useQuestionLimit } from "../../views/lesson/use-question-limit.ts";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
@@ -50,6 +52,7 @@ export function HomePage({ route, visit }: Props): ReactNode {
   useQuestionLimit();
   const predict = useLesson((state) => state.predict);
   const hasStopped = useRun((state) => state.phase === "bug");
+  const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
   const last = useLastLesson();
   return (
     <>
@@ -59,6 +62,8 @@ export function HomePage({ route, visit }: Props): ReactNode {
         <div className="home-cluster">
           {hasStopped ? <EngineStopped /> : <TopologyView figure />}
           <PlaybackBar compact />
+          <p className="quiet">Drag to rewind. Click a node to crash it.</p>
+          <Suspense>{hasMenu && <FaultMenu />}</Suspense>
         </div>
         <section className="home-question" aria-label="Question">
           {predict !== undefined && <Question predict={predict} lesson={route.name} />}
@@ -87,7 +92,7 @@ function Question({ predict, lesson }: { readonly predict: Prediction; readonly 
   const isReady = useLesson((state) => !state.isOpening);
   // The last clause is the question itself.
   const clause = predict.question.lastIndexOf(", ") + 1;
-  const isCorrect = answer === predict.answer - 1;
+  const isChanged = useRun((state) => state.info?.questionWrittenFor !== undefined);
   return (
     <>
       <p className="home-read">
@@ -103,11 +108,10 @@ function Question({ predict, lesson }: { readonly predict: Prediction; readonly 
           ))
         ) : (
           <>
-            <VerdictMark
-              verdict={isCorrect ? "valid" : "invalid"}
-              label={`${isCorrect ? "Correct" : "Not quite"}. ${predict.choices[predict.answer - 1]}.`}
-            />
-            <p className="second">{predict.explanation}</p>
+            <Grade item={predict} choice={answer} />
+            <p className="second">
+              {predict.explanation} {isChanged && "Your faults may change this outcome."}
+            </p>
             <a
               className="button primary"
               href={runHash({ name: lesson, workspace: "lesson", step: "watch" })}

@@ -1,12 +1,15 @@
 import { useState, type FormEvent, type ReactNode } from "react";
 import { recordAnswer, setAnswers } from "../../run/state/answers-store.ts";
-import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { orderChoices } from "../../views/common/choice-order.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
+import { Choices, Grade } from "../../views/common/question.tsx";
 import { findCourse, type Course } from "../../views/courses/courses.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { NotFoundPage } from "../not-found/not-found-page.tsx";
 import "../../views/lesson/lesson.css";
 import "./quiz-page.css";
+
+/** The zero-based index of the selected choice, by question, so that it survives navigation and a reload. */
+const usePicks = createPersistedStore<Readonly<Record<string, number>>>("lightcone-quiz", {});
 
 interface Props {
   readonly course: string;
@@ -33,7 +36,7 @@ export function QuizPage({ course: name, group }: Props): ReactNode {
             </ul>
           </section>
         )}
-        <Quiz title={course.title} questions={course.quiz} group={group} />
+        <Quiz key={name} title={course.title} questions={course.quiz} group={group} />
       </main>
     </>
   );
@@ -46,53 +49,36 @@ interface QuizProps {
 }
 
 function Quiz({ title, questions, group }: QuizProps): ReactNode {
-  const [given, setGiven] = useState<readonly number[]>();
-  const onSubmit = (event: FormEvent<HTMLFormElement>): void => {
+  const picks = usePicks();
+  const [isChecked, setChecked] = useState(false);
+  const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const picked = questions.map((_, number) => Number(form.get(String(number))));
     if (group !== undefined) setAnswers({ group });
-    for (const [number, { question, choices, answer }] of questions.entries())
-      recordAnswer({
-        lesson: `${title}: quiz`,
-        question: { question, choices, answer },
-        choice: picked[number]!,
-        reason: "",
-      });
-    setGiven(picked);
+    for (const { question, choices, answer } of questions) {
+      const choice = picks[question]! + 1;
+      recordAnswer({ lesson: `${title}: quiz`, question: { question, choices, answer }, choice, reason: "" });
+    }
+    setChecked(true);
   };
-  const score = questions.filter(({ answer }, number) => given?.[number] === answer).length;
+  const score = questions.filter(({ question, answer }) => picks[question] === answer - 1).length;
   return (
     <form className="predict" onSubmit={onSubmit}>
-      {questions.map((item, number) => (
-        <fieldset key={item.question} disabled={given !== undefined}>
-          <legend>
-            {number + 1}. {item.question}
-          </legend>
-          {orderChoices(item).map(({ index, text }) => (
-            <label key={index} className="choice">
-              <input type="radio" name={String(number)} value={index + 1} required />
-              <span>{text}</span>
-            </label>
-          ))}
-          {given !== undefined && (
-            <div className="quiz-result">
-              {given[number] === item.answer ? (
-                <VerdictMark verdict="valid" label="Correct" />
-              ) : (
-                <VerdictMark
-                  verdict="invalid"
-                  label={`Incorrect. Answer: ${item.choices[item.answer - 1]}`}
-                />
-              )}
-              <p className="second">{item.explanation}</p>
-            </div>
-          )}
-        </fieldset>
+      {questions.map((item, index) => (
+        <Choices
+          key={item.question}
+          prefix={`${index + 1}. `}
+          item={item}
+          choice={picks[item.question]}
+          disabled={isChecked}
+          onChoose={(choice) => usePicks.setState({ [item.question]: choice })}
+        >
+          {isChecked && <Grade item={item} choice={picks[item.question]} />}
+          {isChecked && <p className="second">{item.explanation}</p>}
+        </Choices>
       ))}
       <p className="quiz-end actions">
-        <output>{given !== undefined && `${score} of ${questions.length} correct`}</output>
-        {given === undefined ? (
+        <output>{isChecked && `${score} of ${questions.length} correct`}</output>
+        {!isChecked ? (
           <button type="submit" className="primary">
             Check answers
           </button>

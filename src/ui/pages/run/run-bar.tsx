@@ -2,9 +2,9 @@ import type { ReactNode } from "react";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
-import { scenarioName } from "../../shared/catalog/scenarios.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { isBuiltIn } from "../../views/common/exercise-state.ts";
 import { closeMap } from "../../views/consistency-map/open-map.ts";
 import { openExperiment } from "../../views/experiments/open-experiment.ts";
 import { setShareOpen } from "../../views/share/share-store.ts";
@@ -47,7 +47,7 @@ export function RunBar(): ReactNode {
   return (
     <WorkspaceBar
       title={title}
-      isInGallery={file === undefined ? undefined : scenarioName(file) !== undefined}
+      isInGallery={file === undefined ? undefined : isBuiltIn(file)}
       tabs={isReady ? tabs : []}
       current={current}
       onSelect={selectTab}

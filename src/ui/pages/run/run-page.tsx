@@ -2,7 +2,7 @@ import { Suspense, useEffect, type ReactNode } from "react";
 import { InputErrors } from "./input-errors-on-demand.tsx";
 import { RunBar, useWorkspaceTab } from "./run-bar.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
-import { scenarioName } from "../../shared/catalog/scenarios.ts";
+import { isBuiltIn } from "../../views/common/exercise-state.ts";
 import { useSearchCommands, type PageCommands } from "../../views/search/search-store.ts";
 import { useCompareChooser } from "../../views/compare/compare-store.ts";
 import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
@@ -57,7 +57,7 @@ export function RunPage({ route, visit }: Props): ReactNode {
   useQuestionAnnouncement();
   useMapHistory();
   const fingerprint = useRun((state) => state.fingerprint);
-  const isOwn = useRun(({ info }) => info !== undefined && scenarioName(info.file) === undefined);
+  const isOwn = useRun(({ info }) => info !== undefined && !isBuiltIn(info.file));
   return (
     <div className="run-page" data-fingerprint={fingerprint}>
       <SiteHeader place={isOwn ? "build" : "learn"} />

@@ -156,13 +156,15 @@ async function fetchLesson(entry: GalleryHead): Promise<void> {
     useLesson.setState(text === undefined ? { status: "none" } : { status: "ready", text });
 }
 
+/** A scenario without a lesson is introduced by its summary. */
 async function readText(entry: GalleryHead): Promise<string | undefined> {
   return entry.lesson === undefined
-    ? (await import("./lesson-summary.ts")).readSummary(entry)
+    ? (await import("virtual:gallery-details")).details[entry.name]?.summary
     : readLesson(entry);
 }
 
-function timeUsOf(text: string | undefined): number | undefined {
+/** Parses an optional duration, such as `2s`. */
+export function timeUsOf(text: string | undefined): number | undefined {
   const duration = text === undefined ? undefined : parseDuration(text);
   return duration?.ok === true ? duration.value : undefined;
 }

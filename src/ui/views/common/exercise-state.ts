@@ -1,4 +1,5 @@
 import { useCompletedLessons } from "../courses/course-storage.ts";
+import { scenarioName } from "../../shared/catalog/scenarios.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 
 /** Settings that would give away the bug in a find-the-bug exercise. Forms omit them until the exercise is solved. */
@@ -21,6 +22,9 @@ export function useExerciseName(): string | undefined {
 }
 
 const exerciseOf = (file = ""): string | undefined => /^mistakes\/(.+)\.yaml$/.exec(file)?.[1];
+
+/** Returns whether a file is a lesson or an exercise of the app, as opposed to the user's own. */
+export const isBuiltIn = (file: string): boolean => (scenarioName(file) ?? exerciseOf(file)) !== undefined;
 
 /** Returns whether the current run is an unsolved exercise. */
 export function useIsUnsolvedExercise(): boolean {

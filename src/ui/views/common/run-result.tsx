@@ -35,7 +35,10 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
     );
   }
   const { summary } = report;
-  const problems = summary.others.filter(({ status }) => status !== "ok");
+  // A lesson has no inspector to explain undecided findings, such as claims that the reader's changes have outdated.
+  const problems = summary.others.filter(
+    ({ status }) => status !== "ok" && (status !== "unknown" || lesson.isInBackground),
+  );
   // If the main result is a pass, also show the most important problem, so that the pass does not hide it.
   const caveat = summary.status === "ok" ? problems.shift() : undefined;
   const tooltip = [summary, ...summary.others]

@@ -47,14 +47,7 @@ const courseSchema = z
 
 /** Serializes a course in the YAML format of the files in `courses/`. */
 export function serializeCourse({ title, description, steps, summary, quiz }: Omit<Course, "name">): string {
-  return stringify({
-    "lightcone-course": 1,
-    title,
-    ...(description === undefined ? {} : { description }),
-    steps,
-    summary,
-    quiz,
-  });
+  return stringify({ "lightcone-course": 1, title, description, steps, summary, quiz });
 }
 
 /** Parses a course file. On failure, returns a message with the error and its location. */

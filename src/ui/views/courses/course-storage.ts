@@ -24,6 +24,11 @@ export const useSavedCourses = createPersistedStore<{ readonly courses: readonly
   migrateSavedCourses,
 );
 
+export const EMPTY_COURSE: Omit<Course, "name"> = { title: "My course", steps: [] };
+
+/** The course that the user edited last, so that it survives navigation and a reload. */
+export const useCourseDraft = createPersistedStore("lightcone-course-draft", { course: EMPTY_COURSE });
+
 export const savedCourses = (): readonly Course[] => useSavedCourses.getState().courses;
 
 export function saveCourse(course: Course): void {

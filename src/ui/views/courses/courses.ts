@@ -77,8 +77,8 @@ export function coursePositionOfUrl(url: string): CoursePosition | undefined {
 }
 
 /**
- * Returns the next lesson in the user's course, or its quiz after the last lesson. If the user is not following a course, returns the lesson that the
- * scenario names as `next`. Returns undefined if there is no next lesson.
+ * Returns the next lesson in the user's course, or its quiz after the last lesson. Outside a course, returns the lesson
+ * that the scenario names as `next`, if any.
  */
 export function findNextLesson(
   lesson: string,
@@ -93,20 +93,8 @@ export function findNextLesson(
     );
   }
   const next = findScenario(details[lesson]?.next ?? "");
-  return (
-    next && {
-      title: next.title ?? next.name,
-      href: lessonHash(next.name),
-      because: reasonOf(next.name),
-    }
-  );
-}
-
-/**
- * Returns why a lesson follows the previous one (its `because` text), taken from the course that covers the lesson's
- * topic.
- */
-function reasonOf(lesson: string): string | undefined {
-  const topic = findCourse(lesson.slice(0, lesson.indexOf("/")));
-  return topic?.steps.find((step) => step.lesson === lesson)?.because;
+  if (next === undefined) return undefined;
+  // The course on the lesson's topic says why it comes next.
+  const step = findCourse(next.name.split("/")[0])?.steps.find((one) => one.lesson === next.name);
+  return { title: next.title ?? next.name, href: lessonHash(next.name), because: step?.because };
 }

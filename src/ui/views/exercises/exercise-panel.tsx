@@ -1,33 +1,54 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { formatWordList } from "../../shared/format/list.ts";
-import { saveLessonAnswer } from "../common/save-answer.ts";
+import { details } from "virtual:gallery-details";
 import { useLesson } from "../../run/state/lesson-store.ts";
-import { markLessonCompleted, useCompletedLessons } from "../courses/course-storage.ts";
-import { useRun } from "../../run/state/run-store.ts";
-import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
-import { Explanation } from "./explanation.tsx";
-import { exerciseFile, exerciseHash, exerciseStorageKey } from "../common/exercise-state.ts";
+import { useRun, type RunState } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { runHash } from "../../shared/navigation/route.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
-import { setView } from "../../run/state/view-store.ts";
+import { Choices, Grade, Violations } from "../common/question.tsx";
+import {
+  exerciseHash,
+  exerciseStorageKey,
+  isUnsolvedExercise,
+  useIsUnsolvedExercise,
+} from "../common/exercise-state.ts";
+import { saveLessonAnswer } from "../common/save-answer.ts";
+import { markLessonCompleted } from "../courses/course-storage.ts";
+import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import "./exercises.css";
 
-/**
- * Side panel for a bug-finding exercise. Shows the task, then the question once a check is violated, then the
- * explanation.
- */
+/** Delay before the hint appears, so that the user tries without it first. */
+const HINT_AFTER_MS = 60_000;
+const SUBJECT = "exercise";
+
+const isViolated = ({ report }: RunState): boolean =>
+  report?.checks.some(({ verdict }) => verdict === "invalid") === true;
+
+// The panel is not mounted while the user works in another tab, so a notice leads back to the question.
+useRun.subscribe((run, before) => {
+  if (run.report === before.report) return;
+  if (!isViolated(run) || !isUnsolvedExercise() || useView.getState().workspace === "lesson")
+    return dismiss(SUBJECT);
+  const action = { label: "Identify the bug", run: () => setView({ workspace: "lesson" }) };
+  notify({ subject: SUBJECT, text: "A check is violated.", action });
+});
+
+/** Shows the task of a bug-finding exercise, then the question once a check is violated, then the explanation. */
 export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
   const exercise = findExercise(name);
   const next = exerciseAfter(name);
+  useEffect(() => dismiss(SUBJECT), []);
   return (
     <aside className="lesson" aria-label="Find the bug">
       {/* A scrollable region must be keyboard focusable. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
-      <div className="lesson-text" tabIndex={0}>
+      <div className="lesson-text exercise" tabIndex={0}>
+        <h2 className="lesson-headline">Find the bug</h2>
         {exercise === undefined ? (
           <p>This page no longer has the exercise “{name}”.</p>
         ) : (
-          <Steps key={name} exercise={exercise} />
+          <Steps key={name} {...exercise} />
         )}
       </div>
       <p className="lesson-foot">
@@ -38,69 +59,43 @@ export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
   );
 }
 
-function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
-  const { question, name } = exercise;
+function Steps({ name, question, bug }: Exercise): ReactNode {
   const task = useLesson((state) => state.text);
-  const [chosen, setChosen] = useState<number>();
-  const isSolved = useCompletedLessons(({ names }) => names.includes(exerciseStorageKey(name)));
-  useViolationNotice(name, !isSolved && chosen === undefined);
-  const checks = useRun((state) => state.report?.checks);
-  const violated = checks?.filter(({ verdict }) => verdict === "invalid").map((check) => check.name) ?? [];
-  const answer = (choice: number): void => {
-    setChosen(choice);
-    void saveLessonAnswer(choice, "", exerciseStorageKey(name));
+  const [choice, setChoice] = useState<number>();
+  const [isAnswered, setAnswered] = useState(false);
+  const isSolved = !useIsUnsolvedExercise();
+  const isFound = useRun(isViolated);
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    setAnswered(true);
+    void saveLessonAnswer(choice!, "", exerciseStorageKey(name));
     if (choice === question.answer - 1) markLessonCompleted(exerciseStorageKey(name));
   };
-  if (isSolved || chosen !== undefined)
-    return <Explanation exercise={exercise} chosen={chosen ?? question.answer - 1} />;
+  if (isSolved || isAnswered)
+    return (
+      <>
+        <Grade item={question} choice={choice ?? question.answer - 1} />
+        <Explanation {...bug} />
+      </>
+    );
   return (
     <>
-      {violated.length === 0 && <p className="prose">{task}</p>}
-      <output className="exercise-found">
-        {violated.length > 0
-          ? `This run violates ${formatWordList(violated)}.`
-          : checks === undefined
-            ? "Computing the run…"
-            : "No check is violated in this run."}
+      {!isFound && <p className="prose">{task}</p>}
+      <output className="second">
+        <Violations />
       </output>
-      {violated.length > 0 && <Question exercise={exercise} onAnswer={answer} />}
-      <Hint text={exercise.bug.hint} />
+      {isFound && (
+        <form className="predict" onSubmit={onSubmit}>
+          <Choices item={question} choice={choice} onChoose={setChoice} />
+          <button type="submit" className="primary">
+            Answer
+          </button>
+        </form>
+      )}
+      <Hint text={bug.hint} />
     </>
   );
 }
-
-interface QuestionProps {
-  readonly exercise: Exercise;
-  readonly onAnswer: (choice: number) => void;
-}
-
-function Question({ exercise: { question }, onAnswer }: QuestionProps): ReactNode {
-  const [choice, setChoice] = useState<number>();
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
-    if (choice !== undefined) onAnswer(choice);
-  };
-  const uniqueKey = createUniqueKeys();
-  return (
-    <form className="predict" onSubmit={onSubmit}>
-      <fieldset>
-        <legend>{question.question}</legend>
-        {question.choices.map((text, index) => (
-          <label key={uniqueKey(text)} className="choice">
-            <input type="radio" name="bug" checked={choice === index} onChange={() => setChoice(index)} />
-            <span>{text}</span>
-          </label>
-        ))}
-      </fieldset>
-      <button type="submit" className="primary" disabled={choice === undefined}>
-        Answer
-      </button>
-    </form>
-  );
-}
-
-/** Delay before the hint appears, so that the user tries without it first. */
-const HINT_AFTER_MS = 60_000;
 
 function Hint({ text }: { readonly text: string }): ReactNode {
   const [isDue, setDue] = useState(false);
@@ -117,39 +112,32 @@ function Hint({ text }: { readonly text: string }): ReactNode {
   );
 }
 
-const SUBJECT = "exercise";
-
-let stopWatching = (): void => {};
-
-/**
- * Watches the run while the exercise panel is unmounted, for example behind another tab on a phone. If a check is
- * violated, shows a notice that links back to the question.
- */
-function useViolationNotice(name: string, isOpen: boolean): void {
-  useEffect(() => {
-    stopWatching();
-    dismiss(SUBJECT);
-    return () => {
-      if (isOpen) stopWatching = watch(exerciseFile(name));
-    };
-  }, [name, isOpen]);
+/** Shows the protocol's rule next to the buggy one, and links to a schedule that exposes the bug. */
+function Explanation({ scenario, correctRule, buggyRule, source }: Exercise["bug"]): ReactNode {
+  const name = `known-bad/${scenario}`;
+  return (
+    <>
+      <dl className="bug-lines">
+        <dt className="label">The protocol</dt>
+        <dd>{renderRule(correctRule, buggyRule)}</dd>
+        <dt className="label">This code</dt>
+        <dd>{renderRule(buggyRule, correctRule)}</dd>
+      </dl>
+      <p className="xs quiet">{source}</p>
+      <p className="prose">{details[name]?.summary}</p>
+      <a className="button outline" href={runHash({ name })}>
+        A schedule that exposes it
+      </a>
+    </>
+  );
 }
 
-function watch(file: string): () => void {
-  const stop = useRun.subscribe(({ source, report }, before) => {
-    if (source?.file !== file) {
-      stop();
-      dismiss(SUBJECT);
-    } else if (report !== before.report) notifyViolation(report?.checks ?? []);
-  });
-  return stop;
-}
-
-function notifyViolation(checks: readonly { readonly verdict: string }[]): void {
-  if (!checks.some(({ verdict }) => verdict === "invalid")) return dismiss(SUBJECT);
-  notify({
-    subject: SUBJECT,
-    text: "A check is violated.",
-    action: { label: "Identify the bug", run: () => setView({ workspace: "lesson" }) },
-  });
+/** Renders pseudocode, and highlights the lines that its counterpart does not have. */
+function renderRule(text: string, counterpart: string): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return text.split("\n").map((line) => (
+    <pre key={uniqueKey(line)} className={counterpart.split("\n").includes(line) ? undefined : "strong"}>
+      {line}
+    </pre>
+  ));
 }

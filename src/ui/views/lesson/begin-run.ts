@@ -1,10 +1,9 @@
-import { parseDuration } from "../../../base/index.ts";
 import type { GalleryHead } from "../../shared/catalog/scenarios.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { play, resetPlayhead, setPace, setSpeed, settle } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import { askedAtUs, useLesson } from "../../run/state/lesson-store.ts";
+import { askedAtUs, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 
 type View = GalleryHead["view"];
 
@@ -20,8 +19,8 @@ let requestedSpeed: number | undefined;
  */
 export function beginRun(view: View): void {
   const { workspace, step = "setup" } = useView.getState();
-  const fromUs = timeUs(view?.from) ?? 0;
-  const toUs = timeUs(view?.to) ?? 0;
+  const fromUs = timeUsOf(view?.from) ?? 0;
+  const toUs = timeUsOf(view?.to) ?? 0;
   if (toUs > fromUs) setView({ spanUs: toUs - fromUs });
   if (workspace === "lesson" && step !== "setup") useLesson.setState({ isStepPending: true });
   else playFrom(fromUs, view?.speed);
@@ -47,9 +46,4 @@ export function setRequestedSpeed(speed: number | undefined): void {
   if (speed !== undefined) setSpeed(speed);
   else if (requestedSpeed !== undefined && playheadNow().speed === requestedSpeed) setPace("auto");
   requestedSpeed = speed;
-}
-
-function timeUs(text: string | undefined): number | undefined {
-  const duration = text === undefined ? undefined : parseDuration(text);
-  return duration?.ok === true ? duration.value : undefined;
 }

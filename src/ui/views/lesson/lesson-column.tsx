@@ -7,6 +7,7 @@ import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatTimestamp } from "../../shared/format/time.ts";
 import { goTo, visitNow } from "../../shared/navigation/url.ts";
+import { useTheme } from "../../shared/theme/theme-store.ts";
 import { markLessonCompleted, useLastLesson } from "../courses/course-storage.ts";
 import {
   coursePositionOfUrl,
@@ -21,6 +22,7 @@ import { controlHandlesKey } from "../playback/keys.ts";
 import { Markdown } from "./markdown.tsx";
 import { openHandout } from "./open-handout.ts";
 import { PREDICTION_FORM, PredictionForm, PredictionResult, submitPrediction } from "./prediction.tsx";
+import { Violations } from "../common/question.tsx";
 import { goToStep, STEP_TITLES, useStepPlayback, useSteps, type Steps } from "./steps.ts";
 import { TryStep } from "./try-step.tsx";
 
@@ -32,6 +34,7 @@ export function LessonColumn(): ReactNode {
   const [previous, following] = [steps[index - 1], steps[index + 1]];
   const { position, next } = useCourse(following === undefined);
   const isAsking = useLesson(isWithheld) && step === "predict";
+  const isProjector = useTheme((state) => state.isProjector);
   const back = (): void => previous && goToStep(previous);
   const forward = (): void => {
     if (isAsking) submitPrediction();
@@ -49,6 +52,11 @@ export function LessonColumn(): ReactNode {
         {position !== undefined && (
           <span title={position.course.title}>
             Lesson {position.step} of {position.course.steps.length}
+          </span>
+        )}
+        {isProjector && (
+          <span>
+            <kbd>PgUp</kbd> <kbd>PgDn</kbd>
           </span>
         )}
         <LessonMenu />
@@ -129,6 +137,11 @@ function StepContent({ sections, step }: Steps): ReactNode {
           {currentRunOrigin().entry?.view?.opening ?? "Look at the system, and then predict what it will do."}
           {askedAtUs(predict) > 0 &&
             ` The run stops at ${formatTimestamp(askedAtUs(predict))} for a question.`}
+        </p>
+      )}
+      {step === "explain" && text === "" && predict === undefined && (
+        <p className="prose">
+          <Violations />
         </p>
       )}
       {(step === "watch" || step === "explain") && <PredictionResult explains={step === "explain"} />}

@@ -23,19 +23,20 @@ export interface LessonSections {
 const TITLE = /^\s*# (.*)(?:\n|$)/;
 const SOURCES = /^\*Sources?:.*$/m;
 const HEADING = /^## (Setup|Watch|Explain|Try)(?: \((.+?)\))?(?:: *(.*?))? *$/gim;
-const TRY_IT = /^\*\*Try it\.\*\* */;
+const TRY_IT = /^\*\*Try it\.\*\* */m;
 
 /**
  * Splits a lesson's Markdown into steps at headings such as `## Watch`, `## Watch: Headline` and
- * `## Watch (6s): Headline`. Text before the first of them belongs to Setup. A lesson without such headings is split at
- * its paragraphs.
+ * `## Watch (6s): Headline`. Text before the first of them belongs to Setup. Any part of a text without such headings
+ * may reveal the answer, so it follows the question, if there is one.
  */
 export function splitLesson(markdown: string, hasQuestion: boolean): LessonSections {
   const text = markdown.replaceAll("\r\n", "\n");
   const frame = { title: TITLE.exec(text)?.[1] ?? "", sources: SOURCES.exec(text)?.[0] ?? "" };
-  const body = text.replace(TITLE, "").replace(SOURCES, "");
+  let body = text.replace(TITLE, "").replace(SOURCES, "");
+  if (body.search(HEADING) < 0)
+    body = `## ${hasQuestion ? "Explain" : "Setup"}\n${body.replace(TRY_IT, "## Try\n")}`;
   const headings = [...body.matchAll(HEADING)];
-  if (headings.length === 0) return { ...frame, ...splitParagraphs(body, hasQuestion) };
   const section = (name: string, lead = ""): LessonSection => {
     const own = headings.filter(([, step]) => step!.toLowerCase() === name);
     const parts = own.map((heading) =>
@@ -59,24 +60,5 @@ export function splitLesson(markdown: string, hasQuestion: boolean): LessonSecti
     watch: section("watch"),
     explain: section("explain"),
     try: section("try"),
-  };
-}
-
-/** Any paragraph of an unstructured text may reveal the answer, so none of them comes before a question. */
-function splitParagraphs(body: string, hasQuestion: boolean): Omit<LessonSections, "title" | "sources"> {
-  // Code blocks and lists may contain blank lines and must stay in one piece.
-  const paragraphs = body.trim().match(/```[^]*?```|\S[^]*?(?=\n\n(?![\s*-]\s|\d+\. |$)|$)/g) ?? [];
-  const story = paragraphs.filter((paragraph) => !TRY_IT.test(paragraph));
-  const tryIt = paragraphs.filter((paragraph) => TRY_IT.test(paragraph));
-  const watchFrom = hasQuestion ? 0 : 1;
-  const explainFrom = Math.floor((story.length + watchFrom) / 2);
-  const section = (parts: readonly string[]): LessonSection => ({
-    text: parts.map((part) => part.trim()).join("\n\n"),
-  });
-  return {
-    setup: section(story.slice(0, watchFrom)),
-    watch: section(story.slice(watchFrom, explainFrom)),
-    explain: section(story.slice(Math.max(watchFrom, explainFrom))),
-    try: section(tryIt.map((paragraph) => paragraph.replace(TRY_IT, ""))),
   };
 }

@@ -23,38 +23,32 @@ export function LessonTab(): ReactNode {
   const isEditing = useLesson((state) => state.isEditing);
   useQuestionLimit();
   // An exercise is solved by injecting faults, so it has the full tools.
-  if (exercise !== undefined)
-    return (
-      <div className="lesson-tab">
-        <ExercisePanel name={exercise} />
-        <main className="lesson-picture">
-          <TopologyView />
-          <PlaybackBar />
-        </main>
-      </div>
-    );
+  const hasTools = exercise !== undefined;
   return (
     <div className={isEditing ? "lesson-tab editing" : "lesson-tab"}>
-      {isEditing ? <WriteLesson /> : <LessonColumn />}
+      {hasTools ? <ExercisePanel name={exercise} /> : isEditing ? <WriteLesson /> : <LessonColumn />}
       <main className="lesson-picture">
-        <Picture />
-        <PlaybackBar compact />
+        <Picture hasTools={hasTools} />
+        <PlaybackBar compact={!hasTools} />
       </main>
     </div>
   );
 }
 
-function Picture(): ReactNode {
-  const hasRun = useRun((state) => state.info !== undefined);
+function Picture({ hasTools }: { readonly hasTools: boolean }): ReactNode {
   const pair = useRun((state) => state.info?.pair);
   const hasFigure = !useIsHidden("views");
   if (pair !== undefined) return <PairFigure pair={pair} />;
   return (
     <div className="lesson-figures">
       <div className="lesson-topology">
-        {hasRun ? <TopologyView figure /> : <p className="quiet">Loading…</p>}
+        <TopologyView figure={!hasTools} />
       </div>
-      {hasFigure && <div className="lesson-key-figure">{hasRun && <KeyFigure />}</div>}
+      {hasFigure && (
+        <div className="lesson-key-figure">
+          <KeyFigure />
+        </div>
+      )}
     </div>
   );
 }

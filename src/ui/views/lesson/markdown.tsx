@@ -1,22 +1,24 @@
-import { marked, type Token, type Tokens } from "marked";
+import { marked, type MarkedToken, type Token, type Tokens } from "marked";
+import { createElement, Fragment, type ReactNode } from "react";
 import { findScenarioByTitle } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
 import { GlossaryTerm } from "../glossary/glossary-term.tsx";
 import type { Term } from "../glossary/terms.ts";
-import { createElement, Fragment, type ReactNode } from "react";
 
 interface Props {
   readonly text: string;
   /** Whether glossary terms open their definitions. Default: true. */
   readonly hasGlossary?: boolean;
-  /**
-   * Custom renderer for inline code, used to turn a suggested value into a button that runs the scenario with that
-   * value. If it returns undefined, the code is rendered as usual.
-   */
+  /** Renders inline code as a button that runs the scenario with that value, or returns undefined for other code. */
   readonly codeToTry?: ((code: string) => ReactNode) | undefined;
   /** Renders `[label](claim: "quote")`. Without it, only the label is shown. */
   readonly claimToTry?: (quote: string, label: ReactNode) => ReactNode;
+}
+
+interface Context extends Props {
+  /** Each glossary term is explained only at its first occurrence. */
+  readonly explained: Set<Term>;
 }
 
 /**
@@ -24,161 +26,104 @@ interface Props {
  * text, and links are limited to HTTP(S) URLs and fragments.
  */
 export function Markdown(props: Props): ReactNode {
-  beginDocument(props);
-  return <div className="prose">{blocks(marked.lexer(props.text))}</div>;
+  return (
+    <div className="prose">{renderAll(marked.lexer(props.text), { ...props, explained: new Set() })}</div>
+  );
 }
 
-/**
- * Glossary terms already explained in the current text. Module state is safe because each text is rendered
- * synchronously.
- */
-let explainedTerms = new Set<Term>();
-let lesson = "";
-/** A link cannot contain the button of a glossary term. */
-let isInLink = false;
-let renderTryCode: Props["codeToTry"];
-let renderClaim: Props["claimToTry"];
-let linksTerms = true;
-
-function beginDocument({ text, codeToTry, claimToTry, hasGlossary = true }: Props): void {
-  linksTerms = hasGlossary;
-  explainedTerms = new Set();
-  lesson = text;
-  renderTryCode = codeToTry;
-  renderClaim = claimToTry;
-}
-
-/** Renders the sections of one document. Each glossary term is explained only at its first occurrence. */
+/** Renders the sections of one document. */
 export function renderMarkdownSections(texts: readonly string[]): ReactNode[] {
-  beginDocument({ text: texts.join("\n") });
-  return texts.map((text) => blocks(marked.lexer(text)));
+  const context = { text: texts.join("\n"), explained: new Set<Term>() };
+  return texts.map((text) => renderAll(marked.lexer(text), context));
 }
 
-function blocks(tokens: readonly Token[]): ReactNode {
-  return toFragment(tokens.map(block));
+/** Passing the children as separate arguments avoids the need for keys. */
+function renderAll(tokens: readonly Token[], context: Context, tag?: string): ReactNode {
+  return createElement(
+    tag ?? Fragment,
+    null,
+    ...tokens.map((token) => render(token as MarkedToken, context)),
+  );
 }
 
-function block(token: Token): ReactNode {
+function render(token: MarkedToken, context: Context): ReactNode {
   switch (token.type) {
-    case "heading": {
-      const { depth, tokens } = token as Tokens.Heading;
+    case "heading":
       // The page title is the h1, so lesson headings start at h2.
-      return depth <= 2 ? <h2>{inline(tokens)}</h2> : <h3>{inline(tokens)}</h3>;
-    }
+      return renderAll(token.tokens, context, token.depth <= 2 ? "h2" : "h3");
     case "paragraph":
-      return <p>{inline((token as Tokens.Paragraph).tokens)}</p>;
+      return renderAll(token.tokens, context, "p");
     case "list":
-      return list(token as Tokens.List);
+      return renderAll(token.items, context, token.ordered ? "ol" : "ul");
+    case "list_item":
+      return renderAll(token.tokens, context, "li");
     case "blockquote":
-      return <blockquote>{blocks((token as Tokens.Blockquote).tokens)}</blockquote>;
+    case "strong":
+      return renderAll(token.tokens, context, token.type);
+    case "em": {
+      // The emphasized title of another lesson links to it.
+      const name = findScenarioByTitle(token.text)?.name;
+      if (name === undefined) return renderAll(token.tokens, context, "em");
+      return renderLink(runHash({ name, workspace: "lesson" }), token.tokens, context, "em");
+    }
+    case "link":
+      if (token.href === "claim:" && token.title && context.claimToTry)
+        return context.claimToTry(token.title, renderLink("", token.tokens, context));
+      return renderLink(token.href, token.tokens, context);
     case "code":
-      return (
-        <pre>
-          <code>{(token as Tokens.Code).text}</code>
-        </pre>
-      );
+      return createElement("pre", null, <code>{token.text}</code>);
+    case "codespan":
+      return context.codeToTry?.(token.text) ?? renderCode(token.text);
     case "table":
-      return table(token as Tokens.Table);
+      return renderTable(token, context);
     case "hr":
-      return <hr />;
+    case "br":
+      return createElement(token.type);
     case "space":
     case "def":
       return null;
+    case "text":
+      return token.tokens === undefined ? renderText(token.text, context) : renderAll(token.tokens, context);
     default:
-      return inline([token]);
+      return token.raw;
   }
 }
 
-function list({ ordered, items }: Tokens.List): ReactNode {
-  const children = items.map((item) => createElement("li", null, blocks(item.tokens)));
-  return createElement(ordered ? "ol" : "ul", null, ...children);
+function renderLink(href: string, tokens: readonly Token[], context: Context, tag?: string): ReactNode {
+  // A link cannot contain the button of a glossary term.
+  const content = renderAll(tokens, { ...context, hasGlossary: false }, tag);
+  return /^(https?:\/\/|#)/.test(href) ? <a href={href}>{content}</a> : content;
 }
 
-function table({ header, rows }: Tokens.Table): ReactNode {
-  return (
-    <table>
-      <thead>{tableRow("th", header)}</thead>
-      <tbody>{toFragment(rows.map((row) => tableRow("td", row)))}</tbody>
-    </table>
+function renderTable({ header, rows }: Tokens.Table, context: Context): ReactNode {
+  const row = (cells: readonly Tokens.TableCell[]): ReactNode =>
+    createElement(
+      "tr",
+      null,
+      ...cells.map((cell) => renderAll(cell.tokens, context, cell.header ? "th" : "td")),
+    );
+  return createElement(
+    "table",
+    null,
+    <thead>{row(header)}</thead>,
+    createElement("tbody", null, ...rows.map(row)),
   );
 }
 
-function tableRow(tag: "th" | "td", cells: readonly Tokens.TableCell[]): ReactNode {
-  return createElement("tr", null, ...cells.map((cell) => createElement(tag, null, inline(cell.tokens))));
-}
-
-function inline(tokens: readonly Token[]): ReactNode {
-  return toFragment(tokens.map(span));
-}
-
-function span(token: Token): ReactNode {
-  switch (token.type) {
-    case "strong":
-      return <strong>{inline((token as Tokens.Strong).tokens)}</strong>;
-    case "em":
-      return emphasis(token as Tokens.Em);
-    case "codespan":
-      return code(unescapeHtml((token as Tokens.Codespan).text));
-    case "br":
-      return <br />;
-    case "link": {
-      const { href, title, tokens } = token as Tokens.Link;
-      isInLink = true;
-      const content = inline(tokens);
-      isInLink = false;
-      if (href === "claim:" && title) return renderClaim?.(unescapeHtml(title), content) ?? content;
-      return isSafe(href) ? <a href={href}>{content}</a> : content;
-    }
-    case "text": {
-      const { tokens, text } = token as Tokens.Text;
-      return tokens === undefined ? withTerms(unescapeHtml(text)) : inline(tokens);
-    }
-    default:
-      return "raw" in token ? token.raw : null;
-  }
-}
-
-function withTerms(text: string): ReactNode {
-  if (isInLink || !linksTerms) return text;
-  return toFragment(
-    findTerms(text, explainedTerms, lesson).map((piece) =>
-      typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
-    ),
-  );
-}
-
-/** Renders inline code. Invariant names link to the glossary. */
-function code(text: string): ReactNode {
-  const custom = renderTryCode?.(text);
-  if (custom !== undefined) return custom;
+/** Invariant names link to the glossary. */
+function renderCode(text: string): ReactNode {
   const term = text.includes("/") ? termNamed(text) : undefined;
   const element = <code>{text}</code>;
   return term === undefined ? element : <GlossaryTerm term={term}>{element}</GlossaryTerm>;
 }
 
-/** Renders emphasis. If the text is the title of another lesson, links to that lesson. */
-function emphasis({ text, tokens }: Tokens.Em): ReactNode {
-  const other = findScenarioByTitle(text);
-  const element = <em>{inline(tokens)}</em>;
-  return other === undefined ? (
-    element
-  ) : (
-    <a href={runHash({ name: other.name, workspace: "lesson" })}>{element}</a>
-  );
-}
-
-/** Wraps nodes in a fragment. Passing them as separate arguments avoids the need for keys. */
-function toFragment(nodes: readonly ReactNode[]): ReactNode {
-  return createElement(Fragment, null, ...nodes);
-}
-
-function isSafe(href: string): boolean {
-  return /^(https?:\/\/|#)/.test(href);
-}
-
-/** Undoes the lexer's HTML escaping, because React escapes text itself. */
-function unescapeHtml(text: string): string {
-  return text.replace(/&(lt|gt|quot|#39|amp);/g, (_, name: string) => ENTITIES[name] ?? "");
-}
-
 const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"', "#39": "'", amp: "&" };
+
+function renderText(source: string, { hasGlossary, explained, text: whole }: Context): ReactNode {
+  const text = source.replace(/&(lt|gt|quot|#39|amp);/g, (_, name: string) => ENTITIES[name]!);
+  if (hasGlossary === false) return text;
+  const pieces = findTerms(text, explained, whole).map((piece) =>
+    typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
+  );
+  return createElement(Fragment, null, ...pieces);
+}

@@ -5,7 +5,7 @@ import { noDifference, useDifference } from "../../run/state/difference-store.ts
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
-import { useIsHidden } from "../../run/state/view-store.ts";
+import { useIsHidden, useView } from "../../run/state/view-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
@@ -24,7 +24,13 @@ export function PairFigure({ pair }: { readonly pair: PairInfo }): ReactNode {
   const figureTitle = useRun(({ info }) =>
     info && figureOf(info).kind === "history" ? "History" : "Over time",
   );
-  const shared = { outcomes: hidesDetails ? [] : pair.outcomes, hasFigure: hasFigure && !isPhone };
+  // A phone has room for one picture of each run: the nodes while the run plays, and the key figure afterward.
+  const isAfterRun = useView(({ step }) => step === "explain" || step === "try");
+  const shared = {
+    outcomes: hidesDetails ? [] : pair.outcomes,
+    hasFigure: hasFigure && (!isPhone || isAfterRun),
+    hasTopology: !(hasFigure && isPhone && isAfterRun),
+  };
   return (
     <div className="pair" data-figure={figureTitle}>
       <div className="pair-side pair-labels" aria-hidden="true">
@@ -49,10 +55,17 @@ interface SideProps {
   readonly side: PairInfo["sides"][number];
   readonly outcomes: PairInfo["outcomes"];
   readonly hasFigure: boolean;
+  readonly hasTopology: boolean;
   readonly isReady: boolean;
 }
 
-function Side({ side: { name, description }, outcomes, hasFigure, isReady }: SideProps): ReactNode {
+function Side({
+  side: { name, description },
+  outcomes,
+  hasFigure,
+  hasTopology,
+  isReady,
+}: SideProps): ReactNode {
   const kindEnd = name.indexOf(":") + 1;
   return (
     <section className="pair-side" aria-label={name}>
@@ -63,9 +76,7 @@ function Side({ side: { name, description }, outcomes, hasFigure, isReady }: Sid
         </h2>
         <p>{description}</p>
       </div>
-      <div className="pair-topology">
-        {isReady ? <TopologyView figure /> : <p className="quiet">Loading…</p>}
-      </div>
+      {hasTopology && <div className="pair-topology">{isReady && <TopologyView figure />}</div>}
       {hasFigure && <div className="pair-key-figure">{isReady && <KeyFigure />}</div>}
       {outcomes.map((row) => (
         <Outcome key={row.label} row={row} />

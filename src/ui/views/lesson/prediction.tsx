@@ -2,10 +2,9 @@ import type { FormEvent, ReactNode } from "react";
 import { commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { orderChoices } from "../common/choice-order.ts";
 import { saveLessonAnswer } from "../common/save-answer.ts";
+import { Choices, Grade } from "../common/question.tsx";
 import { goToStep } from "./steps.ts";
 
 /** The form's ID, for the submit button in the lesson's footer. */
@@ -40,20 +39,12 @@ export function PredictionForm(): ReactNode {
   if (predict === undefined) return null;
   return (
     <form id={PREDICTION_FORM} className="predict" onSubmit={onSubmit} tabIndex={-1}>
-      <fieldset disabled={isCommitted}>
-        <legend>{predict.question}</legend>
-        {orderChoices(predict).map(({ index, text }) => (
-          <label key={index} className="choice">
-            <input
-              type="radio"
-              name="prediction"
-              required
-              checked={choice === index}
-              onChange={() => useLesson.setState({ choice: index })}
-            />
-            <span>{text}</span>
-          </label>
-        ))}
+      <Choices
+        item={predict}
+        choice={choice}
+        disabled={isCommitted}
+        onChoose={(index) => useLesson.setState({ choice: index })}
+      >
         {asksReason && (
           <label className="reason">
             <span className="label">Because</span>
@@ -68,7 +59,7 @@ export function PredictionForm(): ReactNode {
             />
           </label>
         )}
-      </fieldset>
+      </Choices>
       {!isCommitted && (
         <button type="button" className="textual second" onClick={skip}>
           Skip the question
@@ -89,24 +80,11 @@ export function PredictionResult({ explains }: { readonly explains: boolean }): 
   if (predict === undefined || answer === undefined || (answer === "skipped" && !explains)) return null;
   const chosen = answer === "skipped" ? undefined : predict.choices[answer];
   const isGraded = isRevealed && !isUngraded;
-  const isCorrect = answer === predict.answer - 1;
   return (
     <section className="lesson-note" aria-label="Your prediction">
       <h3 className="label">{chosen === undefined ? predict.question : "Your prediction"}</h3>
-      {chosen !== undefined && isGraded ? (
-        <VerdictMark
-          verdict={isCorrect ? "valid" : "invalid"}
-          label={`${isCorrect ? "Correct" : "Incorrect"}: ${chosen}`}
-        />
-      ) : (
-        chosen !== undefined && <p>{chosen}</p>
-      )}
+      {isGraded ? <Grade item={predict} choice={answer} /> : <p>{chosen}</p>}
       {isUngraded && <p className="quiet">Not graded: this question was written for other settings.</p>}
-      {isGraded && !isCorrect && (
-        <p>
-          <b>Answer:</b> {predict.choices[predict.answer - 1]}
-        </p>
-      )}
       {isGraded && explains && <p className="second">{predict.explanation}</p>}
     </section>
   );

@@ -1,5 +1,4 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { parseDuration } from "../../../base/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
@@ -8,7 +7,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
+import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { lessonFiles } from "./lesson-files.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
@@ -37,15 +36,12 @@ export function WriteLesson(): ReactNode {
     <aside className="lesson" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
         {file !== undefined && <Question file={file} />}
-        <label>
-          <span>Text, in Markdown, with the sections Setup, Watch, Explain and Try</span>
-          <textarea
-            rows={12}
-            value={text}
-            placeholder={EXAMPLE}
-            onChange={({ currentTarget }) => write(currentTarget.value)}
-          />
-        </label>
+        <TextField
+          label="Text, in Markdown, with the sections Setup, Watch, Explain and Try"
+          value={text}
+          placeholder={EXAMPLE}
+          onValue={write}
+        />
         <p>
           <button
             type="button"
@@ -126,22 +122,12 @@ function Question({ file }: { readonly file: string }): ReactNode {
   useEffect(() => () => void saveQuestion(file), [file]);
   return (
     <fieldset>
-      <label className="write-wide">
-        <span>Question</span>
-        <textarea
-          rows={2}
-          value={draft.question}
-          onChange={(event) => change({ question: event.currentTarget.value })}
-        />
-      </label>
-      <label className="write-wide">
-        <span>Answers, one per line (students see them shuffled)</span>
-        <textarea
-          rows={3}
-          value={draft.choices.join("\n")}
-          onChange={(event) => change({ choices: event.currentTarget.value.split("\n") })}
-        />
-      </label>
+      <TextField label="Question" value={draft.question} onValue={(question) => change({ question })} />
+      <TextField
+        label="Answers, one per line (students see them shuffled)"
+        value={draft.choices.join("\n")}
+        onValue={(text) => change({ choices: text.split("\n") })}
+      />
       <label>
         <span>Correct answer number</span>
         <input
@@ -158,14 +144,11 @@ function Question({ file }: { readonly file: string }): ReactNode {
         value={draft.revealAt}
         onValue={(revealAt) => change({ revealAt })}
       />
-      <label className="write-wide">
-        <span>Explanation</span>
-        <textarea
-          rows={2}
-          value={draft.explanation ?? ""}
-          onChange={(event) => change({ explanation: event.currentTarget.value })}
-        />
-      </label>
+      <TextField
+        label="Explanation"
+        value={draft.explanation}
+        onValue={(explanation) => change({ explanation })}
+      />
       {problem !== "" && (
         <p className="write-wide" role="alert">
           This question is saved as a draft, but it is not part of the lesson yet: {problem}.
@@ -178,21 +161,30 @@ function Question({ file }: { readonly file: string }): ReactNode {
 /** Returns the scenario's question, with its times in seconds. */
 function currentQuestion(): Prediction {
   const predict = runNow().info?.predict ?? EMPTY;
-  const inSeconds = (time = ""): string => {
-    const duration = parseDuration(time);
-    return duration.ok ? `${duration.value / 1e6}s` : "";
-  };
+  const inSeconds = (time?: string): string => (time === undefined ? "" : `${(timeUsOf(time) ?? 0) / 1e6}s`);
   return { ...predict, at: inSeconds(predict.at), revealAt: inSeconds(predict.revealAt) };
 }
 
-interface TimeInputProps {
+interface FieldProps {
   readonly label: string;
   readonly value: string | undefined;
+  readonly placeholder?: string;
   readonly onValue: (value: string) => void;
 }
 
+/** A text area that grows with its lines. */
+function TextField({ label, value = "", placeholder = "", onValue }: FieldProps): ReactNode {
+  const rows = Math.max(2, (value === "" ? placeholder : value).split("\n").length);
+  return (
+    <label className="write-wide">
+      <span>{label}</span>
+      <textarea {...{ rows, value, placeholder }} onChange={(event) => onValue(event.currentTarget.value)} />
+    </label>
+  );
+}
+
 /** Input for a virtual time, which can be typed or copied from the playhead. */
-function TimeInput({ label, value = "", onValue }: TimeInputProps): ReactNode {
+function TimeInput({ label, value = "", onValue }: FieldProps): ReactNode {
   return (
     <div className="write-time">
       <label>

@@ -26,6 +26,8 @@ const CLIENT_HEIGHT = 88;
 const MAX_CLIENTS = 8;
 const MAX_RADIUS = 38;
 const MIN_LABELED_RADIUS = 16;
+/** The shortest line between a client and its replica. A scene that needs more height is scaled down, text included. */
+const MIN_ARROW = 18;
 const MIN_PITCH = 58;
 const LABEL_WIDTH = 104;
 /** Width of the gap that a wall stands in. */
@@ -50,7 +52,7 @@ function layoutRow({ sides, clients, width, labelHeight, ...input }: ClusterInpu
   const foot = sides.length > 1 ? CAPTION - 6 : 0;
   const fixed = labelHeight + 8 + (clients.length > 0 ? CLIENT_HEIGHT : 0) + foot;
   const r = Math.min(pitch / 2 - 5, clamp((input.height - fixed - 24) / 2, 26, MAX_RADIUS));
-  const height = Math.max(input.height, fixed + 2 * r + 24);
+  const height = Math.max(input.height, fixed + 2 * r + MIN_ARROW);
   const arrow = Math.min(72, height - fixed - 2 * r);
   const top = (height - fixed - 2 * r - arrow) / 2;
   const y = top + labelHeight + 8 + r;

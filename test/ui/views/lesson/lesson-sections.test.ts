@@ -21,8 +21,8 @@ test("splits at the step headings and reads their times and headlines", () => {
 
 test("shows no paragraph of an unstructured text before its question", () => {
   const text = "# T\n\nA\n\nB\n\nC\n\nD\n\n**Try it.** E\n";
-  expect(texts(text, true)).toEqual(["", "A\n\nB", "C\n\nD", "E"]);
-  expect(texts(text, false)).toEqual(["A", "B", "C\n\nD", "E"]);
+  expect(texts(text, true)).toEqual(["", "", "A\n\nB\n\nC\n\nD", "E"]);
+  expect(texts(text, false)).toEqual(["A\n\nB\n\nC\n\nD", "", "", "E"]);
   expect(texts("A", true)).toEqual(["", "", "A", ""]);
   expect(texts("A", false)).toEqual(["A", "", "", ""]);
   expect(texts("", false)).toEqual(["", "", "", ""]);
