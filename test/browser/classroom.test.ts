@@ -242,6 +242,8 @@ browserTest("a class link that hides details shows no recovery verdict", async (
   expect(await page.locator(".run-result").count()).toBe(0);
   await page.getByRole("button", { name: "Show all" }).click();
   await page.locator(".run-result").waitFor();
+  await openTab(page, "Run");
+  await openInspector(page, "Results");
   // The scenario does not check linearizability by default, so no consistency model is reported next to the verdict.
   await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
 });
@@ -260,13 +262,17 @@ browserTest("a read-only class link disables the load slider and the parameters"
 browserTest("a class link can be reset to the teacher's settings after a reload", async ({ openPage }) => {
   const { page } = await openPage(`${OVERLOAD}?hide=lesson`, { reducedMotion: "reduce" });
   await waitForRun(page);
+  await openInspector(page, "Settings");
   const attempts = page.getByRole("group", { name: "max attempts" });
   await attempts.getByText("1", { exact: true }).click();
   await until("the address has the change", async () => page.url().includes("#/x/"));
   await reloadDuringUrlUpdate(page);
+  await openInspector(page, "Settings");
   await attempts.getByRole("radio", { name: "1", checked: true }).waitFor({ state: "attached" });
   await page.getByRole("button", { name: "Start again" }).click();
   expect(await page.evaluate(() => location.hash)).toBe(`${OVERLOAD}?hide=lesson`);
+  await page.getByRole("tab", { name: "Results", selected: true }).waitFor();
+  await openInspector(page, "Settings");
   await attempts.getByRole("radio", { name: "3", checked: true }).waitFor({ state: "attached" });
 });
 
@@ -437,7 +443,7 @@ browserTest("parts hidden from a class are not visible while the run opens", asy
     await packedLink(DEADLINES, [], hide),
   ]) {
     const { page } = await openPage("#/answers");
-    expect(await seenWhileOpening(page, link, hidden, ".inspector")).toEqual([]);
+    expect(await seenWhileOpening(page, link, hidden, ".topology-drawing")).toEqual([]);
   }
 });
 

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { answerQuestion, chooseLessonOption, goToStep, lessonColumn, waitForStep } from "./lesson-steps.ts";
-import { openShare, until } from "./run-page-steps.ts";
+import { openShare, scrubTo, until } from "./run-page-steps.ts";
 
 const STILL = { reducedMotion: "reduce" } as const;
 const FIRST = "#/lesson/replication/what-is-a-replica";
@@ -24,6 +24,7 @@ browserTest(
     await page.getByRole("button", { name: "It is discarded, unacknowledged" }).click();
     await page.getByText(/^Correct/).waitFor();
     await page.getByText("never commits").waitFor();
+    await scrubTo(page, 0.8);
     await page.locator(".node", { hasText: "n5" }).click();
     await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
     await page.locator(".replica.down").waitFor();
@@ -97,7 +98,7 @@ browserTest(
     const { page, problems } = await openPage(`${CAP}?hide=changes`, STILL);
     const cp = page.getByRole("region", { name: "CP: Raft" });
     const ap = page.getByRole("region", { name: "AP: quorum, R = W = 1" });
-    await ap.getByText("n3", { exact: true }).first().waitFor();
+    await ap.locator(".node-name", { hasText: "n3" }).waitFor();
     expect(await page.getByText("operations succeeded").count()).toBe(0);
     await answerQuestion(page, "Both return 2");
     await page.getByText("Incorrect: Both return 2").waitFor();
@@ -133,8 +134,8 @@ browserTest("a teacher projects the CAP pair with text of 20 px", async ({ openP
 
 browserTest("a pair shows both histories on a phone", async ({ visit }) => {
   const { page } = await visit(`${CAP}?step=explain`, { viewport: { width: 390, height: 844 } });
-  await page.locator(".pair-side").getByText("read: timeout").first().waitFor();
-  await page.locator(".pair-side").getByText("read 1: stale").first().waitFor();
+  for (const hasText of ["read: timeout", "read 1: stale"])
+    await page.locator(".pair-key-figure text", { hasText }).first().waitFor();
 });
 
 browserTest("a setting that fixes the expected violation is reported as a result", async ({ visit }) => {

@@ -67,10 +67,11 @@ function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
 function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
   const text = useAsync(answers, encodeAnswers) ?? "";
   const link = linkTo(`#/class/${text}`);
+  const hasQrCode = !isFile() && link.length <= MAX_CHARACTERS;
   return (
     <section aria-label="Submit answers">
       <h2>Submit {pluralize(answers.given.length, "answer")}</h2>
-      <p className="answers-who">
+      <p className="actions">
         <label>
           Your name{" "}
           <input
@@ -91,21 +92,21 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
         </label>
       </p>
       {text !== "" && (
-        <div className="answers-actions">
-          <div>
-            <p>
-              <CopyButton className="primary" text={text} itemName="your answers">
-                Copy as text
-              </CopyButton>
-              <ExportButtons all={[answers]} />
-            </p>
-            <p className="quiet">
-              Send this text to your teacher.
-              {!isFile() && " Or let your teacher scan the code: it opens the class page with your answers."}
-            </p>
-          </div>
-          {!isFile() && <QrCode text={link} />}
-        </div>
+        <>
+          <p className="actions">
+            <CopyButton className="primary" text={text} itemName="your answers">
+              Copy as text
+            </CopyButton>
+            <ExportButtons all={[answers]} />
+          </p>
+          <p className="quiet">
+            Send this text to your teacher.
+            {hasQrCode && " Or let your teacher scan the code: it opens the class page with your answers."}
+          </p>
+          {hasQrCode && (
+            <img className="qr-code" alt="The link that submits your answers" src={toQrCode(link)} />
+          )}
+        </>
       )}
     </section>
   );
@@ -114,14 +115,7 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
 /** The maximum length of the text in a QR code. A larger code is hard to scan from a screen. */
 const MAX_CHARACTERS = 1_000;
 
-/** Renders a QR code. It is dark on light in every theme because scanners expect that. */
-function QrCode({ text }: { readonly text: string }): ReactNode {
-  if (text.length > MAX_CHARACTERS) return <p className="quiet">Too long for a QR code. Send the text.</p>;
-  return (
-    <img
-      className="qr-code"
-      alt="The link that submits your answers"
-      src={`data:image/svg+xml,${encodeURIComponent(renderSVG(text, { border: 2 }))}`}
-    />
-  );
+/** Returns a QR code as a data URL. It is dark on light in every theme because scanners expect that. */
+function toQrCode(text: string): string {
+  return `data:image/svg+xml,${encodeURIComponent(renderSVG(text, { border: 2 }))}`;
 }

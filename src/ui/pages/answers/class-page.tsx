@@ -1,6 +1,5 @@
-import { CheckIcon } from "lucide-react";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
-import { pluralize } from "../../../base/index.ts";
+import { pluralize, sum } from "../../../base/index.ts";
 import { replaceUrl } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
@@ -14,6 +13,7 @@ import {
 } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
 import { resolveAnswer } from "./answer-records.ts";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./answers.css";
 
@@ -38,8 +38,8 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
         <PasteForm onImport={setImported} />
         {all.length === 0 && (
           <p className="quiet">
-            Students find the text on the page <a href="#/answers">Your answers</a>, which each lesson links
-            to once its question is answered. Their answers are counted in this browser and never uploaded.
+            Students find the text on the page <a href="#/answers">Your answers</a>, which is in the options
+            of every lesson. Their answers are counted in this browser and never uploaded.
           </p>
         )}
         <output>{imported !== undefined && <ImportStatus result={imported} />}</output>
@@ -62,7 +62,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
             {tallyAnswers(shown).map((tally) => (
               <Question key={questionKey(tally)} tally={tally} />
             ))}
-            <p className="answers-ends">
+            <p className="actions">
               <ExportButtons all={shown} />
               <button type="button" className="textual" onClick={clearSubmissions}>
                 Delete all answers
@@ -120,7 +120,7 @@ function ImportStatus({ result: { students, errors } }: { readonly result: Impor
 function Question({ tally }: { readonly tally: Tally }): ReactNode {
   const { counts, reasons } = tally;
   const { title, hash, question } = resolveAnswer({ ...tally, choice: 1, reason: "" });
-  const total = counts.reduce((sum, count) => sum + count, 0);
+  const total = sum(counts);
   const choices = question?.choices ?? counts.map((_, index) => `answer ${index + 1}`);
   const uniqueKey = createUniqueKeys();
   return (
@@ -133,17 +133,18 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
       <ul>
         {choices.map((choice, index) => {
           const count = counts[index] ?? 0;
+          const given = reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason);
           return (
-            <li key={uniqueKey(choice)}>
-              <span className="tally-bar" style={{ inlineSize: `${(100 * count) / total}%` }} />
+            <li key={uniqueKey(choice)} style={{ backgroundSize: `${(100 * count) / total}%` }}>
               <span>{count}</span>
               <span>
-                {choice} {question?.answer === index + 1 && <CheckIcon />}
-                {question?.answer === index + 1 && <span className="visually-hidden">(correct)</span>}
-                {[
-                  ...new Set(reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason)),
-                ].map((reason) => (
-                  <q key={uniqueKey(reason)} className="quiet">
+                {question?.answer === index + 1 ? (
+                  <VerdictMark verdict="valid" label={`Correct: ${choice}`} />
+                ) : (
+                  choice
+                )}
+                {[...new Set(given)].map((reason) => (
+                  <q key={reason} className="second">
                     {reason}
                   </q>
                 ))}

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/index.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { decodeFirstValid, findSubmissionCodes } from "./submission-code.ts";
 import { questionKey, type Answers, type Question } from "../../run/state/answers-store.ts";
@@ -52,8 +53,7 @@ export interface Tally {
 /** Returns one tally per question, in order of first appearance. */
 export function tallyAnswers(all: readonly Answers[]): readonly Tally[] {
   const answers = all.flatMap(({ given }) => given);
-  return [...new Set(answers.map(questionKey))].map((key) => {
-    const given = answers.filter((answer) => questionKey(answer) === key);
+  return Array.from(groupBy(answers, questionKey).values(), (given) => {
     const { lesson, question } = given[0]!;
     const maxChoice = Math.max(...given.map(({ choice }) => choice));
     return {

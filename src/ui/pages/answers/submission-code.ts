@@ -29,7 +29,6 @@ export async function encodeAnswers({ id, student, group, given }: Answers): Pro
 
 /** Decodes one student's submission code, or returns an error message. */
 async function decodeAnswers(text: string): Promise<Result<Answers, string>> {
-  if (!text.startsWith(CODE_PREFIX)) return err("it does not start with the submission prefix");
   const json = await unpack(text.slice(CODE_PREFIX.length));
   if (!json.ok) return json;
   const read = submissionSchema.safeParse(tryParseJson(json.value));

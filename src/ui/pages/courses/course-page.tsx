@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
-import { shownScenarios } from "../../shared/catalog/scenarios.ts";
+import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { useAsync } from "../../shared/browser/use-async.ts";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -54,7 +54,10 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
           </p>
         )}
         {validated.ok && (
-          <CourseSection course={validated.value} onBegin={() => saveCourse(validated.value)} />
+          // Every link in the preview leads to a page that looks the course up among the saved ones.
+          <div onClickCapture={() => saveCourse(validated.value)}>
+            <CourseSection course={validated.value} />
+          </div>
         )}
         <h2>{packed === "" ? "Create a course" : "Edit course"}</h2>
         <label>
@@ -81,8 +84,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
         </ol>
         <AddLesson
           onAdd={(lesson, title) => {
-            if (steps.every((step) => step.lesson !== lesson))
-              setSteps([...steps, { lesson, ...(title === undefined ? {} : { title }) }]);
+            if (steps.every((step) => step.lesson !== lesson)) setSteps([...steps, { lesson, title }]);
           }}
         />
         {steps.length === 0 && START_COURSE !== undefined && (
@@ -142,8 +144,7 @@ interface StepProps {
 }
 
 function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): ReactNode {
-  const entry = shownScenarios.find(({ name }) => name === step.lesson);
-  const title = step.title ?? entry?.title ?? step.lesson;
+  const title = step.title ?? findScenario(step.lesson)?.title ?? step.lesson;
   return (
     <>
       <b>{title}</b>
@@ -163,10 +164,9 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
           aria-label={`${title}: why it comes here`}
           placeholder="Why it follows the previous lesson"
           value={step.because ?? ""}
-          onChange={({ currentTarget: { value } }) => {
-            const { because: _, ...rest } = step;
-            onChange(value === "" ? rest : { ...rest, because: value });
-          }}
+          onChange={({ currentTarget: { value } }) =>
+            onChange({ ...step, because: value === "" ? undefined : value })
+          }
         />
       )}
     </>

@@ -5,14 +5,8 @@ import { useCompletedLessons } from "../../views/courses/course-storage.ts";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./course-page.css";
 
-interface Props {
-  readonly course: Course;
-  /** Called before navigating to a page that needs the course. */
-  readonly onBegin?: (() => void) | undefined;
-}
-
 /** Lists the lessons of a course, with a link to the first one that the user has not completed. */
-export function CourseSection({ course, onBegin }: Props): ReactNode {
+export function CourseSection({ course }: { readonly course: Course }): ReactNode {
   const completed = useCompletedLessons((state) => state.names);
   const { name, title, description, steps } = course;
   const quiz = quizOf(course);
@@ -22,18 +16,13 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
       description={description}
       actions={
         <>
-          <CourseProgress course={course} onBegin={onBegin} />
+          <CourseProgress course={course} />
           {quiz !== undefined && (
-            <a className="site-link" href={quiz.href} onClick={onBegin}>
+            <a className="site-link" href={quiz.href}>
               Quiz
             </a>
           )}
-          <a
-            className="site-link"
-            href={`#/courses/${name}`}
-            aria-label={`Overview of ${title}`}
-            onClick={onBegin}
-          >
+          <a className="site-link" href={`#/courses/${name}`} aria-label={`Overview of ${title}`}>
             Overview
           </a>
         </>
@@ -45,7 +34,7 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
           const isRead = completed.includes(step.lesson);
           return (
             <li key={step.lesson}>
-              <a href={link?.href} className={link ? undefined : "quiet"} onClick={onBegin}>
+              <a href={link?.href} className={link ? undefined : "quiet"}>
                 <span className="course-number">
                   {isRead ? <CheckIcon /> : index + 1}
                   {isRead && <span className="visually-hidden">Read: </span>}
@@ -61,7 +50,7 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
 }
 
 /** Links to the first lesson of a course that the user has not completed. */
-export function CourseProgress({ course, onBegin }: Props): ReactNode {
+export function CourseProgress({ course }: { readonly course: Course }): ReactNode {
   const completed = useCompletedLessons((state) => state.names);
   const { steps } = course;
   const index = steps.findIndex(
@@ -70,7 +59,7 @@ export function CourseProgress({ course, onBegin }: Props): ReactNode {
   const link = stepOf(course, steps[Math.max(0, index)]!);
   if (link === undefined) return null;
   return (
-    <a className="site-link" href={link.href} onClick={onBegin}>
+    <a className="site-link" href={link.href}>
       {index < 0
         ? "Completed. Start again"
         : `${index === 0 ? "Start" : "Continue"} with lesson ${index + 1} of ${steps.length}`}

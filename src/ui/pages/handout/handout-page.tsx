@@ -26,11 +26,6 @@ import { useSheetRuns, type SheetRun, type SheetSource } from "./use-sheet-runs.
 import "../../views/lesson/lesson.css";
 import "./handout.css";
 
-interface Props {
-  /** Name of a lesson or of a course, or `x/` followed by a packed link to a lesson of the user's own. */
-  readonly of: string;
-}
-
 /** A lesson to print. Its title and question come from its run. */
 interface Lesson extends SheetSource {
   readonly summary?: string | undefined;
@@ -43,8 +38,12 @@ interface Lesson extends SheetSource {
 
 const NONE: readonly Lesson[] = [];
 
-/** Renders printable lessons, each with its text, its key figure, its question, and optionally the answer. */
-export function HandoutPage({ of }: Props): ReactNode {
+/**
+ * Renders printable lessons, each with its text, its key figure, its question, and optionally the answer.
+ *
+ * @param of - Name of a lesson or of a course, or `x/` followed by a packed link to a lesson of the user's own.
+ */
+export function HandoutPage({ of }: { readonly of: string }): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
   const lessons = useAsync(of, loadLessons) ?? NONE;
   const runs = useSheetRuns(lessons);
@@ -136,7 +135,7 @@ function Sheet({ lesson, run, neutralTitle, hasAnswers }: SheetProps): ReactNode
   const questionUs = showsAll ? undefined : askedAtUs(predict);
   const { title, setup, sources, ...steps } = splitLesson(lesson.text, predict !== undefined);
   const rest = [steps.watch, steps.explain, steps.try].map(({ headline, text }) =>
-    headline === undefined ? text : `### ${headline}\n\n${text}`,
+    headline === undefined ? text : `## ${headline}\n\n${text}`,
   );
   return (
     <article className="sheet">

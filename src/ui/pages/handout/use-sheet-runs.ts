@@ -1,11 +1,6 @@
 import { useEffect, useState } from "react";
-import {
-  RunData,
-  type RunReport,
-  type RunSoFar,
-  type SavedRun,
-  type ScenarioSource,
-} from "../../../session/index.ts";
+import type { RunReport, RunSoFar, SavedRun, ScenarioSource } from "../../../session/index.ts";
+import { computeRun } from "../../run/engine/compute-run.ts";
 import { startEngine, type Engine } from "../../run/engine/engine.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 
@@ -20,8 +15,6 @@ export interface SheetSource {
   readonly name: string;
   readonly saved?: SavedRun;
 }
-
-const ADVANCE_MS = 100;
 
 /** Simulates scenarios one after another, and returns the runs so far. A run that fails is undefined. */
 export function useSheetRuns(sheets: readonly SheetSource[]): readonly (SheetRun | undefined)[] {
@@ -54,24 +47,8 @@ async function simulateSheet(engine: Engine, { name, saved }: SheetSource): Prom
 }
 
 async function simulate(engine: Engine, source: ScenarioSource | SavedRun): Promise<SheetRun | undefined> {
-  const opened = await engine.send((api) => ("branches" in source ? api.restore(source) : api.open(source)));
-  if (opened?.ok !== true) return undefined;
-  const data = new RunData(opened.value);
-  for (;;) {
-    const progress = await engine.send((api) => api.advance(ADVANCE_MS));
-    if (progress === undefined) return undefined;
-    data.append(progress);
-    if (!progress.done && progress.budget === undefined) continue;
-    const results = await engine.send((api) => Promise.all([data.samples && api.samples(0), api.evaluate()]));
-    if (results?.[0] !== undefined) data.samples!.append(results[0]);
-    return (
-      results && {
-        info: opened.value,
-        data,
-        computedUs: progress.computedUs,
-        done: progress.done,
-        report: results[1],
-      }
-    );
-  }
+  let run: RunSoFar | undefined;
+  for await (const longer of computeRun(engine, source)) run = longer;
+  const report = await engine.send((api) => api.evaluate());
+  return run && report && { ...run, report };
 }

@@ -19,6 +19,7 @@ import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { TopologyView } from "../../views/topology/topology-view.tsx";
 import { useOpenRoute } from "../open-run/open-route.ts";
+import "../../views/site/site-page.css";
 import "./home-page.css";
 
 const EngineStopped = onDemandWithoutSuspense(
@@ -67,8 +68,8 @@ export function HomePage({ route, visit }: Props): ReactNode {
         </div>
         <section className="home-question" aria-label="Question">
           {predict !== undefined && <Question predict={predict} lesson={route.name} />}
-          <a className="home-action" href={last.href === "" ? FIRST_LESSON : last.href}>
-            {last.href === "" ? "New to this? Start with the basics" : `Continue: ${last.title}`} ›
+          <a className="site-link" href={last.href === "" ? FIRST_LESSON : last.href}>
+            {last.href === "" ? "New to this? Start with the basics" : `Continue: ${last.title}`}
           </a>
         </section>
         <nav className="home-entrances" aria-label="Entrances">
@@ -102,7 +103,13 @@ function Question({ predict, lesson }: { readonly predict: Prediction; readonly 
       <div className="home-choices" aria-live="polite">
         {answer === undefined ? (
           orderChoices(predict).map(({ index, text }) => (
-            <button key={index} type="button" disabled={!isReady} onClick={() => showOutcome(predict, index)}>
+            <button
+              key={index}
+              type="button"
+              className="choice"
+              disabled={!isReady}
+              onClick={() => showOutcome(predict, index)}
+            >
               {text}
             </button>
           ))

@@ -11,7 +11,7 @@ export function ExerciseList(): ReactNode {
   return (
     <ul className="exercises site-cards">
       {exercises.map(([protocol, group]) => (
-        <li key={protocol}>
+        <li key={protocol} className="actions">
           <span>{protocol}</span>
           {group.map(({ name, title }, index) => {
             const isSolved = solved.includes(exerciseStorageKey(name));

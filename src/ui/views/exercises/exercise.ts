@@ -42,7 +42,14 @@ export function exerciseAfter(name: string): Exercise | undefined {
 
 function toExercise(all: ProtocolExercises, bug: ExerciseBug, index: number): Exercise {
   const correct = bug.description;
-  const choices = [correct, ...pickDistractors(all, bug, index)].toSorted();
+  // By default, the wrong answers describe the next bugs in the protocol's list, wrapping around.
+  const following = [...all.bugs.slice(index + 1), ...all.bugs.slice(0, index)].map(
+    ({ description }) => description,
+  );
+  const choices = [
+    correct,
+    ...(bug.distractors ?? [...following, ...all.distractors]).slice(0, 3),
+  ].toSorted();
   return {
     name: `${all.name}-${index + 1}`,
     title: `${all.title} ${index + 1}`,
@@ -53,17 +60,4 @@ function toExercise(all: ProtocolExercises, bug: ExerciseBug, index: number): Ex
       answer: choices.indexOf(correct) + 1,
     },
   };
-}
-
-/**
- * Returns three wrong answers for the question. By default, they describe the next bugs in the protocol's list,
- * wrapping around.
- */
-function pickDistractors(
-  { bugs, distractors: others }: ProtocolExercises,
-  bug: ExerciseBug,
-  index: number,
-): readonly string[] {
-  const following = [...bugs.slice(index + 1), ...bugs.slice(0, index)].map(({ description }) => description);
-  return (bug.distractors ?? [...following, ...others]).slice(0, 3);
 }

@@ -150,7 +150,7 @@ function Question({ file }: { readonly file: string }): ReactNode {
         onValue={(explanation) => change({ explanation })}
       />
       {problem !== "" && (
-        <p className="write-wide" role="alert">
+        <p className="write-wide has-error" role="alert">
           This question is saved as a draft, but it is not part of the lesson yet: {problem}.
         </p>
       )}
