@@ -76,7 +76,7 @@ function Side({
         </h2>
         <p>{description}</p>
       </div>
-      {hasTopology && <div className="pair-topology">{isReady && <TopologyView figure />}</div>}
+      {hasTopology && <div className="pair-topology">{isReady ? <TopologyView figure /> : "Loading…"}</div>}
       {hasFigure && <div className="pair-key-figure">{isReady && <KeyFigure />}</div>}
       {outcomes.map((row) => (
         <Outcome key={row.label} row={row} />
