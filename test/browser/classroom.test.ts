@@ -236,8 +236,8 @@ const OVERLOAD = "#/run/overload/metastable-failure";
 
 browserTest("a class link that hides details shows no recovery verdict", async ({ visit }) => {
   const { page } = await visit(`${OVERLOAD}?hide=details`);
-  await predict(page);
   await waitForFingerprint(page);
+  await predict(page);
   await scrubTo(page, 0.95);
   expect(await page.locator(".run-result").count()).toBe(0);
   await page.getByRole("button", { name: "Show all" }).click();

@@ -14,14 +14,14 @@ type Row = Readonly<Record<(typeof COLUMNS)[number], string>>;
 function rowsOf(all: readonly Answers[]): Row[] {
   return all.flatMap(({ student, group, given }) =>
     given.map((answer) => {
-      const { title, question, choice, isRight } = resolveAnswer(answer);
+      const { title, question, choice } = resolveAnswer(answer);
       return {
         class: group,
         student,
         lesson: title,
         question: question?.question ?? "",
         answer: choice,
-        right: question === undefined ? "" : isRight ? "yes" : "no",
+        right: question === undefined ? "" : question.answer === answer.choice ? "yes" : "no",
         reason: answer.reason,
       };
     }),
@@ -43,13 +43,12 @@ function escapeFormula(value: string): string {
 }
 
 /** An answer with its display text. `question` is undefined if this build does not include the lesson. */
-export interface ResolvedAnswer {
+interface ResolvedAnswer {
   readonly title: string;
   /** The URL fragment of the lesson; undefined if the question is not in the gallery. */
   readonly hash: string | undefined;
   readonly question: Question | undefined;
   readonly choice: string;
-  readonly isRight: boolean;
 }
 
 export function resolveAnswer({ lesson, choice, question: customQuestion }: GivenAnswer): ResolvedAnswer {
@@ -67,6 +66,5 @@ export function resolveAnswer({ lesson, choice, question: customQuestion }: Give
         : exerciseHash(exercise.name),
     question,
     choice: question?.choices[choice - 1] ?? `answer ${choice}`,
-    isRight: question?.answer === choice,
   };
 }

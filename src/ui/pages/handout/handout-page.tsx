@@ -178,7 +178,7 @@ function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactN
         height={name === undefined ? 240 : 170}
       />
       {hasAnswers && (
-        <p className="sheet-result">
+        <p className="actions">
           Result: <ResultMark conclusion={run.report.summary} />
         </p>
       )}

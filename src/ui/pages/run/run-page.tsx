@@ -58,9 +58,12 @@ export function RunPage({ route, visit }: Props): ReactNode {
   useMapHistory();
   const fingerprint = useRun((state) => state.fingerprint);
   const isOwn = useRun(({ info }) => info !== undefined && !isBuiltIn(info.file));
+  // A link may be restricted for a class, which is known only once it has been read.
+  const mayBeForClass = route.page === "link" || (route.page === "run" && route.hide !== undefined);
+  const isUnread = useRun((state) => state.phase === "opening" && state.source === undefined);
   return (
     <div className="run-page" data-fingerprint={fingerprint}>
-      <SiteHeader place={isOwn ? "build" : "learn"} />
+      <SiteHeader place={isOwn ? "build" : "learn"} hidesPlaces={mayBeForClass && isUnread} />
       <RunBar />
       <div className="workspace-body">
         <Content />

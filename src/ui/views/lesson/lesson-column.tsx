@@ -26,6 +26,9 @@ import { Violations } from "../common/question.tsx";
 import { goToStep, STEP_TITLES, useStepPlayback, useSteps, type Steps } from "./steps.ts";
 import { TryStep } from "./try-step.tsx";
 
+const MORE_LESSONS = { href: "#/learn", text: "More lessons" };
+const YOUR_ANSWERS = { href: "#/answers", text: "Your answers" };
+
 /** Shows the current step with the lesson's progress, and the buttons that lead through it. */
 export function LessonColumn(): ReactNode {
   const current = useSteps();
@@ -35,6 +38,7 @@ export function LessonColumn(): ReactNode {
   const { position, next } = useCourse(following === undefined);
   const isAsking = useLesson(isWithheld) && step === "predict";
   const isProjector = useTheme((state) => state.isProjector);
+  const end = useView((state) => (state.hide === undefined ? MORE_LESSONS : YOUR_ANSWERS));
   const back = (): void => previous && goToStep(previous);
   const forward = (): void => {
     if (isAsking) submitPrediction();
@@ -86,7 +90,9 @@ export function LessonColumn(): ReactNode {
             Next: Watch
           </button>
         ) : following === undefined ? (
-          <LastButton next={next} />
+          <a className="button primary" href={next?.href ?? end.href}>
+            {next === undefined ? end.text : next.isQuiz === true ? "Take the quiz" : "Next lesson"}
+          </a>
         ) : (
           <button type="button" className="primary" onClick={forward}>
             Next: {STEP_TITLES[following]}
@@ -94,18 +100,6 @@ export function LessonColumn(): ReactNode {
         )}
       </div>
     </aside>
-  );
-}
-
-function LastButton({ next }: { readonly next: NextLessonLink | undefined }): ReactNode {
-  const isClassMode = useView((state) => state.hide !== undefined);
-  const end = isClassMode
-    ? { href: "#/answers", text: "Your answers" }
-    : { href: "#/learn", text: "More lessons" };
-  return (
-    <a className="button primary" href={next?.href ?? end.href}>
-      {next === undefined ? end.text : next.isQuiz === true ? "Take the quiz" : "Next lesson"}
-    </a>
   );
 }
 

@@ -70,11 +70,11 @@ function Side({
   return (
     <section className="pair-side" aria-label={name}>
       <div className="pair-heading">
-        <h2>
+        <h2 className="truncate">
           <b>{name.slice(0, kindEnd)}</b>
           {name.slice(kindEnd)}
         </h2>
-        <p>{description}</p>
+        <p className="quiet truncate">{description}</p>
       </div>
       {hasTopology && <div className="pair-topology">{isReady ? <TopologyView figure /> : "Loading…"}</div>}
       {hasFigure && <div className="pair-key-figure">{isReady && <KeyFigure />}</div>}
@@ -97,7 +97,7 @@ function Outcome({ row }: { readonly row: PairInfo["outcomes"][number] }): React
       {outcome?.holds !== undefined && (
         <VerdictMark verdict={outcome.holds ? "valid" : "invalid"} label={outcome.holds ? "Yes" : "No"} />
       )}{" "}
-      <span className={outcome === undefined ? "quiet" : undefined}>
+      <span className={outcome === undefined ? "quiet" : isProjector ? "truncate" : undefined}>
         {(isProjector ? outcome?.brief : outcome?.text) ?? (isRevealed ? "Computing…" : "Not known yet")}
       </span>
     </p>

@@ -25,6 +25,7 @@ const ClassModeToolbar = onDemandWithoutSuspense(
 interface Props {
   /** The section of the site that the page belongs to. */
   readonly place?: keyof typeof PLACES | undefined;
+  readonly hidesPlaces?: boolean;
   /** The page's own menu entries, such as the tabs and buttons that do not fit on a phone. */
   readonly children?: ReactNode;
 }
@@ -33,7 +34,7 @@ interface Props {
  * The header of every page. In class mode, it has no navigation and no search, because both lead to views that the
  * teacher has hidden.
  */
-export function SiteHeader({ place, children }: Props): ReactNode {
+export function SiteHeader({ place, hidesPlaces = false, children }: Props): ReactNode {
   const isPhone = useIsPhone();
   const hasRun = useSearch((state) => state.loadCommands !== undefined);
   const isClassMode = useView((state) => state.hide !== undefined) && hasRun;
@@ -43,7 +44,7 @@ export function SiteHeader({ place, children }: Props): ReactNode {
       Lightcone
     </>
   );
-  const places = !isClassMode && (
+  const places = !isClassMode && !hidesPlaces && (
     <nav aria-label="Main">
       {Object.entries(PLACES).map(([name, label]) => (
         <a key={name} href={`#/${name}`} aria-current={name === place ? "page" : undefined}>

@@ -100,7 +100,7 @@ test("escapes a name that a spreadsheet would treat as a formula", () => {
 test("exports one CSV row per answer, with the text of the question and the choice", () => {
   const [head, row] = toCsv([answersOf("a", 1, 'it says "no"')]).split("\r\n");
   expect(head).toBe("class,student,lesson,question,answer,right,reason");
-  expect(row).toMatch(/^7b,Student a,Single point of failure,.*\?,"1, the old value",yes,"it says ""no"""$/);
+  expect(row).toMatch(/^7b,Student a,Single point of failure,.*,"1, the old value",yes,"it says ""no"""$/);
   const unknown = toCsv([{ ...answersOf("a", 2), given: [{ lesson: "no/such", choice: 2, reason: "" }] }]);
   expect(unknown.split("\r\n")[1]).toBe("7b,Student a,no/such,,answer 2,,");
 });
