@@ -1,5 +1,12 @@
 import type { Browser, Page } from "playwright-core";
-import { placeCursorAfter, predict, scrubTo, openTab, openYaml } from "../test/browser/run-page-steps.ts";
+import {
+  chooseFiles,
+  openFaults,
+  openTab,
+  openYaml,
+  placeCursorAfter,
+  scrubTo,
+} from "../test/browser/run-page-steps.ts";
 import { mainThreadWhile, type Task } from "../test/browser/main-thread.ts";
 import { MILLION_EVENTS_SCENARIO, withBuiltApp, type BuiltApp } from "./models/built-app.ts";
 import { reportFigure, reportMissing } from "./row.ts";
@@ -27,7 +34,7 @@ const steps: readonly Step[] = [
 if (!(await withBuiltApp(measure))) reportMissing("the page's long tasks", "no browser");
 
 async function measure(built: BuiltApp): Promise<void> {
-  await measureRun(built, "a first scenario", openFirst);
+  await measureRun(built, "a first scenario", waitForRun);
   await measureRun(built, "a run of a million events", openMillion);
   await measureEditor(built);
 }
@@ -61,17 +68,10 @@ function formatBreakdown({ wallMs, parts }: Task): string {
   return `${wallMs.toFixed(0)} ms by the wall: ${parts.slice(0, 3).join(", ")}`;
 }
 
-async function openFirst(page: Page): Promise<void> {
-  await waitForRun(page);
-  await predict(page);
-  // Submitting the prediction resumes playback.
-  await page.getByRole("button", { name: "Pause", exact: true }).click();
-}
-
 async function openMillion(page: Page): Promise<void> {
   await waitForRun(page);
   const file = { name: "million.yaml", mimeType: "text/yaml", buffer: Buffer.from(MILLION_EVENTS_SCENARIO) };
-  await page.locator("input[type=file]").first().setInputFiles(file);
+  await chooseFiles(page, file);
   await page.getByRole("heading", { level: 1, name: "A million events" }).waitFor();
   await waitForRun(page);
 }
@@ -131,7 +131,7 @@ async function zoom(page: Page): Promise<void> {
 
 async function edit(page: Page): Promise<void> {
   await scrubTo(page, 0.45);
-  await page.locator(".topology .node").nth(1).click();
+  await openFaults(page.locator(".topology .node").nth(1));
   await page.getByRole("menuitem", { name: "Crash" }).click();
   await page.locator(crashedNode).waitFor();
   await waitForRun(page);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { Page, Response } from "playwright-core";
-import { scrubTo } from "../test/browser/run-page-steps.ts";
+import { chooseFiles, landing, openFaults, scrubTo } from "../test/browser/run-page-steps.ts";
 import { isQuick } from "./measure.ts";
 import {
   MILLION_EVENTS_SCENARIO,
@@ -73,7 +73,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltApp):
       responses.push(response.body().then((body) => [kind, sent(body)]));
     };
     page.on("response", onResponse);
-    await page.goto(url);
+    await page.goto(url + landing);
     await waitForRun(page);
     page.off("response", onResponse);
     paints.push(
@@ -98,12 +98,13 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltApp):
 
 async function openMillion({ browser, url }: BuiltApp, text = MILLION_EVENTS_SCENARIO): Promise<Page> {
   const page = await browser.newPage({ viewport, serviceWorkers: "block" });
-  await page.goto(url);
+  await page.goto(url + landing);
   await page.locator(".timeline").waitFor();
   const file = { name: "million.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
-  await page.locator("input[type=file]").first().setInputFiles(file);
+  await chooseFiles(page, file);
   await page.getByRole("heading", { name: /^A million events/ }).waitFor();
   await waitForRun(page);
+  await page.getByRole("tab", { name: "Space-time" }).click();
   return page;
 }
 
@@ -191,10 +192,7 @@ async function measureEdit(page: Page, million: string): Promise<void> {
   for (let edit = 0; edit < (isQuick ? 4 : 15); edit++) {
     await goToMiddle(page);
     await page.evaluate(timeToCrashed);
-    const node = page.locator(".topology .node").nth(edit % 5);
-    // The first click selects the node, and the second opens its menu.
-    await node.click();
-    await node.click();
+    await openFaults(page.locator(".topology .node").nth(edit % 5));
     await page.getByRole("menuitem", { name: "Crash" }).click();
     times.push(await page.evaluate<number>("crashed"));
     await page.getByRole("button", { name: "Undo" }).click();

@@ -3,7 +3,7 @@
 // The baseline runs its own benchmarks on its own engine and scenarios, so the two commits may have different APIs and
 // scenario formats. Only the row messages of bench/row.ts must be compatible.
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 
@@ -43,6 +43,18 @@ export function installDependencies(root) {
       stdio: "inherit",
     });
   }
+}
+
+/** Builds the web app of a commit, unless an earlier call has, and returns its folder. */
+export function buildPageOf(commit) {
+  const folder = resolve("dist/bench-baseline", commit);
+  if (existsSync(folder)) return folder;
+  const root = createWorktree(commit);
+  installDependencies(root);
+  const args = ["node_modules/vite/bin/vite.js", "build", "--logLevel", "warn"];
+  execFileSync(process.execPath, args, { cwd: root, stdio: "inherit" });
+  cpSync(join(root, "dist/page"), folder, { recursive: true });
+  return folder;
 }
 
 /** Returns the file name that a benchmark had in the commit, according to Git's rename detection. */

@@ -9,6 +9,7 @@ import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { build } from "vite";
 import {
+  buildPageOf,
   compareRows,
   createWorktree,
   findFormerFile,
@@ -21,6 +22,8 @@ const SUFFIX = ".bench.ts";
 const COLUMN_WIDTHS = [60, 34, 9, 0];
 /** Packages that benchmarks load at run time, in addition to the engine's dependencies. */
 const TOOLS = ["vite", "playwright-core"];
+/** The commit whose web app the benchmark `playback` measures next to the current one. */
+const VERSION_0_6 = "6bc81f53";
 
 const known = readdirSync("bench")
   .filter((file) => file.endsWith(SUFFIX))
@@ -50,6 +53,11 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
 
 await bundle(resolve("."), files);
 const baseline = options.baseline === undefined ? undefined : await prepareBaseline(options.baseline);
+const hasFormerPage = files.includes(`playback${SUFFIX}`) && resolveCommit(VERSION_0_6) !== undefined;
+const flags = [
+  ...(options.quick ? ["--quick"] : []),
+  ...(hasFormerPage ? [`--former-page=${buildPageOf(VERSION_0_6)}`] : []),
+];
 
 const load = loadavg()[0].toFixed(1);
 console.log(
@@ -117,7 +125,6 @@ async function bundle(root, entries, plugins = []) {
 /** Runs a bundled benchmark and returns its rows. */
 async function run(root, file) {
   const rows = [];
-  const flags = options.quick ? ["--quick"] : [];
   running = fork(resolve(root, `dist/bench/${file}.js`), flags, { cwd: root, execArgv: ["--expose-gc"] });
   running.on("message", (row) => rows.push(row));
   const status = await new Promise((done) => running.on("close", (code, signal) => done(code ?? signal)));

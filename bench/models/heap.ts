@@ -1,6 +1,6 @@
 import type { CDPSession, Page } from "playwright-core";
 
-interface Heaps {
+export interface Heaps {
   /** Bytes in use after garbage collection, including buffers. */
   readonly page: number;
   /** Total bytes in use across all workers. */

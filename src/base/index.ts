@@ -4,6 +4,7 @@ export {
   retainedLength,
   isAppendList,
   lastOf,
+  packList,
   pushTo,
   truncate,
   valueAt,
@@ -44,7 +45,9 @@ export * from "./records.ts";
 export * from "./leading-role.ts";
 export * from "./text/nearest-name.ts";
 export * from "./statistics.ts";
+export * from "./collections/packed-records.ts";
 export * from "./collections/persistent-map.ts";
+export * from "./collections/varint.ts";
 export * from "./quantity.ts";
 export * from "./rate-curve.ts";
 export * from "./result.ts";

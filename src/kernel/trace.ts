@@ -1,4 +1,14 @@
 import { countLeading } from "../base/index.ts";
+import {
+  CHUNK_BITS,
+  CHUNK_SIZE,
+  createFields,
+  packFields,
+  unpackFields,
+  WORDS,
+  type Fields,
+  type PackedFields,
+} from "./trace-chunk.ts";
 
 /**
  * How much the trace records. `full` records event fields and payloads, `summary` records only the fields, and `off`
@@ -38,40 +48,28 @@ export interface TraceColumns {
 export const NO_CAUSE = 0xffffffff;
 export const NO_NODE = 0xffff;
 
-/**
- * Log2 of the records per chunk. A chunk's payload array must fit in the JavaScript engine's regular heap pages: an
- * array of 16,384 elements needs its own pages and was 20 times slower.
- */
-const CHUNK_BITS = 12;
-const CHUNK_SIZE = 1 << CHUNK_BITS;
 const CHUNK_MASK = CHUNK_SIZE - 1;
 
-/** Number of 32-bit words per record. All fields except the time are packed together for cache locality. */
-const WORDS = 3;
+/** Number of packed chunks whose fields are kept unpacked after they were read. */
+const UNPACKED_CHUNKS = 16;
 
+/** A chunk has either `fields` and `payload`, or `packed`. */
 interface Chunk {
-  readonly timeUs: Float64Array;
-  /**
-   * Three 32-bit words per record, holding these fields of `TraceColumns`:
-   *
-   * - Word 0: `node` (low 16 bits) and `peer` (high 16 bits).
-   * - Word 1: `cause`.
-   * - Word 2: `kind` (low 8 bits) and `tag`, the ID of the message or timer name.
-   */
-  readonly words: Int32Array;
-  readonly payload: unknown[];
-  /**
-   * For each record, how long its message waited at a busy or paused receiver, µs. The array is allocated when the
-   * first such wait is recorded.
-   */
-  waitUs?: Float64Array | undefined;
+  fields: Fields | undefined;
+  payload: unknown[] | undefined;
+  packed: PackedFields | undefined;
 }
 
 export class Trace {
   readonly level: TraceLevel;
   length = 0;
+  /** Recovers the payload of a record that `pack` has discarded. A fork starts with the same function. */
+  recoverPayload: ((index: number) => unknown) | undefined;
   #chunks: Chunk[] = [];
   #tail: Chunk | undefined;
+  /** Number of chunks at the start that `pack` has processed. */
+  #packedChunks = 0;
+  #unpacked: Map<Chunk, Fields> | undefined;
 
   constructor(level: TraceLevel) {
     this.level = level;
@@ -89,13 +87,14 @@ export class Trace {
     const offset = this.length & CHUNK_MASK;
     if (offset === 0) this.#chunks.push((this.#tail = createChunk(this.level === "full")));
     const tail = this.#tail!;
-    const { words } = tail;
+    const fields = tail.fields!;
+    const { words } = fields;
     const at = offset * WORDS;
-    tail.timeUs[offset] = timeUs;
+    fields.timeUs[offset] = timeUs;
     words[at] = node | (peer << 16);
     words[at + 1] = cause;
     words[at + 2] = kind | (tag << 8);
-    if (this.level === "full") tail.payload[offset] = payload;
+    if (this.level === "full") tail.payload![offset] = payload;
     this.length++;
   }
 
@@ -105,11 +104,11 @@ export class Trace {
    */
   recordWait(waitUs: number): void {
     if (this.level !== "off")
-      (this.#tail!.waitUs ??= new Float64Array(CHUNK_SIZE))[(this.length - 1) & CHUNK_MASK] = waitUs;
+      (this.#tail!.fields!.waitUs ??= new Float64Array(CHUNK_SIZE))[(this.length - 1) & CHUNK_MASK] = waitUs;
   }
 
   timeUs(index: number): number {
-    return this.#chunk(index).timeUs[index & CHUNK_MASK]!;
+    return this.#fields(index).timeUs[index & CHUNK_MASK]!;
   }
   kind(index: number): number {
     return this.#word(index, 2) & 0xff;
@@ -131,7 +130,10 @@ export class Trace {
    * other levels.
    */
   payload(index: number): unknown {
-    return this.#chunk(index).payload[index & CHUNK_MASK];
+    const { payload } = this.#chunks[index >> CHUNK_BITS]!;
+    const offset = index & CHUNK_MASK;
+    // A fork can end inside a packed chunk. Its copy of that chunk then has holes in place of the earlier payloads.
+    return payload !== undefined && offset in payload ? payload[offset] : this.recoverPayload?.(index);
   }
 
   /** Returns the index of the first record later than `timeUs`, using binary search. */
@@ -154,7 +156,7 @@ export class Trace {
       waitUs: new Float64Array(count),
     };
     for (let done = 0; done < count;) {
-      const chunk = this.#chunk(from + done);
+      const chunk = this.#fields(from + done);
       const offset = (from + done) & CHUNK_MASK;
       const run = Math.min(CHUNK_SIZE - offset, count - done);
       columns.timeUs.set(chunk.timeUs.subarray(offset, offset + run), done);
@@ -178,8 +180,10 @@ export class Trace {
     const full = length >> CHUNK_BITS;
     trace.#chunks = this.#chunks.slice(0, full);
     trace.length = length;
+    trace.recoverPayload = this.recoverPayload;
+    trace.#packedChunks = Math.min(full, this.#packedChunks);
     if ((length & CHUNK_MASK) !== 0) {
-      trace.#tail = copyChunk(this.#chunks[full]!, length & CHUNK_MASK);
+      trace.#tail = copyChunk(this.#fields(length - 1), this.#chunks[full]!.payload, length & CHUNK_MASK);
       trace.#chunks.push(trace.#tail);
     }
     return trace;
@@ -195,20 +199,43 @@ export class Trace {
     return Math.min(chunk << CHUNK_BITS, this.length, other.length);
   }
 
+  /**
+   * Packs the full chunks before record `end` to about five bytes per record, and discards their payloads. This also
+   * affects the forks that share those chunks, so all of them need `recoverPayload`.
+   */
+  pack(end: number): void {
+    for (; this.#packedChunks < end >> CHUNK_BITS; this.#packedChunks++) {
+      const chunk = this.#chunks[this.#packedChunks]!;
+      chunk.packed ??= packFields(chunk.fields!, this.#packedChunks << CHUNK_BITS);
+      chunk.fields = chunk.payload = undefined;
+    }
+  }
+
   /** Estimates memory use in bytes, assuming `payloadBytes` per payload. */
   sizeBytes(payloadBytes = 120): number {
+    const packed = this.#packedChunks * CHUNK_SIZE;
     return (
-      this.#chunks.length * CHUNK_SIZE * (8 + WORDS * 4) +
-      (this.level === "full" ? this.length * (8 + payloadBytes) : 0)
+      packed * 6 +
+      (this.#chunks.length * CHUNK_SIZE - packed) * (8 + WORDS * 4) +
+      (this.level === "full" ? (this.length - packed) * (8 + payloadBytes) : 0)
     );
   }
 
   #word(index: number, wordIndex: number): number {
-    return this.#chunk(index).words[(index & CHUNK_MASK) * WORDS + wordIndex]!;
+    return this.#fields(index).words[(index & CHUNK_MASK) * WORDS + wordIndex]!;
   }
 
-  #chunk(index: number): Chunk {
-    return this.#chunks[index >> CHUNK_BITS]!;
+  #fields(index: number): Fields {
+    const chunk = this.#chunks[index >> CHUNK_BITS]!;
+    return chunk.fields ?? this.#unpacked?.get(chunk) ?? this.#unpack(chunk, index - (index & CHUNK_MASK));
+  }
+
+  #unpack(chunk: Chunk, first: number): Fields {
+    const unpacked = (this.#unpacked ??= new Map<Chunk, Fields>());
+    if (unpacked.size === UNPACKED_CHUNKS) unpacked.delete(unpacked.keys().next().value!);
+    const fields = unpackFields(chunk.packed!, first);
+    unpacked.set(chunk, fields);
+    return fields;
   }
 }
 
@@ -217,18 +244,14 @@ export class Trace {
  * time in the fastest simulations.
  */
 function createChunk(recordsPayloads: boolean): Chunk {
-  return {
-    timeUs: new Float64Array(CHUNK_SIZE),
-    words: new Int32Array(CHUNK_SIZE * WORDS),
-    payload: recordsPayloads ? new Array<unknown>(CHUNK_SIZE) : [],
-  };
+  const payload = recordsPayloads ? new Array<unknown>(CHUNK_SIZE) : [];
+  return { fields: createFields(), payload, packed: undefined };
 }
 
-function copyChunk(chunk: Chunk, length: number): Chunk {
+function copyChunk({ timeUs, words, waitUs }: Fields, payload: Chunk["payload"], length: number): Chunk {
   return {
-    timeUs: chunk.timeUs.slice(),
-    words: chunk.words.slice(),
-    payload: chunk.payload.slice(0, length),
-    waitUs: chunk.waitUs?.slice().fill(0, length),
+    fields: { timeUs: timeUs.slice(), words: words.slice(), waitUs: waitUs?.slice().fill(0, length) },
+    payload: payload?.slice(0, length) ?? new Array<unknown>(CHUNK_SIZE),
+    packed: undefined,
   };
 }

@@ -35,6 +35,8 @@ export type ChangeFunctions = typeof changes;
 
 /** Limits on how much simulation output a session keeps in memory. Tests use lower limits than the defaults. */
 export interface RetentionLimits {
+  /** The number of events above which a run is stored packed. */
+  readonly largeRunEvents?: number;
   /** Initial number of events between checkpoints. */
   readonly interval?: number;
   readonly maxRetainedEvents?: number;
@@ -193,6 +195,7 @@ export class Branches {
     const spec = specOf(branch);
     const timeline = Timeline.start(spec, branch.seed, {
       interval: this.#retention.interval,
+      largeRunEvents: this.#retention.largeRunEvents,
       counting: countingFor(branch.scenario),
     });
     branch.timeline = timeline;

@@ -129,8 +129,11 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
       }),
     async exportRun(format, branch) {
       const facts = await enqueueExclusive(() => snapshotForExport(current(), shownBranch(branch)));
+      const timeline = open?.branches.get(branch ?? open.branches.active.id)?.timeline;
       const { exportRun } = await import("./exports/export-run.ts");
-      return exportRun(format, facts);
+      const file = await exportRun(format, facts);
+      timeline?.pack();
+      return file;
     },
   };
 }
@@ -406,7 +409,10 @@ function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunIn
 /** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
 async function evaluate(open: SessionState, branch: Branch): Promise<RunReport> {
   const { evaluateBranch } = await import("./evaluate.ts");
-  return evaluateBranch(branch, open.branches.timelineOf(branch).frontier);
+  const timeline = open.branches.timelineOf(branch);
+  const report = evaluateBranch(branch, timeline.frontier);
+  timeline.pack();
+  return report;
 }
 
 /** Returns a snapshot of the run for an export. */

@@ -1,4 +1,4 @@
-import { countLeading } from "../base/index.ts";
+import { countLeading, packList } from "../base/index.ts";
 import { Cluster, EventKind, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
@@ -71,12 +71,22 @@ class TickTrace {
  *
  * A checkpoint is taken every `interval` events. When there are more than `MAX_CHECKPOINTS`, every other one is
  * discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.
+ *
+ * A run of more than `LARGE_RUN_EVENTS` is *large*. It keeps fewer checkpoints, packs its trace, history and samples,
+ * and discards the contents of its messages. When one of those is needed, the *window* from the checkpoint before it to
+ * the next checkpoint is executed again.
  */
 const INITIAL_INTERVAL = 2_048;
 const MAX_CHECKPOINTS = 512;
+const LARGE_RUN_EVENTS = 200_000;
+const MAX_CHECKPOINTS_OF_LARGE_RUN = 64;
+/** The number of windows that are kept. A request's attempts, or an event's causes, can span several. */
+const MAX_WINDOWS = 3;
 
 export interface TimelineOptions {
   readonly interval?: number | undefined;
+  /** The number of events above which the run is large. */
+  readonly largeRunEvents?: number | undefined;
   /**
    * Creates the object that collects a cluster's metrics. Passing this function makes the run collect only metrics
    * instead of tracing every event (`run.record: metrics`).
@@ -98,7 +108,12 @@ export class Timeline {
    * later.
    */
   #cursor: Cluster | undefined;
+  /** A checkpoint shortly before the end of the last long replay, which makes stepping back from there cheap. */
+  #nearby: Checkpoint | undefined;
+  /** The traces of the windows that were last executed again, most recent first. */
+  #windows: { readonly from: number; readonly trace: Trace }[] = [];
   #isOver = false;
+  readonly #largeRunEvents: number;
 
   readonly #counting: TimelineOptions["counting"];
   readonly #ticks: TickTrace | undefined;
@@ -108,7 +123,7 @@ export class Timeline {
     seed: string,
     frontier: Cluster,
     checkpoints: Checkpoint[],
-    { interval = INITIAL_INTERVAL, counting }: TimelineOptions,
+    { interval = INITIAL_INTERVAL, largeRunEvents = LARGE_RUN_EVENTS, counting }: TimelineOptions,
     ticks = counting === undefined ? undefined : new TickTrace(spec.untilUs),
   ) {
     this.spec = spec;
@@ -118,6 +133,8 @@ export class Timeline {
     this.#interval = interval;
     this.#counting = counting;
     this.#ticks = ticks;
+    this.#largeRunEvents = largeRunEvents;
+    if (ticks === undefined) this.trace.recoverPayload = (event) => this.#replayPayload(event);
   }
 
   static start(spec: ClusterSpec, seed: string, options: TimelineOptions = {}): Timeline {
@@ -138,7 +155,11 @@ export class Timeline {
       (checkpoint) => checkpoint.events === 0 || checkpoint.timeUs < divergeUs,
     );
     const last = shared[shared.length - 1]!;
-    const options = { interval: this.#interval, counting: this.#counting };
+    const options = {
+      interval: this.#interval,
+      largeRunEvents: this.#largeRunEvents,
+      counting: this.#counting,
+    };
     if (last.events === 0) return Timeline.start(spec, seed, options);
     const ticks = this.#ticks?.fork(last.events);
     const trace = ticks === undefined ? this.trace.fork(last.events) : new Trace("off");
@@ -187,7 +208,28 @@ export class Timeline {
       if (this.#run(Math.min(next, target))) return (this.#isOver = true);
       if (this.frontier.events >= next) this.#keep(this.frontier.checkpoint());
     }
+    // The newest records stay as they are, because the front end has yet to fetch them.
+    if (this.#isLarge && !this.isCounted) this.trace.pack(this.events - Math.ceil(this.#largeRunEvents / 4));
     return false;
+  }
+
+  get #isLarge(): boolean {
+    return this.events > this.#largeRunEvents;
+  }
+
+  /** Packs the history and the samples of a large run. Call it after reading all of them, which unpacks them. */
+  pack(): void {
+    if (!this.#isLarge) return;
+    const { history, samples } = this.frontier;
+    this.#nearby = this.#cursor = undefined;
+    packList(
+      history,
+      this.#checkpoints.map(({ recorded }) => recorded.history),
+    );
+    packList(
+      samples.taken,
+      this.#checkpoints.map((checkpoint) => checkpoint.samples.taken),
+    );
   }
 
   /** Simulates until the total event count reaches `maxEvents`. Returns true if the run has ended. */
@@ -214,11 +256,17 @@ export class Timeline {
     // exception: its clock has moved past the last event to the run's end time, so the state must be replayed from a
     // checkpoint.
     if (events === this.frontier.events && !this.#isOver) return this.frontier;
-    const start = this.#nearest(events);
+    let start = this.#nearest(events);
+    if (this.#nearby !== undefined && this.#nearby.events > start.events && this.#nearby.events <= events)
+      start = this.#nearby;
     let cursor = this.#cursor;
     if (cursor === undefined || cursor.events > events || cursor.events < start.events) {
       cursor = Cluster.restore(this.spec, this.seed, start, new Trace("off"), this.#counting?.(this.spec));
       this.#cursor = cursor;
+    }
+    if (events - cursor.events > 4 * INITIAL_INTERVAL) {
+      cursor.run(Infinity, events - 2 * INITIAL_INTERVAL);
+      this.#nearby = cursor.checkpoint();
     }
     cursor.run(Infinity, events);
     return cursor;
@@ -238,6 +286,18 @@ export class Timeline {
     return replay;
   }
 
+  #replayPayload(event: number): unknown {
+    let window = this.#windows.find(({ from, trace }) => from <= event && event < from + trace.length);
+    if (window === undefined) {
+      const start = this.#nearest(event);
+      const end = this.#checkpoints[this.#checkpoints.indexOf(start) + 1]?.events ?? this.events;
+      window = { from: start.events, trace: new Trace("full") };
+      Cluster.restore(this.spec, this.seed, start, window.trace).run(Infinity, end);
+      this.#windows = [window, ...this.#windows].slice(0, MAX_WINDOWS);
+    }
+    return window.trace.payload(event - window.from);
+  }
+
   /** Returns the last checkpoint with at most `events` events. */
   #nearest(events: number): Checkpoint {
     const checkpoints = this.#checkpoints;
@@ -248,7 +308,9 @@ export class Timeline {
 
   #keep(checkpoint: Checkpoint): void {
     this.#checkpoints.push(checkpoint);
-    if (this.#checkpoints.length <= MAX_CHECKPOINTS) return;
+    // A metrics-only run can be so long that fewer checkpoints would make seeks too slow.
+    const limit = this.#isLarge && !this.isCounted ? MAX_CHECKPOINTS_OF_LARGE_RUN : MAX_CHECKPOINTS;
+    if (this.#checkpoints.length <= limit) return;
     this.#checkpoints = this.#checkpoints.filter((_, index) => index % 2 === 0);
     this.#interval *= 2;
   }

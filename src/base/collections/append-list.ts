@@ -1,4 +1,5 @@
 import { assert } from "../assert.ts";
+import { packRecords, unpackRecords, type PackedRecords } from "./packed-records.ts";
 
 /**
  * A list that supports append, truncation and constant-time forking.
@@ -59,7 +60,8 @@ export function pushTo<T>(list: AppendList<T>, value: T): void {
   const chunk = list.length >> CHUNK_BITS;
   const offset = list.length & CHUNK_MASK;
   if (chunk < list.sharedChunks) {
-    const copy = list.chunks[chunk]!.slice(0, offset);
+    const shared = list.chunks[chunk]!;
+    const copy = (shared.length > 0 ? shared : unpacked(shared)).slice(0, offset);
     list.chunks.length = chunk;
     list.chunks.push(copy);
     list.sharedChunks = chunk;
@@ -73,7 +75,7 @@ export function pushTo<T>(list: AppendList<T>, value: T): void {
 /** Returns the value at `index`, or undefined if it is out of range. */
 export function valueAt<T>(list: AppendList<T>, index: number): T | undefined {
   if (index < 0 || index >= list.length) return undefined;
-  return list.chunks[index >> CHUNK_BITS]![index & CHUNK_MASK];
+  return chunkAt(list, index >> CHUNK_BITS)[index & CHUNK_MASK];
 }
 
 export function lastOf<T>(list: AppendList<T>): T | undefined {
@@ -118,11 +120,43 @@ export function valuesOf<T>(list: AppendList<T>, start = 0, end = list.length): 
   const chunk = first >> CHUNK_BITS;
   const isSingleChunk = chunk === (stop - 1) >> CHUNK_BITS;
   const firstAt = first & CHUNK_MASK;
-  const values = list.chunks[chunk]!.slice(firstAt, isSingleChunk ? firstAt + stop - first : CHUNK_SIZE);
+  const values = chunkAt(list, chunk).slice(firstAt, isSingleChunk ? firstAt + stop - first : CHUNK_SIZE);
   for (let index = first + values.length; index < stop; index++) {
-    values.push(list.chunks[index >> CHUNK_BITS]![index & CHUNK_MASK]!);
+    values.push(chunkAt(list, index >> CHUNK_BITS)[index & CHUNK_MASK]!);
   }
   return values;
+}
+
+/** The contents of the chunks that `packList` has emptied. */
+const packedChunks = new WeakMap<readonly unknown[], PackedRecords>();
+
+/**
+ * Packs the full chunks of a list of plain objects to save memory. The list reads as before: a chunk is unpacked when it
+ * is read, and stays so until the next call. The list must not be truncated or hashed afterward.
+ *
+ * @param prefixes - Earlier forks of the list. Their copies of partial chunks would keep the values in memory.
+ */
+export function packList<T extends object>(list: AppendList<T>, prefixes: readonly AppendList<T>[]): void {
+  const full = list.length >> CHUNK_BITS;
+  for (const chunk of list.chunks.slice(0, full)) {
+    if (!packedChunks.has(chunk)) packedChunks.set(chunk, packRecords(chunk));
+    chunk.length = 0;
+  }
+  for (const prefix of prefixes) {
+    const count = Math.ceil(prefix.length / CHUNK_SIZE);
+    if (count <= full) prefix.chunks = list.chunks.slice(0, count);
+  }
+}
+
+function chunkAt<T>({ chunks }: AppendList<T>, index: number): T[] {
+  const chunk = chunks[index]!;
+  if (chunk.length === 0) chunk.push(...unpacked(chunk));
+  return chunk;
+}
+
+function unpacked<T>(chunk: readonly T[]): T[] {
+  const packed = packedChunks.get(chunk);
+  return packed === undefined ? [] : unpackRecords(packed);
 }
 
 /**

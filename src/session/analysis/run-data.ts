@@ -1,10 +1,12 @@
 import { countLeading, percentile } from "../../base/index.ts";
 import type { Progress, RunInfo, ViolationInfo } from "../api.ts";
-import { Columns, Samples } from "./trace/columns.ts";
+import { ClientHistory } from "./trace/client-history.ts";
+import { Columns } from "./trace/columns.ts";
+import { Samples } from "./trace/samples.ts";
 import { EventClasses } from "./trace/event-classes.ts";
 import type { FaultSpans } from "./trace/active-faults.ts";
 import { FlightIndex } from "./trace/flight-index.ts";
-import { isMessage, type Note, type RecordedEntry } from "../../runtime/index.ts";
+import { isMessage, type Note } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import { LaneIndex } from "./trace/lane-index.ts";
 import { KeyEventIndex } from "./key-events/key-events.ts";
@@ -26,7 +28,7 @@ const SAMPLE_SIZE = 512;
  * and no query scans the whole run. The object is mutated in place, and `version` in the run store signals changes.
  */
 export class RunData {
-  readonly columns = new Columns();
+  readonly columns: Columns;
   readonly lanes: LaneIndex;
   readonly classes: EventClasses;
   readonly flights = new FlightIndex();
@@ -42,11 +44,9 @@ export class RunData {
   readonly stamps = new Map<number, string>();
   /** The events that received a message with a timestamp that is not before their own. */
   readonly backwardReceipts = new Set<number>();
-  /**
-   * Raw trace annotations (notes) and history entries, retained so that a branch with a common prefix can copy them.
-   */
+  readonly history = new ClientHistory();
+  /** Raw trace annotations (notes), retained so that a branch with a common prefix can copy them. */
   readonly #notes: Note[] = [];
-  readonly #history: RecordedEntry[] = [];
   /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
   pending: NonNullable<RunChunk["pending"]> = [];
   /** The longest time that any message was in flight. */
@@ -64,6 +64,7 @@ export class RunData {
 
   constructor(info: RunInfo) {
     const names = info.nodes.map((node) => node.name);
+    this.columns = new Columns(Math.max(names.length, info.tags.length));
     this.operations = new Operations(info.historyModel !== undefined);
     this.lanes = new LaneIndex(names.length);
     this.classes = new EventClasses(names.length, info.tags.length);
@@ -81,11 +82,6 @@ export class RunData {
       (index) => this.operations.all[index],
       info.keyEvents,
     );
-  }
-
-  /** The recorded client history. The array grows in place. */
-  get history(): readonly RecordedEntry[] {
-    return this.#history;
   }
 
   append(progress: RunChunk): void {
@@ -110,7 +106,7 @@ export class RunData {
         text: span.text.replace(/ for \S+(?= \[|$)/, ""),
       }));
     for (const entry of progress.history) {
-      this.#history.push(entry);
+      this.history.push(entry);
       const completed = this.operations.add(entry);
       if (completed !== undefined) this.keyEvents.addCompletion(completed);
     }
@@ -134,11 +130,11 @@ export class RunData {
       const firstNote = noteEnd;
       const firstEntry = entryEnd;
       noteEnd = isLast ? notes : Math.min(notes, countBefore(this.#notes, end));
-      entryEnd = isLast ? history : Math.min(history, countBefore(this.#history, end));
+      entryEnd = isLast ? history : Math.min(history, countBefore(this.history, end));
       yield {
         columns: this.columns.slice(from, end),
         notes: this.#notes.slice(firstNote, noteEnd),
-        history: this.#history.slice(firstEntry, entryEnd),
+        history: this.history.slice(firstEntry, entryEnd),
         violations: [],
         faults: this.faults.spans
           .filter(({ event }) => event < end)
@@ -180,6 +176,6 @@ export class RunData {
  * Counts the entries whose trace index (their `event` field) is less than the given `event`. The list must be sorted by
  * that field.
  */
-function countBefore(list: readonly { readonly event: number }[], event: number): number {
-  return countLeading(list.length, (index) => list[index]!.event < event);
+function countBefore(list: readonly Note[] | ClientHistory, event: number): number {
+  return countLeading(list.length, (index) => list.at(index)!.event < event);
 }

@@ -80,7 +80,7 @@ describe.each([
 
   it("are listed as attempts of their operations", async () => {
     const { session, data } = await load();
-    const { event, process, node } = data.history[0]!;
+    const { event, process, node } = data.history.at(0)!;
     expect(await session.attempts({ event, process, node, untilUs: 150_000 })).toEqual([
       { number: 1, event, sentUs: 10_000, to: "n1", isLost: false },
     ]);

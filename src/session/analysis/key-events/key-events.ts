@@ -2,7 +2,7 @@ import { countLeading, formatFaultLabel, formatTime, isLeadingRole } from "../..
 import type { ViolationInfo } from "../../api.ts";
 import { formatClientOperation, type Operation } from "../trace/operations.ts";
 import type { Note } from "../../../runtime/index.ts";
-import { copyIntoLarger } from "../trace/columns.ts";
+import { capacityFor, copyIntoLarger } from "../trace/columns.ts";
 
 /**
  * The notable events of one kind, such as all elections or all faults, in trace order. Uses typed arrays because a run
@@ -49,7 +49,7 @@ class KeyEventLane {
 
   #reserve(length: number): void {
     if (length <= this.event.length) return;
-    const capacity = this.event.length * 2;
+    const capacity = capacityFor(length);
     this.event = copyIntoLarger(this.event, new Uint32Array(capacity));
     this.timeUs = copyIntoLarger(this.timeUs, new Float64Array(capacity));
     this.node = copyIntoLarger(this.node, new Uint16Array(capacity));

@@ -6,8 +6,8 @@ import {
   type ClientLoadPlan,
   type Firing,
 } from "../../../metrics/index.ts";
-import type { RecordedEntry } from "../../../runtime/index.ts";
-import type { Samples } from "../trace/columns.ts";
+import type { ClientHistory } from "../trace/client-history.ts";
+import type { Samples } from "../trace/samples.ts";
 
 /** Evaluates each client group's error budget burn rate alerts as samples arrive. */
 export class Alerts {
@@ -49,7 +49,7 @@ export class Alerts {
    * Updates the alerts with the metrics samples taken since the last call. Each `GroupSeries` that was passed to the
    * constructor must already contain those samples.
    */
-  extend({ length, timesUs }: Samples, history: readonly RecordedEntry[]): void {
+  extend({ length, timesUs }: Samples, history: ClientHistory): void {
     for (; this.#rows < length; this.#rows++) {
       const timeUs = timesUs[this.#rows]!;
       this.#addCompletions(history, timeUs);
@@ -76,9 +76,9 @@ export class Alerts {
     this.firings = merged;
   }
 
-  #addCompletions(history: readonly RecordedEntry[], beforeUs: number): void {
-    for (; (history[this.#entries]?.timeUs ?? Infinity) < beforeUs; this.#entries++) {
-      const entry = history[this.#entries]!;
+  #addCompletions(history: ClientHistory, beforeUs: number): void {
+    for (; (history.at(this.#entries)?.timeUs ?? Infinity) < beforeUs; this.#entries++) {
+      const entry = history.at(this.#entries)!;
       if (entry.type === "invoke" || (entry.update?.position ?? "last") !== "last") continue;
       const succeeded = Number(isSuccess(entry) && entry.isSlow !== true);
       this.#responsesByNode.get(entry.node)?.addCompletions(entry.timeUs, succeeded, 1 - succeeded);
@@ -92,18 +92,15 @@ export class Alerts {
  */
 export class GroupSeries {
   readonly #samples: Samples;
-  readonly #width: number;
   readonly #columns: ReadonlyMap<string, readonly number[]>;
   readonly #sums = new Map<string, number[]>();
 
   /**
    * @param samples - The run's metrics, as a table with one row per sampling time and one column per metric and node.
-   * @param width - The number of columns in that table.
    * @param columns - For each metric name, the indices of the columns to sum, one per node.
    */
-  constructor(samples: Samples, width: number, columns: ReadonlyMap<string, readonly number[]>) {
+  constructor(samples: Samples, columns: ReadonlyMap<string, readonly number[]>) {
     this.#samples = samples;
-    this.#width = width;
     this.#columns = columns;
   }
 
@@ -114,14 +111,14 @@ export class GroupSeries {
   at(name: string, row: number): number | undefined {
     const columns = this.#columns.get(name);
     if (columns === undefined) return undefined;
-    const { length, values } = this.#samples;
-    if (row < 0 || row >= length) return 0;
-    if (columns.length === 1) return values[row * this.#width + columns[0]!] ?? 0;
+    const samples = this.#samples;
+    if (row < 0 || row >= samples.length) return 0;
+    if (columns.length === 1) return samples.at(row, columns[0]!);
     let sums = this.#sums.get(name);
     if (sums === undefined) this.#sums.set(name, (sums = []));
     while (sums.length <= row) {
-      const start = sums.length * this.#width;
-      sums.push(columns.reduce((sum, column) => sum + values[start + column]!, 0));
+      const next = sums.length;
+      sums.push(columns.reduce((sum, column) => sum + samples.at(next, column), 0));
     }
     return sums[row] ?? 0;
   }

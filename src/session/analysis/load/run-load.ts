@@ -3,7 +3,7 @@ import { strictestSlo } from "../../../metrics/index.ts";
 import type { RunInfo } from "../../api.ts";
 import { phaseAt, type NodeStatus } from "../trace/node-history.ts";
 import type { RunData } from "../run-data.ts";
-import { Samples } from "../trace/columns.ts";
+import { Samples } from "../trace/samples.ts";
 import { Alerts, GroupSeries } from "./alerts.ts";
 import { callGraphOf, type CallGroup } from "./call-graph.ts";
 import { Latencies } from "./latencies.ts";
@@ -156,7 +156,7 @@ export class RunLoad {
       const columns = new Map<string, number[]>();
       for (const column of nodes.flatMap((node) => columnsByNode.get(node) ?? []))
         addToGroup(columns, info.measures[column]!.name, column);
-      this.#series.set(name, new GroupSeries(data.samples ?? NO_SAMPLES, info.measures.length, columns));
+      this.#series.set(name, new GroupSeries(data.samples ?? NO_SAMPLES, columns));
       if (kind === "clients") {
         const latencies = new Latencies();
         this.#latencies.set(name, latencies);
@@ -405,11 +405,11 @@ export class RunLoad {
 
   /** Returns each node's value of a measure in the sample with index `row`, in the order of `nodes`. */
   levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
-    const { values } = this.#data.samples ?? NO_SAMPLES;
+    const samples = this.#data.samples ?? NO_SAMPLES;
     const columns = this.#columns.get(measure);
     return nodes.flatMap((node) => {
       const column = columns?.get(node);
-      return column === undefined ? [] : (values[row * this.#info.measures.length + column] ?? 0);
+      return column === undefined ? [] : samples.at(row, column);
     });
   }
 
@@ -651,7 +651,7 @@ export class RunLoad {
     for (const ended = keyEvents.count("operation"); this.#operations < ended; this.#operations++) {
       const { node, invokeUs, completeUs, completeEntry } =
         operations.all[keyEvents.valueAt("operation", this.#operations)]!;
-      this.#latenciesByNode.get(node)?.add(invokeUs, completeUs, history[completeEntry]!);
+      this.#latenciesByNode.get(node)?.add(invokeUs, completeUs, history.at(completeEntry)!);
     }
   }
 

@@ -1,6 +1,7 @@
 import { countLeading } from "../../../base/index.ts";
 import type { TraceColumns } from "../../../kernel/index.ts";
-import type { SampleRows } from "../../api.ts";
+
+type Ids = Uint8Array | Uint16Array;
 
 /**
  * An append-only copy of the trace, in columnar form. Callers may hold this object, but not its arrays, which are
@@ -8,13 +9,27 @@ import type { SampleRows } from "../../api.ts";
  */
 export class Columns {
   length = 0;
-  timeUs = new Float64Array(1024);
+  /** Has 32 bits per value until the run reaches a time that needs more, after 71 minutes. */
+  timeUs: Uint32Array | Float64Array = new Uint32Array(1024);
   kind = new Uint8Array(1024);
-  node = new Uint16Array(1024);
-  peer = new Uint16Array(1024);
-  tag = new Uint16Array(1024);
+  node: Ids;
+  peer: Ids;
+  tag: Ids;
   cause = new Uint32Array(1024);
-  waitUs = new Float64Array(1024);
+  /** Is only as long as needed for the last record with a wait. Most large runs have none. */
+  #waitUs = new Float64Array(0);
+  readonly #Ids: typeof Uint8Array | typeof Uint16Array;
+
+  /**
+   * @param ids - The number of nodes or of tags, whichever is larger. If it allows, IDs take one byte. `NO_NODE` then
+   *   reads as 255, which is still not the ID of a node.
+   */
+  constructor(ids = Infinity) {
+    this.#Ids = ids < 0xff ? Uint8Array : Uint16Array;
+    this.node = new this.#Ids(1024);
+    this.peer = new this.#Ids(1024);
+    this.tag = new this.#Ids(1024);
+  }
 
   /**
    * Appends records.
@@ -27,28 +42,39 @@ export class Columns {
       throw new Error(`the next trace chunk must start at index ${this.length}, not ${chunk.from}`);
     }
     this.#reserve(this.length + chunk.count);
+    if (this.timeUs instanceof Uint32Array && chunk.timeUs.some((us) => us >>> 0 !== us))
+      this.timeUs = new Float64Array(this.timeUs);
     this.timeUs.set(chunk.timeUs, this.length);
     this.kind.set(chunk.kind, this.length);
     this.node.set(chunk.node, this.length);
     this.peer.set(chunk.peer, this.length);
     this.tag.set(chunk.tag, this.length);
     this.cause.set(chunk.cause, this.length);
-    this.waitUs.set(chunk.waitUs, this.length);
+    if (chunk.waitUs.some((us) => us !== 0)) {
+      if (this.#waitUs.length < this.length + chunk.count)
+        this.#waitUs = copyIntoLarger(this.#waitUs, new Float64Array(this.kind.length));
+      this.#waitUs.set(chunk.waitUs, this.length);
+    }
     this.length += chunk.count;
   }
 
-  /** Returns views of the records in [from, end). They are valid until the next append. */
+  /** Returns how long a record's message waited because its receiver was busy or paused, in microseconds. */
+  waitUs(record: number): number {
+    return this.#waitUs[record] ?? 0;
+  }
+
+  /** Returns the records in [from, end). They are valid until the next append. */
   slice(from: number, end: number): TraceColumns {
     return {
       from,
       count: end - from,
-      timeUs: this.timeUs.subarray(from, end),
+      timeUs: new Float64Array(this.timeUs.subarray(from, end)),
       kind: this.kind.subarray(from, end),
-      node: this.node.subarray(from, end),
-      peer: this.peer.subarray(from, end),
-      tag: this.tag.subarray(from, end),
+      node: new Uint16Array(this.node.subarray(from, end)),
+      peer: new Uint16Array(this.peer.subarray(from, end)),
+      tag: new Uint16Array(this.tag.subarray(from, end)),
       cause: this.cause.subarray(from, end),
-      waitUs: this.waitUs.subarray(from, end),
+      waitUs: copyIntoLarger(this.#waitUs.subarray(from, end), new Float64Array(end - from)),
     };
   }
 
@@ -59,19 +85,27 @@ export class Columns {
 
   #reserve(length: number): void {
     if (length <= this.timeUs.length) return;
-    const capacity = Math.max(length, this.timeUs.length * 2);
-    this.timeUs = copyIntoLarger(this.timeUs, new Float64Array(capacity));
+    const capacity = capacityFor(length);
+    const Times = this.timeUs instanceof Uint32Array ? Uint32Array : Float64Array;
+    this.timeUs = copyIntoLarger(this.timeUs, new Times(capacity));
     this.kind = copyIntoLarger(this.kind, new Uint8Array(capacity));
-    this.node = copyIntoLarger(this.node, new Uint16Array(capacity));
-    this.peer = copyIntoLarger(this.peer, new Uint16Array(capacity));
-    this.tag = copyIntoLarger(this.tag, new Uint16Array(capacity));
+    this.node = copyIntoLarger(this.node, new this.#Ids(capacity));
+    this.peer = copyIntoLarger(this.peer, new this.#Ids(capacity));
+    this.tag = copyIntoLarger(this.tag, new this.#Ids(capacity));
     this.cause = copyIntoLarger(this.cause, new Uint32Array(capacity));
-    this.waitUs = copyIntoLarger(this.waitUs, new Float64Array(capacity));
   }
 }
 
+/** Returns the capacity for an array that must grow to `length`. A large array gets little spare room. */
+export function capacityFor(length: number): number {
+  return length + Math.max(Math.min(length, 4_096), length >>> 4);
+}
+
 /** Copies `from` to the start of the larger array `to` and returns `to`. */
-export function copyIntoLarger<T extends { set(from: T): void }>(from: T, to: T): T {
+export function copyIntoLarger<T extends { set(from: ArrayLike<number>): void }>(
+  from: ArrayLike<number>,
+  to: T,
+): T {
   to.set(from);
   return to;
 }
@@ -79,24 +113,4 @@ export function copyIntoLarger<T extends { set(from: T): void }>(from: T, to: T)
 /** Counts the elements of the sorted array `events` that are less than `event`. */
 export function rank(events: readonly number[], event: number): number {
   return countLeading(events.length, (index) => events[index]! < event);
-}
-
-/** Time series of node metrics computed so far, with one row per sample and one column per measure. */
-export class Samples {
-  length = 0;
-  timesUs = new Float64Array(0);
-  values = new Float64Array(0);
-
-  append({ timesUs, values }: SampleRows): void {
-    if (timesUs.length === 0) return;
-    const width = values.length / timesUs.length;
-    const length = this.length + timesUs.length;
-    if (length > this.timesUs.length) {
-      this.timesUs = copyIntoLarger(this.timesUs, new Float64Array(length * 2));
-      this.values = copyIntoLarger(this.values, new Float64Array(length * 2 * width));
-    }
-    this.timesUs.set(timesUs, this.length);
-    this.values.set(values, this.length * width);
-    this.length = length;
-  }
 }

@@ -1,5 +1,5 @@
 import { countLeading } from "../../../base/index.ts";
-import type { Columns } from "./columns.ts";
+import { capacityFor, copyIntoLarger, type Columns } from "./columns.ts";
 import { EventKind } from "../../../runtime/index.ts";
 
 /** An equivalence class of records with the same kind, node, peer, and tag. Records are counted per class. */
@@ -17,11 +17,11 @@ export interface EventClass {
 
 /**
  * These two constants set the number of trace records between two snapshots of the counts in `EventClasses`. The
- * interval is 2 records per event class, and at least 256 records. A snapshot has one counter per class, so this keeps
+ * interval is 4 records per event class, and at least 256 records. A snapshot has one counter per class, so this keeps
  * the snapshots' memory use proportional to the length of the trace.
  */
 const MIN_BLOCK_LENGTH = 256;
-const RECORDS_PER_COUNT = 2;
+const RECORDS_PER_COUNT = 4;
 const CACHE_SIZE = 4_096;
 
 /**
@@ -47,7 +47,8 @@ export class EventClasses {
   readonly #recentIds = new Uint32Array(CACHE_SIZE);
   readonly #nodes: number;
   readonly #tags: number;
-  #classOf = new Uint32Array(1024);
+  /** Has 16 bits per record until there are too many classes for that. */
+  #classOf: Uint16Array | Uint32Array = new Uint16Array(1024);
   #length = 0;
   #counts = new Uint32Array(64);
   #rows = new Uint32Array(1024);
@@ -189,8 +190,7 @@ export class EventClasses {
   #addRow(record: number): void {
     const start = this.#rowStart[this.#rowStart.length - 1]!;
     const end = start + this.list.length;
-    if (end > this.#rows.length)
-      this.#rows = copyInto(this.#rows, new Uint32Array(Math.max(end, this.#rows.length * 2)));
+    if (end > this.#rows.length) this.#rows = copyIntoLarger(this.#rows, new Uint32Array(capacityFor(end)));
     this.#rows.set(this.#counts.subarray(0, this.list.length), start);
     this.#rowRecord.push(record);
     this.#rowStart.push(end);
@@ -209,7 +209,8 @@ export class EventClasses {
 
   #addClass(columns: Columns, record: number, key: number): number {
     const id = this.list.length;
-    if (id >= this.#counts.length) this.#counts = copyInto(this.#counts, new Uint32Array(id * 2));
+    if (id >= this.#counts.length) this.#counts = copyIntoLarger(this.#counts, new Uint32Array(id * 2));
+    if (id === 0x1_0000) this.#classOf = new Uint32Array(this.#classOf);
     this.#counts[id] = 0;
     this.list.push({
       kind: columns.kind[record]!,
@@ -234,7 +235,8 @@ export class EventClasses {
 
   #reserve(length: number): void {
     if (length <= this.#classOf.length) return;
-    this.#classOf = copyInto(this.#classOf, new Uint32Array(Math.max(length, this.#classOf.length * 2)));
+    const Ids = this.#classOf instanceof Uint16Array ? Uint16Array : Uint32Array;
+    this.#classOf = copyIntoLarger(this.#classOf, new Ids(capacityFor(length)));
   }
 }
 
@@ -249,9 +251,4 @@ function tagOf(columns: Columns, record: number): number {
  */
 function hasTag(kind: number): boolean {
   return kind !== EventKind.start && kind !== EventKind.disk && kind !== EventKind.fault;
-}
-
-function copyInto<T extends { set(from: T): void }>(from: T, to: T): T {
-  to.set(from);
-  return to;
 }

@@ -79,7 +79,7 @@ export function flightOf(columns: Columns, record: number): Flight {
     to: columns.node[record]!,
     tag: columns.tag[record]!,
     sentUs: cause === NO_CAUSE ? 0 : columns.timeUs[cause]!,
-    arrivalUs: columns.timeUs[record]! - columns.waitUs[record]!,
+    arrivalUs: columns.timeUs[record]! - columns.waitUs(record),
     endUs: columns.timeUs[record]!,
     endKind: columns.kind[record]!,
   };

@@ -57,7 +57,7 @@ export class LinkRecords {
       const record = this.#records[at]!;
       const cause = columns.cause[record]!;
       if (isDrop(columns.kind[record]!) || cause === NO_CAUSE) continue;
-      delays.push(columns.timeUs[record]! - columns.waitUs[record]! - columns.timeUs[cause]!);
+      delays.push(columns.timeUs[record]! - columns.waitUs(record) - columns.timeUs[cause]!);
     }
     return delays.sort((a, b) => a - b);
   }

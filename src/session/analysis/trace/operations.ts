@@ -57,6 +57,41 @@ export interface Operation {
   completeEntry: number;
 }
 
+/** A run can have a million operations, and V8 stores class instances more compactly than literals that grow. */
+class PairedOperation implements Operation {
+  readonly index: number;
+  readonly process: number;
+  readonly node: number;
+  readonly f: string;
+  readonly key: string;
+  readonly input: unknown;
+  readonly invokeUs: number;
+  readonly invokeEvent: number;
+  readonly invokeEntry: number;
+  outcome: Outcome = "open";
+  output: unknown;
+  completeUs: number;
+  completeEvent: number;
+  completeEntry = -1;
+  declare endpoint?: string;
+  declare isOpaque?: boolean;
+  declare error?: string;
+
+  constructor(index: number, invocation: RecordedEntry, invokeEntry: number, f: string, key: string) {
+    this.index = index;
+    this.process = invocation.process;
+    this.node = invocation.node;
+    this.f = f;
+    this.key = key;
+    this.input = invocation.value;
+    this.invokeUs = invocation.timeUs;
+    this.invokeEvent = invocation.event;
+    this.invokeEntry = invokeEntry;
+    // With an initializer, V8 would store these two as doubles, each in an allocation of its own.
+    this.completeUs = this.completeEvent = Infinity;
+  }
+}
+
 /** Pairs invocations with their completions incrementally, and indexes the operations by client. */
 export class Operations {
   readonly all: Operation[] = [];
@@ -68,6 +103,7 @@ export class Operations {
   readonly #byEntry: (Operation | undefined)[] = [];
   readonly #outcomes = new Map<number, OutcomeCounts>();
 
+  readonly #texts = new Map<string, string>();
   readonly #describesData: boolean;
 
   /** @param describesData - Whether requests to endpoints read and write their keys in a store. */
@@ -115,25 +151,17 @@ export class Operations {
   }
 
   #invoke(entry: RecordedEntry, at: number): Operation {
-    const operation: Operation = {
-      index: this.all.length,
-      process: entry.process,
-      node: entry.node,
-      f: entry.f,
-      key: entry.key ?? "",
-      input: entry.value,
-      ...((entry.endpoint ?? entry.f) !== entry.f && {
-        endpoint: entry.endpoint!,
-        isOpaque: !this.#describesData,
-      }),
-      invokeUs: entry.timeUs,
-      invokeEvent: entry.event,
-      invokeEntry: at,
-      outcome: "open",
-      completeUs: Infinity,
-      completeEvent: Infinity,
-      completeEntry: -1,
-    };
+    const operation = new PairedOperation(
+      this.all.length,
+      entry,
+      at,
+      this.#shared(entry.f),
+      this.#shared(entry.key ?? ""),
+    );
+    if ((entry.endpoint ?? entry.f) !== entry.f) {
+      operation.endpoint = this.#shared(entry.endpoint!);
+      operation.isOpaque = !this.#describesData;
+    }
     this.all.push(operation);
     this.#open.set(entry.process, operation);
     const lane = this.#byNode.get(entry.node);
@@ -147,14 +175,21 @@ export class Operations {
     const operation = this.#open.get(entry.process);
     if (operation === undefined) return undefined;
     this.#open.delete(entry.process);
-    operation.outcome = entry.type as FinalOutcome;
+    operation.outcome = this.#shared(entry.type) as FinalOutcome;
     this.#countOutcome(operation.node, operation.outcome, entry.event);
     if (entry.type === "ok") operation.output = entry.value;
-    if (entry.error !== undefined) operation.error = entry.error;
+    if (entry.error !== undefined) operation.error = this.#shared(entry.error);
     operation.completeUs = entry.timeUs;
     operation.completeEvent = entry.event;
     operation.completeEntry = at;
     return operation;
+  }
+
+  /** Returns one instance for all equal strings. Each entry that comes from a worker has its own copies. */
+  #shared(text: string): string {
+    const known = this.#texts.get(text);
+    if (known === undefined) this.#texts.set(text, text);
+    return known ?? text;
   }
 
   #countOutcome(node: number, outcome: FinalOutcome, event: number): void {

@@ -58,7 +58,7 @@ function keysOf(operations: readonly Operation[]): Set<string> {
 export function witnessLines({ operations }: ResolvedWitness, data: RunData): string {
   const entries = operations.flatMap(({ invokeEntry, completeEntry }) => [invokeEntry, completeEntry]);
   const inOrder = entries.filter((entry) => entry >= 0).sort((a, b) => a - b);
-  return writeJsonLines(inOrder.flatMap((entry) => data.history[entry] ?? []));
+  return writeJsonLines(inOrder.flatMap((entry) => data.history.at(entry) ?? []));
 }
 
 /** Maximum number of bars in a drawing. */
