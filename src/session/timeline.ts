@@ -217,11 +217,12 @@ export class Timeline {
     return this.events > this.#largeRunEvents;
   }
 
-  /** Packs the history and the samples of a large run. Call it after reading all of them, which unpacks them. */
+  /** Packs all that a large run has recorded. Call it after reading the whole history or all samples, which unpacks them. */
   pack(): void {
     if (!this.#isLarge) return;
     const { history, samples } = this.frontier;
     this.#nearby = this.#cursor = undefined;
+    if (!this.isCounted) this.trace.pack(this.events);
     packList(
       history,
       this.#checkpoints.map(({ recorded }) => recorded.history),

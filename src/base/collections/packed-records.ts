@@ -63,8 +63,9 @@ class Packer {
     const last = this.#lastOfShape[shape];
     this.#lastOfShape[shape] = record;
     let repeated = 0;
-    for (let at = 0; last !== undefined && at < Math.min(keys.length, MASK_BITS); at++)
-      if (Object.is(record[keys[at]!], last[keys[at]!])) repeated |= 1 << at;
+    const compared = last === undefined ? 0 : Math.min(keys.length, MASK_BITS);
+    for (let at = 0; at < compared; at++)
+      if (Object.is(record[keys[at]!], last![keys[at]!])) repeated |= 1 << at;
     this.writer.write(shape);
     this.writer.write(repeated);
     for (const key of keys) {

@@ -11,7 +11,9 @@ export class ClientHistory {
   readonly #blocks: (RecordedEntry[] | PackedRecords)[] = [];
   #lastRead: { readonly block: PackedRecords; readonly entries: RecordedEntry[] } | undefined;
 
-  push(entry: RecordedEntry): void {
+  /** Appends an entry without its latency breakdown, which only the engine's metrics use. */
+  // oxlint-disable-next-line no-unused-vars
+  push({ spent: _, ...entry }: RecordedEntry): void {
     const index = Math.floor(this.length++ / BLOCK_SIZE);
     const entries = (this.#blocks[index] ??= []) as RecordedEntry[];
     if (entries.push(entry) === BLOCK_SIZE && index >= PLAIN_BLOCKS)

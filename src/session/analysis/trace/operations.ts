@@ -99,8 +99,7 @@ export class Operations {
   /** Clients that have used more than one process ID in the history. */
   readonly #multiProcessClients = new Set<number>();
   readonly #open = new Map<number, Operation>();
-  /** Indexed by history entry. Undefined for a completion without a matching invocation. */
-  readonly #byEntry: (Operation | undefined)[] = [];
+  #entries = 0;
   readonly #outcomes = new Map<number, OutcomeCounts>();
 
   readonly #texts = new Map<string, string>();
@@ -113,10 +112,9 @@ export class Operations {
 
   /** Adds the next history entry. Returns the operation that it completes, if any. */
   add(entry: RecordedEntry): Operation | undefined {
-    const at = this.#byEntry.length;
+    const at = this.#entries++;
     const isInvocation = entry.type === "invoke";
     const operation = isInvocation ? this.#invoke(entry, at) : this.#complete(entry, at);
-    this.#byEntry.push(operation);
     return isInvocation ? undefined : operation;
   }
 
@@ -140,7 +138,12 @@ export class Operations {
 
   /** Returns the operation that a history entry invokes or completes. */
   ofEntry(entry: number): Operation | undefined {
-    return this.#byEntry[entry];
+    if (entry < 0 || entry >= this.#entries) return undefined;
+    // An operation usually completes soon after its invocation, so a search is cheaper than an index of all entries.
+    const { all } = this;
+    for (let at = countLeading(all.length, (index) => all[index]!.invokeEntry <= entry) - 1; at >= 0; at--)
+      if (all[at]!.invokeEntry === entry || all[at]!.completeEntry === entry) return all[at];
+    return undefined;
   }
 
   /**
