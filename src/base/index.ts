@@ -12,6 +12,7 @@ export {
   type AppendList,
 } from "./collections/append-list.ts";
 export * from "./assert.ts";
+export * from "./clamp.ts";
 export * from "./math.ts";
 export * from "./clone.ts";
 export * from "./collections/count-leading.ts";

@@ -16,8 +16,3 @@ export const exp: (x: number) => number = stdlibExp;
 
 /** Returns x raised to the power y. */
 export const pow: (x: number, y: number) => number = stdlibPow;
-
-/** Returns the number in [min, max] that is nearest to `value`. */
-export function clamp(value: number, min: number, max: number): number {
-  return Math.min(max, Math.max(min, value));
-}

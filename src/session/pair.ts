@@ -1,6 +1,6 @@
 /** A pair is a lesson that shows two runs side by side. The second run is a branch of the first. */
 import { groupDigits } from "../base/index.ts";
-import type { PairInfo, RunReport, SavedBranch } from "./api.ts";
+import type { PairInfo, RunReport } from "./api.ts";
 import { formatMetric } from "./format-metric.ts";
 
 /** One cell of a pair's outcome table. */
@@ -10,15 +10,6 @@ export interface PairOutcome {
   readonly text: string;
   /** A shorter text, for a cell that also shows the row's label and `holds`. */
   readonly brief: string;
-}
-
-/** Returns the branch that holds a pair's second run. */
-export function pairBranch({ sides, set }: PairInfo): SavedBranch {
-  return {
-    name: sides[1].name,
-    parent: 0,
-    changes: set.map(([path, value]) => ({ do: "set", path, value })),
-  };
 }
 
 /** Returns one run's cell for a row of the outcome table. */

@@ -33,7 +33,7 @@ export {
   medianLatency,
 } from "./load/bottleneck.ts";
 export { sumResources } from "./load/resources.ts";
-export { callGraphOf, isMeasured, type CallGroup } from "./load/call-graph.ts";
+export { callGraphOf, isMeasured, retryChainOf, type CallGroup, type RetryChain } from "./load/call-graph.ts";
 export {
   cacheLoad,
   hitRatio,
@@ -45,15 +45,7 @@ export {
   type StreamLoad,
 } from "./load/component-load.ts";
 export { exchangeOf, type Exchange } from "./load/exchange.ts";
-export {
-  callRate,
-  nodeRate,
-  retryChainOf,
-  retryLoopAt,
-  utilizationOf,
-  type RetryChain,
-  type RetryLoop,
-} from "./load/flows.ts";
+export { callRate, nodeRate, retryLoopAt, utilizationOf, type RetryLoop } from "./load/flows.ts";
 export { findOverloadOnset, latestIncidentFaults } from "./load/incident.ts";
 export { BIN_US } from "./load/latencies.ts";
 export { clientLatencyBreakdown, residenceTimeBreakdown } from "./load/latency-breakdown.ts";

@@ -81,3 +81,29 @@ function resolveBackend(
   if (next === undefined) return { from, to };
   return { by: to, ...resolveBackend({ from, to: next.to }, edges, isBalancer) };
 }
+
+/** A system in which one group of clients calls one server, possibly through a load balancer. */
+export interface RetryChain {
+  readonly clients: CallGroup;
+  readonly server: CallGroup;
+  /** The store that the server calls. */
+  readonly store: CallGroup | undefined;
+}
+
+/** Returns the run's chain, or undefined if it has another shape, or if its clients have no rate or no timeout. */
+export function retryChainOf({ nodes }: RunInfo, groups: readonly CallGroup[]): RetryChain | undefined {
+  const [clients, ...otherClients] = groups.filter(({ kind }) => kind === "clients");
+  const server = groups.find(({ name }) => name === clients?.calls[0]);
+  if (clients === undefined || server === undefined || otherClients.length > 0) return undefined;
+  const [store, ...others] = groups.filter(
+    (one) => one !== clients && one !== server && one.kind !== "load-balancer",
+  );
+  const { hasRate, policy } = nodes[clients.nodes[0]!]!;
+  const isServer =
+    server.kind === "service" ||
+    (server.kind === "store" &&
+      server.nodes.length === 1 &&
+      nodes[server.nodes[0]!]!.cpuPerEventUs !== undefined);
+  const isChain = isServer && others.length === 0 && (store === undefined || store.kind === "store");
+  return isChain && hasRate && Number.isFinite(policy?.timeoutUs) ? { clients, server, store } : undefined;
+}

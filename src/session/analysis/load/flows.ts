@@ -2,7 +2,7 @@ import { clamp, sum } from "../../../base/index.ts";
 import type { RunInfo } from "../../api.ts";
 import type { RunData } from "../run-data.ts";
 import { countRequests } from "../trace/traffic.ts";
-import type { CallGroup } from "./call-graph.ts";
+import type { RetryChain } from "./call-graph.ts";
 import { exchangeOf, type Exchange } from "./exchange.ts";
 import { loadOf, RATE_WINDOW_US, type RateWindow, type RunLoad } from "./run-load.ts";
 
@@ -81,32 +81,6 @@ export function utilizationOf(
   const working = Math.min(1, rate("busy-core-time") / cores);
   const blocked = (rate("busy-slot-time") - rate("busy-core-time")) / slots;
   return { working, blocked: clamp(blocked, 0, 1 - working) };
-}
-
-/** A system in which one group of clients calls one server, possibly through a load balancer. */
-export interface RetryChain {
-  readonly clients: CallGroup;
-  readonly server: CallGroup;
-  /** The store that the server calls. */
-  readonly store: CallGroup | undefined;
-}
-
-/** Returns the run's chain, or undefined if it has another shape, or if its clients have no rate or no timeout. */
-export function retryChainOf({ nodes }: RunInfo, groups: readonly CallGroup[]): RetryChain | undefined {
-  const [clients, ...otherClients] = groups.filter(({ kind }) => kind === "clients");
-  const server = groups.find(({ name }) => name === clients?.calls[0]);
-  if (clients === undefined || server === undefined || otherClients.length > 0) return undefined;
-  const [store, ...others] = groups.filter(
-    (one) => one !== clients && one !== server && one.kind !== "load-balancer",
-  );
-  const { hasRate, policy } = nodes[clients.nodes[0]!]!;
-  const isServer =
-    server.kind === "service" ||
-    (server.kind === "store" &&
-      server.nodes.length === 1 &&
-      nodes[server.nodes[0]!]!.cpuPerEventUs !== undefined);
-  const isChain = isServer && others.length === 0 && (store === undefined || store.kind === "store");
-  return isChain && hasRate && Number.isFinite(policy?.timeoutUs) ? { clients, server, store } : undefined;
 }
 
 /** The flows through a {@link RetryChain}, per second, and the state of its queue. */

@@ -1,6 +1,21 @@
-import type { ScaleLinear } from "d3";
+import { clamp } from "../../../base/index.ts";
 
-export type TimeScale = ScaleLinear<number, number>;
+/** Converts between virtual time and the timeline's x coordinate, clamping to its ends. */
+export interface TimeScale {
+  (us: number): number;
+  readonly invert: (px: number) => number;
+  readonly domain: () => readonly number[];
+  readonly range: () => readonly number[];
+}
+
+/** Returns the timeline's scale. It does not use d3, which would otherwise be part of the first load. */
+export function timeScale(untilUs: number, [left, right]: readonly [number, number]): TimeScale {
+  return Object.assign((us: number) => left + clamp(us / untilUs, 0, 1) * (right - left), {
+    invert: (px: number) => clamp((px - left) / (right - left || 1), 0, 1) * untilUs,
+    domain: () => [0, untilUs],
+    range: () => [left, right],
+  });
+}
 
 /**
  * Vertical positions of the timeline's rows, in pixels. From the top: fault labels, fault bars, the main line, key

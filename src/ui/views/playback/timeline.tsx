@@ -1,4 +1,3 @@
-import { scaleLinear } from "d3";
 import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { useBranchRows } from "../branches/branch-tree.ts";
@@ -17,6 +16,7 @@ import {
   roundedTimeAt,
   textWidth,
   timelineEnds,
+  timeScale,
   timelineRows,
   type TimelineRows,
   type TimeScale,
@@ -45,7 +45,7 @@ export function Timeline({ compact }: { readonly compact: boolean }): ReactNode 
   const marks = useFaultMarks(untilUs);
   const branches = useBranchRows();
   const hasBranches = !compact && !isPhone && branches.count > 0;
-  const x = scaleLinear([0, Math.max(1, untilUs)], timelineEnds(width, hasBranches, textSize)).clamp(true);
+  const x = timeScale(Math.max(1, untilUs), timelineEnds(width, hasBranches, textSize));
   const labels = useMemo(
     () => (isPhone || width === 0 ? NO_LABELS : faultLabels(marks, x, textSize, width)),
     // `x` is left out because it is derived from the listed dependencies.

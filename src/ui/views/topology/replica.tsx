@@ -1,10 +1,8 @@
-import { memo, useContext, type ReactNode } from "react";
+import { memo, useContext, useEffect, type ReactNode } from "react";
+import { create } from "zustand";
 import { sum } from "../../../base/index.ts";
 import {
-  chartedWindow,
   isStaleReplica,
-  loadOf,
-  nodeRate,
   type NodeFrame,
   type NodePhase,
   type RunData,
@@ -42,6 +40,23 @@ export const MAX_INSIDE_CHARS = 8;
 /** A running node shows its queue only from this length, so that the label does not flicker under normal load. */
 const MIN_BUSY_QUEUE = 10;
 
+type LoadAnalysis = typeof import("./node-load.ts");
+
+const useLoaded = create<{ readonly analysis?: LoadAnalysis }>(() => ({}));
+
+/** Loads the analysis of load on demand, because it is large and the first page does not need it. */
+function useLoadAnalysis(isNeeded: boolean): LoadAnalysis | undefined {
+  useEffect(() => {
+    // If it cannot be loaded, the replicas are drawn without their rates.
+    if (isNeeded)
+      import("./node-load.ts").then(
+        (analysis) => useLoaded.setState({ analysis }),
+        () => undefined,
+      );
+  }, [isNeeded]);
+  return useLoaded(({ analysis }) => (isNeeded ? analysis : undefined));
+}
+
 /**
  * Draws a replica with its values. A leader is a disc in a ring, a candidate is dashed, a stale replica is dashed and
  * tinted, and a crashed node is crossed out.
@@ -52,6 +67,7 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
   const frame = useRun((state) => state.frame?.nodes[node]);
   const frameEvent = useRun((state) => state.frame?.event ?? -1);
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  const load = useLoadAnalysis(data.samples !== undefined)?.nodeLoadAt(info, data, node, frameUs, isFigure);
   const isQuestionPending = useLesson(isWithheld);
   const isDifferent = useDifference((state) => state.nodes.includes(node)) && !isFigure;
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
@@ -73,13 +89,12 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
       : formatValues(values, labelWidth / 6.6, isInGroup ? 1 : 2);
   const valueSize = inside.length > 1 ? 12 : Math.min(20, (r * 1.5) / textWidth(inside[0] ?? "", 0.95));
 
-  const load = data.samples === undefined ? undefined : loadOf(info, data);
-  const offered = load && nodeRate(load, node, "offered", chartedWindow(info, load, frameUs, isFigure));
+  const offered = load?.offered;
   const lines: Line[] = [
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
     ...(offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"] as const]),
     ...statusLines(phase, frame, isStale, isFigure, labelWidth),
-    ...(load?.isEjected(node, load.rowAt(frameUs)) === true ? [["ejected", "tf tb"] as const] : []),
+    ...(load?.isEjected === true ? [["ejected", "tf tb"] as const] : []),
     ...outside.map((text): Line => [text, isStale ? "tf tb" : "tb"]),
   ];
   const log =
