@@ -18,7 +18,7 @@ params:
   mitigation: { path: "faults[1]", label: mitigation }
 metrics: [recovered, recovery-time, wasted-work, goodput from 28s]
 predict:
-  question: "The storm is under way. Which of these changes ends it?"
+  question: "The storm has started. Which of these changes ends it?"
   at: 14s
   choices: ["A backoff of two seconds", "25% more concurrency in the service", "A shorter queue in the service"]
   answer: 3

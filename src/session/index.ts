@@ -8,7 +8,7 @@ export { pairHeadline, pairOutcome } from "./pair.ts";
 export { scenarioOf } from "./scenario-of.ts";
 export { storyOf } from "./story.ts";
 export { createSession } from "./session.ts";
-export { ENGINE, type Conclusion, type Diagnosis, type Figure, type Summary } from "../scenario/index.ts";
+export type { Conclusion, Diagnosis, Figure } from "../scenario/index.ts";
 export {
   EXPORT_FORMATS,
   exportParts,

@@ -49,7 +49,7 @@ export { callRate, nodeRate, retryLoopAt, utilizationOf, type RetryLoop } from "
 export { findOverloadOnset, latestIncidentFaults } from "./load/incident.ts";
 export { BIN_US } from "./load/latencies.ts";
 export { clientLatencyBreakdown, residenceTimeBreakdown } from "./load/latency-breakdown.ts";
-export { loadOf, RATE_WINDOW_US, RunLoad, type RateWindow, type ServiceLoad } from "./load/run-load.ts";
+export { loadOf, RATE_WINDOW_US, RunLoad, type RateWindow } from "./load/run-load.ts";
 export { MESSAGE_FAMILIES, RunBins, BinCounter } from "./run-bins.ts";
 export { RunData } from "./run-data.ts";
 export { faultsAt, isInstant, partitionsAt } from "./trace/active-faults.ts";
@@ -70,7 +70,6 @@ export { LinkRecords } from "./trace/link-records.ts";
 export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";
 export {
   formatClientOperation,
-  hasValidResponse,
   Operations,
   outcomeAt,
   type Operation,

@@ -29,7 +29,7 @@ export function formatRequestRate(value: number): string {
  * Formats a bound of an interval like `formatRequestRate`. Pass `Math.floor` for a lower bound and `Math.ceil` for an
  * upper bound, so that rounding never shrinks the interval.
  */
-export function formatRateBound(value: number, round: (value: number) => number): string {
+function formatRateBound(value: number, round: (value: number) => number): string {
   const step = value >= 10 || value <= 0 ? 1 : 10 ** (Math.floor(Math.log10(value)) - 1);
   return formatRequestRate(round(Number((value / step).toPrecision(12))) * step);
 }

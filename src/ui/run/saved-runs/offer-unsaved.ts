@@ -4,10 +4,10 @@ import { historyEntryState, goTo } from "../../shared/navigation/url.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { listStoredRuns } from "./stored-runs.ts";
 
-/** Maximum age of an autosave that is offered. Older ones appear only in the gallery. */
+/** Maximum age of an autosave that is offered. Older ones appear only in My work. */
 const RECENT_MS = 7 * 24 * 3_600_000;
 
-/** Offers once to restore the latest autosave. After that, it is available from the gallery. */
+/** Offers once to restore the latest autosave. After that, it is available from My work. */
 export async function offerUnsaved(): Promise<void> {
   const stored = await listStoredRuns();
   const last = stored.ok ? stored.value.find((run) => run.name === undefined) : undefined;

@@ -151,8 +151,8 @@ function positionInOrder(order: readonly OrderedEntry[], { entry, line, us }: Hi
       ? order.findIndex((one) => !isBefore(one))
       : countLeading(order.length, (index) => isBefore(order[index]!));
   if (order[next] === undefined) return (order.at(-1)?.position ?? 0) + 0.5;
-  const coordinate = order[next]!.position;
-  return entry === order[next]!.entry
+  const coordinate = order[next].position;
+  return entry === order[next].entry
     ? coordinate
     : (coordinate + (order[next - 1]?.position ?? coordinate - 1)) / 2;
 }

@@ -54,14 +54,14 @@ export async function exportImage(
 /** Renders the displayed topology views, with run A first. */
 function topologies(maxCount: number): Drawing[] {
   const shown = [...document.querySelectorAll("svg.topology-drawing")].slice(0, maxCount);
-  return shown.flatMap((topology, index) => copySvg(topology, PREFIXES[index]!) ?? []);
+  return shown.flatMap((topology, index) => copySvg(topology, PREFIXES[index]) ?? []);
 }
 
 function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
   const canvases = document.querySelectorAll(".space-time canvas");
 
   return sides.flatMap(
-    (side, index) => renderDiagramSvg(side, canvases[index], isPhone, PREFIXES[index]!) ?? [],
+    (side, index) => renderDiagramSvg(side, canvases[index], isPhone, PREFIXES[index]) ?? [],
   );
 }
 

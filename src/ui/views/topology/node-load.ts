@@ -11,6 +11,6 @@ export function nodeLoadAt(
   const load = loadOf(info, data);
   return {
     offered: nodeRate(load, node, "offered", chartedWindow(info, load, timeUs, isFigure)),
-    isEjected: load.isEjected(node, load.rowAt(timeUs)) === true,
+    isEjected: load.isEjected(node, load.rowAt(timeUs)),
   };
 }
