@@ -83,6 +83,11 @@ export interface SessionApi {
   /** Evaluates checks, claims and metrics on the run so far. The results are final once the run is done. */
   evaluate(branch?: number): Promise<RunReport>;
   /**
+   * Like `evaluate`, but gives up if confirming a verdict takes long additional runs, which would block all other calls.
+   * It then returns the branch as a saved run, for another session to simulate and evaluate.
+   */
+  evaluateOrDefer(branch?: number): Promise<RunReport | { readonly deferred: SavedRun }>;
+  /**
    * Returns the causes of a check's violation in chronological order. The list is empty if the violation is not tied to
    * an event.
    */

@@ -18,24 +18,32 @@ import type { RunReport } from "./api.ts";
 import type { Branch } from "./branch.ts";
 
 /**
- * Maximum total number of events in the additional runs that confirm a verdict. A limit is needed because these runs
- * block all other calls from the UI to the simulation worker. The limit is in events because a wall-clock limit would
- * make the verdict depend on the machine's speed.
+ * Maximum total number of events in the additional runs that confirm a verdict. The limit is in events because a wall-clock
+ * limit would make the verdict depend on the machine's speed.
  */
 const MAX_EXTRA_EVENTS = 10_000_000;
+/** The number of such events after which an evaluation is deferred. They take about half a second. */
+const MAX_BLOCKING_EVENTS = 100_000;
+
+/** Abandons an evaluation. Unlike `shouldStop`, it leaves no inconclusive result in the run's caches. */
+export class DeferredError extends Error {}
 
 /**
  * Returns the verdicts, metrics and warnings of a branch.
  *
  * @param frontier - The branch's cluster, in its state after the last event simulated so far.
+ * @throws DeferredError if `mayDefer` is set and the additional runs are long.
  */
-export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
+export function evaluateBranch(branch: Branch, frontier: Cluster, mayDefer: boolean): RunReport {
   let extraEvents = 0;
   const evaluation = evaluateRun(branch.scenario, frontier, {
     countsDiscarded: true,
     diagnoses: true,
     isInteractive: true,
-    onProgress: () => void (extraEvents += LIMIT_CHECK_INTERVAL),
+    onProgress: () => {
+      extraEvents += LIMIT_CHECK_INTERVAL;
+      if (mayDefer && extraEvents > MAX_BLOCKING_EVENTS) throw new DeferredError();
+    },
     shouldStop: () => extraEvents >= MAX_EXTRA_EVENTS,
     limitName: `the web app's limit of ${MAX_EXTRA_EVENTS / 1e6} million events`,
   });

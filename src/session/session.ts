@@ -115,6 +115,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     remove: (branch) => enqueue(() => remove(current(), shownBranch(branch))),
     samples: (from, branch) => enqueue(() => samplesFrom(current(), shownBranch(branch), from)),
     evaluate: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
+    evaluateOrDefer: (branch) => enqueue(() => evaluateOrDefer(current(), shownBranch(branch))),
     story: (of, branch) => enqueue(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
     steps: (of, branch) => enqueue(() => steps(current(), shownBranch(branch), of)),
@@ -407,12 +408,29 @@ function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunIn
 }
 
 /** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
-async function evaluate(open: SessionState, branch: Branch): Promise<RunReport> {
+async function evaluate(open: SessionState, branch: Branch, mayDefer = false): Promise<RunReport> {
   const { evaluateBranch } = await import("./evaluate.ts");
   const timeline = open.branches.timelineOf(branch);
-  const report = evaluateBranch(branch, timeline.frontier);
-  timeline.pack();
-  return report;
+  try {
+    return evaluateBranch(branch, timeline.frontier, mayDefer);
+  } finally {
+    timeline.pack();
+  }
+}
+
+async function evaluateOrDefer(
+  open: SessionState,
+  branch: Branch,
+): ReturnType<SessionApi["evaluateOrDefer"]> {
+  const { DeferredError } = await import("./evaluate.ts");
+  try {
+    const report = await evaluate(open, branch, true);
+    // A branch that finished earlier may have lost its timeline to the retention limits.
+    if (report.done || !branch.done) return report;
+  } catch (error) {
+    if (!(error instanceof DeferredError)) throw error;
+  }
+  return { deferred: saveTree(open, branch) };
 }
 
 /** Returns a snapshot of the run for an export. */

@@ -116,6 +116,7 @@ async function check(page: Page, name: string, layout: string): Promise<string[]
 
 /** Returns the problems that remain once drawings have adapted to a new size, which takes them several frames. */
 async function settle(page: Page): Promise<string[]> {
+  await until("the picture is current", async () => (await page.getByText("Updating…").count()) === 0);
   for (let before: string | undefined; ;) {
     await waitForFrame(page);
     const found = await page.evaluate(findLayoutProblems);

@@ -3,12 +3,8 @@ import { createSession, type RunReport } from "../../src/session/index.ts";
 import { isThorough } from "../thorough.ts";
 import { finish } from "./small-run.ts";
 
-/**
- * Evaluates a run with a permanent reconfiguration, whose recovery analysis requires a lookahead. The clock advances
- * one minute each time it is read.
- */
-async function evaluateSlowly(rate: string): Promise<RunReport> {
-  const text = `lightcone: 2
+/** Returns a scenario with a permanent reconfiguration, whose recovery analysis requires a lookahead. */
+const scenarioAt = (rate: string): string => `lightcone: 2
 title: T
 services:
   s: { concurrency: 1000, serviceTime: 5ms, calls: t }
@@ -17,9 +13,12 @@ services:
 clients: { p: { calls: s, rate: ${rate}, arrivals: constant, mix: { read: 1 }, policy: {} } }
 faults: [{ at: 5s, reconfigure: s, to: { serviceTime: 10ms } }]
 run: { until: 15s }`;
+
+/** Evaluates the scenario with a clock that advances one minute each time it is read. */
+async function evaluateSlowly(rate: string): Promise<RunReport> {
   let [nowMs, stepMs] = [0, 0];
   const session = createSession(() => (nowMs += stepMs));
-  await session.open({ text, file: "t.yaml" });
+  await session.open({ text: scenarioAt(rate), file: "t.yaml" });
   await finish(session);
   stepMs = 60_000;
   return session.evaluate();
@@ -29,13 +28,26 @@ it("gives the same verdict on a slow machine", async () => {
   expect((await evaluateSlowly("20/s")).recovery?.kind).toBe("recovered");
 });
 
-it.runIf(isThorough)(
-  "stops a lookahead that would block the session for too long",
-  { timeout: 600_000 },
-  async () => {
-    expect((await evaluateSlowly("8000/s")).recovery).toMatchObject({
-      kind: "inconclusive",
-      reason: expect.stringContaining("Use `lightcone run`") as string,
-    });
-  },
-);
+it("defers only a long lookahead, and another session then gives the same report", async () => {
+  const [first, second] = [createSession(() => 0), createSession(() => 0)];
+  await first.open({ text: scenarioAt("20/s"), file: "t.yaml" });
+  await finish(first);
+  expect(await first.evaluateOrDefer()).toMatchObject({ recovery: { kind: "recovered" } });
+
+  await first.open({ text: scenarioAt("150/s"), file: "t.yaml" });
+  await finish(first);
+  const result = await first.evaluateOrDefer();
+  if (!("deferred" in result)) throw new Error("the evaluation was not deferred");
+  await second.restore(result.deferred);
+  await finish(second);
+  const report = await second.evaluate();
+  expect(report.recovery?.kind).toBe("recovered");
+  expect(await first.evaluate()).toEqual(report);
+});
+
+it.runIf(isThorough)("stops a lookahead that would take too long", { timeout: 600_000 }, async () => {
+  expect((await evaluateSlowly("8000/s")).recovery).toMatchObject({
+    kind: "inconclusive",
+    reason: expect.stringContaining("Use `lightcone run`") as string,
+  });
+});

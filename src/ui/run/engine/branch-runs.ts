@@ -69,7 +69,7 @@ export function applyProgress(run: BranchRun, progress: Progress): BranchRun {
   };
 }
 
-export function isOver(run: BranchRun): boolean {
+export function isOver(run: { readonly done: boolean; readonly budget?: string | undefined }): boolean {
   return run.done || run.budget !== undefined;
 }
 

@@ -1,4 +1,4 @@
-import type { Frame, Progress } from "../../../session/index.ts";
+import type { Frame, Progress, RunReport, SavedRun } from "../../../session/index.ts";
 import { comparedEvent } from "../state/difference-store.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { settle } from "../state/player.ts";
@@ -12,6 +12,7 @@ import {
   type BranchRun,
 } from "./branch-runs.ts";
 import { currentGeneration, hasEngine, isCurrent, queryEngine } from "./connection.ts";
+import { startEngine, type Engine } from "./engine.ts";
 
 /** Minimum interval between frame requests during playback. */
 const MIN_FRAME_INTERVAL_MS = 70;
@@ -137,6 +138,7 @@ export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
 }
 
 export async function pump(): Promise<void> {
+  stopUnusedEvaluators();
   if (isCurrent(activeGeneration) || runNow().info === undefined) return;
   const generation = (activeGeneration = currentGeneration());
   let branch = nextUnfinishedBranch();
@@ -148,7 +150,9 @@ export async function pump(): Promise<void> {
 }
 
 async function compute(branch: number, generation: number): Promise<void> {
-  const samples = runOf(branch)?.data.samples;
+  const before = runOf(branch)!;
+  if (isOver(before)) return evaluateBranch(before, generation);
+  const { samples } = before.data;
   // Send both requests together so that no edit can come between them.
   const responses = await queryEngine((api) =>
     Promise.all([
@@ -160,8 +164,6 @@ async function compute(branch: number, generation: number): Promise<void> {
   const [progress, rows] = responses;
   if (rows !== undefined) samples?.append(rows);
   onProgress(branch, progress);
-  const run = runOf(branch);
-  if (run !== undefined && isOver(run)) await evaluateBranch(run, generation);
 }
 
 /** Returns whether the playhead is waiting for this branch to be simulated further. */
@@ -170,12 +172,12 @@ function isAwaited(branch: number): boolean {
   return playheadNow().isProvisional && branch === runNow().info?.branch && run !== undefined && !isOver(run);
 }
 
-/** Returns the next branch to simulate. The displayed branch has priority. */
+/** Returns the next branch to simulate or evaluate. The displayed branch has priority. */
 function nextUnfinishedBranch(): number | undefined {
   if (pendingChanges > 0) return undefined;
   return inUse().find((branch) => {
     const run = runOf(branch);
-    return run !== undefined && !isOver(run);
+    return run !== undefined && run.report === undefined && !evaluators.has(run);
   });
 }
 
@@ -190,9 +192,48 @@ function onProgress(branch: number, progress: Progress): void {
 }
 
 async function evaluateBranch(run: BranchRun, generation: number): Promise<void> {
-  const report = await queryEngine((api) => api.evaluate(run.branch));
-  if (report === undefined || !isCurrent(generation) || runOf(run.branch) !== run) return;
-  publish({ ...run, report });
+  const show = (report: RunReport | undefined): void => {
+    if (report !== undefined && isCurrent(generation) && runOf(run.branch) === run)
+      publish({ ...run, report });
+  };
+  const result = await queryEngine((api) => api.evaluateOrDefer(run.branch));
+  if (result === undefined || !("deferred" in result)) show(result);
+  else if (isCurrent(generation) && isInUse(run)) void evaluateElsewhere(run, result.deferred).then(show);
+}
+
+/** Workers for the evaluations that would block the engine for seconds, and with it every frame and edit. */
+const evaluators = new Map<BranchRun, Engine>();
+
+/** Simulates a run again in a new worker and evaluates it. If that worker fails, the engine evaluates the run. */
+async function evaluateElsewhere(run: BranchRun, saved: SavedRun): Promise<RunReport | undefined> {
+  const engine = startEngine(() => {});
+  evaluators.set(run, engine);
+  const report = await engine
+    .send(async (api) => {
+      await api.restore(saved);
+      while (!isOver(await api.advance(Infinity)));
+      return api.evaluate();
+    })
+    .catch(() => undefined);
+  engine.stop();
+  const hasFailed = report === undefined && evaluators.get(run) === engine;
+  return hasFailed ? queryEngine((api) => api.evaluate(run.branch)) : report;
+}
+
+function stopUnusedEvaluators(): void {
+  for (const [run, engine] of evaluators) {
+    if (isInUse(run)) continue;
+    evaluators.delete(run);
+    engine.stop();
+  }
+}
+
+useRun.subscribe((now, before) => {
+  if (now.info !== before.info || now.report !== before.report) stopUnusedEvaluators();
+});
+
+function isInUse(run: BranchRun): boolean {
+  return runOf(run.branch) === run && inUse().includes(run.branch);
 }
 
 /** Caches a branch's data and updates every store that displays it. */

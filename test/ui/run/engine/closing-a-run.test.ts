@@ -37,7 +37,7 @@ const withoutFrames: Methods = {
     done: true,
     fingerprint: "f",
   }),
-  evaluate: () => ({ verdicts: [] }),
+  evaluateOrDefer: () => ({ verdicts: [] }),
 };
 const whole: Methods = { ...withoutFrames, frame: ({ event }: { event: number }) => ({ event, nodes: [] }) };
 
@@ -53,7 +53,7 @@ const worker = (): FakeWorker => FakeWorker.started.at(-1)!;
 test("requests frames for a new run after closing one with a pending frame request", async () => {
   FakeWorker.methods = withoutFrames;
   await openRun(source);
-  await vi.waitFor(() => expect(worker().asked).toContain("evaluate"));
+  await vi.waitFor(() => expect(worker().asked).toContain("evaluateOrDefer"));
   seekEvent(5);
   expect(worker().asked).toContain("frame");
   closeRun();
@@ -64,6 +64,25 @@ test("requests frames for a new run after closing one with a pending frame reque
   seekEvent(3);
   await vi.waitFor(() => expect(useRun.getState().frame?.event).toBe(3));
   expect(FakeWorker.started).toHaveLength(2);
+});
+
+test("evaluates a deferred run in a second worker, and still serves frames", async () => {
+  const deferring: Methods = { ...whole, evaluateOrDefer: () => ({ deferred: {} }), restore: () => ({}) };
+  // The second worker never responds to `evaluate`.
+  FakeWorker.methods = deferring;
+  await openRun(source);
+  await vi.waitFor(() => expect(FakeWorker.started[1]?.asked).toContain("evaluate"));
+  seekEvent(3);
+  await vi.waitFor(() => expect(useRun.getState().frame?.event).toBe(3));
+  expect(useRun.getState().report).toBeUndefined();
+  const abandoned = FakeWorker.started[1]!;
+  closeRun();
+  expect(abandoned.isTerminated).toBe(true);
+
+  FakeWorker.methods = { ...deferring, evaluate: () => ({ verdict: "valid" }) };
+  await openRun(source);
+  await vi.waitFor(() => expect(useRun.getState().report).toEqual({ verdict: "valid" }));
+  expect(FakeWorker.started.map((one) => one.asked.includes("evaluate"))).toEqual([false, true, false, true]);
 });
 
 test("computes a new run after closing one during an edit", async () => {
