@@ -1,6 +1,7 @@
 // `vite build`                  builds the web app into dist/page.
 // `vite build --mode one-file`  builds the web app as a single HTML file.
-// `vite build --mode complete`  builds the web app and includes that file as a download. It and `one-file` also draw the thumbnails.
+// `vite build --mode complete`  builds the web app and includes that file as a download.
+// `vite build --mode start`     builds the web app for `npm start`. These three modes also draw the lessons' thumbnails.
 // `vite build --ssr`            builds the CLI, the library and their workers into dist/node.
 import { resolve } from "node:path";
 import react from "@vitejs/plugin-react";
@@ -37,7 +38,7 @@ function webAppConfig(mode: string): UserConfig {
       concepts(),
       docs(),
       report(),
-      thumbnails({ simulates: mode === "complete" }),
+      thumbnails({ simulates: mode === "complete" || mode === "start" }),
       offline(),
       licenseNotices(SERVICE_WORKER_PACKAGES),
       mode === "complete" && copySingleFile(),

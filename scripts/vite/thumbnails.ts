@@ -28,7 +28,11 @@ export function thumbnails({ simulates }: { readonly simulates: boolean }): Plug
       const missing = lessons.filter(({ path }) => !existsSync(path));
       if (simulates && missing.length > 0) {
         const { drawThumbnail } = await loadRenderer();
-        for (const { file, text, path } of missing) writeFileSync(path, await drawThumbnail(file, text));
+        for (const [index, { file, text, path }] of missing.entries()) {
+          if (index % 10 === 0)
+            console.error(`Drawing thumbnails, which are then cached: ${index} of ${missing.length}`);
+          writeFileSync(path, await drawThumbnail(file, text));
+        }
       }
       const drawn = lessons.filter(({ path }) => existsSync(path));
       const imports = drawn.map(

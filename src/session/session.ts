@@ -424,13 +424,11 @@ async function evaluateOrDefer(
 ): ReturnType<SessionApi["evaluateOrDefer"]> {
   const { DeferredError } = await import("./evaluate.ts");
   try {
-    const report = await evaluate(open, branch, true);
-    // A branch that finished earlier may have lost its timeline to the retention limits.
-    if (report.done || !branch.done) return report;
+    return await evaluate(open, branch, true);
   } catch (error) {
-    if (!(error instanceof DeferredError)) throw error;
+    if (error instanceof DeferredError) return { deferred: saveTree(open, branch) };
+    throw error;
   }
-  return { deferred: saveTree(open, branch) };
 }
 
 /** Returns a snapshot of the run for an export. */

@@ -49,7 +49,6 @@ for (const { name, hasLesson } of scenarios.filter((one) => isThorough || SAMPLE
     if (hasLesson) {
       await goToStep(page, "Explain");
       await page.locator(".plot").first().waitFor();
-      await until("the figure is computed", async () => (await page.getByText("Simulating:").count()) === 0);
       await selectFromMenu(page, "Projector mode");
       try {
         found.push(...(await check(page, name, "projector")));
@@ -116,7 +115,9 @@ async function check(page: Page, name: string, layout: string): Promise<string[]
 
 /** Returns the problems that remain once drawings have adapted to a new size, which takes them several frames. */
 async function settle(page: Page): Promise<string[]> {
-  await until("the picture is current", async () => (await page.getByText("Updating…").count()) === 0);
+  await until("the picture is complete", () =>
+    page.evaluate(() => !/(Loading|Computing|Checking|Updating)…|Simulating:/.test(document.body.innerText)),
+  );
   for (let before: string | undefined; ;) {
     await waitForFrame(page);
     const found = await page.evaluate(findLayoutProblems);
