@@ -1,7 +1,6 @@
 import type { PluginOption } from "vite";
 import { VitePWA } from "vite-plugin-pwa";
 import packageJson from "../../package.json" with { type: "json" };
-import { SINGLE_FILE_NAME } from "./single-file.ts";
 
 /**
  * Generates the web app manifest and a service worker that precaches the whole app on the first visit. All URLs are relative, so the app
@@ -32,7 +31,6 @@ export function offline(): PluginOption {
     workbox: {
       // One pattern, because Workbox warns about one without a match, and a build may have no thumbnails.
       globPatterns: ["{**/*.{js,css,html,json,woff2},assets/*.svg}"],
-      globIgnores: [SINGLE_FILE_NAME],
       maximumFileSizeToCacheInBytes: 8_000_000,
       // Serve the app for any query string, but do not intercept navigation to other files in the same folder.
       navigateFallback: null,

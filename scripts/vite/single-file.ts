@@ -1,22 +1,26 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
+import { zipSync } from "fflate";
 import type { Plugin, PluginOption } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
-export const SINGLE_FILE_NAME = "lightcone.html";
+const SINGLE_FILE_NAME = "lightcone.html";
 
 /** Emits the web app as one self-contained HTML file. */
 export function singleFile(): PluginOption {
   return [inlineAssets(), viteSingleFile({ outputFileName: SINGLE_FILE_NAME })];
 }
 
-/** Copies the previously built single file into the web app, which offers it as a download. */
+/**
+ * Copies the previously built single file into the web app, which offers it as a download. It is a second copy of the
+ * whole app, so it is compressed.
+ */
 export function copySingleFile(): Plugin {
   return {
     name: "lightcone:copy-single-file",
     generateBundle() {
-      const source = readFileSync(`dist/${SINGLE_FILE_NAME}`);
-      this.emitFile({ type: "asset", fileName: SINGLE_FILE_NAME, source });
+      const source = zipSync({ [SINGLE_FILE_NAME]: readFileSync(`dist/${SINGLE_FILE_NAME}`) });
+      this.emitFile({ type: "asset", fileName: "lightcone.zip", source });
     },
   };
 }

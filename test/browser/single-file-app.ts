@@ -10,6 +10,7 @@ import { asProduction } from "./as-production.ts";
  * does.
  */
 export async function singleFileAppUrl(): Promise<string> {
+  if (process.env["LIGHTCONE_BUILT"] === "1") return pathToFileURL("dist/lightcone.html").href;
   const file = `${inject("pageFolder")}/lightcone.html`;
   if (!existsSync(file)) {
     // Build elsewhere and rename atomically, because another worker may look for the file concurrently.

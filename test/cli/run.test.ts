@@ -7,7 +7,7 @@ const { run, write, files } = createCliSandbox();
 
 describe("lightcone run", () => {
   it("names the claims for other settings that make the run invalid", async () => {
-    const { code, out } = await run("run", "consistency/cp-partition", "--set", "faults[0].for=100ms");
+    const { code, out } = await run("run", "consistency/cp-partition", "--set", "faults[0].for=110ms");
     expect(code).toBe(1);
     expect(out).toContain(
       "\n✗ 6 claims written for other settings: 2 no longer hold, so the run is invalid\n",

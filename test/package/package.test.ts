@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { runInNewContext } from "node:vm";
 import { build, type Rolldown } from "vite";
+import { strFromU8, unzipSync } from "fflate";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 
@@ -148,13 +149,13 @@ test("the package includes the web app and scenarios, but not sources or tests",
 
 test("the web app links to a single-file build that the service worker does not precache", () => {
   const page = join(installed, "dist/page");
-  expect(readFileSync(join(page, "lightcone.html"), "utf8")).not.toMatch(
-    /<(script|link)[^>]* (src|href)="\.?\//,
-  );
-  expect(readFileSync(join(page, "sw.js"), "utf8")).not.toContain("lightcone.html");
+  const html = strFromU8(unzipSync(readFileSync(join(page, "lightcone.zip")))["lightcone.html"]!);
+  expect(html).toMatch(/^<!doctype html>/i);
+  expect(html).not.toMatch(/<(script|link)[^>]* (src|href)="\.?\//);
+  expect(readFileSync(join(page, "sw.js"), "utf8")).not.toContain("lightcone.zip");
   const scripts = readdirSync(join(page, "assets")).filter((file) => file.endsWith(".js"));
   expect(
-    scripts.filter((file) => readFileSync(join(page, "assets", file), "utf8").includes("lightcone.html")),
+    scripts.filter((file) => readFileSync(join(page, "assets", file), "utf8").includes("lightcone.zip")),
   ).toHaveLength(1);
 });
 

@@ -61,10 +61,10 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
       </p>
       {import.meta.env.MODE === "complete" && (
         <p className="quiet">
-          <a href="lightcone.html" download>
+          <a href="lightcone.zip" download>
             Lightcone itself
           </a>{" "}
-          is also a single file that runs offline.
+          is also a single HTML file (zipped) that runs offline.
         </p>
       )}
     </section>
