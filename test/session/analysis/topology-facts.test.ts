@@ -51,6 +51,14 @@ test("marks the replicas and the read that miss the latest acknowledged write", 
   expect(info.nodes[contactOf(data, stale[0]!, data.columns.lastAt(5e6))]!.name).toBe("n1");
 });
 
+test("does not call a read stale if one of its siblings is the latest write", async () => {
+  const text = readFileSync("scenarios/consistency/ap-partition.yaml", "utf8");
+  const { info, data } = await run(text.replace("versions: vector", "versions: vector, conflicts: siblings"));
+  expect(data.operations.all.at(-1)!.output).toEqual({ siblings: [2, 3] });
+  const stale = data.operations.all.filter((operation) => isStaleRead(info, data, operation));
+  expect(stale.map(({ invokeUs }) => invokeUs)).toEqual([4.5e6]);
+});
+
 test("tells heartbeats from the replication of a write", async () => {
   const { info, data } = await gallery("consistency/cp-partition");
   const kindsAt = (timeUs: number): boolean[] =>

@@ -13,10 +13,12 @@ export function overlayRuns(runs: readonly (RunSoFar & { readonly label: string 
   if (!runs.every(({ info }) => hasLoad(info))) return undefined;
   const untilUs = Math.max(...runs.map(({ info }) => info.untilUs));
   const intervalUs = intervalFor(untilUs);
+  // The older branch is the baseline, which has the same style in the ranking of mitigations.
+  const baseline = Math.min(...runs.map(({ info }) => info.branch));
   const seriesOf = (name: "goodput" | "offered-load"): Series[] =>
-    runs.map((run, index) => ({
+    runs.map((run) => ({
       label: run.label,
-      ...(index === 1 && { tone: "blue", dash: "dashed" }),
+      ...(run.info.branch === baseline ? { tone: "ink" } : { tone: "blue", dash: "dashed" }),
       values: seriesValues(run, name, nodesNamed(run.info, "clients"), intervalUs),
     }));
   return {

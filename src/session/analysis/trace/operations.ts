@@ -249,8 +249,16 @@ function formatResult(f: string, output: unknown): string {
   return f === "delete" ? ` = "${formatValue(output)}"` : "";
 }
 
+/** Returns the values of concurrent writes that a read returned together, or undefined if it returned one value. */
+export function siblingsOf(output: unknown): readonly Value[] | undefined {
+  const { siblings } = (output ?? {}) as { readonly siblings?: unknown };
+  return Array.isArray(siblings) ? (siblings as readonly Value[]) : undefined;
+}
+
 /** Formats the value of a read. A set is shown as a list of its elements. */
 function formatReadValue(output: unknown): string {
+  const siblings = siblingsOf(output);
+  if (siblings !== undefined) return siblings.map((one) => formatValue(one) || "null").join(" and ");
   return Array.isArray(output) ? output.map(formatValue).join(", ") || "[]" : formatValue(output);
 }
 

@@ -1,7 +1,7 @@
 import { toCanonicalJson, type Value } from "../../../history/index.ts";
 import type { ReplicaValues, RunInfo } from "../../api.ts";
 import type { RunData } from "../run-data.ts";
-import { Operations, outcomeAt, type Operation } from "./operations.ts";
+import { Operations, outcomeAt, siblingsOf, type Operation } from "./operations.ts";
 
 /** Number of operations that are searched for writes. It bounds the cost per frame. */
 const RECENT_OPERATIONS = 300;
@@ -30,7 +30,7 @@ export function isStaleRead({ nodes }: RunInfo, { operations }: RunData, read: O
   if (read.f !== "read" || read.outcome !== "ok" || read.isOpaque === true) return false;
   const isSameKey = ({ key, node }: Operation): boolean =>
     key === read.key && nodes[node]!.calls === nodes[read.node]!.calls;
-  const value = (read.output ?? null) as Value;
+  const value = siblingsOf(read.output) ?? ((read.output ?? null) as Value);
   return isOverwritten(operations, isSameKey, value, read.invokeEvent, read.completeEvent) === true;
 }
 

@@ -7,7 +7,7 @@ import {
   type MitigationRanking,
 } from "../../../experiments/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
-import { compareWith, edit } from "../../run/engine/run-controller.ts";
+import { compareWith, edit, renameBranch } from "../../run/engine/run-controller.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
@@ -209,7 +209,10 @@ function Estimate({
 
 /** Creates a branch with the mitigation, and compares it with the baseline. */
 async function apply({ name, set }: MitigationOutcome): Promise<void> {
-  const baseline = runNow().info?.branch;
+  const { branch: baseline, branches = [] } = runNow().info ?? {};
+  // Next to a mitigation, this default name would seem to mean the mitigation.
+  const edited = branches.find((one) => one.id === baseline && one.name === "edited scenario");
+  if (edited !== undefined) await renameBranch(edited.id, "Baseline");
   await edit({ do: "variant", name, set });
   if (runNow().info?.branch !== baseline) compareWith(baseline);
 }

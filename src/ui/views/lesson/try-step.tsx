@@ -1,6 +1,7 @@
 import { useId, useState, type ReactNode } from "react";
 import type { ParamInfo, RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";
 import { runWithSettings } from "../inspector/variant-claims.tsx";
@@ -34,6 +35,8 @@ export function chooseControls({ params, thingsToTry = [] }: Pick<RunInfo, "para
 export function TryStep({ text }: { readonly text: string }): ReactNode {
   const info = useRun((state) => state.info);
   const claims = useRun((state) => state.report?.claims);
+  // Opening a pair reopens the run, which would discard a change made in the meantime.
+  const disabled = useLesson((state) => state.isOpening);
   const [problem, setProblem] = useState("");
   if (info === undefined) return null;
   const { params, pair, set, thingsToTry = [] } = info;
@@ -61,6 +64,7 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
       <button
         type="button"
         className="value-to-try"
+        disabled={disabled}
         aria-pressed={isConfirmed(thing)}
         onClick={() => run(thing.set)}
       >
@@ -73,12 +77,17 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
       <Markdown
         text={text}
         hasGlossary={false}
-        codeToTry={(code) => renderValueButton(params, code, change)}
+        codeToTry={(code) => renderValueButton(params, code, change, disabled)}
         claimToTry={renderClaimButton}
       />
       <section className="lesson-note lesson-try" aria-label="Things to try">
         {knobs.map((param) => (
-          <Knob key={param.name} param={param} onChange={(value) => change(param.name, value)} />
+          <Knob
+            key={param.name}
+            param={param}
+            disabled={disabled}
+            onChange={(value) => change(param.name, value)}
+          />
         ))}
         {problem !== "" && <p role="alert">{problem}</p>}
         <output>{findings.map(({ description }) => description).join(" ")}</output>
@@ -87,6 +96,7 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
             key={JSON.stringify(thing)}
             type="button"
             className="outline"
+            disabled={disabled}
             aria-pressed={isConfirmed(thing)}
             onClick={() => run(thing.set)}
           >
@@ -94,7 +104,7 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
           </button>
         ))}
         {set.length > 0 && (
-          <button type="button" className="textual second" onClick={() => run([])}>
+          <button type="button" className="textual second" disabled={disabled} onClick={() => run([])}>
             Reset
           </button>
         )}
@@ -105,11 +115,12 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
 
 interface KnobProps {
   readonly param: ParamInfo;
+  readonly disabled: boolean;
   readonly onChange: (value: string) => void;
 }
 
 /** Shows a slider for a quantity, and a drop-down list for other choices. */
-function Knob({ param, onChange }: KnobProps): ReactNode {
+function Knob({ param, disabled, onChange }: KnobProps): ReactNode {
   const id = useId();
   const [dragged, setDragged] = useState<{ readonly from: string; readonly to: string }>();
   const value = dragged?.from === param.value ? dragged.to : param.value;
@@ -123,7 +134,12 @@ function Knob({ param, onChange }: KnobProps): ReactNode {
     <div className="knob">
       <label htmlFor={id}>{labelOf(param)}</label>
       {slider === undefined ? (
-        <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+        <select
+          id={id}
+          disabled={disabled}
+          value={value}
+          onChange={(event) => onChange(event.currentTarget.value)}
+        >
           {choices.map((choice) => (
             <option key={choice} value={choice}>
               {formatValue(choice)}
@@ -136,6 +152,7 @@ function Knob({ param, onChange }: KnobProps): ReactNode {
           <input
             id={id}
             type="range"
+            disabled={disabled}
             min={0}
             max={slider.steps}
             value={slider.toStep(value)}
@@ -177,6 +194,7 @@ export function renderValueButton(
   params: readonly ParamInfo[],
   value: string,
   onChange: (name: string, value: string) => void,
+  disabled = false,
 ): ReactNode {
   const [param, ...others] = params.filter(({ choices }) => choices?.includes(value) === true);
   if (param === undefined || others.length > 0) return undefined;
@@ -186,6 +204,7 @@ export function renderValueButton(
       className="value-to-try"
       title={`${labelOf(param)}: ${formatValue(value)}`}
       aria-pressed={param.value === value}
+      disabled={disabled}
       onClick={() => onChange(param.name, value)}
     >
       {formatValue(value)}

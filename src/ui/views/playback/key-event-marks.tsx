@@ -2,6 +2,7 @@ import { memo, type ReactNode } from "react";
 import { BookmarkFlags } from "../bookmarks/bookmark-flags.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -26,20 +27,21 @@ const BOOKMARK_WIDTH = 10;
 
 /**
  * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events that playback has not
- * reached yet are hidden, because a lesson may ask the user to predict them.
+ * reached yet are hidden, because a lesson may ask the user to predict them. So are all violations until it is answered.
  */
 export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   const keyEvents = useRun((state) => state.data?.keyEvents);
   useRun((state) => state.version);
   const leaders = usePlayhead((state) => keyEvents?.rankFrom("leader", state.seenEvent + 1) ?? 0);
   const violations = usePlayhead((state) => keyEvents?.rankFrom("violation", state.seenEvent + 1) ?? 0);
+  const isQuestionPending = useLesson(isWithheld);
   const marks = useBookmarks((state) => state.marks);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const size = useTextSize();
   if (keyEvents === undefined) return null;
   const groups = [
     ...groupKeyEvents(keyEvents, "leader", leaders, x),
-    ...groupKeyEvents(keyEvents, "violation", violations, x),
+    ...groupKeyEvents(keyEvents, "violation", isQuestionPending ? 0 : violations, x),
   ].sort((a, b) => a.first.event - b.first.event);
   const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + BOOKMARK_WIDTH] as const);
   const widthOf = (group: KeyEventGroup): number => textWidth(labelOf(group), size);

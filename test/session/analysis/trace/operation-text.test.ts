@@ -7,6 +7,7 @@ test.each([
   ["read", null, 3, "read x = 3"],
   ["read", null, null, "read x = null"],
   ["read", null, ["a", 2], "read x = a, 2"],
+  ["read", null, { siblings: [2, 3] }, "read x = 2 and 3"],
   ["read", null, [], "read x = []"],
   ["cas", [3, 4], [3, 4], "cas x 3 to 4"],
   ["cas", [null, 5], [null, 5], "cas x null to 5"],
