@@ -56,6 +56,46 @@ test("derives the values of the mitigations from the diagnosis", () => {
   ]);
 });
 
+const chain = (api: string, clients: string, faults = ""): string => `lightcone: 2
+title: A chain
+services:
+  api: { serviceTime: 0, calls: db, ${api} }
+  db: { concurrency: 2, serviceTime: constant(20ms) }
+clients: { ${clients} }
+faults: [${faults}]
+run: { until: 15s }
+`;
+
+test("protects a bottleneck that some clients reach without passing the queue", () => {
+  const plan = planOf(
+    chain(
+      "concurrency: 10, policy: { timeout: 20s }",
+      "web: { calls: api, rate: 50/s, policy: { timeout: 1s } }, batch: { calls: db, rate: 80/s, policy: { timeout: 5s } }",
+    ),
+  );
+  expect(plan.diagnosis?.path).toEqual(["api", "db"]);
+  const settings = settingsOf(plan);
+  expect(settings["Rate limit"]).toEqual({ "services.db.rateLimit": "90/s" });
+  expect(settings).toMatchObject({
+    "Load shedding": { "services.api.queueTimeout": "500ms", "services.db.queueTimeout": "500ms" },
+    "Bounded queue": { "services.db.queueSize": "50" },
+  });
+  // The client's deadline always comes before that of api.
+  expect(settings["Deadline propagation"]).not.toHaveProperty(["services.api.policy.propagateDeadline"]);
+});
+
+test("propagates the deadline of an inner service whose timeout drives the retries", () => {
+  const text = chain(
+    "concurrency: 200, policy: { timeout: 200ms, retry: { maxAttempts: 3 } }",
+    "users: { calls: api, rate: 60/s, policy: { timeout: 2s } }",
+    "{ at: 3s, pause: db, for: 1s }",
+  );
+  expect(settingsOf(planOf(text))["Deadline propagation"]).toEqual({
+    "clients.users.policy.propagateDeadline": "true",
+    "services.api.policy.propagateDeadline": "true",
+  });
+});
+
 test("skips what is already in place", () => {
   const { skipped } = planOf(
     SMALL.replace("(20ms)", "(20ms), queueTimeout: 5s").replace("400ms,", "400ms, retryBudget: {},"),
@@ -81,7 +121,7 @@ test("adds the variants of a scenario's claims under readable names", () => {
   expect(claimed).toHaveLength(10);
   expect(claimed[1]).toMatchObject({
     name: "Retry budget at 14 s",
-    change: "A retry budget allows one retry per ten requests",
+    change: "With a retry budget of one retry per ten requests, the shop recovers",
   });
   expect(variants.filter(({ name, change }) => /[{}]/.test(name + change))).toEqual([]);
 });
@@ -105,17 +145,17 @@ test("ranks mitigations whose settings reproduce their results", async () => {
   expect(best.recoveryTimeUs!.value).toBeCloseTo((timesToRecover[0]! + timesToRecover[1]!) / 2);
 });
 
-/** Ranks variants by their recovery times in seconds, one per seed. The first variant is the baseline. */
-function rank(variants: Record<string, readonly (number | undefined)[]>) {
+/** Ranks variants by their recovery times in seconds, which repeat every three seeds. The first variant is the baseline. */
+function rank(variants: Record<string, readonly (number | undefined)[]>, seeds = 3) {
   const names = Object.keys(variants);
-  const comparison = new MitigationComparison({ seeds: 3 });
+  const comparison = new MitigationComparison({ seeds });
   const mitigations = names.map((name) => ({ name, change: "", set: [] }));
   comparison.take([{ kind: "plan", title: "", diagnosis: undefined, variants: mitigations, skipped: [] }]);
   const common = { faultEndUs: 0, faults: 1 };
-  for (const seed of [0, 1, 2])
+  for (let seed = 0; seed < seeds; seed++)
     comparison.take(
       names.map((name): MitigationRun => {
-        const seconds = variants[name]![seed];
+        const seconds = variants[name]![seed % 3];
         const recovery =
           seconds === undefined
             ? { ...common, kind: "not-recovered" as const, withinUs: 9e6, reason: "" }
@@ -143,14 +183,26 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
     recoveryTimeUs: { value: 2e6, high: expect.closeTo(4.484e6, -4) },
     recovered: { count: 3, low: expect.closeTo(0.292, 3) },
   });
-  expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }).headline).toBe("A and B recover fastest");
+  expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }, 6).headline).toBe("A and B recover fastest");
   expect(rank({ Baseline: [], A: [1] }).headline).toBe(
     "No mitigation always recovers; A does in 1 of 3 runs",
   );
   expect(rank({ Baseline: [], A: [] }).headline).toBe("No mitigation recovers within 9 s");
-  expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }).headline).toBe(
+  expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }, 6).headline).toBe(
     "No mitigation is clearly better than the baseline",
   );
+});
+
+test("names only a leader while there are too few seeds to decide", () => {
+  for (const seeds of [1, 2, 4]) {
+    expect(rank({ Baseline: [], A: [9, 1, 2], B: [1, 3, 2.5] }, seeds).headline).toBe(
+      "Too few seeds to decide; B leads so far",
+    );
+    expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }, seeds).headline).toBe(
+      "Too few seeds to decide; no mitigation beats the baseline so far",
+    );
+  }
+  expect(rank({ Baseline: [9], A: [1] }, 1).headline).toBe("Too few seeds to decide; A leads so far");
 });
 
 test("lists the runs of an unfinished first seed, but names no winner", () => {

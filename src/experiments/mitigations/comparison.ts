@@ -142,6 +142,9 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
 /** The number of variants that progress estimates assume until the plan is known. */
 const TYPICAL_VARIANTS = 10;
 
+/** With fewer seeds, the intervals are so wide that a lead that is not significant says nothing about a tie. */
+const MIN_TIE_SEEDS = 5;
+
 interface Entry {
   /** By seed. Undefined for a run that stopped early. */
   readonly runs: readonly (MitigationRun | undefined)[];
@@ -223,6 +226,10 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const [best] = ranked;
   if (best === undefined) return "No standard mitigation applies";
   if (baseline.outcome.runs === 0) return "The baseline exceeds the limits of a run";
+  const seeds = baseline.runs.length;
+  const isAhead = compareOutcomes(best.outcome, baseline.outcome) < 0;
+  const undecided = `Too few seeds to decide; ${isAhead ? `${best.outcome.name} leads` : "no mitigation beats the baseline"} so far`;
+  if (seeds === 1) return undecided;
   const ofMeans = (pairs: readonly (readonly [number, number])[]) => differenceInterval(pairs, confidence);
   const isFaster = (one: Entry, other: Entry): boolean => isLower(one, other, recoveryTimeOf, ofMeans);
   const isMoreAvailable = (one: Entry, other: Entry): boolean =>
@@ -237,6 +244,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const say = (winners: readonly Entry[], singular: string, plural: string): string => {
     const names = winners.map(({ outcome }) => outcome.name);
     if (names.length === 1) return `${names[0]!} ${singular}`;
+    if (seeds < MIN_TIE_SEEDS) return undecided;
     return names.length === 2
       ? `${formatList(names, " and ")} ${plural}`
       : `${names[0]!} and ${names.length - 1} others ${plural}`;
@@ -257,7 +265,8 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const helpful = ranked
     .filter((one) => isMoreAvailable(one, baseline) && !recoversMore(baseline, one))
     .sort((a, b) => b.outcome.availability!.value - a.outcome.availability!.value);
-  if (helpful.length === 0) return "No mitigation is clearly better than the baseline";
+  if (helpful.length === 0)
+    return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
   const winners = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
   return say(winners, "has the highest availability", "have the highest availability");
 }

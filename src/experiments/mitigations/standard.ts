@@ -42,13 +42,24 @@ interface Site {
   readonly diagnosis: Diagnosis | undefined;
   /** The systems from the queue to the bottleneck. */
   readonly path: readonly System[];
+  /**
+   * Where to limit the load: the system with the queue and, if some clients reach a saturated service without passing
+   * that queue, this service too.
+   */
+  readonly guarded: readonly Guarded[];
   /** The calls through which requests reach the bottleneck, or all calls if there is none. */
   readonly calls: readonly Call[];
   readonly clientCalls: readonly Call[];
   /** The calls that were seen to retry, or else the client calls that can. */
   readonly retrying: readonly Call[];
-  /** The shortest timeout of a call on the way to the queue. */
+  /** The shortest timeout of a call on the way to the last of `guarded`. */
   readonly timeoutUs: number;
+}
+
+interface Guarded {
+  readonly system: System;
+  /** The requests per second that it was measured to get through. */
+  readonly throughput: number;
 }
 
 /** A mitigation without its name, or the reason why it is not tried. */
@@ -67,10 +78,10 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "Fewer attempts": fewerAttempts,
   "Backoff with jitter": backoff,
   "Circuit breaker": circuitBreaker,
-  "Load shedding": loadShedding,
-  "Bounded queue": boundedQueue,
+  "Load shedding": (site) => atGuarded(site, (one) => loadShedding(one, site)),
+  "Bounded queue": (site) => atGuarded(site, (one) => boundedQueue(one, site)),
   "Deadline propagation": deadlinePropagation,
-  "LIFO queue": lifo,
+  "LIFO queue": (site) => atGuarded(site, lifo),
   "Rate limit": rateLimit,
   "Request coalescing": coalescing,
   "More capacity": moreCapacity,
@@ -114,18 +125,48 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const clientCalls = calls.filter(({ from }) => !isSystem(from));
   const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
   const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
+  const guarded = guardedOf(path, edges, diagnosis);
   const timeoutUs = Math.min(
-    ...(path.length === 0 ? clientCalls : callsTo(path[0])).map(({ policy }) => timeoutOf(policy)),
+    ...(path.length === 0 ? clientCalls : callsTo(guarded.at(-1)!.system)).map(({ policy }) =>
+      timeoutOf(policy),
+    ),
   );
   return {
     scenario,
     diagnosis,
     path,
+    guarded,
     calls,
     clientCalls,
     retrying: seen.length > 0 ? seen : clientCalls.filter(retries),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
+}
+
+function guardedOf(
+  path: readonly System[],
+  edges: readonly Edge[],
+  diagnosis: Diagnosis | undefined,
+): Guarded[] {
+  const [queue, bottleneck] = [path[0], path.at(-1)];
+  if (queue === undefined || bottleneck === undefined) return [];
+  const sources = new Set<Edge["from"]>([bottleneck]);
+  for (const callee of sources)
+    for (const { from, to } of edges) if (to === callee && to !== queue) sources.add(from);
+  const { capacity } = diagnosis?.bottleneck ?? {};
+  const isBypassed = kindOf(bottleneck) === "service" && Array.from(sources).some((one) => !isSystem(one));
+  return [
+    { system: queue, throughput: diagnosis?.admitted ?? 0 },
+    ...(isBypassed && capacity !== undefined ? [{ system: bottleneck, throughput: capacity }] : []),
+  ];
+}
+
+/** Combines the changes at all guarded systems. If there is none, gives the reason of the last system. */
+function atGuarded({ guarded }: Site, propose: (one: Guarded) => Proposal): Proposal {
+  const proposals = guarded.map(propose);
+  const changes = proposals.filter((one) => typeof one !== "string");
+  if (changes.length === 0) return proposals.at(-1) ?? NO_QUEUE;
+  return { change: changes.map(({ change }) => change).join("; "), set: changes.flatMap(({ set }) => set) };
 }
 
 function retryBudget(site: Site): Proposal {
@@ -194,8 +235,8 @@ function circuitBreaker(site: Site): Proposal {
 }
 
 /** A request that has waited for half of the timeout still has the other half to be served. */
-function loadShedding({ path: [queue], timeoutUs }: Site): Proposal {
-  if (queue === undefined || kindOf(queue) !== "service") return NO_QUEUE;
+function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal {
+  if (kindOf(queue) !== "service") return NO_QUEUE;
   const options = optionsOf(queue);
   if ((options.queueTimeout ?? options.loadShedding) !== undefined) return PRESENT;
   const waitUs = Math.ceil(timeoutUs / 2);
@@ -203,10 +244,10 @@ function loadShedding({ path: [queue], timeoutUs }: Site): Proposal {
 }
 
 /** By Little's law, a queue of this length drains in half of the timeout. */
-function boundedQueue({ path: [queue], diagnosis, timeoutUs }: Site): Proposal {
-  if (queue === undefined || !["service", "queue"].includes(kindOf(queue))) return NO_QUEUE;
+function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs }: Site): Proposal {
+  if (!["service", "queue"].includes(kindOf(queue))) return NO_QUEUE;
   const { concurrency = 1, queueSize = Infinity, maxLength, maxInFlight = Infinity } = optionsOf(queue);
-  const drained = Math.round((diagnosis!.admitted! * timeoutUs) / 2e6 / queue.replicas.length);
+  const drained = Math.round((throughput * timeoutUs) / 2e6 / queue.replicas.length);
   const size = drained > 0 ? drained : concurrency;
   const current =
     maxLength ?? (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : 0);
@@ -221,8 +262,16 @@ function deadlinePropagation(site: Site): Proposal {
     ({ program, settings }) => program.server?.honors?.(settings.options).includes("deadline") === true,
   );
   if (!isHonored) return "no server drops expired requests";
-  const timed = clientCalls.filter(({ policy }) => timeoutOf(policy) < Infinity);
-  if (timed.length === 0) return "no client has a timeout";
+  if (calls.every(({ policy }) => timeoutOf(policy) === Infinity)) return "no caller has a timeout";
+  // A system passes on the deadline that it inherits, so it needs to send its own only if that can come earlier.
+  const inheritedUs = calls.some(({ to }) => to.program.forwarding?.isAsync === true)
+    ? Infinity
+    : Math.max(...clientCalls.map(({ policy }) => timeoutOf(policy)));
+  const timed = calls.filter(({ from, policy }) =>
+    isSystem(from)
+      ? timeoutOf(policy) < inheritedUs || policy.propagateDeadline === false
+      : timeoutOf(policy) < Infinity,
+  );
   return changePolicies(
     site,
     timed.filter(({ policy }) => policy.propagateDeadline !== true),
@@ -231,19 +280,19 @@ function deadlinePropagation(site: Site): Proposal {
   );
 }
 
-function lifo({ path: [queue] }: Site): Proposal {
-  if (queue === undefined || kindOf(queue) !== "service") return NO_QUEUE;
+function lifo({ system: queue }: Guarded): Proposal {
+  if (kindOf(queue) !== "service") return NO_QUEUE;
   const { queueDiscipline, loadShedding: shedding } = optionsOf(queue);
   if (queueDiscipline === "lifo" || shedding?.adaptiveLifo === true) return PRESENT;
   if (queueDiscipline !== "fifo") return `it would replace the ${queueDiscipline!} queue`;
   return changeOption(queue, "queueDiscipline", "lifo", "Newest request first");
 }
 
-/** Limits the rate at the queue. A store has no rate limit, so its direct clients share one instead. */
+/** Limits the rate where all of the load passes. A store has no rate limit, so its direct clients share one instead. */
 function rateLimit(site: Site): Proposal {
-  const { path, diagnosis, clientCalls } = site;
-  const [queue] = path;
-  const admitted = TARGET_UTILIZATION * (diagnosis?.admitted ?? 0);
+  const { guarded, diagnosis, clientCalls } = site;
+  const { system: queue, throughput = 0 } = guarded.at(-1) ?? {};
+  const admitted = TARGET_UTILIZATION * throughput;
   const { kind } = diagnosis?.bottleneck ?? {};
   if (
     queue === undefined ||

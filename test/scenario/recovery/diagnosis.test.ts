@@ -85,6 +85,62 @@ it("tells the retries of a service from those of its clients", () => {
   });
 });
 
+/** Returns a service that holds a slot until its dependency responds. */
+const tier = (name: string, callee: string, options: string): string =>
+  `${name}: { serviceTime: 0, calls: ${callee}, policy: {}, ${options} }`;
+
+it.each([
+  ["queue", "concurrency: 300", "concurrency: 100"],
+  ["reject", "concurrency: 10000, rateLimit: 150/s", "concurrency: 100, queueSize: 1000"],
+  ["shed", "concurrency: 600, queueTimeout: 100ms", "concurrency: 100"],
+])("counts the load that several tiers %s", (_, outer, inner) => {
+  const services = `lb: { program: load-balancer, calls: web, policy: { timeout: 60s } }, ${tier("web", "api", outer)}, ${tier("api", "db", inner)}, ${DB}`;
+  expect(diagnosisOf(services, `calls: lb, rate: 70/s, ${RETRIES}`, PAUSE)).toMatchObject({
+    bottleneck: { system: "db", capacity: near(100), offered: near(210), firstAttempts: near(70) },
+    loop: "client-retries",
+    retrying: ["c"],
+  });
+  // The database receives a third of its 100 requests per second as first attempts, but 130 would not fit.
+  expect(diagnosisOf(services, `calls: lb, rate: 130/s, ${RETRIES}`, "", 12)).toMatchObject({
+    bottleneck: { system: "db", offered: near(390), firstAttempts: near(130) },
+    loop: expect.stringMatching(/^(none|abandoned-work)$/),
+  });
+});
+
+function withTwoClients(services: string, first: string, second: string, faults = ""): Diagnosis {
+  return diagnosisOf(`${services}, ${DB}`, `${first} }, d: { arrivals: constant, ${second}`, faults);
+}
+
+it("adds up the routes to a shared bottleneck", () => {
+  const api = tier("api", "db", "concurrency: 20");
+  const web = "calls: api, rate: 50/s, policy: {}";
+  const overloaded = {
+    headline: "The load exceeds the capacity of db",
+    bottleneck: { capacity: near(100), offered: near(130), firstAttempts: near(130) },
+    loop: "none",
+  };
+  expect(withTwoClients(api, web, "calls: db, rate: 80/s, policy: { timeout: 1s }")).toMatchObject(
+    overloaded,
+  );
+  const jobs = tier("jobs", "db", "concurrency: 1000");
+  expect(withTwoClients(`${api}, ${jobs}`, web, "calls: jobs, rate: 80/s, policy: {}")).toMatchObject(
+    overloaded,
+  );
+  // Only the direct client retries: 50 + 3 × 30 requests per second.
+  expect(withTwoClients(api, web, `calls: db, rate: 30/s, ${RETRIES}`, PAUSE)).toMatchObject({
+    bottleneck: { offered: near(140), firstAttempts: near(80) },
+    loop: "client-retries",
+    retrying: ["d"],
+  });
+});
+
+it("gives no load if requests stall between two calls to the bottleneck", () => {
+  // The first attempts need 2 × 60 calls per second, but most second calls have not been made yet.
+  const services = `${tier("api", "[db, db]", "concurrency: 10000")}, ${DB}`;
+  const { bottleneck, loop } = diagnosisOf(services, `calls: api, rate: 60/s, ${RETRIES}`);
+  expect([bottleneck?.system, bottleneck?.offered, loop]).toEqual(["db", undefined, "unknown"]);
+});
+
 it("finds redeliveries that keep a consumer saturated", () => {
   const services = `q: { program: queue, consumer: db, prefetch: 1000, visibilityTimeout: 500ms }, ${DB}`;
   expect(diagnosisOf(services, "calls: q, rate: 60/s, mix: { write: 1 }", PAUSE).loop).toBe("redeliveries");

@@ -14,15 +14,8 @@ import {
   type Limit,
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
-import {
-  findEjections,
-  findFeedback,
-  MARGIN,
-  measureDemand,
-  type Demand,
-  type Feedback,
-  type FeedbackLoop,
-} from "./feedback.ts";
+import { MARGIN, measureDemand, type Demand } from "./demand.ts";
+import { findEjections, findFeedback, type Feedback, type FeedbackLoop } from "./feedback.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
@@ -60,7 +53,7 @@ interface Bottleneck {
   readonly resource?: string;
   /** The throughput at full utilization. Absent if it cannot be measured. */
   readonly capacity?: number;
-  /** The load that the bottleneck would receive if no queue in front of it held requests back. */
+  /** The load that the bottleneck would receive if no tier in front of it queued or rejected requests. */
   readonly offered?: number;
   /** The part of `offered` that remains without retries, hedges and redeliveries. */
   readonly firstAttempts?: number;
@@ -360,8 +353,8 @@ function describeFeedback(
   return [
     repeater !== undefined &&
       `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}${demand!.repeaters.length > 1 ? " and other tiers" : ""}, the load would be ${formatNumber(demand!.firstAttempts)}.`,
-    loop === "abandoned-work" &&
-      `${first!} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+    first !== undefined &&
+      `${first} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`,
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)

@@ -1,0 +1,326 @@
+/**
+ * Measures the load on a bottleneck. Its arrivals understate that load, because every tier in front of it can queue or
+ * reject requests. Each caller's part of the arrivals is therefore scaled by what the tiers on its routes hold back.
+ */
+import { groupBy, mean, sum } from "../../../../base/index.ts";
+import { callsOf } from "../../../topology/stores.ts";
+import { flowThrough, type Limit } from "./bottleneck.ts";
+import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+
+export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
+
+/** The load on a bottleneck, in its own requests per second. */
+export interface Demand {
+  /** The arrivals, plus those that the tiers in front hold back or reject. */
+  readonly offered: number;
+  /** What `offered` would be without retries, hedges and redeliveries. */
+  readonly firstAttempts: number;
+  /** The measured throughput. */
+  readonly throughput: number;
+  /** The throughput at full utilization. Undefined if it cannot be measured. */
+  readonly capacity: number | undefined;
+  /** The callers that repeat requests, the one with the highest fraction of repeats first. */
+  readonly repeaters: readonly Repeater[];
+}
+
+interface Repeater {
+  readonly callers: readonly Component[];
+  readonly fraction: number;
+  readonly loop: RepeatKind;
+}
+
+/** A load within this fraction of the capacity can be on either side of it. */
+export const MARGIN = 0.05;
+/** The fewest completions from which a capacity is estimated. */
+const MIN_COMPLETIONS = 20;
+
+/** Returns the load on a bottleneck, or undefined if it cannot be measured. */
+export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefined {
+  const { path, nodes, kind, utilization } = limit;
+  const bottleneck = path.at(-1)!;
+  const own = kind === "cpu" ? cpuFlow(limit, window) : serviceFlow(limit, window);
+  if (own === undefined) return undefined;
+  const scale = new Routes(path, window).scaleInto(bottleneck, own.retried);
+  if (scale === undefined) return undefined;
+  const isOwnWork = kind === "work" || kind === "cores" || kind === "cpu";
+  // A canceled request uses service time without completing, so the completions would understate the capacity.
+  const isMeasurable =
+    own.throughput >= window.perSecond(MIN_COMPLETIONS) &&
+    (bottleneck.callees.length === 0 || window.rate(nodes, "expired") <= MARGIN * own.throughput) &&
+    (!isCancelable(bottleneck) || window.rate(nodes, "expired") === 0);
+  return {
+    offered: own.offered * scale.offered,
+    firstAttempts: own.offered * scale.firstAttempts,
+    throughput: own.throughput,
+    capacity: isOwnWork && isMeasurable ? own.throughput / utilization : undefined,
+    repeaters: scale.repeaters
+      .filter(({ fraction }) => fraction >= MARGIN)
+      .sort((a, b) => b.fraction - a.fraction),
+  };
+}
+
+interface Flow {
+  readonly offered: number;
+  readonly throughput: number;
+  /** The fraction of the arrivals that are repeats. */
+  readonly retried: number;
+}
+
+function serviceFlow({ nodes, kind }: Limit, window: LoadWindow): Flow | undefined {
+  if (!window.has(nodes, "offered")) return undefined;
+  const offered = window.rate(nodes, "offered");
+  const isOwnWork = kind === "work" || kind === "cores";
+  return {
+    offered,
+    throughput: window.rate(nodes, "served", "responses", ...(isOwnWork ? ["failed"] : [])),
+    retried: ratio(window.rate(nodes, "offered-retries"), offered),
+  };
+}
+
+/** Measures the requests of saturated CPUs. Every arrival has to wait, so the completions follow from the queue length. */
+function cpuFlow({ nodes }: Limit, window: LoadWindow): Flow | undefined {
+  const rates = nodes.map((node) => {
+    const waits = window.waits(node, "CPU");
+    const [first, last] = [waits[0]!, waits.at(-1)!];
+    const rate = (count: (wait: typeof first) => number): number =>
+      ((count(last) - count(first)) * 1e6) / (last.sample.timeUs - first.sample.timeUs);
+    return {
+      offered: rate(({ offered }) => offered),
+      retries: rate(({ retries }) => retries),
+      throughput: rate(({ delayed, sample }) => delayed - (sample.cpuQueues.get(node.id) ?? 0)),
+    };
+  });
+  const total = (key: keyof (typeof rates)[number]): number => sum(rates.map((one) => one[key]));
+  if (total("offered") === 0) return undefined;
+  return {
+    offered: total("offered"),
+    throughput: total("throughput"),
+    retried: total("retries") / total("offered"),
+  };
+}
+
+/** The factors that turn a measured rate of requests into the two loads of a `Demand`. */
+type Scale = Pick<Demand, "offered" | "firstAttempts" | "repeaters">;
+
+/** One origin of a component's arrivals. */
+interface Source {
+  readonly caller: Component;
+  /** Its fraction of the arrivals. */
+  readonly weight: number;
+  /** The fraction of its requests that are repeats. */
+  readonly retried: number;
+  readonly scale: Scale;
+}
+
+const UNSCALED: Scale = { offered: 1, firstAttempts: 1, repeaters: [] };
+
+/** Follows all routes from a bottleneck back to the clients. Its methods return undefined rather than guess. */
+class Routes {
+  readonly #path: readonly Component[];
+  readonly #window: LoadWindow;
+  readonly #upstream: ReadonlySet<Component>;
+  readonly #scales = new Map<Component, Scale | undefined>();
+
+  constructor(path: readonly Component[], window: LoadWindow) {
+    this.#path = path;
+    this.#window = window;
+    this.#upstream = reachable(path.slice(-1), ({ callers }) => callers);
+  }
+
+  /**
+   * Returns the scale of a component's arrivals.
+   *
+   * @param retried - The fraction of the arrivals that are repeats, if the component measures it.
+   */
+  scaleInto(callee: Component, retried: number | undefined): Scale | undefined {
+    const sources = this.#sourcesOf(callee, retried);
+    if (sources === undefined) return undefined;
+    if (sources.length === 0) return UNSCALED;
+    // A load balancer passes its callers' retries on as retries, so they are counted once, at the backend.
+    const isCounted = callee.kind !== "load-balancer" || callee === this.#path.at(-1);
+    const repeaters = sources.flatMap(({ caller, weight, retried: fraction, scale }) =>
+      [
+        ...scale.repeaters,
+        ...(isCounted ? repeatsInto(callee, routeTo(caller, this.#window), this.#window, fraction) : []),
+      ].map((one) => ({ ...one, fraction: one.fraction * weight })),
+    );
+    const byCallers = groupBy(repeaters, ({ callers }) => callers.map(({ name }) => name).join());
+    return {
+      offered: sum(sources.map(({ weight, scale }) => weight * scale.offered)),
+      firstAttempts: sum(
+        sources.map((one) => one.weight * one.scale.firstAttempts * (isCounted ? 1 - one.retried : 1)),
+      ),
+      repeaters: Array.from(byCallers.values(), (same) => ({
+        ...same[0]!,
+        fraction: sum(same.map(({ fraction }) => fraction)),
+      })),
+    };
+  }
+
+  /** Splits a component's arrivals into those from its clients, which count their attempts, and those from systems. */
+  #sourcesOf(callee: Component, retried: number | undefined): Source[] | undefined {
+    const window = this.#window;
+    const clients = callee.callers.filter(({ kind }) => kind === "clients");
+    const clientNodes = clients.flatMap(({ nodes }) => nodes);
+    const attempts = window.rate(clientNodes, "attempts");
+    const resent = ratio(window.rate(clientNodes, "resent"), attempts);
+    const systems = callee.callers.filter((one) => one.kind !== "clients" && !isIdle(one, window));
+    const direct = (weight: number, fraction: number): Source[] =>
+      clients.slice(0, 1).map((caller) => ({ caller, weight, retried: fraction, scale: UNSCALED }));
+    if (systems.length === 0) return direct(1, retried ?? resent);
+    const arrivals = arrivalsAt(callee, window);
+    if (arrivals === undefined && attempts > 0) return undefined;
+    const weight = Math.min(1, ratio(attempts, arrivals ?? 0));
+    const repeats =
+      retried === undefined
+        ? mean(systems.map((one) => (one.kind === "load-balancer" ? (retriedAt(one, window) ?? 0) : 0)))
+        : Math.min(1, ratio(Math.max(0, retried - weight * resent), 1 - weight));
+    const scales = systems.flatMap((one) => this.#scaleFrom(one) ?? []);
+    if (scales.length < systems.length) return undefined;
+    const rate = (1 - weight) * (arrivals ?? 0);
+    if (systems.some((one) => this.#missesCalls(one, systems.length === 1 ? rate * (1 - repeats) : 0)))
+      return undefined;
+    const isAlike = (["offered", "firstAttempts"] as const).every((key) => {
+      const values = scales.map((scale) => scale[key]);
+      return Math.max(...values) <= (1 + 2 * MARGIN) * Math.min(...values);
+    });
+    // The split among the systems matters only if their scales differ. Their retries are not measured separately.
+    const fractions = fractionsOf(systems, rate, window);
+    if (!isAlike && (fractions === undefined || repeats >= MARGIN)) return undefined;
+    return [
+      ...direct(weight, resent),
+      ...systems.map((caller, at) => ({
+        caller,
+        weight: (1 - weight) * (fractions?.[at] ?? 1 / systems.length),
+        retried: repeats,
+        scale: scales[at]!,
+      })),
+    ];
+  }
+
+  /** Returns the scale of the requests that a system sends. */
+  #scaleFrom(system: Component): Scale | undefined {
+    if (this.#scales.has(system)) return this.#scales.get(system);
+    // A cycle of calls finds this entry, and has no scale.
+    this.#scales.set(system, undefined);
+    const factor = this.#overloadOf(system);
+    const scale = this.scaleInto(system, retriedAt(system, this.#window));
+    if (factor === undefined || scale === undefined) return undefined;
+    const { offered, firstAttempts, repeaters } = scale;
+    this.#scales.set(system, { offered: offered * factor, firstAttempts: firstAttempts * factor, repeaters });
+    return this.#scales.get(system);
+  }
+
+  /** Returns the ratio of the requests that arrive at a system to those that it lets through. */
+  #overloadOf(system: Component): number | undefined {
+    const { nodes } = system;
+    const window = this.#window;
+    if (!window.has(nodes, "offered")) return system === this.#path[0] ? undefined : 1;
+    const { offered, admitted } = flowThrough(system, window);
+    // `expired` includes requests that were canceled after they had made their calls. Without a queue, all of them were.
+    const canceled = isCancelable(system) ? window.rate(nodes, "expired") : 0;
+    if (canceled > MARGIN * offered && mean(window.backlog(nodes)) >= 1) return undefined;
+    return admitted + canceled > 0 ? offered / (admitted + canceled) : undefined;
+  }
+
+  /**
+   * Returns whether a service makes several calls per request toward the bottleneck, and its requests pile up or fail
+   * on the way. No counter shows the calls that they have yet to make.
+   *
+   * @param callRate - Its measured first attempts per second toward the bottleneck, or 0 if unknown.
+   */
+  #missesCalls(service: Component, callRate: number): boolean {
+    if (service.kind !== "service") return false;
+    const { nodes } = service;
+    const window = this.#window;
+    const { offered, admitted } = flowThrough(service, window);
+    const started = isCancelable(service)
+      ? Math.min(offered, admitted + window.rate(nodes, "expired"))
+      : admitted;
+    if (window.rate(nodes, "served") >= (1 - 2 * MARGIN) * started) return false;
+    const names = Array.from(this.#upstream, ({ name }) => name);
+    const calls = callsOf(nodes[0]!).filter(
+      ({ system, probability }) => probability !== 0 && names.includes(system),
+    );
+    return (
+      callRate > (1 + 2 * MARGIN) * started ||
+      calls.some((one, at) =>
+        calls
+          .slice(at + 1)
+          .some(({ from, only = one.only }) => from === one.from && only === (one.only ?? only)),
+      )
+    );
+  }
+}
+
+function isCancelable({ nodes }: Component): boolean {
+  return nodes[0]!.program.forwarding?.ignoresCancellation?.(nodes[0]!.spec.options) === false;
+}
+
+function isIdle(system: Component, window: LoadWindow): boolean {
+  const { offered, admitted } = flowThrough(system, window);
+  return window.has(system.nodes, "offered") && offered + admitted + window.rate(system.nodes, "sent") === 0;
+}
+
+function arrivalsAt({ nodes, kind }: Component, window: LoadWindow): number | undefined {
+  if (window.has(nodes, "offered")) return window.rate(nodes, "offered");
+  return kind === "cache" ? window.rate(nodes, "hits", "misses", "stale", "writes") : undefined;
+}
+
+function retriedAt({ nodes }: Component, window: LoadWindow): number | undefined {
+  if (!window.has(nodes, "offered")) return undefined;
+  return ratio(window.rate(nodes, "offered-retries"), window.rate(nodes, "offered"));
+}
+
+/**
+ * Returns each system's fraction of the requests that they together send to one callee at `rate`. A service with a
+ * single dependency counts its own, and one other system can be given the rest.
+ */
+function fractionsOf(systems: readonly Component[], rate: number, window: LoadWindow): number[] | undefined {
+  const known = systems.map(({ nodes, callees }) =>
+    callees.length === 1 && window.has(nodes, "sent") ? window.rate(nodes, "sent") : undefined,
+  );
+  if (rate === 0 || known.filter((one) => one === undefined).length > 1) return undefined;
+  const rest = Math.max(0, rate - sum(known.map((one) => one ?? 0)));
+  const rates = known.map((one) => one ?? rest);
+  return rates.map((one) => ratio(one, sum(rates)));
+}
+
+/** Returns the components from a client group to `target`, taking the busiest caller at each step. */
+function routeTo(target: Component, window: LoadWindow): Component[] {
+  const route = [target];
+  const rateOf = ({ nodes }: Component): number => window.rate(nodes, "attempts", "offered", "fetched");
+  for (;;) {
+    const [caller] = route[0]!.callers
+      .filter((one) => !route.includes(one))
+      .sort((a, b) => rateOf(b) - rateOf(a));
+    if (caller === undefined) return route;
+    route.unshift(caller);
+  }
+}
+
+/** Attributes the repeats that reach `callee` along the route `upstream` to the tier that makes them. */
+function repeatsInto(
+  callee: Component,
+  upstream: readonly Component[],
+  window: LoadWindow,
+  fraction: number,
+): Repeater[] {
+  const at = upstream.findLastIndex(({ kind }) => kind !== "load-balancer");
+  if (at < 0) return [];
+  const [caller, balancers] = [upstream[at]!, upstream.slice(at + 1)];
+  const clients = (balancers[0] ?? callee).callers.filter(({ kind }) => kind === "clients");
+  const clientNodes = clients.flatMap(({ nodes }) => nodes);
+  const retrying = balancers.find(
+    ({ nodes }) => window.rate(nodes, "retried") > window.rate(nodes, "offered-retries"),
+  );
+  if (retrying !== undefined) return [{ callers: [retrying], fraction, loop: "service-retries" }];
+  if (caller.kind === "queue" || caller.kind === "stream")
+    return [{ callers: [caller], fraction, loop: "redeliveries" }];
+  if (caller.kind !== "clients") return [{ callers: [caller], fraction, loop: "service-retries" }];
+  const isHedged = window.rate(clientNodes, "hedges") > window.rate(clientNodes, "retries");
+  const callers = clients.filter(
+    ({ nodes }) => !window.has(nodes, "resent") || window.rate(nodes, "resent") > 0,
+  );
+  return [{ callers, fraction, loop: isHedged ? "hedging" : "client-retries" }];
+}
