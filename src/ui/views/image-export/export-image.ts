@@ -61,7 +61,7 @@ function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
   const canvases = document.querySelectorAll(".space-time canvas");
 
   return sides.flatMap(
-    (side, index) => renderDiagramSvg(side, canvases[index], isPhone, PREFIXES[index]) ?? [],
+    (side, index) => renderDiagramSvg(side, canvases[index], isPhone, PREFIXES[index]!) ?? [],
   );
 }
 
