@@ -43,4 +43,4 @@ next: replication/chain-tail-fails
 view:
   figure: { kind: history, from: 0s, to: 270ms }
   selected: n5
-  positions: { n1: [0.5, 0.18], n2: [0.27, 0.68], n3: [0.42, 0.68], n4: [0.57, 0.68], n5: [0.72, 0.68] }
+  positions: { n1: [0.5, 0.18], n2: [0.27, 0.68], n3: [0.42, 0.68], n4: [0.57, 0.68], n5: [0.72, 0.68], c1: [0.06, 0], c2: [0.94, 0.3], c3: [0.06, 0.72] }

@@ -231,6 +231,7 @@ function nodeInfo(
         maxAttempts: policy.retry?.maxAttempts ?? 1,
       },
     }),
+    ...(policy?.hedging === undefined ? {} : { isHedging: true }),
     ...(costUs > 0 && { cpuPerEventUs: costUs }),
     ...(program.replication?.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),

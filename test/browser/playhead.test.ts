@@ -212,9 +212,9 @@ browserTest(
     await scrubTo(page, 0.4);
     const note = page.locator(".topology-drawing > text", { hasText: "Updating…" });
     await note.waitFor();
-    expect(await caption.isVisible()).toBe(false);
-    // SVG paints in document order.
-    expect(await note.evaluate((text) => text.nextElementSibling === null)).toBe(true);
+    const [above, below] = [(await caption.boundingBox())!, (await note.boundingBox())!];
+    // The boxes include the outlines of the glyphs, which are 2 px wide on each side.
+    expect(above.y + above.height - 4).toBeLessThanOrEqual(below.y);
     await inspector(page).locator(".stale-note").waitFor();
     expect(await axeFindings(inspector(page), "colors")).toEqual([]);
   },

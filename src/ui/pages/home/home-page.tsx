@@ -5,6 +5,7 @@ import { play, seek } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
+import { keepUnits } from "../../shared/format/time.ts";
 import { runHash, type RunRoute } from "../../shared/navigation/route.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { orderChoices } from "../../views/common/choice-order.ts";
@@ -97,8 +98,8 @@ function Question({ predict, lesson }: { readonly predict: Prediction; readonly 
   return (
     <>
       <p className="home-read">
-        {predict.question.slice(0, clause)}
-        <b>{predict.question.slice(clause)}</b>
+        {keepUnits(predict.question.slice(0, clause))}
+        <b>{keepUnits(predict.question.slice(clause))}</b>
       </p>
       <div className="home-choices" aria-live="polite">
         {answer === undefined ? (

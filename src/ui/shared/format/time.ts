@@ -42,3 +42,8 @@ export function axisDigits(stepUs: number): number {
 export function formatRate(perSecond: number): string {
   return `${formatMean(perSecond)}/s`;
 }
+
+/** Prevents a line break between a number and its unit. */
+export function keepUnits(text: string): string {
+  return text.replaceAll(/(?<=\d) (?=(?:[µmn]?s|min|h|ppm|req\/s|[kMG]B)\b)/g, "\u00A0");
+}

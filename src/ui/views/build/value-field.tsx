@@ -13,6 +13,9 @@ interface Props {
   readonly children?: ReactNode;
 }
 
+/** A longer value gets a line of its own. */
+const MAX_INLINE_CHARS = 13;
+
 /** Text field for a scenario value. Commits on blur or Enter. */
 export function ValueField({
   label,
@@ -32,7 +35,11 @@ export function ValueField({
     if (text !== value) commit(text);
   };
   return (
-    <div className="build-field">
+    <div
+      className={
+        (value || (defaultValue ?? "")).length > MAX_INLINE_CHARS ? "build-field long" : "build-field"
+      }
+    >
       <label htmlFor={id} title={description}>
         {label}
       </label>

@@ -3,6 +3,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { formatWordList } from "../../shared/format/list.ts";
+import { keepUnits } from "../../shared/format/time.ts";
 import { orderChoices } from "./choice-order.ts";
 import "./question.css";
 
@@ -26,7 +27,7 @@ export function Choices({ item, choice, onChoose, disabled, prefix, children }: 
     <fieldset disabled={disabled}>
       <legend>
         {prefix}
-        {item.question}
+        {keepUnits(item.question)}
       </legend>
       {orderChoices(item).map(({ index, text }) => (
         <label key={index} className="choice">

@@ -9,7 +9,7 @@ import { StaleNote } from "../common/stale-frame.tsx";
 import { Facts } from "../../shared/components/facts.tsx";
 import { MessageList } from "./message-list.tsx";
 import { NodeSteps } from "./node-steps.tsx";
-import { formatTime, pluralize } from "../../../base/index.ts";
+import { clamp, formatTime, pluralize } from "../../../base/index.ts";
 import { recordOfTimer, type NodeFrame } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { formatClock, formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -135,14 +135,10 @@ function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): s
   return pendingSyncs === 0 ? writes : `${writes}, sync in progress`;
 }
 
-/**
- * Number of log entries shown for a node, each as a cell in one row. `LONG_CELLS` applies if an entry's index or label
- * is too long for a narrow cell.
- */
-const SHORT_CELLS = 9;
-const LONG_CELLS = 6;
-/** Number of characters that fit in a narrow cell. */
-const SHORT_TEXT = 3;
+/** The row of log entries has space for this many characters. Longer entries get fewer, wider cells. */
+const ROW_CHARS = 33;
+const MIN_CELLS = 3;
+const MAX_CELLS = 9;
 
 type Cell = NonNullable<NodeFrame["log"]>[number];
 
@@ -150,16 +146,19 @@ type Cell = NonNullable<NodeFrame["log"]>[number];
 function NodeLog({ node, log }: { readonly node: number; readonly log: readonly Cell[] }): ReactNode {
   const termLabel = useRun((state) => state.info?.nodes[node]?.termLabel) ?? "term";
   const uncommitted = log.filter((cell) => !cell.committed).length;
-  const newest = log.slice(-SHORT_CELLS);
-  const isLong = newest.some(({ index, label }) => Math.max(`${index}`.length, label.length) > SHORT_TEXT);
+  // A term needs the space of one more character for its border.
+  const lengths = log
+    .slice(-MAX_CELLS)
+    .flatMap(({ index, term, label }) => [`${index}`.length, `${term}`.length + 1, label.length]);
+  const count = clamp(Math.floor(ROW_CHARS / Math.max(1, ...lengths)), MIN_CELLS, MAX_CELLS);
   return (
     <>
       <h3>
         <span>Log: {termLabel} of each entry</span>
         <span>{uncommitted === 0 ? "all committed" : `${formatInteger(uncommitted)} not committed`}</span>
       </h3>
-      <ol className={isLong ? "log long" : "log"}>
-        {newest.slice(isLong ? -LONG_CELLS : 0).map((cell) => (
+      <ol className="log" style={{ gridTemplateColumns: `repeat(${count}, minmax(0, 1fr))` }}>
+        {log.slice(-count).map((cell) => (
           <li key={cell.index} className={cell.committed ? "" : "open"}>
             <button
               type="button"

@@ -2,6 +2,7 @@ import type { FormEvent, ReactNode } from "react";
 import { commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
+import { keepUnits } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { saveLessonAnswer } from "../common/save-answer.ts";
 import { Choices, Grade } from "../common/question.tsx";
@@ -82,10 +83,10 @@ export function PredictionResult({ explains }: { readonly explains: boolean }): 
   const isGraded = isRevealed && !isUngraded;
   return (
     <section className="lesson-note" aria-label="Your prediction">
-      <h3 className="label">{chosen === undefined ? predict.question : "Your prediction"}</h3>
+      <h3 className="label">{chosen === undefined ? keepUnits(predict.question) : "Your prediction"}</h3>
       {isGraded ? <Grade item={predict} choice={answer} /> : <p>{chosen}</p>}
       {isUngraded && <p className="quiet">Not graded: this question was written for other settings.</p>}
-      {isGraded && explains && <p className="second">{predict.explanation}</p>}
+      {isGraded && explains && <p className="second">{keepUnits(predict.explanation ?? "")}</p>}
     </section>
   );
 }

@@ -45,7 +45,9 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   ].sort((a, b) => a.first.event - b.first.event);
   const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + BOOKMARK_WIDTH] as const);
   const widthOf = (group: KeyEventGroup): number => textWidth(labelOf(group), size);
-  const labels = placeLabels(groups, (group) => x(group.first.timeUs), widthOf, taken);
+  const startOf = (group: KeyEventGroup): number =>
+    Math.min(x(group.first.timeUs), x.range()[1]! - widthOf(group));
+  const labels = placeLabels(groups, startOf, widthOf, taken);
   return (
     <>
       {labels.map(({ item, x: at, isShown }) => (
@@ -56,7 +58,8 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
           isViolation={item.first.kind === "violation"}
           label={isShown && !isPhone ? labelOf(item) : ""}
           isMany={item.count > 1}
-          x={at}
+          x={x(item.first.timeUs)}
+          labelX={at}
           rows={rows}
           onPress={onPress}
         />
@@ -79,6 +82,7 @@ interface MarkProps {
   readonly label: string;
   readonly isMany: boolean;
   readonly x: number;
+  readonly labelX: number;
   readonly rows: TimelineRows;
   readonly onPress: Props["onPress"];
 }
@@ -90,6 +94,7 @@ const Mark = memo(function Mark({
   label,
   isMany,
   x,
+  labelX,
   rows,
   onPress,
 }: MarkProps): ReactNode {
@@ -108,7 +113,7 @@ const Mark = memo(function Mark({
         <circle className={isMany ? "leader-mark many" : "leader-mark"} cx={x} cy={rows.line} r="4" />
       )}
       {label !== "" && (
-        <text className={isViolation ? "tf tb halo" : "tl halo"} x={x - 4} y={rows.labels}>
+        <text className={isViolation ? "tf tb halo" : "tl halo"} x={labelX - 4} y={rows.labels}>
           {label}
         </text>
       )}

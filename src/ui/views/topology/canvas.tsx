@@ -1,4 +1,4 @@
-import { Suspense, useContext, useMemo, type PointerEvent, type ReactNode } from "react";
+import { Suspense, useContext, useMemo, useState, type PointerEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import type { LinkFrame, RunData, RunInfo } from "../../../session/index.ts";
 import { groupsOf } from "../../run/data/groups.ts";
@@ -16,7 +16,7 @@ import { BusyLinks, LinkFaults, Links } from "./links.tsx";
 import { Messages } from "./messages.tsx";
 import { IsCovered, IsFigure } from "./pressable.tsx";
 import { Replica } from "./replica.tsx";
-import { withPositions, type Scene } from "./scene.ts";
+import { isCrowded, NARROW_WIDTH, withPositions, type Scene } from "./scene.ts";
 import type { Transform } from "./use-zoom.ts";
 
 /** The run to draw, and the space for it. */
@@ -40,6 +40,8 @@ interface Props extends DrawingProps {
   /** Drawn behind the nodes. */
   readonly children?: ReactNode;
 }
+
+const NOTE_HEIGHT_PX = 16;
 
 /** Draws a scene's nodes, links and messages, fitted to the view, with the tools for editing and partitioning. */
 export function Canvas(props: Props): ReactNode {
@@ -65,15 +67,23 @@ export function Canvas(props: Props): ReactNode {
     const positions = moved === undefined ? info.positions : { ...info.positions, [moved.name]: moved.at };
     // Custom positions would put nodes on the wrong side of a wall.
     if (props.scene.walls.length > 0 || Object.keys(positions).length === 0) return props.scene;
-    return withPositions(props.scene, (node) => positions[info.nodes[node]!.name]);
-  }, [props.scene, info, moved]);
+    const custom = withPositions(props.scene, (node) => positions[info.nodes[node]!.name]);
+    return !isEditing && custom.width < NARROW_WIDTH && isCrowded(custom) ? props.scene : custom;
+  }, [props.scene, info, moved, isEditing]);
   const staleNote = useStaleNote("Node details and links");
   const summary = usePlayhead(({ event }) => summaryOf(info, data, event));
 
-  const fit = Math.min(1, width / scene.width, height / scene.height);
+  // The scene shrinks to make space for the note, which must not happen under a pointer that drags.
+  const hasNote = staleNote !== undefined && !isEditing && !isPartitioning;
+  // During playback the note comes and goes, so its space is kept until playback stops.
+  const isPlaying = usePlayhead((state) => state.isPlaying);
+  const [hasSpace, setHasSpace] = useState(false);
+  if (hasSpace !== hasNote && (hasNote || !isPlaying)) setHasSpace(hasNote);
+  const free = height - (hasSpace ? NOTE_HEIGHT_PX / unit : 0);
+  const fit = Math.min(1, width / scene.width, free / scene.height);
   const k = fit * unit * zoom.k;
   const x = zoom.x + ((width - scene.width * fit) / 2) * unit * zoom.k;
-  const y = zoom.y + ((height - scene.height * fit) / 2) * unit * zoom.k;
+  const y = zoom.y + ((free - scene.height * fit) / 2) * unit * zoom.k;
   const shown = scene.places.flatMap(({ isHidden }, node) => (isHidden === true ? [] : [node]));
   const isReplica = (node: number): boolean => info.nodes[node]?.kind === "replica";
   return (
@@ -115,8 +125,8 @@ export function Canvas(props: Props): ReactNode {
           </Suspense>
         )}
       </g>
-      {staleNote !== undefined && (
-        <text className="stale halo" x="8" y={height * unit - 3}>
+      {hasNote && (
+        <text className="tb halo" x="8" y={height * unit - 3}>
           {staleNote}
         </text>
       )}

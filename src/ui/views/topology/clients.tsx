@@ -37,17 +37,14 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
   const half = Math.max(r, textWidth(mark) / 2 + 5);
   const result =
     operation && describeResult(operation, event, !isQuestionPending && isStaleRead(info, data, operation));
-  const size = clamp(
-    labelWidth / textWidth(result?.headline ?? "", 1),
-    13,
-    result?.tone === "pending" ? 14 : 20,
-  );
-  const headlines = wrapWords(
-    result?.headline ?? "",
-    Math.floor(labelWidth / textWidth("x", size) + 0.01),
-    2,
-  );
-  const details = wrapWords(result?.detail ?? "", Math.floor(labelWidth / 6.4), 3 - headlines.length);
+  const { headline = "", detail = "", tone = "idle" } = result ?? {};
+  const detailChars = Math.floor(labelWidth / textWidth("x"));
+  const isLong = detail.length > detailChars;
+  // A large headline leaves space for only one more line.
+  const size = clamp(labelWidth / textWidth(headline, 1), 13, tone === "pending" || isLong ? 14 : 20);
+  const headlines = wrapWords(headline, Math.floor(labelWidth / textWidth("x", size) + 0.01), 2);
+  // Success is the only outcome that is clear without its caption.
+  const details = tone === "ok" && isLong ? [] : wrapWords(detail, detailChars, 3 - headlines.length);
   // Keep the result inside the scene, and on the client's side of a wall.
   const extent =
     Math.max(...headlines.map((text) => textWidth(text, size)), ...details.map((text) => textWidth(text))) /
@@ -56,17 +53,16 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
   const min = Math.max(0, ...wallXs.filter((at) => at < x).map((at) => at + 10));
   const max = Math.min(scene.width, ...wallXs.filter((at) => at > x).map((at) => at - 10));
   const textX = Math.max(min + extent, Math.min(max - extent, x)) - x;
-  const contact = operation && scene.places[contactOf(data, operation, event)];
+  const contact = operation === undefined ? -1 : contactOf(data, operation, event);
+  const to = scene.places[contact];
+  const isResponse = tone === "ok" || tone === "stale";
+  // An arrow from a node that has crashed since it responded would suggest that it still serves requests.
+  const isOutdated = usePlayhead(
+    (now) => isResponse && to !== undefined && data.nodes.at(contact, now.event).status === "down",
+  );
   return (
-    <g className={`caller is-${result?.tone ?? "idle"}`}>
-      {contact !== undefined && (
-        <CallLine
-          from={place}
-          to={contact}
-          scene={scene}
-          isResponse={result?.tone === "ok" || result?.tone === "stale"}
-        />
-      )}
+    <g className={`caller is-${tone}`}>
+      {to !== undefined && !isOutdated && <CallLine from={place} {...{ to, scene, isResponse }} />}
       <g transform={`translate(${x} ${y})`}>
         <Pressable className="client-mark" label={press.hasMenu ? `${name}: operations` : name} {...press}>
           <title>{name}</title>

@@ -142,7 +142,7 @@ function layoutRings({ sides, bridges, clients, width, labelHeight, ...input }: 
       wanted,
       CLIENT_HEIGHT,
       0,
-      height + 2 * CLIENT_RADIUS + 8 - CLIENT_HEIGHT,
+      height + 2 * CLIENT_RADIUS + 4 - CLIENT_HEIGHT,
       CLIENT_RADIUS + 4,
     );
     const x = isLeftColumn ? left - margin / 2 : width - left + margin / 2;

@@ -19,7 +19,7 @@ import {
   type PartitionSides,
 } from "./partition-sides.ts";
 import { LOG_HEIGHT, MAX_INSIDE_CHARS } from "./replica.tsx";
-import { LINE_HEIGHT, meshOf, type Place, type Scene } from "./scene.ts";
+import { LINE_HEIGHT, meshOf, NARROW_WIDTH, type Place, type Scene } from "./scene.ts";
 import { useAnimatedPoints } from "./use-animated-points.ts";
 import { usePress } from "./use-press.ts";
 
@@ -48,8 +48,8 @@ export function Cluster(props: DrawingProps & { readonly partitions: readonly Pa
     const hasLongNames = replicas.some((node) => info.nodes[node]!.name.length > 6);
     const labelHeight =
       (1 + valueLines + Number(hasLongNames)) * LINE_HEIGHT + (isFigure ? 2 : LOG_HEIGHT + 3);
-    const prefersRow =
-      isFigure && Object.keys(info.positions).length === 0 && (replicas.length <= 3 || height < 300);
+    const hasPositions = Object.keys(info.positions).length > 0 && width >= NARROW_WIDTH;
+    const prefersRow = isFigure && !hasPositions && (replicas.length <= 3 || height < 300);
     const found = layoutCluster({ ...split, clients, width, height, labelHeight, prefersRow });
     const isSameSystem = ([a, b]: readonly [number, number]): boolean =>
       info.nodes[a]!.group === info.nodes[b]!.group;

@@ -2,7 +2,7 @@ import { memo, type ReactNode } from "react";
 import type { LinkFrame } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { crossPath, type Point } from "../../shared/components/glyphs.ts";
-import { fractionAtWall, pointBetween, WALL_WIDTH, type Scene } from "./scene.ts";
+import { fractionAtWall, LINE_HEIGHT, pointBetween, textWidth, WALL_WIDTH, type Scene } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 
 /** Draws the links between replicas, and the walls of a partition across them. */
@@ -115,18 +115,29 @@ export function LinkFaults({
   readonly isShown?: ((link: LinkFrame) => boolean) | undefined;
 }): ReactNode {
   const links = useRun(({ frame }) => (frame?.links.length === 0 ? undefined : frame?.links)) ?? [];
+  const taken = scene.places.map(({ x, y, r }) => ({ x, y, rx: r, ry: r }));
+  /** Returns the first point at which a label covers no node and no other label, if there is one. */
+  const claim = (text: string, x: number, ys: readonly number[]): Point | undefined => {
+    const [rx, ry] = [textWidth(text) / 2, LINE_HEIGHT / 2 - 1];
+    const y = ys.find((at) =>
+      taken.every((box) => Math.abs(box.x - x) >= box.rx + rx || Math.abs(box.y - at) >= box.ry + ry),
+    );
+    if (y !== undefined) taken.push({ x, y, rx, ry });
+    return y === undefined ? undefined : { x, y };
+  };
   return visibleFaults(scene, isShown === undefined ? links : links.filter(isShown)).map(
     ({ from, to, kind }) => {
       const [a, b] = [scene.places[from]!, scene.places[to]!];
       const isCut = kind === "cut" || kind === "partition";
       const [start, end] = [pointBetween(a, b, 0), pointBetween(a, b, isCut ? 0.78 : 0.66)];
+      // In a row, a link passes behind other nodes, so its label may have to go below them.
+      const label = isCut ? undefined : claim(kind, end.x, [end.y + (from < to ? -7 : 7), end.y + a.r + 10]);
       return (
         <g key={`${from} ${to} ${kind}`} className="link-fault">
           <line x1={start.x} y1={start.y} x2={end.x} y2={end.y} />
-          {isCut ? (
-            <Cross at={end} />
-          ) : (
-            <text className="mid tf halo" x={end.x} y={end.y + (from < to ? -3 : 11)}>
+          {isCut && <Cross at={end} />}
+          {label !== undefined && (
+            <text className="mid tf halo" x={label.x} y={label.y + 4}>
               {kind}
             </text>
           )}

@@ -1,6 +1,6 @@
 import { memo, useContext, useEffect, type ReactNode } from "react";
 import { create } from "zustand";
-import { sum } from "../../../base/index.ts";
+import { clamp, sum } from "../../../base/index.ts";
 import {
   isStaleReplica,
   type NodeFrame,
@@ -83,10 +83,10 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
   const all = values === undefined ? [] : formatValues(values, 40, 3);
   const fits = all.every((text) => textWidth(text) <= r * 1.85 && text.length <= MAX_INSIDE_CHARS);
   const inside = fits && r >= (all.length > 1 ? 30 : 21) && all.length <= 2 ? all : [];
+  // Bold digits are wider than letters, but a text of 12 characters is shortened only if it must be.
+  const maxChars = clamp(12, labelWidth / 7.2, labelWidth / 6.6);
   const outside =
-    values === undefined || inside.length > 0
-      ? []
-      : formatValues(values, labelWidth / 6.6, isInGroup ? 1 : 2);
+    values === undefined || inside.length > 0 ? [] : formatValues(values, maxChars, isInGroup ? 1 : 2);
   const valueSize = inside.length > 1 ? 12 : Math.min(20, (r * 1.5) / textWidth(inside[0] ?? "", 0.95));
 
   const offered = load?.offered;

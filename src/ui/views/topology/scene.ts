@@ -85,6 +85,17 @@ export function withPositions(
   return { ...scene, places };
 }
 
+/** Below this width, as on a phone or a projector, the automatic layout replaces custom positions that do not fit. */
+export const NARROW_WIDTH = 640;
+
+/** Returns whether two nodes leave each other no space for their labels. */
+export function isCrowded({ places }: Scene): boolean {
+  const shown = places.filter(({ isHidden }) => isHidden !== true);
+  const isNear = (a: Place, b: Place): boolean =>
+    Math.abs(a.x - b.x) < a.r + b.r + LINE_HEIGHT && Math.abs(a.y - b.y) < a.r + b.r + 2 * LINE_HEIGHT;
+  return shown.some((a, index) => shown.slice(index + 1).some((b) => isNear(a, b)));
+}
+
 /** The inverse of {@link withPositions}. */
 export function toRelativePosition({ x, y }: Point, { width, height }: Scene): RelativePosition {
   return [clamp((x - INSET) / (width - 2 * INSET), 0, 1), clamp((y - INSET) / (height - 2 * INSET), 0, 1)];

@@ -13,7 +13,12 @@ import {
   formatInteger,
   formatTimestamp,
   formatSeconds,
+  keepUnits,
 } from "../../../../src/ui/shared/format/time.ts";
+
+test("keeps a number with its unit, but not with other words", () => {
+  expect(keepUnits("At 5 s, 3 servers take 20 ms.")).toBe("At 5\u00A0s, 3 servers take 20\u00A0ms.");
+});
 
 test("groups the digits of counts and clock times", () => {
   expect([0, 999, 1_000, 12_431, 1_234_567].map(formatInteger)).toEqual([

@@ -4,6 +4,7 @@ import { visibleFaults } from "../../../../src/ui/views/topology/links.tsx";
 import { homeOf } from "../../../../src/ui/views/topology/partition-sides.ts";
 import {
   fractionAtWall,
+  isCrowded,
   pointBetween,
   toRelativePosition,
   withPositions,
@@ -107,6 +108,12 @@ test("restores a custom position", () => {
   );
   expect(moved.places[1]).toMatchObject({ x: expect.closeTo(300), y: expect.closeTo(120) });
   expect(moved.places[0]).toBe(scene.places[0]);
+});
+
+test("finds that custom positions for a desktop are crowded on a phone", () => {
+  const chainAt = (width: number) =>
+    withPositions(layout([4], 0, { width }), (node) => [0.27 + 0.15 * node, 0.68]);
+  expect([isCrowded(chainAt(980)), isCrowded(chainAt(390))]).toEqual([false, true]);
 });
 
 test("marks only the faults that no wall shows, and those of a stack once", () => {

@@ -2,6 +2,7 @@ import { scaleLinear, scaleLog, type ScaleContinuousNumeric } from "d3";
 import { useEffect, useId, useRef, type ReactNode } from "react";
 import type { FaultMark } from "../../../../session/index.ts";
 import { shortName } from "../../../shared/components/fit-text.ts";
+import { placeBarLabels } from "./history-labels.ts";
 import { textWidth, thin } from "./labels.ts";
 
 export type Scale = ScaleContinuousNumeric<number, number>;
@@ -157,7 +158,7 @@ export function faultsHeight(textSize: number, hasLabels: boolean): number {
   return hasLabels ? HATCH_HEIGHT + 1.5 * textSize : Math.max(HATCH_HEIGHT + 2, 0.6 * textSize);
 }
 
-/** Shades the time span of each fault and hatches its top edge. */
+/** Shades the time span of each fault and hatches its top edge. Lines mark where faults overlap. */
 export function Faults({
   plot: { left, right, top, bottom, textSize },
   x,
@@ -177,17 +178,28 @@ export function Faults({
     at: from + width / 2,
     size: textWidth(label, textSize) + 8,
   }));
-  const centers = hasLabels ? thin(wishes, left, right) : [];
-  const boxes = (y: number, height: number): string =>
-    marks.map(({ from, width }) => `M${from} ${y}h${width}v${height}h${-width}z`).join("");
+  const centers = hasLabels ? placeBarLabels(wishes, 1, left, right).map((place) => place?.at) : [];
+  const shade = marks.map(
+    ({ from, width }) => `M${from} ${top - HATCH_HEIGHT}h${width}V${bottom}h${-width}z`,
+  );
+  let [hatches, edges, firstRowEnd, lastEnd] = ["", "", -Infinity, -Infinity];
+  for (const { from, width } of marks.toSorted((a, b) => a.from - b.from)) {
+    const isFirstRow = from > firstRowEnd;
+    if (isFirstRow) firstRowEnd = from + width;
+    hatches += `M${from} ${isFirstRow ? top - HATCH_HEIGHT : top + 1}h${width}v${HATCH_HEIGHT}h${-width}z`;
+    for (const at of from <= lastEnd ? [from, Math.min(lastEnd, from + width)] : [])
+      if (at > left && at < right) edges += `M${at} ${top}V${bottom}`;
+    lastEnd = Math.max(lastEnd, from + width);
+  }
   return (
     marks.length > 0 && (
       <g className="plot-faults">
         <pattern id={hatch} width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
           <rect className="plot-hatch" width="1.5" height="5" />
         </pattern>
-        <path className="plot-fault" d={boxes(top - HATCH_HEIGHT, bottom - top + HATCH_HEIGHT)} />
-        <path fill={`url(#${hatch})`} d={boxes(top - HATCH_HEIGHT, HATCH_HEIGHT)} />
+        <path className="plot-fault" d={shade.join("")} />
+        <path className="plot-fault-edge" d={edges} />
+        <path fill={`url(#${hatch})`} d={hatches} />
         {marks.map(
           ({ label }, index) =>
             centers[index] !== undefined && (

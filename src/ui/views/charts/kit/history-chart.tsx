@@ -89,8 +89,10 @@ function Drawing({
   const plot = { left, right: width - textSize, top, bottom: top + laneHeight * lanes.length, textSize };
   const x = scaleLinear([fromUs, toUs], [left, plot.right]).clamp(true);
   const hasTwoRows = laneHeight >= 3.9 * textSize;
+  // A label above a bar would lie on the previous lane, so only bars that can contain their label get one.
+  const isTight = laneHeight < 2.25 * textSize;
   const laneY = (lane: number): number =>
-    top + (lane + 0.5) * laneHeight + (hasTwoRows ? 0 : 0.55 * textSize);
+    top + (lane + 0.5) * laneHeight + (hasTwoRows || isTight ? 0 : 0.55 * textSize);
   return (
     <>
       <Faults {...{ plot, x, faults }} hasLabels />
@@ -124,7 +126,7 @@ function Drawing({
           const at = boxes[index]!.at + (messages.length > 0 ? size / 2 : 0);
           return { at, size, isImportant: kind === "violation" || kind === "leader" };
         });
-        const places = placeBarLabels(wishes, hasTwoRows ? 2 : 1, left - textSize / 2, width);
+        const places = isTight ? [] : placeBarLabels(wishes, hasTwoRows ? 2 : 1, left - textSize / 2, width);
         return (
           <g key={name} className="history-lane">
             <text className="tb" y={y + textSize / 3}>
@@ -151,6 +153,11 @@ function Drawing({
                     <path
                       d={`M${at} ${y + side * 0.5 * textSize}L${place.at} ${y + side * 0.85 * textSize}`}
                     />
+                  )}
+                  {isTight && size >= wishes[index]!.size && (
+                    <text className="mid inside" x={at} y={y + 0.3 * textSize}>
+                      {bar.label}
+                    </text>
                   )}
                   {place !== undefined && (
                     <text className="mid" x={place.at} y={y + (side < 0 ? -1.05 : 1.75) * textSize}>

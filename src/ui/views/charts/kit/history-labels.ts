@@ -2,7 +2,7 @@ import { spread, thin, type Wish } from "./labels.ts";
 
 interface BarWish extends Wish {
   /** Whether the label is kept in preference to others. */
-  readonly isImportant: boolean;
+  readonly isImportant?: boolean;
 }
 
 /** A label may be this many of its own widths from its bar. Beyond that, it would seem to belong to another. */
@@ -37,7 +37,7 @@ export function placeBarLabels(
   if (complete !== undefined) return complete;
   const places = wishes.map((): { at: number; row: number } | undefined => undefined);
   let rest = Array.from(wishes.keys()).sort(
-    (a, b) => Number(wishes[b]!.isImportant) - Number(wishes[a]!.isImportant),
+    (a, b) => Number(wishes[b]!.isImportant ?? false) - Number(wishes[a]!.isImportant ?? false),
   );
   for (let row = 0; row < maxRows; row++) {
     const centers = thin(

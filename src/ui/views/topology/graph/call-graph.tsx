@@ -92,7 +92,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
       <div style={{ height: layouts.heightFor(width) * props.unit }} />
       <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown }}>
         {groups}
-        {data.samples !== undefined && !isScripted(info) && <Legend layout={layout} />}
+        {data.samples !== undefined && !isScripted(info) && <Legend {...{ info, layout }} />}
       </Canvas>
     </>
   );
@@ -246,15 +246,19 @@ function Edge({ route, rate, peak, target, isVertical, className, fault }: EdgeP
 }
 
 /** Explains the marks in the lower left corner, if that is free. */
-function Legend({ layout: { hasLegend, groups, height } }: { readonly layout: GraphLayout }): ReactNode {
+function Legend({
+  info,
+  layout: { hasLegend, groups, height },
+}: Pick<GroupsProps, "info" | "layout">): ReactNode {
   if (!hasLegend || !groups.some(({ group }) => group.kind === "service" && !group.isExpanded)) return null;
+  const repeats = info.nodes.some(({ isHedging }) => isHedging) ? "Retries, hedges" : "Retries";
   return (
     <g className="graph-legend" transform={`translate(24 ${height - LEGEND.height + 12})`} aria-hidden="true">
       <path className="ring-working" d="M0 -4h16" strokeWidth="6" />
       <path className="legend-blocked" d="M104 -4h16" />
       <path className="call-line" d="M0 14h16" strokeWidth="3" />
       <path className="call-retries" d="M104 14h16" strokeWidth="3" />
-      {["Utilization", "Blocked on a call", "Calls (req/s)", "Retries"].map((text, index) => (
+      {["Utilization", "Blocked on a call", "Calls (req/s)", repeats].map((text, index) => (
         <text key={text} className="t3" x={22 + (index % 2) * 104} y={index < 2 ? 0 : 18}>
           {text}
         </text>

@@ -278,7 +278,7 @@ function place(
       height: height - (group.isExpanded ? 0 : 2 * r),
     });
     // The mark, and the queue that may appear to its left.
-    const above = r > 24 ? 40 : 26;
+    const above = Math.max(r, 26);
     const left = group.kind === "clients" ? 0 : QUEUE_WIDTH + 8;
     if (!group.isExpanded)
       space.cover({ x: x - r - left, y: y - above, width: 2 * r + left + 3, height: above + r });

@@ -102,9 +102,7 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
       </Pressable>
       {!isExpanded && (
         <g aria-hidden="true">
-          {state.queued > 0 && (
-            <Queue length={state.queued} r={r} label={kind === "stream" ? "Lag" : "Queue"} />
-          )}
+          {state.queued > 0 && <Queue length={state.queued} place={place} />}
           {badges > 0 && (
             <g className="bottleneck-badge" transform={`translate(0 ${top + 1})`}>
               <rect x="-38" width="76" height="16" rx="3" />
@@ -164,10 +162,11 @@ function Shape({
   const ring = r - thickness / 2;
   return (
     <>
-      <circle className={kind === "service" ? "ring-face" : "group-disc"} r={r} />
-      {isAll("paused") && <circle r={r} fill="url(#hatch)" opacity="0.6" />}
+      <circle className={kind === "service" && !isAll("paused") ? "ring-face" : "group-disc"} r={r} />
       {isAll("down") ? (
         <path className="cross" d={crossPath(r * 0.6)} />
+      ) : isAll("paused") ? (
+        <path className="pause-icon" d="M-5 -9v18M5 -9v18" />
       ) : kind === "service" ? (
         <>
           <circle className="ring-idle" r={ring} strokeWidth={thickness} />
@@ -210,22 +209,17 @@ function arc(r: number, from: number, to: number): string {
 
 function Queue({
   length,
-  r,
-  label,
+  place: { y, r, group },
 }: {
   readonly length: number;
-  readonly r: number;
-  readonly label: string;
+  readonly place: GroupPlace;
 }): ReactNode {
-  const x = -r - 4 - QUEUE_WIDTH / 2;
-  const lines: Line[] = [
-    [label, "tf"],
-    [formatInteger(length), "tf tb"],
-  ];
+  const x = -r - 8 - QUEUE_WIDTH / 2;
   return (
     <>
       <path className="queue-cells" d={`M${-r - 4} 0h${-QUEUE_WIDTH}`} />
-      <Lines lines={r > 24 ? lines : lines.slice(1)} x={x - 4} y={r > 24 ? -30 : -15} />
+      <Lines lines={[[formatInteger(length), "tf tb"]]} x={x} y={Math.max(-15, 9 - y)} />
+      {r > 24 && <Lines lines={[[group.kind === "stream" ? "Lag" : "Queue", "tf"]]} x={x} y={24} />}
     </>
   );
 }

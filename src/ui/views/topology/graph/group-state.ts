@@ -109,8 +109,11 @@ function captionsOf(
   if (data.samples === undefined) return [];
   if (kind === "clients") {
     const { retries, sent, inTime, errors } = exchangeOf(load, group, row, window);
+    const { isHedging, policy } = info.nodes[nodes[0]!]!;
+    // The samples count retries and hedges together.
+    const repeats = isHedging !== true ? "retries" : policy!.maxAttempts > 1 ? "resent" : "hedges";
     return [
-      ...when(retries, `${formatWholePercent(retries / sent)} retries`, "tc tb"),
+      ...when(retries, `${formatWholePercent(retries / sent)} ${repeats}`, "tc tb"),
       [`Goodput ${formatRate(inTime)}`, inTime > 0 || errors === 0 ? "t2" : "tf tb"],
       ...when(errors, `${formatMean(errors)} errors/s`),
     ];
