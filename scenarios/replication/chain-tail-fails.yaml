@@ -50,4 +50,4 @@ next: replication/quorum-overlap
 view:
   figure: { kind: history, lanes: [n3, n4, c1, c2], from: 800ms, to: 2.4s }
   selected: n3
-  positions: { n1: [0.5, 0.18], n2: [0.32, 0.68], n3: [0.5, 0.68], n4: [0.68, 0.68], c1: [0.08, 0.3], c2: [0.92, 0.3] }
+  positions: { n1: [0.5, 0.18], n2: [0.32, 0.68], n3: [0.5, 0.68], n4: [0.68, 0.68], c1: [0.12, 0], c2: [0.88, 0] }

@@ -15,30 +15,15 @@ export function wrapWords(text: string, maxChars: number, maxLines: number): str
   });
 }
 
-/** Returns how many whole names fit in the available lines, leaving space for a "+N more" suffix. */
-export function fitNames(names: readonly string[], maxChars: number, maxLines: number): number {
-  // Each name has at least one character, so at most `maxChars * maxLines` names can fit.
-  for (let shown = Math.min(names.length, Math.ceil(maxChars * maxLines)); shown > 0; shown--) {
-    const rest = names.length - shown;
-    const words = [...names.slice(0, shown), ...(rest === 0 ? [] : [`+${rest} more`])];
-    let lines = 1;
-    let used = 0;
-    for (const word of words) {
-      const isFirst = used === 0;
-      if (isFirst || used + SEPARATOR_LENGTH + word.length <= maxChars) {
-        used += word.length + (isFirst ? 0 : SEPARATOR_LENGTH);
-        continue;
-      }
-      lines++;
-      used = word.length;
-    }
-    if (lines <= maxLines && words.every((word) => word.length <= maxChars)) return shown;
+/** Returns how many whole names fit in one line, leaving space for a "+N more" suffix. */
+export function fitNames(names: readonly string[], maxChars: number): number {
+  // Each name has at least one character, so at most `maxChars` names can fit.
+  for (let shown = Math.min(names.length, Math.ceil(maxChars)); shown > 0; shown--) {
+    const suffix = shown < names.length ? [`+${names.length - shown} more`] : [];
+    if ([...names.slice(0, shown), ...suffix].join(" · ").length <= maxChars) return shown;
   }
   return 0;
 }
-
-/** Length of the ` · ` separator. */
-const SEPARATOR_LENGTH = 3;
 
 /**
  * Truncates a name in the middle, because names within a system often differ only at the end: `postgres-replica-1`

@@ -90,32 +90,6 @@ export function roundedTimeAt(x: TimeScale, px: number): number {
   return Math.round(x.invert(px) / unit) * unit;
 }
 
-export interface Placed<T> {
-  readonly item: T;
-  readonly x: number;
-  readonly isShown: boolean;
-}
-
-/**
- * Greedily selects the labels that fit on one line without overlapping. An item whose label does not fit keeps its
- * marker. `widthOf` estimates a label's width.
- */
-export function placeLabels<T>(
-  items: readonly T[],
-  xOf: (item: T) => number,
-  widthOf: (item: T) => number,
-  taken: readonly (readonly [number, number])[] = [],
-): Placed<T>[] {
-  const used = taken.slice();
-  return items.map((item) => {
-    const x = xOf(item);
-    const end = x + widthOf(item);
-    const isShown = used.every(([from, to]) => end + 8 < from || x - 8 > to);
-    if (isShown) used.push([x, end]);
-    return { item, x, isShown };
-  });
-}
-
 /** Estimates text width. An average Inter glyph is slightly wider than half the font size. */
 export function textWidth(text: string, size: number): number {
   return text.length * size * 0.56;

@@ -9,7 +9,7 @@ import { StaleNote } from "../common/stale-frame.tsx";
 import { Facts } from "../../shared/components/facts.tsx";
 import { MessageList } from "./message-list.tsx";
 import { NodeSteps } from "./node-steps.tsx";
-import { clamp, formatTime, pluralize } from "../../../base/index.ts";
+import { formatTime, pluralize } from "../../../base/index.ts";
 import { recordOfTimer, type NodeFrame } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { formatClock, formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -137,7 +137,8 @@ function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): s
 
 /** The row of log entries has space for this many characters. Longer entries get fewer, wider cells. */
 const ROW_CHARS = 33;
-const MIN_CELLS = 3;
+/** A longer label wraps. */
+const MAX_LABEL_CHARS = 6;
 const MAX_CELLS = 9;
 
 type Cell = NonNullable<NodeFrame["log"]>[number];
@@ -147,10 +148,9 @@ function NodeLog({ node, log }: { readonly node: number; readonly log: readonly 
   const termLabel = useRun((state) => state.info?.nodes[node]?.termLabel) ?? "term";
   const uncommitted = log.filter((cell) => !cell.committed).length;
   // A term needs the space of one more character for its border.
-  const lengths = log
-    .slice(-MAX_CELLS)
-    .flatMap(({ index, term, label }) => [`${index}`.length, `${term}`.length + 1, label.length]);
-  const count = clamp(Math.floor(ROW_CHARS / Math.max(1, ...lengths)), MIN_CELLS, MAX_CELLS);
+  const widthOf = ({ index, term, label }: Cell): number =>
+    Math.max(`${index}`.length, `${term}`.length + 1, Math.min(label.length, MAX_LABEL_CHARS));
+  const count = Math.min(MAX_CELLS, Math.floor(ROW_CHARS / Math.max(1, ...log.slice(-MAX_CELLS).map(widthOf))));
   return (
     <>
       <h3>

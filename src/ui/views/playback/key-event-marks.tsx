@@ -7,8 +7,9 @@ import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
+import { thin } from "../charts/kit/labels.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
-import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 
 const AlertMarks = onDemandWithoutSuspense(
   async () => (await import("../services/alert-marks.tsx")).AlertMarks,
@@ -23,7 +24,7 @@ interface Props {
 }
 
 /** Width reserved for each bookmark so that labels do not cover it, in pixels. */
-const BOOKMARK_WIDTH = 10;
+const BOOKMARK_WIDTH = 18;
 
 /**
  * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events that playback has not
@@ -43,33 +44,31 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
     ...groupKeyEvents(keyEvents, "leader", leaders, x),
     ...groupKeyEvents(keyEvents, "violation", isQuestionPending ? 0 : violations, x),
   ].sort((a, b) => a.first.event - b.first.event);
-  const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + BOOKMARK_WIDTH] as const);
-  const widthOf = (group: KeyEventGroup): number => textWidth(labelOf(group), size);
-  const startOf = (group: KeyEventGroup): number =>
-    Math.min(x(group.first.timeUs), x.range()[1]! - widthOf(group));
-  const labels = placeLabels(groups, startOf, widthOf, taken);
+  const wishes = [
+    ...marks.map(({ timeUs }) => ({ at: x(timeUs) + 5, size: BOOKMARK_WIDTH })),
+    ...groups.map((group) => {
+      const width = textWidth(labelOf(group), size);
+      return { at: x(group.first.timeUs) - 4 + width / 2, size: width + 8 };
+    }),
+  ];
+  const centers = thin(wishes, 0, x.range()[1]! + 8).slice(marks.length);
   return (
     <>
-      {labels.map(({ item, x: at, isShown }) => (
+      {groups.map((item, index) => (
         <Mark
           key={`${item.first.kind} ${item.first.event}`}
           event={item.first.event}
           title={item.first.text}
           isViolation={item.first.kind === "violation"}
-          label={isShown && !isPhone ? labelOf(item) : ""}
+          label={labelOf(item)}
           isMany={item.count > 1}
           x={x(item.first.timeUs)}
-          labelX={at}
+          labelX={isPhone ? undefined : centers[index]}
           rows={rows}
           onPress={onPress}
         />
       ))}
-      {hasServices && (
-        <AlertMarks
-          {...{ x, rows, isPhone, onPress }}
-          taken={[...taken, ...labels.map(({ item, x: at }) => [at, at + widthOf(item)] as const)]}
-        />
-      )}
+      {hasServices && <AlertMarks {...{ x, rows, isPhone, onPress }} taken={wishes} />}
       <BookmarkFlags x={x} rows={rows} onPress={onPress} />
     </>
   );
@@ -82,7 +81,8 @@ interface MarkProps {
   readonly label: string;
   readonly isMany: boolean;
   readonly x: number;
-  readonly labelX: number;
+  /** The center of the label, if there is space for it. */
+  readonly labelX: number | undefined;
   readonly rows: TimelineRows;
   readonly onPress: Props["onPress"];
 }
@@ -112,8 +112,8 @@ const Mark = memo(function Mark({
       ) : (
         <circle className={isMany ? "leader-mark many" : "leader-mark"} cx={x} cy={rows.line} r="4" />
       )}
-      {label !== "" && (
-        <text className={isViolation ? "tf tb halo" : "tl halo"} x={labelX - 4} y={rows.labels}>
+      {labelX !== undefined && (
+        <text className={isViolation ? "mid tf tb halo" : "mid tl halo"} x={labelX} y={rows.labels}>
           {label}
         </text>
       )}

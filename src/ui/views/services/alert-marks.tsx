@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
 import { countLeading } from "../../../base/index.ts";
-import type { Firing } from "../../../metrics/index.ts";
 import { pauseAt } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
-import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { thin, type Wish } from "../charts/kit/labels.ts";
+import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 import { formatAlertLabel } from "./data/load-labels.ts";
 import { loadOf } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -14,8 +14,8 @@ interface Props {
   readonly x: TimeScale;
   readonly rows: TimelineRows;
   readonly isPhone: boolean;
-  /** Pixel ranges occupied by other labels. */
-  readonly taken: readonly (readonly [from: number, to: number])[];
+  /** Other labels, which have priority. */
+  readonly taken: readonly Wish[];
   /**
    * Called on pointer down on an alert's marker. `jump` seeks to the start of the alert. The timeline decides whether
    * to call it, because the press may also begin a scrubbing drag.
@@ -33,15 +33,13 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
     countLeading(firings.length, (index) => firings[index]!.fromUs <= seenUs),
   );
   const size = useTextSize();
-  const widthOf = (firing: Firing): number => textWidth(formatAlertLabel(firing), size);
-  const labels = placeLabels(
-    firings.slice(0, count),
-    (firing) => Math.min(x(firing.fromUs), x.range()[1]! - widthOf(firing)),
-    widthOf,
-    taken,
-  );
+  const wishes = firings.slice(0, count).map((firing) => {
+    const width = textWidth(formatAlertLabel(firing), size);
+    return { at: x(firing.fromUs) - 4 + width / 2, size: width + 8 };
+  });
+  const centers = thin([...taken, ...wishes], 0, x.range()[1]! + 8).slice(taken.length);
   const uniqueKey = createUniqueKeys();
-  return labels.map(({ item, x: at, isShown }) => (
+  return firings.slice(0, count).map((item, index) => (
     <g
       key={uniqueKey(`${item.alert.name} ${item.fromUs}`)}
       className="key-event-mark"
@@ -50,8 +48,8 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
       <title>{formatAlertLabel(item)}</title>
       <circle cx={x(item.fromUs)} cy={rows.line} r="9" fill="transparent" />
       <path className="alert-mark" d={`M${x(item.fromUs)} ${rows.line - 6}l6 10h-12z`} />
-      {isShown && !isPhone && (
-        <text className="tf" x={at - 4} y={rows.labels}>
+      {centers[index] !== undefined && !isPhone && (
+        <text className="mid tf" x={centers[index]} y={rows.labels}>
           {formatAlertLabel(item)}
         </text>
       )}

@@ -106,7 +106,7 @@ function ActiveFaults(): ReactNode {
   const names = spans.map(({ text, groups }) =>
     groups === undefined ? formatFaultLabel(text) : "partition",
   );
-  const shown = fitNames(names, width / letterWidth, 1);
+  const shown = fitNames(names, width / letterWidth);
   const hidden = spans.length - shown;
   return (
     <div className="topology-faults" ref={line}>

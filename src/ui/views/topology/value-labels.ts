@@ -60,5 +60,5 @@ export function describeResult(operation: Operation, event: number, isStale: boo
   }
   if (TIMEOUTS.includes(error ?? "")) return { headline: "Times out", detail: text, tone: "timeout" };
   if (outcome === "info") return { headline: "Outcome unknown", detail: text, tone: "timeout" };
-  return { headline: "Fails", detail: error === undefined ? text : `${text}: ${error}`, tone: "failed" };
+  return { headline: "Fails", detail: error === undefined ? text : `${error}: ${text}`, tone: "failed" };
 }

@@ -26,9 +26,9 @@ test("never exceeds the line length or line count", () => {
 
 test("counts the names that fit", () => {
   const names = ["partition", "crash n4", "crash n1", "slow n2"];
-  expect(fitNames(names, 60, 2)).toBe(4);
-  expect(fitNames(names, 18, 2)).toBe(2);
-  expect(fitNames(names, 16, 2)).toBe(1);
-  expect(fitNames(names, 6, 2)).toBe(0);
-  expect(fitNames(Array<string>(100_000).fill("n1"), 12, 2)).toBe(3);
+  expect(fitNames(names, 41)).toBe(4);
+  expect(fitNames(names, 40)).toBe(2);
+  expect(fitNames(names, 29)).toBe(1);
+  expect(fitNames(names, 18)).toBe(0);
+  expect(fitNames(Array<string>(100_000).fill("n1"), 24)).toBe(2);
 });

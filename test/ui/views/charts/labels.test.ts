@@ -43,3 +43,8 @@ test("the labels of a history's lane never overlap within a row", () => {
     }),
   );
 });
+
+test("drops an overlapping label, and moves one only to keep it in range", () => {
+  const labels = [25, 55, 125, 395].map((at) => ({ at, size: 50 }));
+  expect(thin(labels, 0, 400)).toEqual([25, undefined, 125, 375]);
+});

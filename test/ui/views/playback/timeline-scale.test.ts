@@ -1,16 +1,6 @@
 import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
-import { placeLabels, roundedTimeAt, timelineRows } from "../../../../src/ui/views/common/timeline-scale.ts";
-
-test("hides overlapping labels without moving them", () => {
-  const placed = placeLabels(
-    [0, 30, 100],
-    (x) => x,
-    () => 50,
-  );
-  expect(placed.map(({ isShown }) => isShown)).toEqual([true, false, true]);
-  expect(placed.map(({ x }) => x)).toEqual([0, 30, 100]);
-});
+import { roundedTimeAt, timelineRows } from "../../../../src/ui/views/common/timeline-scale.ts";
 
 test("rounds a timeline position to the precision of a pixel", () => {
   const tenSeconds = scaleLinear([0, 10_000_000], [100, 1_100]).clamp(true);

@@ -152,6 +152,8 @@ interface FaultsProps {
 
 const HATCH_HEIGHT = 5;
 const MAX_FAULT_LABEL = 36;
+/** With more faults, the lines between them would hide the data. */
+const MAX_EDGED_FAULTS = 6;
 
 /** Returns the space that fault spans need above the plot. */
 export function faultsHeight(textSize: number, hasLabels: boolean): number {
@@ -198,7 +200,7 @@ export function Faults({
           <rect className="plot-hatch" width="1.5" height="5" />
         </pattern>
         <path className="plot-fault" d={shade.join("")} />
-        <path className="plot-fault-edge" d={edges} />
+        <path className="plot-fault-edge" d={marks.length <= MAX_EDGED_FAULTS ? edges : ""} />
         <path fill={`url(#${hatch})`} d={hatches} />
         {marks.map(
           ({ label }, index) =>
