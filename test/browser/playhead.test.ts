@@ -1,6 +1,7 @@
 import type { Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
+import { findLayoutProblems } from "./layout-rules.ts";
 import {
   escape,
   clock,
@@ -212,9 +213,9 @@ browserTest(
     await scrubTo(page, 0.4);
     const note = page.locator(".topology-drawing > text", { hasText: "Updating…" });
     await note.waitFor();
-    const [above, below] = [(await caption.boundingBox())!, (await note.boundingBox())!];
-    // The boxes include the outlines of the glyphs, which are 2 px wide on each side.
-    expect(above.y + above.height - 4).toBeLessThanOrEqual(below.y);
+    expect(await caption.isVisible()).toBe(true);
+    const found = await page.evaluate(findLayoutProblems);
+    expect(found.filter((problem) => problem.includes("Updating…"))).toEqual([]);
     await inspector(page).locator(".stale-note").waitFor();
     expect(await axeFindings(inspector(page), "colors")).toEqual([]);
   },

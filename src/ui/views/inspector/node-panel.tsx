@@ -150,7 +150,10 @@ function NodeLog({ node, log }: { readonly node: number; readonly log: readonly 
   // A term needs the space of one more character for its border.
   const widthOf = ({ index, term, label }: Cell): number =>
     Math.max(`${index}`.length, `${term}`.length + 1, Math.min(label.length, MAX_LABEL_CHARS));
-  const count = Math.min(MAX_CELLS, Math.floor(ROW_CHARS / Math.max(1, ...log.slice(-MAX_CELLS).map(widthOf))));
+  const count = Math.min(
+    MAX_CELLS,
+    Math.floor(ROW_CHARS / Math.max(1, ...log.slice(-MAX_CELLS).map(widthOf))),
+  );
   return (
     <>
       <h3>
