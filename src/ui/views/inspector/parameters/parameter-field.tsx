@@ -129,6 +129,9 @@ function Radios({
   );
 }
 
+/** A longer value gets a line of its own. */
+const MAX_INLINE_CHARS = 13;
+
 function QuantityControl({ id, setting, disabled, commit }: ControlProps): ReactNode {
   const { label, value, description, example } = setting;
   const [text, setText] = useDraftText(value);
@@ -152,7 +155,7 @@ function QuantityControl({ id, setting, disabled, commit }: ControlProps): React
         id={id}
         type="text"
         disabled={disabled}
-        className={slider === undefined ? "wide" : ""}
+        className={slider !== undefined ? "" : value.length > MAX_INLINE_CHARS ? "long" : "wide"}
         autoComplete="off"
         spellCheck={false}
         value={text}
