@@ -254,9 +254,13 @@ const walksOfWide: Walks = {
 const walksOfPhone: Walks = {
   "tabs and My work": async (walk) => {
     await walk.stop("as opened");
-    for (const name of ["Space-time", "Selection", "Results", "Settings"]) {
+    await walk.tab("Space-time");
+    await walk.stop("Space-time");
+    for (const name of ["Selection", "Results", "Settings"]) {
       await walk.tab(name);
-      await walk.stop(name);
+      // The inspector scrolls under the playback bar, and axe measures only the uncovered part of a control.
+      await walk.page.locator(".run-tab").evaluate((tab) => tab.scrollTo(0, tab.scrollHeight));
+      await walk.stop(name, inspector(walk.page));
     }
     await openTab(walk.page, "Lesson");
     await walk.stop("lesson");

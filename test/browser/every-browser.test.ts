@@ -31,7 +31,7 @@ for (const name of browserNames) {
     test.runIf(name === "firefox")(
       "the single-file app runs the first lesson with the same fingerprint as Node",
       async () => {
-        await page.goto(await singleFileAppUrl());
+        await page.goto(`${await singleFileAppUrl()}#/lesson/consensus/leader-partition`);
         const shown = "document.querySelector('[data-fingerprint]')?.dataset.fingerprint";
         await until("it is computed", async () => /^[0-9a-f]{16}$/.test(String(await page.evaluate(shown))));
         expect(await page.evaluate(shown)).toBe(fingerprintInNode());

@@ -97,7 +97,11 @@ browserTest(
     await waitForFingerprint(page);
     await page.getByRole("button", { name: "Lesson options" }).click();
     await page.getByRole("button", { name: "Assumptions" }).click();
-    await page.getByRole("dialog", { name: /Shortcuts/ }).waitFor();
+    await page
+      .getByRole("dialog", { name: /^Assumptions/ })
+      .getByRole("listitem")
+      .first()
+      .waitFor();
     await escape(page);
     const lesson = page.locator(".lesson");
     await until("the lesson is there", async () => ((await lesson.textContent()) ?? "").length > 100);

@@ -128,9 +128,10 @@ browserTest("a handout states the result only when answers are included", async 
   const { page, problems } = await visit("#/handout/consensus/lease-read");
   const answers = page.getByRole("checkbox", { name: "With answers" });
   await answers.check();
-  expect(await page.locator(".sheet-result").textContent()).toBe(RESULT);
+  const result = page.locator(".sheet p", { hasText: /^Result:/ });
+  expect(await result.textContent()).toBe(RESULT);
   await answers.uncheck();
-  await page.locator(".sheet-result").waitFor({ state: "detached" });
+  await result.waitFor({ state: "detached" });
   expect(problems).toEqual([]);
 });
 

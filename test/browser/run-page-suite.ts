@@ -40,7 +40,8 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
   const fingerprint = (): Promise<string> => attribute(".run-page", "data-fingerprint");
   const openOptions = async (): Promise<void> => {
     await page().click(".speed-now");
-    await until("the options are open", async () => (await text(".playback-options")) !== "");
+    // The panel is moved into the window after its content has loaded.
+    await until("the options are open", async () => (await page().evaluate(areOptionsInView)) as boolean);
   };
 
   test("plays automatically and renders", async () => {
@@ -144,6 +145,12 @@ const slowest = `(() => {
   // React passes over what is set by its own property.
   Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, "value").set.call(slider, slider.min);
   slider.dispatchEvent(new Event("input", { bubbles: true }));
+})()`;
+
+/** Script that returns whether the playback options are loaded and within the window. */
+const areOptionsInView = `(() => {
+  const box = document.querySelector(".playback-options:has([type=range])")?.getBoundingClientRect();
+  return box !== undefined && box.top >= 0 && box.bottom <= innerHeight;
 })()`;
 
 /** Script that returns whether the diagram's canvas shows more than its background. */

@@ -6,6 +6,7 @@ import {
   clock,
   waitForFingerprint,
   placeCursorAfter,
+  predict,
   waitForRun,
   openShare,
   until,
@@ -19,9 +20,11 @@ browserTest(
   "the single-file app has lessons, previews, the matrix and editor completions, but no share link",
   async ({ openPage }) => {
     const address = await singleFileAppUrl();
-    const { page, problems } = await openPage(address, { reducedMotion: "reduce" });
+    const { page, problems } = await openPage(`${address}#/lesson/consensus/leader-partition`, {
+      reducedMotion: "reduce",
+    });
     await waitForRun(page);
-    await page.getByRole("button", { name: "Skip" }).click();
+    await predict(page);
     expect(await waitForFingerprint(page)).toBe(fingerprintInNode());
     await page.locator(".timeline").press("End");
     await until("the lesson is at its end", async () => (await clock(page)) === 10);

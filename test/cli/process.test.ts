@@ -64,5 +64,5 @@ run: { until: ${until} }`,
 });
 
 function withoutWallTime(text: string): string {
-  return text.replaceAll(/(simulated|evaluated) in [\d.,]+ ms/g, "");
+  return text.replaceAll(/(simulated|evaluated) in [\d.,]+ m?s/g, "");
 }

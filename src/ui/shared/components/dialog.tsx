@@ -5,13 +5,13 @@ import "./dialog.css";
 
 interface Props {
   readonly title: string;
-  readonly className: string;
+  readonly className?: string;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
 
 /** A modal dialog that traps focus and restores it on close. Mount it only while it is open. */
-export function Dialog({ title, className, onClose, children }: Props): ReactNode {
+export function Dialog({ title, className = "", onClose, children }: Props): ReactNode {
   const [opener] = useState(() => document.activeElement);
   const restoreFocus = (event: Event): void => {
     event.preventDefault();

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { Assumptions } from "../common/assumptions.tsx";
 import { openMap } from "../consistency-map/open-map.ts";
 import { Seed } from "../editor/seed-field.tsx";
 
@@ -11,7 +11,6 @@ export function RunDetails(): ReactNode {
   const fingerprint = useRun((state) => state.fingerprint);
   const isStopped = useRun((state) => state.budget !== undefined);
   if (info === undefined) return null;
-  const uniqueKey = createUniqueKeys();
   return (
     <section className="panel run-details" aria-label="This run">
       <dl className="facts">
@@ -42,15 +41,7 @@ export function RunDetails(): ReactNode {
       {info.assumptions.length > 0 && (
         <details>
           <summary>Assumptions: what is not simulated</summary>
-          <ul>
-            {info.assumptions.map((text) => (
-              <li key={text}>
-                {text
-                  .split("`")
-                  .map((part, index) => (index % 2 === 0 ? part : <code key={uniqueKey(part)}>{part}</code>))}
-              </li>
-            ))}
-          </ul>
+          <Assumptions />
         </details>
       )}
     </section>

@@ -1,13 +1,15 @@
 import { EllipsisIcon } from "lucide-react";
-import { useEffect, useEffectEvent, type ReactNode } from "react";
+import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { askedAtUs, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
+import { useIsHidden, useView } from "../../run/state/view-store.ts";
+import { Dialog } from "../../shared/components/dialog.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatTimestamp } from "../../shared/format/time.ts";
 import { goTo, visitNow } from "../../shared/navigation/url.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { Assumptions } from "../common/assumptions.tsx";
 import { markLessonCompleted, useLastLesson } from "../courses/course-storage.ts";
 import {
   coursePositionOfUrl,
@@ -151,33 +153,41 @@ function StepContent({ sections, step }: Steps): ReactNode {
 function LessonMenu(): ReactNode {
   const isClassMode = useView((state) => state.hide !== undefined);
   const isReadOnly = useIsHidden("changes");
+  const [showsAssumptions, setShowsAssumptions] = useState(false);
   return (
-    <Popover
-      trigger={<EllipsisIcon />}
-      triggerLabel="Lesson options"
-      triggerClass="small"
-      label="Lesson options"
-      className="lesson-menu"
-      align="end"
-      closesOnClick
-    >
-      {!isReadOnly && (
-        <button type="button" onClick={() => useLesson.setState({ isEditing: true })}>
-          Edit lesson
+    <>
+      <Popover
+        trigger={<EllipsisIcon />}
+        triggerLabel="Lesson options"
+        triggerClass="small"
+        label="Lesson options"
+        className="lesson-menu"
+        align="end"
+        closesOnClick
+      >
+        {!isReadOnly && (
+          <button type="button" onClick={() => useLesson.setState({ isEditing: true })}>
+            Edit lesson
+          </button>
+        )}
+        {!isClassMode && (
+          <button type="button" onClick={() => void openHandout()}>
+            Handout
+          </button>
+        )}
+        <a className="button" href="#/answers">
+          Your answers
+        </a>
+        <button type="button" onClick={() => setShowsAssumptions(true)}>
+          Assumptions
         </button>
+      </Popover>
+      {showsAssumptions && (
+        <Dialog title="Assumptions: what is not simulated" onClose={() => setShowsAssumptions(false)}>
+          <Assumptions />
+        </Dialog>
       )}
-      {!isClassMode && (
-        <button type="button" onClick={() => void openHandout()}>
-          Handout
-        </button>
-      )}
-      <a className="button" href="#/answers">
-        Your answers
-      </a>
-      <button type="button" onClick={() => setView({ isHelpOpen: true })}>
-        Assumptions
-      </button>
-    </Popover>
+    </>
   );
 }
 
