@@ -109,7 +109,7 @@ describe("a run", () => {
   it("records the annotations that a claim counts even if no trace is requested", () => {
     const file = "scenarios/consensus/dueling-proposers.yaml";
     const text = readFileSync(file, "utf8");
-    const scenario = open(text, [["cluster.options.backoff", "exponential(50ms)"]], file);
+    const scenario = open(text, [["cluster.options.backoff", "exponential(60ms)"]], file);
     const untraced = resultOf(scenario);
     const claim = untraced.claims.find(
       ({ description }) => description === "No value is chosen for any slot.",
