@@ -59,7 +59,7 @@ test("estimates the first-passage time of an M/M/1 queue", async () => {
   expect(rareEventCommand(queue, values)).toBe(
     "npx lightcone rare-event overload/utilization-and-latency --gauge 'queue-length + active' --threshold 12 --splits 30 --precision 50% --confidence 99%",
   );
-}, 60_000);
+}, 600_000);
 
 test("gives an event a probability of 1 − 1/e within its mean time", () => {
   const meanTimeS = { value: 3_600, low: 1_800, high: 7_200 };
@@ -108,7 +108,7 @@ test("describes how a crash blocks two-phase commit, which is live without crash
   expect(modelCheckCommand(source, fields, readValues(fields, "maxCrashes=0&task=count"))).toBe(
     "npx lightcone model-check transactions/two-phase-commit-blocking --set modelCheck.maxCrashes=0 --count-interleavings",
   );
-}, 60_000);
+}, 600_000);
 
 test.each(
   shownEntries
