@@ -99,6 +99,13 @@ export function toEnd(): void {
   pauseAt(limitUs());
 }
 
+/** Marks the whole run as played, so that figures show all of it. The playhead does not move. */
+export function revealRun(): void {
+  const { data, info } = runNow();
+  if (data === undefined || info === undefined) return;
+  usePlayhead.setState({ seenUs: info.untilUs, seenEvent: data.columns.length - 1 });
+}
+
 export function setSpeed(speed: number): void {
   usePlayhead.setState({ speed, pace: "fixed" });
 }

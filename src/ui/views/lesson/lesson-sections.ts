@@ -3,7 +3,7 @@ import { parseDuration } from "../../../base/index.ts";
 /** The text of one step. */
 export interface LessonSection {
   readonly headline?: string | undefined;
-  /** The time at which the step shows the run. Watch plays until then. Default: the end of the run. */
+  /** The time at which the step shows the run. Watch plays until then. */
   readonly timeUs?: number | undefined;
   /** Markdown. May be empty. */
   readonly text: string;

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from "react";
-import { askedAtUs, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { pause, play, seek } from "../../run/state/player.ts";
+import { askedAtUs, isWithheld, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
+import { pauseAt, play, revealRun } from "../../run/state/player.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { LESSON_STEPS, setView, useIsHidden, useView, type LessonStep } from "../../run/state/view-store.ts";
@@ -60,38 +60,46 @@ export function useStepPlayback({ sections, step }: Steps): void {
   const isDue = useLesson((state) => state.isStepPending && !state.isOpening && state.status !== "loading");
   const hasRun = useRun((state) => state.info !== undefined);
   const isRevealed = useLesson((state) => state.isRevealedEarly);
+  const isAfterRun = step === "explain" || step === "try";
+  const endUs = useRun(({ done, info }) => (isAfterRun && done ? (info?.untilUs ?? 0) : 0));
+  const hasUnseenPart = usePlayhead(({ seenUs }) => seenUs < endUs);
   useEffect(() => {
     if (!isDue || !hasRun) return;
     useLesson.setState({ isStepPending: false });
     playStep(step, sections);
   }, [isDue, hasRun, step, sections]);
   useEffect(() => {
-    if (!isRevealed && (step === "explain" || step === "try")) useLesson.setState({ isRevealedEarly: true });
-  }, [step, isRevealed]);
+    if (!isRevealed && isAfterRun) useLesson.setState({ isRevealedEarly: true });
+  }, [isAfterRun, isRevealed]);
+  useEffect(() => {
+    // The playhead stays at the key moment, while the key figure shows the whole run.
+    if (hasUnseenPart) revealRun();
+  }, [hasUnseenPart, endUs]);
   const stopUs = step === "watch" ? sections.watch.timeUs : undefined;
   useEffect(() => {
     if (stopUs === undefined) return undefined;
     return usePlayhead.subscribe((now, before) => {
-      if (!now.isPlaying || before.timeUs >= stopUs || now.timeUs < stopUs) return;
-      pause();
-      seek(stopUs);
+      if (now.isPlaying && before.timeUs < stopUs && now.timeUs >= stopUs) pauseAt(stopUs);
     });
   }, [stopUs]);
 }
 
-function playStep(step: LessonStep, sections: LessonSections): void {
+function playStep(step: LessonStep, { setup, watch, explain, try: tryIt }: LessonSections): void {
   const { predict } = useLesson.getState();
   const askedUs = predict === undefined ? 0 : askedAtUs(predict);
-  const { timeUs } = sections[step === "predict" ? "setup" : step];
-  const endUs = timeUs ?? runNow().info!.untilUs;
-  pause();
-  setRequestedSpeed(undefined);
-  if (step === "setup") seek(timeUs ?? Math.min(askedUs, playheadNow().timeUs));
-  else if (step === "predict") seek(askedUs);
-  else if (step !== "watch" || prefersReducedMotion() || endUs <= askedUs) seek(endUs);
-  else {
-    if (timeUs !== undefined) setRequestedSpeed((endUs - askedUs) / 1e6 / WATCH_SECONDS);
-    seek(askedUs);
-    play();
-  }
+  const watchedUs = watch.timeUs ?? runNow().info!.untilUs;
+  const keyMomentUs = explain.timeUs ?? timeUsOf(predict?.revealAt) ?? watchedUs;
+  const plays = step === "watch" && !prefersReducedMotion() && askedUs < watchedUs;
+  const timesUs: Record<LessonStep, number> = {
+    setup: setup.timeUs ?? Math.min(askedUs, playheadNow().timeUs),
+    predict: askedUs,
+    watch: plays ? askedUs : watchedUs,
+    explain: keyMomentUs,
+    try: tryIt.timeUs ?? keyMomentUs,
+  };
+  pauseAt(timesUs[step]);
+  setRequestedSpeed(
+    plays && watch.timeUs !== undefined ? (watchedUs - askedUs) / 1e6 / WATCH_SECONDS : undefined,
+  );
+  if (plays) play();
 }
