@@ -74,7 +74,7 @@ export function useStepPlayback({ sections, step }: Steps): void {
   useEffect(() => {
     // The playhead stays at the key moment, while the key figure shows the whole run.
     if (hasUnseenPart) revealRun();
-  }, [hasUnseenPart, endUs]);
+  }, [hasUnseenPart]);
   const stopUs = step === "watch" ? sections.watch.timeUs : undefined;
   useEffect(() => {
     if (stopUs === undefined) return undefined;
