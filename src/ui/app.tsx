@@ -1,4 +1,4 @@
-import { Component, Suspense, useEffect, type ReactElement, type ReactNode } from "react";
+import { Component, useEffect, type FunctionComponent, type ReactElement, type ReactNode } from "react";
 import { useVisit, type Visit } from "./shared/navigation/url.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
@@ -10,41 +10,48 @@ import { RunPage } from "./pages/run/run-page.tsx";
 import { DropFile } from "./views/file-import/open-file.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
-import { isRunRoute, parseRoute, type Route } from "./shared/navigation/route.ts";
+import { isRunRoute, parseRoute, type Route, type RunRoute } from "./shared/navigation/route.ts";
 import { dismiss } from "./shared/notice/notice-store.ts";
 import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 
-// These pages load on demand so that they do not delay opening a run.
-const LearnPage = onDemand(async () => (await import("./pages/learn/learn-page.tsx")).LearnPage);
-const ConceptPage = onDemand(async () => (await import("./pages/concept/concept-page.tsx")).ConceptPage);
-const CoursesPage = onDemand(async () => (await import("./pages/learn/courses-page.tsx")).CoursesPage);
-const ExercisesPage = onDemand(async () => (await import("./pages/learn/exercises-page.tsx")).ExercisesPage);
-const GlossaryPage = onDemand(async () => (await import("./pages/learn/glossary-page.tsx")).GlossaryPage);
-const BuildPage = onDemand(async () => (await import("./pages/build/build-page.tsx")).BuildPage);
-const AnalyzePage = onDemand(async () => (await import("./pages/analyze/analyze-page.tsx")).AnalyzePage);
-const TeachPage = onDemand(async () => (await import("./pages/teach/teach-page.tsx")).TeachPage);
-const WorkPage = onDemand(async () => (await import("./pages/work/work-page.tsx")).WorkPage);
-const DocsPage = onDemand(async () => (await import("./pages/docs/docs-page.tsx")).DocsPage);
-const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
-const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
-const ThresholdPage = onDemand(
-  async () => (await import("./pages/threshold/threshold-page.tsx")).ThresholdPage,
-);
-const FuzzPage = onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage);
-const RareEventPage = onDemand(
-  async () => (await import("./pages/form-experiments/rare-event-page.tsx")).RareEventPage,
-);
-const ModelCheckPage = onDemand(
-  async () => (await import("./pages/form-experiments/model-check-page.tsx")).ModelCheckPage,
-);
-const SweepPage = onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage);
-const AnswersPage = onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage);
-const ClassPage = onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage);
-const CoursePage = onDemand(async () => (await import("./pages/courses/course-page.tsx")).CoursePage);
-const ExamPage = onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage);
-const HistoryPage = onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage);
-const QuizPage = onDemand(async () => (await import("./pages/quiz/quiz-page.tsx")).QuizPage);
-const HandoutPage = onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage);
+type SiteRoute = Exclude<Route, RunRoute | { page: "unknown" }>;
+
+/** These pages load on demand so that they do not delay opening a run. Each receives its route as props. */
+const PAGES: { readonly [Name in SiteRoute["page"]]: FunctionComponent<SiteRoute & { page: Name }> } = {
+  learn: onDemand(async () => (await import("./pages/learn/learn-page.tsx")).LearnPage),
+  concept: onDemand(async () => (await import("./pages/concept/concept-page.tsx")).ConceptPage),
+  courses: onDemand(async () => (await import("./pages/learn/courses-page.tsx")).CoursesPage),
+  exercises: onDemand(async () => (await import("./pages/learn/exercises-page.tsx")).ExercisesPage),
+  glossary: onDemand(async () => (await import("./pages/learn/glossary-page.tsx")).GlossaryPage),
+  build: onDemand(async () => (await import("./pages/build/build-page.tsx")).BuildPage),
+  analyze: onDemand(async () => (await import("./pages/analyze/analyze-page.tsx")).AnalyzePage),
+  teach: onDemand(async () => (await import("./pages/teach/teach-page.tsx")).TeachPage),
+  work: onDemand(async () => (await import("./pages/work/work-page.tsx")).WorkPage),
+  docs: onDemand(async () => (await import("./pages/docs/docs-page.tsx")).DocsPage),
+  matrix: onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage),
+  find: onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage),
+  threshold: onDemand(async () => (await import("./pages/threshold/threshold-page.tsx")).ThresholdPage),
+  fuzz: onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage),
+  "rare-event": onDemand(
+    async () => (await import("./pages/form-experiments/rare-event-page.tsx")).RareEventPage,
+  ),
+  "model-check": onDemand(
+    async () => (await import("./pages/form-experiments/model-check-page.tsx")).ModelCheckPage,
+  ),
+  sweep: onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage),
+  answers: onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage),
+  class: onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage),
+  course: onDemand(async () => (await import("./pages/courses/course-page.tsx")).CoursePage),
+  exam: onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage),
+  history: onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage),
+  quiz: onDemand(async () => (await import("./pages/quiz/quiz-page.tsx")).QuizPage),
+  handout: onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage),
+  redirect: Redirect,
+};
+
+/** Pages that stay mounted when only their parameters change. Every other page starts afresh on each navigation. */
+const KEEPS_STATE: ReadonlySet<Route["page"]> = new Set(["courses", "glossary", "docs", "matrix", "find"]);
+
 const NotFoundPage = onDemand(
   async () => (await import("./pages/not-found/not-found-page.tsx")).NotFoundPage,
 );
@@ -59,14 +66,10 @@ export function App(): ReactNode {
   return (
     <>
       <Notices />
-      <Suspense fallback={null}>{isEmbedded ? <EmbedPage /> : <Page />}</Suspense>
+      {isEmbedded ? <EmbedPage /> : <Page />}
       {!isEmbedded && <DropFile />}
       <Announcer />
-      {isCopyDenied && (
-        <Suspense fallback={null}>
-          <ManualCopyDialog />
-        </Suspense>
-      )}
+      {isCopyDenied && <ManualCopyDialog />}
       <Hatches />
     </>
   );
@@ -83,15 +86,12 @@ function Page(): ReactNode {
   }, [hasRun]);
   const page =
     routeError?.visit === visit.count ? <NotFoundPage what={routeError.why} /> : renderRoute(route, visit);
-  // The React `key` unmounts the previous page as soon as the user navigates. Otherwise, a run could keep playing while
-  // the next page loads, and its constant updates would keep React from rendering that page.
-  //
   // All run routes use the same key, so the run page stays mounted between scenarios. If the next scenario is invalid,
   // the current run is then still open.
   return (
-    <Suspense key={page?.type === RunPage ? "workspace" : route.page}>
-      <ErrorBoundary visit={visit}>{page}</ErrorBoundary>
-    </Suspense>
+    <ErrorBoundary key={page.type === RunPage ? "workspace" : route.page} visit={visit}>
+      {page}
+    </ErrorBoundary>
   );
 }
 
@@ -131,60 +131,9 @@ function renderRoute(route: Route, visit: Visit): ReactElement {
     ) : (
       <RunPage route={route} visit={visit.count} />
     );
-  switch (route.page) {
-    case "learn":
-      return <LearnPage />;
-    case "concept":
-      return <ConceptPage key={route.name} name={route.name} />;
-    case "courses":
-      return <CoursesPage {...route} />;
-    case "exercises":
-      return <ExercisesPage />;
-    case "glossary":
-      return <GlossaryPage {...route} />;
-    case "build":
-      return <BuildPage />;
-    case "analyze":
-      return <AnalyzePage />;
-    case "teach":
-      return <TeachPage />;
-    case "work":
-      return <WorkPage />;
-    case "docs":
-      return <DocsPage {...route} />;
-    case "matrix":
-      return <MatrixPage {...route} />;
-    case "find":
-      return <FindPage {...route} />;
-    case "threshold":
-      return <ThresholdPage key={visit.count} {...route} />;
-    case "fuzz":
-      return <FuzzPage key={visit.count} {...route} />;
-    case "rare-event":
-      return <RareEventPage key={visit.count} {...route} />;
-    case "model-check":
-      return <ModelCheckPage key={visit.count} {...route} />;
-    case "sweep":
-      return <SweepPage key={visit.count} {...route} />;
-    case "answers":
-      return <AnswersPage />;
-    case "course":
-      return <CoursePage key={visit.count} {...route} />;
-    case "exam":
-      return <ExamPage />;
-    case "history":
-      return <HistoryPage key={visit.count} {...route} />;
-    case "quiz":
-      return <QuizPage key={visit.count} {...route} />;
-    case "handout":
-      return <HandoutPage key={route.of} {...route} />;
-    case "class":
-      return <ClassPage key={visit.count} {...route} />;
-    case "redirect":
-      return <Redirect hash={route.hash} />;
-    case "unknown":
-      return <NotFoundPage what={`There is no page "${route.path}"`} />;
-  }
+  if (route.page === "unknown") return <NotFoundPage what={`There is no page "${route.path}"`} />;
+  const SitePage = PAGES[route.page] as FunctionComponent<SiteRoute>;
+  return <SitePage key={KEEPS_STATE.has(route.page) ? undefined : visit.count} {...route} />;
 }
 
 /** Replaces the current history entry, so that Back does not return to the old URL. */

@@ -6,6 +6,7 @@ import { useAsync } from "../../shared/browser/use-async.ts";
 import { Grade } from "../../views/common/question.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
+import { TextInput } from "../../shared/components/controls.tsx";
 import { encodeAnswers } from "./submission-code.ts";
 import {
   questionKey,
@@ -74,20 +75,18 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
       <p className="actions">
         <label>
           Your name{" "}
-          <input
-            type="text"
+          <TextInput
             value={answers.student}
             maxLength={80}
-            onChange={(event) => setAnswers({ student: event.currentTarget.value })}
+            onChange={(value) => setAnswers({ student: value })}
           />
         </label>
         <label>
           Class{" "}
-          <input
-            type="text"
+          <TextInput
             value={answers.group}
             maxLength={40}
-            onChange={(event) => setAnswers({ group: event.currentTarget.value })}
+            onChange={(value) => setAnswers({ group: value })}
           />
         </label>
       </p>

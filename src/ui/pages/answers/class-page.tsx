@@ -1,4 +1,4 @@
-import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { pluralize, sum } from "../../../base/index.ts";
 import { replaceUrl } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -15,6 +15,7 @@ import { ExportButtons } from "./export-buttons.tsx";
 import { resolveAnswer } from "./answer-records.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { Form, Select, TextButton } from "../../shared/components/controls.tsx";
 import "./answers.css";
 
 /** Lets a teacher tally student submissions without a server. `added` is a submission passed in the URL. */
@@ -46,14 +47,13 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
         {groups.length > 1 && (
           <label>
             Class{" "}
-            <select value={group} onChange={(event) => setGroup(event.currentTarget.value)}>
+            <Select
+              value={group}
+              onChange={setGroup}
+              options={groups.map((one) => [one, one || "no class code"])}
+            >
               <option value="">all</option>
-              {groups.map((one) => (
-                <option key={one} value={one}>
-                  {one === "" ? "no class code" : one}
-                </option>
-              ))}
-            </select>
+            </Select>
           </label>
         )}
         {shown.length > 0 && (
@@ -64,9 +64,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
             ))}
             <p className="actions">
               <ExportButtons all={shown} />
-              <button type="button" className="textual" onClick={clearSubmissions}>
-                Delete all answers
-              </button>
+              <TextButton onClick={clearSubmissions}>Delete all answers</TextButton>
             </p>
           </>
         )}
@@ -77,15 +75,14 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
 
 function PasteForm({ onImport }: { readonly onImport: (taken: ImportResult) => void }): ReactNode {
   const [text, setText] = useState("");
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     void importSubmissions(text).then((imported) => {
       onImport(imported);
       if (imported.students > 0) setText("");
     });
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <label>
         <span className="read">
           Paste what your students have sent: one submission, or a whole chat that contains many.
@@ -95,7 +92,7 @@ function PasteForm({ onImport }: { readonly onImport: (taken: ImportResult) => v
       <button type="submit" className="primary" disabled={text.trim() === ""}>
         Count answers
       </button>
-    </form>
+    </Form>
   );
 }
 

@@ -8,6 +8,7 @@ import {
   type TimeSeries,
 } from "../../../session/index.ts";
 import { runHash } from "../../shared/navigation/route.ts";
+import { Button, OutlineButton } from "../../shared/components/controls.tsx";
 import { TimeSeriesChart } from "../../views/charts/kit/time-series-chart.tsx";
 import { RunFigure } from "../../views/charts/run-figure.tsx";
 import { useVariantRun, type VariantRun } from "./use-variant-run.ts";
@@ -37,9 +38,9 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
       <header>
         <fieldset className="concept-switch segments" aria-label="Run to show">
           {([0, 1] as const).map((index) => (
-            <button key={index} type="button" aria-pressed={index === shown} onClick={() => setShown(index)}>
+            <Button key={index} aria-pressed={index === shown} onClick={() => setShown(index)}>
               {variants[index].label}
-            </button>
+            </Button>
           ))}
         </fieldset>
         <a href={runHash({ name, set })}>
@@ -61,9 +62,7 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
         ) : (
           <div className="concept-status" role="alert">
             The runs could not be computed: {error}
-            <button type="button" className="outline" onClick={() => setAttempt(attempt + 1)}>
-              Try again
-            </button>
+            <OutlineButton onClick={() => setAttempt(attempt + 1)}>Try again</OutlineButton>
           </div>
         )}
       </div>

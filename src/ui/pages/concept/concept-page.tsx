@@ -2,6 +2,7 @@ import { useEffect, useLayoutEffect, useState, type ReactNode } from "react";
 import { concepts, readConcept, type Concept, type ConceptText } from "virtual:concepts";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { slugOf } from "../../shared/format/slug.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { renderMarkdownSections } from "../../views/lesson/markdown.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { NotFoundPage } from "../not-found/not-found-page.tsx";
@@ -84,9 +85,9 @@ function Contents({ sections }: Pick<ConceptText, "sections">): ReactNode {
   return (
     <nav aria-label="On this page">
       {sections.map(({ title }) => (
-        <button key={title} type="button" aria-current={title === current} onClick={() => show(title)}>
+        <Button key={title} aria-current={title === current} onClick={() => show(title)}>
           {title}
-        </button>
+        </Button>
       ))}
     </nav>
   );

@@ -7,6 +7,7 @@ import { announce } from "../../shared/components/announcer.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { isFile, replaceUrl } from "../../shared/navigation/url.ts";
+import { OutlineButton, Select, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { EMPTY_COURSE, saveCourse, useCourseDraft } from "../../views/courses/course-storage.ts";
 import {
@@ -62,11 +63,10 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
         <h2>{packed === "" ? "Create a course" : "Edit course"}</h2>
         <label>
           Title{" "}
-          <input
-            type="text"
+          <TextInput
             value={course.title}
             maxLength={100}
-            onChange={(event) => setCourse({ ...course, title: event.currentTarget.value })}
+            onChange={(value) => setCourse({ ...course, title: value })}
           />
         </label>
         <ol className="course-steps">
@@ -88,13 +88,9 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
           }}
         />
         {steps.length === 0 && START_COURSE !== undefined && (
-          <button
-            type="button"
-            className="textual"
-            onClick={() => setCourse({ ...course, steps: START_COURSE?.steps ?? [] })}
-          >
+          <TextButton onClick={() => setCourse({ ...course, steps: START_COURSE?.steps ?? [] })}>
             Start with the lessons of “{START_COURSE.title}”
-          </button>
+          </TextButton>
         )}
         {validated.ok && (
           <p className="actions">
@@ -117,9 +113,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
             >
               Handout
             </a>
-            <button
-              type="button"
-              className="textual"
+            <TextButton
               onClick={() => {
                 saveCourse(validated.value);
                 setCourse(EMPTY_COURSE);
@@ -127,7 +121,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
               }}
             >
               Save and start another
-            </button>
+            </TextButton>
           </p>
         )}
       </main>
@@ -150,23 +144,21 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
       <b>{title}</b>
       <span>
         {!isFirst && (
-          <button type="button" className="textual" aria-label={`${title}: earlier`} onClick={onUp}>
+          <TextButton aria-label={`${title}: earlier`} onClick={onUp}>
             Earlier
-          </button>
+          </TextButton>
         )}{" "}
-        <button type="button" className="textual" aria-label={`${title}: remove`} onClick={onRemove}>
+        <TextButton aria-label={`${title}: remove`} onClick={onRemove}>
           Remove
-        </button>
+        </TextButton>
       </span>
       {!isFirst && (
-        <input
-          type="text"
+        <TextInput
           aria-label={`${title}: why it comes here`}
+          spellCheck
           placeholder="Why it follows the previous lesson"
           value={step.because ?? ""}
-          onChange={({ currentTarget: { value } }) =>
-            onChange({ ...step, because: value === "" ? undefined : value })
-          }
+          onChange={(value) => onChange({ ...step, because: value === "" ? undefined : value })}
         />
       )}
     </>
@@ -180,28 +172,24 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
   const lessonHash = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
   return (
     <div className="course-add">
-      <select aria-label="Add a lesson" value="" onChange={(event) => onAdd(event.currentTarget.value)}>
+      <Select aria-label="Add a lesson" value="" onChange={onAdd}>
         <option value="">Add a lesson…</option>
         <ScenarioOptions />
-      </select>
+      </Select>
       <details>
         <summary>Add a lesson of your own</summary>
         <label>
-          Lesson link{" "}
-          <input type="text" value={link} onChange={(event) => setLink(event.currentTarget.value)} />
+          Lesson link <TextInput value={link} onChange={setLink} />
         </label>
         <label>
-          Lesson title{" "}
-          <input type="text" value={title} onChange={(event) => setTitle(event.currentTarget.value)} />
+          Lesson title <TextInput value={title} onChange={setTitle} />
         </label>
-        <button
-          type="button"
-          className="outline"
+        <OutlineButton
           disabled={lessonHash === undefined || title.trim() === ""}
           onClick={() => onAdd(lessonHash!, title.trim())}
         >
           Add it
-        </button>
+        </OutlineButton>
       </details>
     </div>
   );

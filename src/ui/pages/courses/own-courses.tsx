@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { courseHash } from "../../views/courses/course-file.ts";
 import {
   deleteCourse,
@@ -36,22 +37,15 @@ export function OwnCourses(): ReactNode {
             href={`#/courses/${course.name}`}
           >
             <div className="actions">
-              <button
-                type="button"
-                className="textual"
+              <TextButton
                 aria-label={`Edit ${course.title}`}
                 onClick={() => void courseHash(course).then(goTo)}
               >
                 Edit
-              </button>
-              <button
-                type="button"
-                className="textual"
-                aria-label={`Remove ${course.title}`}
-                onClick={() => remove(course)}
-              >
+              </TextButton>
+              <TextButton aria-label={`Remove ${course.title}`} onClick={() => remove(course)}>
                 Remove
-              </button>
+              </TextButton>
             </div>
           </SiteCard>
         ))}

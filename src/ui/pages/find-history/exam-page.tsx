@@ -6,7 +6,7 @@ import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, formatExamQuestion, HistoryExplanation, toPageWitness } from "./history-explanation.tsx";
 import { useSearch } from "./use-search.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
-import { Select } from "../../shared/components/controls.tsx";
+import { Button, Checkbox, OutlineButton, Select } from "../../shared/components/controls.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
@@ -31,22 +31,21 @@ export function ExamPage(): ReactNode {
               onChange={(n) => setCount(Number(n))}
             />
           </label>
-          <label>
-            <input type="checkbox" checked={hasKey} onChange={() => setKey(!hasKey)} /> With answer key
-          </label>
-          <button
-            type="button"
-            className="outline"
+          <Checkbox checked={hasKey} onChange={setKey}>
+            {" "}
+            With answer key
+          </Checkbox>
+          <OutlineButton
             onClick={() => {
               setReadyCount(0);
               setSheet(sheet + 1);
             }}
           >
             Another sheet
-          </button>
-          <button type="button" className="primary" disabled={readyCount < count} onClick={() => print()}>
+          </OutlineButton>
+          <Button className="primary" disabled={readyCount < count} onClick={() => print()}>
             Print
-          </button>
+          </Button>
           <output className="quiet">
             {readyCount < count && `Searching for history ${readyCount + 1} of ${count}…`}
           </output>

@@ -22,7 +22,7 @@ import {
 import { useSearch } from "./use-search.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import { SitePage } from "../../views/site/site-page.tsx";
-import { Select } from "../../shared/components/controls.tsx";
+import { Form, OutlineButton, Select } from "../../shared/components/controls.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 
@@ -69,7 +69,7 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
       }
     >
       {!isQuestion && (
-        <form className="find-form fields actions" onSubmit={(event) => event.preventDefault()}>
+        <Form className="find-form fields actions">
           <label>
             A history of
             <Select
@@ -90,10 +90,8 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
             value={broken}
             onChange={(name) => choose({ broken: name })}
           />
-          <button type="button" className="outline" onClick={() => choose({ holds: broken, broken: holds })}>
-            Swap
-          </button>
-        </form>
+          <OutlineButton onClick={() => choose({ holds: broken, broken: holds })}>Swap</OutlineButton>
+        </Form>
       )}
       {found === undefined ? (
         <ExperimentProgress experiment={search} runs={progress?.checked ?? 0} unit="candidate" />

@@ -7,7 +7,7 @@ import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.t
 import { changedValues, readValues, validateField, type Field, type Values } from "./fields.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command } from "../../views/experiments/experiment-parts.tsx";
-import { Select } from "../../shared/components/controls.tsx";
+import { Form, Select, TextInput } from "../../shared/components/controls.tsx";
 import "./form-experiment.css";
 
 /** An experiment whose inputs are a flat list of fields. */
@@ -92,10 +92,9 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
     <>
       <aside aria-label="What to run">
         <h2>{title}</h2>
-        <form
+        <Form
           className="field-form"
-          onSubmit={(event) => {
-            event.preventDefault();
+          onSubmit={() => {
             setStarted({ values, count: (started?.count ?? 0) + 1 });
             publish(values, true);
           }}
@@ -113,7 +112,7 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
               <span className="quiet">The result is for earlier values.</span>
             )}
           </p>
-        </form>
+        </Form>
         {isValid && <Command from={scenario.from} command={commandOf({ scenario, fields, values })} />}
       </aside>
       <main>
@@ -143,14 +142,11 @@ function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
     <div className={range === undefined || hint !== undefined ? "wide" : undefined}>
       <label htmlFor={id}>{label}</label>
       {choices === undefined ? (
-        <input
-          type="text"
-          spellCheck={false}
-          autoComplete="off"
+        <TextInput
           inputMode={range && "numeric"}
-          list={suggestions && `${id}-list`}
+          suggestions={suggestions}
           placeholder={placeholder}
-          onChange={(event) => onChange(event.currentTarget.value)}
+          onChange={onChange}
           {...common}
         />
       ) : (
@@ -159,13 +155,6 @@ function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
           onChange={onChange}
           {...common}
         />
-      )}
-      {suggestions !== undefined && (
-        <datalist id={`${id}-list`}>
-          {suggestions.map((text) => (
-            <option key={text}>{text}</option>
-          ))}
-        </datalist>
       )}
       {note !== undefined && (
         <p id={`${id}-note`} className={error === undefined ? "field-note" : "field-note has-error"}>

@@ -15,6 +15,7 @@ import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { formatFormErrors, withLabels, type Field } from "./fields.ts";
 import { Details, FormExperimentPage, type FormExperiment, type Inputs } from "./form-experiment.tsx";
 import { modelCheckCommand, modelCheckFields, withBounds } from "./model-check-form.ts";
@@ -158,14 +159,9 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
             // oxlint-disable-next-line react/no-array-index-key
             <tr key={index}>
               <th scope="row">
-                <button
-                  type="button"
-                  className="textual"
-                  title="Open the run at this step"
-                  onClick={() => void open(index + 1)}
-                >
+                <TextButton title="Open the run at this step" onClick={() => void open(index + 1)}>
                   Step {index + 1}
-                </button>
+                </TextButton>
               </th>
               <td>
                 <b>{node}</b> {action}
@@ -176,9 +172,7 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
         </tbody>
       </table>
       <p className="actions">
-        <button type="button" className="outline" onClick={() => void open(steps.length)}>
-          Open as a run
-        </button>
+        <OutlineButton onClick={() => void open(steps.length)}>Open as a run</OutlineButton>
         <DownloadButton text={text} fileName={file}>
           Download the counterexample
         </DownloadButton>

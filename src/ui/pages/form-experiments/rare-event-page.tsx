@@ -8,6 +8,7 @@ import {
 } from "../../../experiments/index.ts";
 import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { CurveChart } from "../../views/charts/kit/curve-chart.tsx";
 import { withLabels } from "./fields.ts";
 import { Details, FormExperimentPage, type FormExperiment, type Inputs } from "./form-experiment.tsx";
@@ -87,9 +88,7 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
       />
       {example !== undefined && path !== undefined && (
         <p className="actions">
-          <button type="button" className="outline" onClick={() => void open(example, path)}>
-            Open a run with the event
-          </button>
+          <OutlineButton onClick={() => void open(example, path)}>Open a run with the event</OutlineButton>
           <DownloadButton text={example} fileName="rare-event.yaml">
             Download that run's scenario
           </DownloadButton>

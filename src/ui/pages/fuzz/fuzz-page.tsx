@@ -14,6 +14,7 @@ import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { commandLine } from "../../views/experiments/command-line.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command, SettingList } from "../../views/experiments/experiment-parts.tsx";
@@ -84,9 +85,7 @@ function Search({ scenario: { from, engine }, target, seed, onAgain }: SearchPro
         />
         {phase === "done" && (
           <p className="actions">
-            <button type="button" className="outline" onClick={onAgain}>
-              Try another seed
-            </button>
+            <OutlineButton onClick={onAgain}>Try another seed</OutlineButton>
           </p>
         )}
         <h3>Checked in every run</h3>
@@ -147,9 +146,7 @@ function FailureList({ failures, engine }: Props): ReactNode {
           <p>{failure.why}</p>
           <pre className="mono">{formatScenarioYaml(failure.data)}</pre>
           <p className="actions">
-            <button
-              type="button"
-              className="outline"
+            <OutlineButton
               onClick={() =>
                 void failureHash(failure, engine).then((hash) =>
                   visitRun(hash, "The shrunk scenario of a failure that the fuzzer found."),
@@ -157,7 +154,7 @@ function FailureList({ failures, engine }: Props): ReactNode {
               }
             >
               Open at {formatTime(failure.atUs)}
-            </button>
+            </OutlineButton>
             <DownloadButton text={formatScenarioYaml(failure.data)} fileName="failure.yaml">
               Download the scenario
             </DownloadButton>

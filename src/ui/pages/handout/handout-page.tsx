@@ -22,6 +22,7 @@ import { isFile } from "../../shared/navigation/url.ts";
 import { parseRoute, runHash } from "../../shared/navigation/route.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { Button, Checkbox } from "../../shared/components/controls.tsx";
 import { useSheetRuns, type SheetRun, type SheetSource } from "./use-sheet-runs.ts";
 import "../../views/lesson/lesson.css";
 import "./handout.css";
@@ -56,13 +57,13 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
       <main className="handout page narrow">
         <h1 className="handout-title">Handout</h1>
         <p className="handout-tools actions">
-          <label>
-            <input type="checkbox" checked={hasAnswers} onChange={() => setAnswers(!hasAnswers)} /> With
-            answers
-          </label>
-          <button type="button" className="primary" disabled={isComputing} onClick={() => print()}>
+          <Checkbox checked={hasAnswers} onChange={setAnswers}>
+            {" "}
+            With answers
+          </Checkbox>
+          <Button className="primary" disabled={isComputing} onClick={() => print()}>
             Print
-          </button>
+          </Button>
           <output className="quiet">
             {runs.length < lessons.length && `Drawing figure ${runs.length + 1} of ${lessons.length}…`}
           </output>

@@ -3,7 +3,7 @@ import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
 import type { Value } from "../../../history/index.ts";
 import type { CheckReport, HistoryCheckOptions } from "../../../checkers/report/index.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
-import { Select } from "../../shared/components/controls.tsx";
+import { Form, Select, TextInput } from "../../shared/components/controls.tsx";
 
 interface Props {
   readonly question: HistoryCheckOptions;
@@ -43,7 +43,7 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
   };
   const isPhone = useIsPhone();
   const form = (
-    <form className="question-form" onSubmit={(event) => event.preventDefault()}>
+    <Form className="question-form">
       <label>
         Model
         <Select value={model} options={models} onChange={(name) => change({ model: name || undefined })} />
@@ -54,10 +54,9 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
       </label>
       <label>
         Initial value
-        <input
+        <TextInput
           // Shows a value that was set outside this field.
           key={JSON.stringify(initial)}
-          type="text"
           placeholder="null"
           defaultValue={initial === undefined ? "" : textOf(initial)}
           onBlur={(event) => setInitial(event.currentTarget)}
@@ -86,7 +85,7 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
           onChange={(us) => change({ timeUs: Number(us) })}
         />
       </label>
-    </form>
+    </Form>
   );
   if (!isPhone) return form;
   return (

@@ -8,6 +8,7 @@ import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { CheckOptionsForm } from "./check-options-form.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { Button, OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 // oxlint-disable-next-line import/default
 import workerUrl from "../../../../workers/history.worker.ts?worker&url";
 import type { HistoryWorkerApi } from "../../../../workers/history.worker.ts";
@@ -48,15 +49,14 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
             <p className="initial-hint actions">
               The verdict assumes that the initial value is null. With the initial value{" "}
               {JSON.stringify(suggestedInitial)}, the history is valid.
-              <button
-                type="button"
+              <Button
                 className="primary"
                 onClick={() =>
                   setRequest({ ...request, question: { ...request.question, initial: suggestedInitial } })
                 }
               >
                 Check with initial value {JSON.stringify(suggestedInitial)}
-              </button>
+              </Button>
             </p>
           )}
           {form}
@@ -64,9 +64,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
         </>
       }
     >
-      <button type="button" className="outline" onClick={() => void saveReport(report)}>
-        Save report
-      </button>
+      <OutlineButton onClick={() => void saveReport(report)}>Save report</OutlineButton>
       {hash === undefined || isFile() ? (
         <span className="quiet link-too-long">
           {isFile() ? "Links are unavailable in a local file" : "Too large for a link"}: send the report
@@ -140,9 +138,7 @@ function CheckStatus({ phase, request, cancel, retry }: Props): ReactNode {
       {phase === "canceled"
         ? "Canceled."
         : "This browser could not check the history, most likely because it ran out of memory. Use the command line: lightcone check FILE."}{" "}
-      <button type="button" className="textual" onClick={retry}>
-        Check again
-      </button>
+      <TextButton onClick={retry}>Check again</TextButton>
     </p>
   );
 }
@@ -159,10 +155,7 @@ function CheckProgress({ request, cancel }: Pick<Props, "request" | "cancel">): 
   return (
     <p className="check-status">
       <progress aria-label="Checking" /> Checking{megabytes >= 1 && ` ${Math.round(megabytes)} MB`} for{" "}
-      {seconds} s{" "}
-      <button type="button" className="textual" onClick={cancel}>
-        Cancel
-      </button>
+      {seconds} s <TextButton onClick={cancel}>Cancel</TextButton>
     </p>
   );
 }

@@ -6,6 +6,7 @@ import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory, openHistory } from "../../views/file-import/opened-history.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import "./history.css";
 
 /**
@@ -81,9 +82,7 @@ function ChooseHistory({ problem }: { readonly problem: string | undefined }): R
       {problem !== undefined && <p role="alert">{problem}</p>}
       <p className="actions">
         <OpenFile className="primary" />
-        <button type="button" className="outline" onClick={() => goTo("#/history?example")}>
-          Try an example
-        </button>
+        <OutlineButton onClick={() => goTo("#/history?example")}>Try an example</OutlineButton>
       </p>
       <label>
         Or paste it
@@ -95,14 +94,12 @@ function ChooseHistory({ problem }: { readonly problem: string | undefined }): R
           onChange={(event) => setText(event.currentTarget.value)}
         />
       </label>
-      <button
-        type="button"
-        className="outline"
+      <OutlineButton
         disabled={text.trim() === ""}
         onClick={() => openHistory({ name: "pasted history", content: new Blob([text]) })}
       >
         Check
-      </button>
+      </OutlineButton>
       <p className="second">
         Formats: Jepsen, Elle, Maelstrom, Knossos, porcupine, PolySI, Plume, AWDIT, dbcop, Cobra, and JSON
         lines as above. The format is detected from the content.

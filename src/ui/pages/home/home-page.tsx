@@ -1,13 +1,14 @@
 import { BookOpenIcon, ChartSplineIcon, NetworkIcon, PresentationIcon } from "lucide-react";
-import { Suspense, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { askedAtUs, commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
 import { play, seek } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { keepUnits } from "../../shared/format/time.ts";
 import { runHash, type RunRoute } from "../../shared/navigation/route.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { orderChoices } from "../../views/common/choice-order.ts";
 import { Grade } from "../../views/common/question.tsx";
 import { saveLessonAnswer } from "../../views/common/save-answer.ts";
@@ -23,9 +24,7 @@ import { useOpenRoute } from "../open-run/open-route.ts";
 import "../../views/site/site-page.css";
 import "./home-page.css";
 
-const EngineStopped = onDemandWithoutSuspense(
-  async () => (await import("../run/engine-stopped.tsx")).EngineStopped,
-);
+const EngineStopped = onDemand(async () => (await import("../run/engine-stopped.tsx")).EngineStopped);
 
 const ENTRANCES = [
   ["Learn", BookOpenIcon, "Concepts and courses, from CAP to circuit breakers."],
@@ -65,7 +64,7 @@ export function HomePage({ route, visit }: Props): ReactNode {
           {hasStopped ? <EngineStopped /> : <TopologyView figure />}
           <PlaybackBar compact />
           <p className="quiet">Drag to rewind. Click a node to crash it.</p>
-          <Suspense>{hasMenu && <FaultMenu />}</Suspense>
+          {hasMenu && <FaultMenu />}{" "}
         </div>
         <section className="home-question" aria-label="Question">
           {predict !== undefined && <Question predict={predict} lesson={route.name} />}
@@ -104,15 +103,14 @@ function Question({ predict, lesson }: { readonly predict: Prediction; readonly 
       <div className="home-choices" aria-live="polite">
         {answer === undefined ? (
           orderChoices(predict).map(({ index, text }) => (
-            <button
+            <Button
               key={index}
-              type="button"
               className="choice"
               disabled={!isReady}
               onClick={() => showOutcome(predict, index)}
             >
               {text}
-            </button>
+            </Button>
           ))
         ) : (
           <>

@@ -14,6 +14,7 @@ import { OBJECT_LEVELS } from "../../../checkers/index.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { withCache } from "../../run/worker-pool/worker-pool.ts";
 import { goTo } from "../../shared/navigation/url.ts";
+import { Button, Form, TextInput } from "../../shared/components/controls.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import { SitePage } from "../../views/site/site-page.tsx";
 import { generatedRunHash } from "../../run/worker-pool/run-source.ts";
@@ -88,21 +89,20 @@ function SeedForm({
   const [text, setText] = useState(seed);
   const problem = validateSeed(text);
   return (
-    <form
+    <Form
       className="matrix-seed actions"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={() => {
         if (problem === undefined) onSeed(text);
       }}
     >
       <label>
-        Seed <input type="text" value={text} onChange={(event) => setText(event.currentTarget.value)} />
+        Seed <TextInput value={text} onChange={setText} />
       </label>
       <button type="submit" className="outline small" disabled={problem !== undefined || text === seed}>
         Run all again
       </button>
       {problem !== undefined && <span role="alert">{problem}</span>}
-    </form>
+    </Form>
   );
 }
 
@@ -157,8 +157,7 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
   if (cell === undefined) return <span className="matrix-waiting">…</span>;
   const labels = formatCellLabels(cell);
   return (
-    <button
-      type="button"
+    <Button
       className="matrix-cell"
       data-strength={Math.round(labels.strength * 5)}
       title={labels.sentence}
@@ -169,7 +168,7 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
       <span>{labels.availability}</span>
       <span>{labels.p99}</span>
       <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{labels.lost}</span>
-    </button>
+    </Button>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { nearestName } from "../../../base/index.ts";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { setSearchOpen } from "../../views/search/search-store.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -34,9 +35,7 @@ export function NotFoundPage({ what, name, suggestion = nearestScenario(name) }:
           <a className="button primary" href="#/courses">
             See all lessons
           </a>
-          <button type="button" className="outline" onClick={() => setSearchOpen(true)}>
-            Search the site
-          </button>
+          <OutlineButton onClick={() => setSearchOpen(true)}>Search the site</OutlineButton>
           <OpenFile className="outline" />
         </p>
       </main>

@@ -1,6 +1,7 @@
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { recordAnswer, setAnswers } from "../../run/state/answers-store.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
+import { Form } from "../../shared/components/controls.tsx";
 import { Choices, Grade } from "../../views/common/question.tsx";
 import { findCourse, type Course } from "../../views/courses/courses.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -51,8 +52,7 @@ interface QuizProps {
 function Quiz({ title, questions, group }: QuizProps): ReactNode {
   const picks = usePicks();
   const [isChecked, setChecked] = useState(false);
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
+  const onSubmit = (): void => {
     if (group !== undefined) setAnswers({ group });
     for (const { question, choices, answer } of questions) {
       const choice = picks[question]! + 1;
@@ -62,7 +62,7 @@ function Quiz({ title, questions, group }: QuizProps): ReactNode {
   };
   const score = questions.filter(({ question, answer }) => picks[question] === answer - 1).length;
   return (
-    <form className="predict" onSubmit={onSubmit}>
+    <Form className="predict" onSubmit={onSubmit}>
       {questions.map((item, index) => (
         <Choices
           key={item.question}
@@ -93,6 +93,6 @@ function Quiz({ title, questions, group }: QuizProps): ReactNode {
           </>
         )}
       </p>
-    </form>
+    </Form>
   );
 }

@@ -5,6 +5,7 @@ import { ManualCopyDialog } from "../../shared/components/manual-copy-dialog.tsx
 import { useDeniedCopy } from "../../shared/browser/copy-text.ts";
 import { Hatches } from "../../shared/components/hatches.tsx";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import "./report.css";
 
 /** Renders a report for one or more histories. The first invalid history is selected initially. */
@@ -19,18 +20,17 @@ export function ReportPage({ reports }: { readonly reports: readonly CheckReport
       {reports.length > 1 && (
         <nav className="report-files" aria-label="Histories">
           {reports.map(({ file, verdict }, index) => (
-            <button
+            <Button
               // File names are not unique, because the same file may be checked twice.
               // oxlint-disable-next-line react/no-array-index-key
               key={index}
-              type="button"
               aria-current={index === selectedIndex ? "true" : undefined}
               aria-label={`${file}: ${verdict}`}
               onClick={() => setSelectedIndex(index)}
             >
               <VerdictShape verdict={verdict} />
               <span>{file.slice(common.length)}</span>
-            </button>
+            </Button>
           ))}
         </nav>
       )}

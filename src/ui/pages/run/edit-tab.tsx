@@ -10,6 +10,7 @@ import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { setEditing, useTopologyEdit } from "../../views/topology/editing/edit-store.ts";
 import { TopologyView } from "../../views/topology/topology-view.tsx";
 import { Parameters } from "../../views/inspector/parameters/parameters.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import "../../views/inspector/inspector.css";
 
 /** Edits the scenario as a diagram or as YAML. Every valid edit reruns the simulation. */
@@ -63,9 +64,5 @@ function NodeEditing({ isDefault }: { readonly isDefault: boolean }): ReactNode 
     return () => setEditing(false);
   }, [isDefault]);
   if (isEditing) return null;
-  return (
-    <button type="button" onClick={() => setEditing(true)}>
-      Edit nodes
-    </button>
-  );
+  return <Button onClick={() => setEditing(true)}>Edit nodes</Button>;
 }

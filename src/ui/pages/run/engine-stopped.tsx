@@ -3,6 +3,7 @@ import { openRun, restartEngine } from "../../run/engine/run-controller.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { Button, TextButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "./trouble.css";
 
@@ -39,16 +40,14 @@ export function EngineStopped(): ReactNode {
             Your work is kept. If the engine stops again, download the scenario or restart without your edits.
           </p>
           <p className="error-panel-actions actions">
-            <button type="button" className="primary" onClick={() => void restartEngine()}>
+            <Button className="primary" onClick={() => void restartEngine()}>
               Restart the engine
-            </button>
+            </Button>
             <DownloadButton text={info?.text ?? source.text} fileName={info?.fileName ?? "scenario.yaml"}>
               Download the scenario
             </DownloadButton>
             {info !== undefined && info.branches.length > 1 && (
-              <button type="button" className="textual" onClick={() => void openRun(source)}>
-                Restart without my edits
-              </button>
+              <TextButton onClick={() => void openRun(source)}>Restart without my edits</TextButton>
             )}
           </p>
         </>

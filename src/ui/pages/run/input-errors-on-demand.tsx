@@ -1,8 +1,8 @@
 import type { ReactNode } from "react";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 
-const ErrorList = onDemandWithoutSuspense(async () => (await import("./input-errors.tsx")).InputErrors);
+const ErrorList = onDemand(async () => (await import("./input-errors.tsx")).InputErrors);
 
 /** Loads the error list on first use, since most scenarios are valid. */
 export function InputErrors(): ReactNode {

@@ -6,6 +6,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { ErrorLine } from "./error-line.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
 import "./trouble.css";
 
 /** Lists the errors in an invalid scenario and lets the user correct its text. The previous run stays open. */
@@ -27,14 +28,12 @@ export function InputErrors(): ReactNode {
             {hasRun ? "; the run is unchanged" : ""}
           </h2>
           {hasRun && rejectedSource !== undefined && (
-            <button type="button" className="outline" onClick={openInEditor}>
-              Fix the text
-            </button>
+            <OutlineButton onClick={openInEditor}>Fix the text</OutlineButton>
           )}
           {hasRun && (
-            <button type="button" className="small" aria-label="Close" onClick={dismissErrors}>
+            <ToolButton aria-label="Close" onClick={dismissErrors}>
               <XIcon />
-            </button>
+            </ToolButton>
           )}
         </header>
         <ol>

@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { edit } from "../../run/engine/run-controller.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 
 /** Replaces the per-event views when the run does not record individual events. */
 export function NoEventsNotice(): ReactNode {
@@ -12,14 +13,12 @@ export function NoEventsNotice(): ReactNode {
         runs. The charts and the topology show the counts.
       </p>
       <p>
-        <button
-          type="button"
-          className="outline"
+        <OutlineButton
           disabled={isReadOnly}
           onClick={() => void edit({ do: "set", path: "run.record", value: "full" })}
         >
           Record every event
-        </button>
+        </OutlineButton>
       </p>
     </div>
   );

@@ -2,8 +2,9 @@ import type { ReactNode } from "react";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { isBuiltIn } from "../../views/common/exercise-state.ts";
 import { closeMap } from "../../views/consistency-map/open-map.ts";
 import { openExperiment } from "../../views/experiments/open-experiment.ts";
@@ -11,9 +12,7 @@ import { setShareOpen } from "../../views/share/share-store.ts";
 import { WorkspaceBar, type BarTab } from "../../views/workspace/workspace-bar.tsx";
 
 // Not needed until the run ends and has a verdict.
-const RunResult = onDemandWithoutSuspense(
-  async () => (await import("../../views/common/run-result.tsx")).RunResult,
-);
+const RunResult = onDemand(async () => (await import("../../views/common/run-result.tsx")).RunResult);
 
 /** Returns the tabs that apply to the open run and that a teacher has not hidden. */
 function useAvailableTabs(): readonly BarTab[] {
@@ -53,11 +52,7 @@ export function RunBar(): ReactNode {
       onSelect={selectTab}
       status={<Result isInLesson={current === "lesson"} />}
     >
-      {isReady && !isClassMode && (
-        <button type="button" className="outline" onClick={() => setShareOpen(true)}>
-          Share
-        </button>
-      )}
+      {isReady && !isClassMode && <OutlineButton onClick={() => setShareOpen(true)}>Share</OutlineButton>}
     </WorkspaceBar>
   );
 }

@@ -1,4 +1,4 @@
-import { Suspense, useEffect, type ReactNode } from "react";
+import { useEffect, type ReactNode } from "react";
 import { InputErrors } from "./input-errors-on-demand.tsx";
 import { RunBar, useWorkspaceTab } from "./run-bar.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -11,7 +11,7 @@ import { usePartitioning } from "../../views/inject/partition-store.ts";
 import { useMapHistory } from "../../views/consistency-map/open-map.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
 import { announce, clearAnnouncement } from "../../shared/components/announcer.tsx";
-import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import type { RunRoute } from "../../shared/navigation/route.ts";
 import { useOpenRoute } from "../open-run/open-route.ts";
@@ -84,7 +84,7 @@ function Content(): ReactNode {
   return (
     <>
       <InputErrors />
-      <Suspense fallback={loading}>{isMap ? <MapPage /> : <Tab />}</Suspense>
+      {isMap ? <MapPage /> : <Tab />}
     </>
   );
 }
@@ -96,22 +96,17 @@ const loading = (
 );
 const loadRunTab = (): Promise<typeof import("./run-tab.tsx")> => import("./run-tab.tsx");
 const TABS = {
-  lesson: onDemandWithoutSuspense(
-    async () => (await import("../../views/lesson/lesson-tab.tsx")).LessonTab,
-    loading,
-  ),
-  run: onDemandWithoutSuspense(async () => (await loadRunTab()).RunTab, loading),
-  edit: onDemandWithoutSuspense(async () => (await import("./edit-tab.tsx")).EditTab, loading),
-  compare: onDemandWithoutSuspense(
-    async () => (await import("../../views/compare/compare-tab.tsx")).CompareTab,
-    loading,
-  ),
+  lesson: onDemand(async () => (await import("../../views/lesson/lesson-tab.tsx")).LessonTab, loading),
+  run: onDemand(async () => (await loadRunTab()).RunTab, loading),
+  edit: onDemand(async () => (await import("./edit-tab.tsx")).EditTab, loading),
+  compare: onDemand(async () => (await import("../../views/compare/compare-tab.tsx")).CompareTab, loading),
 };
-const Narration = onDemandWithoutSuspense(async () => (await import("./narration.tsx")).Story);
-const EngineStopped = onDemandWithoutSuspense(
-  async () => (await import("./engine-stopped.tsx")).EngineStopped,
+const Narration = onDemand(async () => (await import("./narration.tsx")).Story);
+const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
+const MapPage = onDemand(
+  async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage,
+  loading,
 );
-const MapPage = onDemand(async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage);
 const Help = onDemand(async () => (await import("./help.tsx")).Help);
 const loadCommands = async (): Promise<PageCommands> => (await import("./commands/commands.ts")).runCommands;
 
@@ -143,13 +138,13 @@ function LazyDialogs(): ReactNode {
     return () => clearTimeout(timer);
   }, []);
   return (
-    <Suspense fallback={null}>
+    <>
       {hasMenu && <FaultMenu />}
       {isPartitionDialogOpen && <PartitionDialog />}
       {isHelpOpen && <Help />}
       {isChooserOpen && <CompareChooser />}
       {isShareOpen && <ShareDialog />}
-    </Suspense>
+    </>
   );
 }
 

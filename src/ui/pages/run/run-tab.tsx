@@ -10,21 +10,20 @@ import { Inspector } from "../../views/inspector/inspector.tsx";
 import { useIsPhone, useIsTall } from "../../shared/browser/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { handlePageKeys } from "../../views/playback/keys.ts";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { ToolButton } from "../../shared/components/controls.tsx";
 import { NoEventsNotice } from "./no-events-notice.tsx";
 
-const EventsTable = onDemandWithoutSuspense(
-  async () => (await import("../../views/tables/events-table.tsx")).EventsTable,
-);
-const HistoryTable = onDemandWithoutSuspense(
+const EventsTable = onDemand(async () => (await import("../../views/tables/events-table.tsx")).EventsTable);
+const HistoryTable = onDemand(
   async () => (await import("../../views/tables/history-table.tsx")).HistoryTable,
 );
-const Charts = onDemandWithoutSuspense(async () => (await import("../../views/charts/charts.tsx")).Charts);
+const Charts = onDemand(async () => (await import("../../views/charts/charts.tsx")).Charts);
 
 /** The views of a run. `showsEvents` marks those that need a run that records individual events. */
 export const VIEWS = [
@@ -122,16 +121,14 @@ function Overview(): ReactNode {
 function TopologyToggle(): ReactNode {
   const isTall = useView((state) => state.isViewTall);
   return (
-    <button
-      type="button"
-      className="small"
+    <ToolButton
       aria-pressed={isTall}
       aria-label="Hide the topology"
       title={isTall ? "Show the topology" : "Hide the topology"}
       onClick={() => setView({ isViewTall: !isTall })}
     >
       {isTall ? <ChevronDownIcon /> : <ChevronUpIcon />}
-    </button>
+    </ToolButton>
   );
 }
 

@@ -9,6 +9,7 @@ import {
   type ResultRecord,
 } from "../../../experiments/index.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import type { SweepResults } from "./use-sweep.ts";
 import { resultFileName } from "../../views/experiments/experiment-parts.tsx";
@@ -51,9 +52,9 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   return (
     <p className="actions">
       {formats.map(([label, download]) => (
-        <button key={label} type="button" className="textual" onClick={download}>
+        <TextButton key={label} onClick={download}>
           {label}
-        </button>
+        </TextButton>
       ))}
     </p>
   );

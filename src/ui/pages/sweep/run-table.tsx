@@ -10,6 +10,7 @@ import { formatCoverage } from "../../../metrics/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { TextButton } from "../../shared/components/controls.tsx";
 import type { CheckResult, RunPosition } from "../../../scenario/index.ts";
 import {
   formatCombination,
@@ -79,9 +80,9 @@ export function RunTable(props: Props): ReactNode {
               : `${(isBoolean ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
         </span>
         {all.length > INITIAL_ROWS && (
-          <button type="button" className="textual" onClick={() => setExpanded(!isExpanded)}>
+          <TextButton onClick={() => setExpanded(!isExpanded)}>
             {isExpanded ? "Fewer" : `All ${formatInteger(all.length)}`}
-          </button>
+          </TextButton>
         )}
       </p>
       <div className="experiment-table">
@@ -140,12 +141,12 @@ export function RunTable(props: Props): ReactNode {
                   </td>
                 ))}
                 <td>
-                  <button type="button" className="textual" onClick={() => open(row)}>
+                  <TextButton onClick={() => open(row)}>
                     {openingTimes.has(row.index)
                       ? `Open at ${formatSeconds(openingTimes.get(row.index)!.atUs)} s`
                       : "Open"}
                     <span className="visually-hidden">, the run with seed {row.seed}</span>
-                  </button>
+                  </TextButton>
                 </td>
               </tr>
             ))}

@@ -12,6 +12,7 @@ import { useSweep } from "./use-sweep.ts";
 import { initialParamValues, toFactorTexts } from "./form/values-form.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import type { Settings } from "../../shared/navigation/route.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { Downloads } from "./downloads.tsx";
 import { RunLength } from "./form/run-length.tsx";
 import { SAMPLE_METHOD_LABELS } from "./sample/choose-sample.tsx";
@@ -245,9 +246,9 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
         isResumable
       />
       <p className="actions">
-        <button type="button" className="outline" onClick={onChange}>
+        <OutlineButton onClick={onChange}>
           {sweep.phase === "running" ? "Cancel and change" : "Change and run again"}
-        </button>
+        </OutlineButton>
       </p>
       {runs !== undefined && <h3>Download, with provenance</h3>}
       <Downloads

@@ -2,6 +2,7 @@ import { scaleLinear } from "d3";
 import { useState, type ReactNode } from "react";
 import { CONFIDENCE, proportionInterval } from "../../../experiments/index.ts";
 import { CurveChart } from "../../views/charts/kit/curve-chart.tsx";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { formatRequestRate, formatTestedLoad } from "./threshold-labels.ts";
 import { columnsNear, runColumns } from "./chart-data.ts";
 import type { ThresholdSearchState, ThresholdRun } from "./search-threshold.ts";
@@ -76,9 +77,9 @@ export function RunsChart({ searchState, onOpen }: Props): ReactNode {
       <p className="actions second">
         {description}
         {examples.map(({ run, text }) => (
-          <button key={text} type="button" className="textual" onClick={() => onOpen(run)}>
+          <TextButton key={text} onClick={() => onOpen(run)}>
             Open a run that {text}
-          </button>
+          </TextButton>
         ))}
       </p>
     </>

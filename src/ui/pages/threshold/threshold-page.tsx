@@ -11,6 +11,7 @@ import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
+import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
 import { useSafeLoad } from "../../views/experiments/experiment-memory.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command, resultFileName, SettingList, Warnings } from "../../views/experiments/experiment-parts.tsx";
@@ -144,9 +145,7 @@ function Results(props: SearchProps & DetailsProps & { readonly isRunning: boole
       <RunsChart searchState={searchState} onOpen={open} />
       <RunList runs={runs} onOpen={open} />
       <p className="actions">
-        <button type="button" className="outline" onClick={() => void compare()}>
-          Compare mitigations
-        </button>
+        <OutlineButton onClick={() => void compare()}>Compare mitigations</OutlineButton>
       </p>
     </>
   );
@@ -182,9 +181,9 @@ function RunList({ runs, onOpen }: Props): ReactNode {
                     {column.runs
                       .filter(({ didHold }) => didHold === hasRecovered)
                       .map((run) => (
-                        <button key={run.seed} type="button" className="small" onClick={() => onOpen(run)}>
+                        <ToolButton key={run.seed} onClick={() => onOpen(run)}>
                           {run.seed}
-                        </button>
+                        </ToolButton>
                       ))}
                   </td>
                 ))}

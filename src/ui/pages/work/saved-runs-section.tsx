@@ -1,4 +1,4 @@
-import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { announce } from "../../shared/components/announcer.tsx";
 import {
   deleteStoredRun,
@@ -12,6 +12,7 @@ import { saveText } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
+import { Form, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./saved-runs-section.css";
 
@@ -99,17 +100,15 @@ function SavedRunRow({ run, isDeleted, remove, restore, rename }: Props): ReactN
   const { id, name, title } = run;
   const shown = name ?? title;
   const action = (verb: string, onClick: () => void): ReactNode => (
-    <button type="button" className="textual" onClick={onClick} aria-label={`${verb} ${shown}`}>
+    <TextButton onClick={onClick} aria-label={`${verb} ${shown}`}>
       {verb}
-    </button>
+    </TextButton>
   );
   if (isDeleted)
     return (
       <li className="quiet">
         <span>Deleted “{shown}”</span>
-        <button type="button" className="textual" onClick={() => void restore(run)}>
-          Undo
-        </button>
+        <TextButton onClick={() => void restore(run)}>Undo</TextButton>
       </li>
     );
   return (
@@ -147,14 +146,9 @@ function NameForm({
   readonly onName: (name: string | undefined) => void;
 }): ReactNode {
   const [typed, setTyped] = useState(name);
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
-    onName(typed.trim());
-  };
   return (
-    <form className="saved-runs-name" onSubmit={onSubmit}>
-      <input
-        type="text"
+    <Form className="saved-runs-name" onSubmit={() => onName(typed.trim())}>
+      <TextInput
         value={typed}
         maxLength={200}
         aria-label={`Name for ${name}`}
@@ -162,16 +156,14 @@ function NameForm({
         // oxlint-disable-next-line jsx-a11y/no-autofocus
         autoFocus
         onFocus={(event) => event.currentTarget.select()}
-        onChange={(event) => setTyped(event.currentTarget.value)}
+        onChange={setTyped}
         onKeyDown={(event) => event.key === "Escape" && onName(undefined)}
       />
       <button type="submit" className="outline" disabled={typed.trim() === ""}>
         Save
       </button>
-      <button type="button" className="textual" onClick={() => onName(undefined)}>
-        Cancel
-      </button>
-    </form>
+      <TextButton onClick={() => onName(undefined)}>Cancel</TextButton>
+    </Form>
   );
 }
 

@@ -1,9 +1,20 @@
-import type { ComponentProps, ReactNode } from "react";
+import { useId, type ComponentProps, type ReactNode } from "react";
 
-/** A compact button in a toolbar or a row. */
-export function ToolButton(props: ComponentProps<"button">): ReactNode {
-  return <button type="button" className="small" {...props} />;
+type ButtonProps = ComponentProps<"button">;
+
+/** Returns a button that has the class `look` in addition to its own. It does not submit a form by default. */
+function buttonWith(look: string): (props: ButtonProps) => ReactNode {
+  return function StyledButton({ className = "", ...rest }) {
+    return <button type="button" className={`${look} ${className}`.trim() || undefined} {...rest} />;
+  };
 }
+
+export const Button = buttonWith("");
+export const OutlineButton = buttonWith("outline");
+/** A compact button in a toolbar or a row. */
+export const ToolButton = buttonWith("small");
+/** A button that looks like inline text. */
+export const TextButton = buttonWith("textual");
 
 /** Zooms a time axis. A factor greater than 1 zooms in. */
 export function ZoomButtons({ onZoom }: { readonly onZoom: (factor: number) => void }): ReactNode {
@@ -50,5 +61,52 @@ export function Checkbox({ className, onChange, children, ...rest }: CheckboxPro
       <input type="checkbox" {...rest} onChange={(event) => onChange(event.currentTarget.checked)} />
       {children}
     </label>
+  );
+}
+
+interface TextInputProps extends Omit<ComponentProps<"input">, "onChange"> {
+  /** Values that the browser offers while the user types. */
+  readonly suggestions?: readonly string[] | undefined;
+  readonly onChange?: (text: string) => void;
+}
+
+/** A one-line field. Most hold names or values, so spell checking is off unless `spellCheck` is set. */
+export function TextInput({ suggestions, onChange, ...rest }: TextInputProps): ReactNode {
+  const listId = useId();
+  return (
+    <>
+      <input
+        type="text"
+        autoComplete="off"
+        spellCheck={false}
+        list={suggestions && listId}
+        onChange={(event) => onChange?.(event.currentTarget.value)}
+        {...rest}
+      />
+      {suggestions && (
+        <datalist id={listId}>
+          {suggestions.map((one) => (
+            <option key={one}>{one}</option>
+          ))}
+        </datalist>
+      )}
+    </>
+  );
+}
+
+interface FormProps extends Omit<ComponentProps<"form">, "onSubmit"> {
+  readonly onSubmit?: (form: HTMLFormElement) => void;
+}
+
+/** A form that the page handles itself, so submitting it does not navigate. */
+export function Form({ onSubmit, ...rest }: FormProps): ReactNode {
+  return (
+    <form
+      {...rest}
+      onSubmit={(event) => {
+        event.preventDefault();
+        onSubmit?.(event.currentTarget);
+      }}
+    />
   );
 }

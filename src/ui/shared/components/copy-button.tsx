@@ -1,6 +1,7 @@
 import { CheckIcon, CopyIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { copyText } from "../browser/copy-text.ts";
+import { Button, ToolButton } from "./controls.tsx";
 
 interface Props {
   readonly text: string;
@@ -25,18 +26,13 @@ export function CopyButton({ text, itemName, children, className = "textual" }: 
   };
   if (children !== undefined)
     return (
-      <button type="button" className={className} onClick={() => void copy()} title={text}>
+      <Button className={className} onClick={() => void copy()} title={text}>
         {isCopied ? "Copied" : children}
-      </button>
+      </Button>
     );
   return (
-    <button
-      type="button"
-      className="small"
-      onClick={() => void copy()}
-      aria-label={isCopied ? `Copied ${itemName}` : `Copy ${itemName}`}
-    >
+    <ToolButton onClick={() => void copy()} aria-label={isCopied ? `Copied ${itemName}` : `Copy ${itemName}`}>
       {isCopied ? <CheckIcon /> : <CopyIcon />}
-    </button>
+    </ToolButton>
   );
 }

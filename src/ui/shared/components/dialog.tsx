@@ -1,6 +1,7 @@
 import { XIcon } from "lucide-react";
 import { Dialog as Radix } from "radix-ui";
 import { useState, type ReactNode } from "react";
+import { Button } from "./controls.tsx";
 import "./dialog.css";
 
 interface Props {
@@ -29,9 +30,9 @@ export function Dialog({ title, className = "", onClose, children }: Props): Rea
           <header>
             <Radix.Title>{title}</Radix.Title>
             <Radix.Close asChild>
-              <button type="button" className="icon" aria-label="Close">
+              <Button className="icon" aria-label="Close">
                 <XIcon />
-              </button>
+              </Button>
             </Radix.Close>
           </header>
           {children}

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { saveText } from "../browser/save-file.ts";
+import { Button } from "./controls.tsx";
 
 interface Props {
   readonly text: string;
@@ -12,8 +13,8 @@ interface Props {
 export function DownloadButton({ text, fileName, children, className = "textual" }: Props): ReactNode {
   const save = (): void => saveText(fileName, text);
   return (
-    <button type="button" className={className} title={fileName} onClick={save}>
+    <Button className={className} title={fileName} onClick={save}>
       {children}
-    </button>
+    </Button>
   );
 }

@@ -1,43 +1,28 @@
-import {
-  lazy,
-  useEffect,
-  useState,
-  type ComponentType,
-  type LazyExoticComponent,
-  type ReactNode,
-} from "react";
+import { useEffect, useState, type FunctionComponent, type ReactNode } from "react";
 
 /**
- * Returns a component that loads on first render. If loading fails, it shows an inline error so that the rest of the UI
- * keeps working.
+ * Returns a component that loads on first render and shows `placeholder` until then. If loading fails, it shows an
+ * inline error so that the rest of the UI keeps working.
+ *
+ * This does not use Suspense, because the constant updates during playback make React defer suspended content
+ * indefinitely.
  */
 export function onDemand<P extends object>(
-  load: () => Promise<ComponentType<P>>,
-): LazyExoticComponent<ComponentType<P>> {
-  return lazy(async () => ({ default: await load().catch((): ComponentType<P> => NotLoaded) }));
-}
-
-/**
- * Like `onDemand`, but without Suspense. Use it for primary content, because the constant updates during playback make
- * React defer suspended content indefinitely. The component shows `placeholder` while loading and renders as soon as it
- * has loaded.
- */
-export function onDemandWithoutSuspense<P extends object>(
-  load: () => Promise<ComponentType<P>>,
+  load: () => Promise<FunctionComponent<P>>,
   placeholder: ReactNode = null,
-): ComponentType<P> {
-  let Loaded: ComponentType<P> | undefined;
-  return function Soon(props) {
-    const [, setLoaded] = useState(Loaded !== undefined);
+): FunctionComponent<P> {
+  let cached: FunctionComponent<P> | undefined;
+  return function OnDemand(props) {
+    const [Loaded, setLoaded] = useState(() => cached);
     useEffect(() => {
       if (Loaded !== undefined) return;
       void load()
-        .catch((): ComponentType<P> => NotLoaded)
+        .catch((): FunctionComponent<P> => NotLoaded)
         .then((loaded) => {
-          Loaded = loaded;
-          setLoaded(true);
+          cached = loaded;
+          setLoaded(() => loaded);
         });
-    }, []);
+    }, [Loaded]);
     return Loaded === undefined ? placeholder : <Loaded {...props} />;
   };
 }

@@ -1,9 +1,10 @@
 import { useEffect, useRef, useState, type ReactNode } from "react";
-import { onDemandWithoutSuspense } from "./on-demand.tsx";
+import { Button } from "./controls.tsx";
+import { onDemand } from "./on-demand.tsx";
 import type { PanelProps } from "./popover-panel.tsx";
 
 const loadPanel = (): Promise<typeof import("./popover-panel.tsx")> => import("./popover-panel.tsx");
-const Panel = onDemandWithoutSuspense(async () => (await loadPanel()).PopoverPanel);
+const Panel = onDemand(async () => (await loadPanel()).PopoverPanel);
 
 interface Props extends PanelProps {
   /** The content of the button. */
@@ -20,9 +21,8 @@ export function Popover({ trigger, triggerLabel, triggerClass, ...panel }: Props
   useEffect(() => void loadPanel().catch(() => {}), []);
   return (
     <>
-      <button
+      <Button
         ref={button}
-        type="button"
         className={triggerClass}
         aria-label={triggerLabel}
         aria-haspopup="dialog"
@@ -30,7 +30,7 @@ export function Popover({ trigger, triggerLabel, triggerClass, ...panel }: Props
         onClick={() => setOpen(!isOpen)}
       >
         {trigger}
-      </button>
+      </Button>
       {isOpen && <Panel {...panel} button={button} onClose={() => setOpen(false)} />}
     </>
   );

@@ -1,5 +1,6 @@
 import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
+import { TextButton, ToolButton } from "../components/controls.tsx";
 import { dismiss, useNotices, type Notice } from "./notice-store.ts";
 import "./notices.css";
 
@@ -20,20 +21,18 @@ function Line({ notice: { subject, text, action } }: { readonly notice: Notice }
     <span className="notice">
       <span>{text}</span>
       {action !== undefined && (
-        <button
-          type="button"
-          className="textual"
+        <TextButton
           onClick={() => {
             dismiss(subject);
             action.run();
           }}
         >
           {action.label}
-        </button>
+        </TextButton>
       )}
-      <button type="button" className="small" aria-label="Close the notice" onClick={() => dismiss(subject)}>
+      <ToolButton aria-label="Close the notice" onClick={() => dismiss(subject)}>
         <XIcon />
-      </button>
+      </ToolButton>
     </span>
   );
 }

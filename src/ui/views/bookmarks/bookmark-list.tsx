@@ -1,6 +1,7 @@
 import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
+import { Button, TextButton, TextInput, ToolButton } from "../../shared/components/controls.tsx";
 import { bookmarkAndAnnounce, goToBookmark } from "./bookmark-actions.ts";
 import { deleteBookmark, renameBookmark, useBookmarks } from "../../run/state/bookmarks-store.ts";
 import "./marks.css";
@@ -12,31 +13,23 @@ export function BookmarkList(): ReactNode {
     <section className="panel marks" aria-label="Bookmarks">
       <h2 className="panel-label">
         <span>Bookmarks</span>
-        <button type="button" className="textual" onClick={bookmarkAndAnnounce}>
-          Bookmark this time
-        </button>
+        <TextButton onClick={bookmarkAndAnnounce}>Bookmark this time</TextButton>
       </h2>
       <ul>
         {marks.map((mark) => (
           <li key={mark.event}>
-            <button type="button" className="mark-time" onClick={() => goToBookmark(mark)}>
+            <Button className="mark-time" onClick={() => goToBookmark(mark)}>
               {formatSeconds(mark.timeUs)}
               <span className="visually-hidden"> s: go to {mark.name}</span>
-            </button>
-            <input
-              type="text"
+            </Button>
+            <TextInput
               aria-label={`Name of the bookmark at ${formatSeconds(mark.timeUs)} s`}
               value={mark.name}
-              onChange={(event) => renameBookmark(mark.event, event.currentTarget.value)}
+              onChange={(value) => renameBookmark(mark.event, value)}
             />
-            <button
-              type="button"
-              className="small"
-              aria-label={`Delete ${mark.name}`}
-              onClick={() => deleteBookmark(mark.event)}
-            >
+            <ToolButton aria-label={`Delete ${mark.name}`} onClick={() => deleteBookmark(mark.event)}>
               <XIcon />
-            </button>
+            </ToolButton>
           </li>
         ))}
       </ul>

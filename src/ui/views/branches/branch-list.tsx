@@ -1,4 +1,4 @@
-import { useState, type FormEvent, type ReactNode, type RefObject } from "react";
+import { useState, type ReactNode, type RefObject } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
 import { compareWith, removeBranch, renameBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
@@ -7,6 +7,7 @@ import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setBranchList, switchBranch } from "./branch-list-store.ts";
 import type { TreeBranch } from "./branch-tree.ts";
 import { PopoverPanel } from "../../shared/components/popover-panel.tsx";
+import { Button, Form, TextInput, ToolButton } from "../../shared/components/controls.tsx";
 
 /** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
 export function BranchList({ button }: { readonly button: RefObject<HTMLButtonElement | null> }): ReactNode {
@@ -54,31 +55,28 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
       {isNaming ? (
         <NameField branch={branch} onDone={() => setNaming(false)} />
       ) : (
-        <button
+        <Button
           ref={isShown ? focusSoon : undefined}
-          type="button"
           className="branch-show"
           aria-current={isShown}
           onClick={show}
         >
           {name}
-        </button>
+        </Button>
       )}
       <BranchDetails branch={branch} isShown={isShown} />
       <span className="branch-actions">
         {!isShown && <CompareButton branch={branch} />}
-        <button type="button" className="small" aria-label={`Rename ${name}`} onClick={() => setNaming(true)}>
+        <ToolButton aria-label={`Rename ${name}`} onClick={() => setNaming(true)}>
           Rename
-        </button>
+        </ToolButton>
         {branch.parent !== undefined && (
-          <button
-            type="button"
-            className="small"
+          <ToolButton
             aria-label={`Delete ${name}`}
             onClick={() => void removeBranch(id).then(() => announce(`${name} is deleted`))}
           >
             Delete
-          </button>
+          </ToolButton>
         )}
       </span>
     </li>
@@ -110,9 +108,7 @@ function BranchDetails({ branch, isShown }: Omit<BranchProps, "depth">): ReactNo
 function CompareButton({ branch: { id, name } }: { readonly branch: BranchInfo }): ReactNode {
   const isCompared = useCompared((state) => state.info?.branch === id);
   return (
-    <button
-      type="button"
-      className="small"
+    <ToolButton
       aria-pressed={isCompared}
       aria-label={`Compare with ${name}`}
       onClick={() => {
@@ -121,7 +117,7 @@ function CompareButton({ branch: { id, name } }: { readonly branch: BranchInfo }
       }}
     >
       Compare
-    </button>
+    </ToolButton>
   );
 }
 
@@ -133,18 +129,16 @@ function NameField({
   readonly onDone: () => void;
 }): ReactNode {
   const [text, setText] = useState(branch.name);
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     const name = text.trim();
     if (name !== "" && name !== branch.name) void renameBranch(branch.id, name);
     onDone();
   };
   return (
-    <form onSubmit={submit} className="branch-naming">
-      <input
-        type="text"
+    <Form onSubmit={submit} className="branch-naming">
+      <TextInput
         value={text}
-        onChange={(event) => setText(event.currentTarget.value)}
+        onChange={setText}
         maxLength={60}
         aria-label={`Name of ${branch.name}`}
         // The user just opened this field, so it should have focus.
@@ -159,7 +153,7 @@ function NameField({
       <button type="submit" className="small">
         Save
       </button>
-    </form>
+    </Form>
   );
 }
 

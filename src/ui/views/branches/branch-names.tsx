@@ -6,10 +6,11 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import type { TimelineRows } from "../common/timeline-scale.ts";
 import { setBranchList, switchBranch, useBranchList } from "./branch-list-store.ts";
 import type { BranchRows } from "./branch-tree.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
+import { ToolButton } from "../../shared/components/controls.tsx";
 import "./branches.css";
 
-const BranchList = onDemandWithoutSuspense(async () => (await import("./branch-list.tsx")).BranchList);
+const BranchList = onDemand(async () => (await import("./branch-list.tsx")).BranchList);
 
 /**
  * Labels the timeline rows with their branch names. Clicking the displayed branch's label opens the list of all
@@ -25,27 +26,25 @@ export function BranchNames({
     <div className="branch-names">
       <BranchesButton top={line - 12} />
       {rows.map(({ branch: { id, name, description }, startUs }, index) => (
-        <button
+        <ToolButton
           key={id}
-          type="button"
-          className="small branch-name"
+          className="branch-name"
           style={{ top: branches + index * pitch - 12 }}
           title={name === description || description === "" ? name : `${name}: ${description}`}
           aria-label={`Show branch ${name}, another run from ${formatSeconds(startUs)} seconds on`}
           onClick={() => switchBranch(id, name)}
         >
           <span>{name}</span>
-        </button>
+        </ToolButton>
       ))}
       {hidden > 0 && (
-        <button
-          type="button"
-          className="small branch-name"
+        <ToolButton
+          className="branch-name"
           style={{ top: branches + rows.length * pitch - 12 }}
           onClick={() => setBranchList(true)}
         >
           {hidden} more
-        </button>
+        </ToolButton>
       )}
     </div>
   );
@@ -61,10 +60,9 @@ export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
   if (name === undefined || isHidden) return null;
   return (
     <>
-      <button
+      <ToolButton
         ref={button}
-        type="button"
-        className="small branch-name shown"
+        className="branch-name shown"
         style={{ top }}
         title={name}
         aria-haspopup="dialog"
@@ -74,7 +72,7 @@ export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
       >
         <span>{name}</span>
         <ChevronDownIcon />
-      </button>
+      </ToolButton>
       {isOpen && <BranchList button={button} />}
     </>
   );

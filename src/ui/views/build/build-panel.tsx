@@ -7,6 +7,7 @@ import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { ICONS } from "../topology/graph/group-mark.tsx";
 import { BaseLoad, Trial } from "./trial.tsx";
 import { setPreview } from "../topology/editing/edit-store.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { componentsOf, hasEditableCalls, type Data, type Kind } from "./systems.ts";
 import "./build.css";
 
@@ -36,8 +37,7 @@ export function BuildPanel(): ReactNode {
         <ul className="pieces">
           {COMPONENT_TYPES.map(([kind, title, description]) => (
             <li key={kind}>
-              <button
-                type="button"
+              <Button
                 title={`${title}: ${description}`}
                 onClick={() => {
                   setPreviewed(undefined);
@@ -52,7 +52,7 @@ export function BuildPanel(): ReactNode {
                   <path d={ICONS[kind]} />
                 </svg>
                 {title}
-              </button>
+              </Button>
             </li>
           ))}
         </ul>

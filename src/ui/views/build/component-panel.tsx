@@ -4,6 +4,7 @@ import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
+import { Select, ToolButton } from "../../shared/components/controls.tsx";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
 import { SettingsTree } from "./settings-tree.tsx";
@@ -31,16 +32,13 @@ export function ComponentPanel(): ReactNode {
   const caller = callerOf(component, all);
   return (
     <>
-      <select
+      <Select
         className="build-selected"
         aria-label="Component"
         value={component.name}
-        onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
-      >
-        {all.map(({ name }) => (
-          <option key={name}>{name}</option>
-        ))}
-      </select>
+        onChange={(name) => select({ kind: "group", name })}
+        options={all.map(({ name }) => name)}
+      />
       <Wiring key={component.name} component={component} all={all}>
         <ParameterSettings component={component.name} />
       </Wiring>
@@ -96,31 +94,24 @@ function Wiring({ component, all, children }: Props): ReactNode {
   return (
     <section className="build-component" aria-label={`${name} in the scenario`}>
       <ValueField label="name" value={name} commit={(next) => void rename(next)}>
-        <button
-          type="button"
-          className="small"
-          aria-label={`Remove ${name}`}
-          title="Remove"
-          onClick={() => void remove()}
-        >
+        <ToolButton aria-label={`Remove ${name}`} title="Remove" onClick={() => void remove()}>
           <Trash2Icon />
-        </button>
+        </ToolButton>
       </ValueField>
       {children}
       {hasEditableCalls(kind) && endpoints.length === 0 && others.length > 0 && (
         <fieldset className="build-calls actions">
           <legend>{name} calls</legend>
           {others.map(({ name: to }) => (
-            <button
+            <ToolButton
               key={to}
-              type="button"
-              className="small outline"
+              className="outline"
               aria-pressed={calls.includes(to)}
               disabled={calls.includes(to) && kind !== "service" && calls.length === 1}
               onClick={() => wire(to)}
             >
               {to}
-            </button>
+            </ToolButton>
           ))}
         </fieldset>
       )}

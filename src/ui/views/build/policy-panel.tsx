@@ -15,6 +15,7 @@ import {
 import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { formatTime, pluralize } from "../../../base/index.ts";
+import { Select } from "../../shared/components/controls.tsx";
 
 /** Edits a caller's call policy as a library preset with optional overrides. */
 export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNode {
@@ -38,9 +39,10 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
       </legend>
       <label className="build-preset">
         Policy preset
-        <select
+        <Select
           value={preset}
-          onChange={({ currentTarget: { value } }) =>
+          options={presetNames}
+          onChange={(value) =>
             change(
               (before) => withPreset(before, value),
               value === "" ? `${name} uses a custom policy` : `${name} uses the ${value} preset`,
@@ -49,12 +51,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         >
           <option value="">custom</option>
           {preset !== "" && !presetNames.includes(preset) && <option value={preset}>{preset}</option>}
-          {presetNames.map((one) => (
-            <option key={one} value={one}>
-              {one}
-            </option>
-          ))}
-        </select>
+        </Select>
       </label>
       <AttemptsBar policy={policy} />
       {POLICY_FIELDS.map((field) => (

@@ -3,6 +3,7 @@ import { useState, type ReactNode } from "react";
 import { hashValue, isRecord } from "../../../base/index.ts";
 import { declaredAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { useScenarioSchema } from "../editor/scenario-schema.ts";
+import { Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import {
   sectionOf,
@@ -80,11 +81,7 @@ export function SettingsTree({
         />
       </details>
       <EditError at="settings" />
-      {!isApplied && (
-        <button type="button" className="textual" onClick={() => apply(settings)}>
-          Discard this change
-        </button>
-      )}
+      {!isApplied && <TextButton onClick={() => apply(settings)}>Discard this change</TextButton>}
     </>
   );
 }
@@ -138,18 +135,13 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
   const tools = (
     <>
       {onMoveUp !== undefined && (
-        <button type="button" className="small" aria-label={`Move ${label} up`} onClick={onMoveUp}>
+        <ToolButton aria-label={`Move ${label} up`} onClick={onMoveUp}>
           <ArrowUpIcon />
-        </button>
+        </ToolButton>
       )}
-      <button
-        type="button"
-        className="small"
-        aria-label={`Delete ${label}`}
-        onClick={() => onChange(undefined)}
-      >
+      <ToolButton aria-label={`Delete ${label}`} onClick={() => onChange(undefined)}>
         <XIcon />
-      </button>
+      </ToolButton>
     </>
   );
   const description = declaredAt(root, path, data)[0]?.description;
@@ -223,13 +215,9 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
           />
         )
       ) : list !== undefined ? (
-        <button
-          type="button"
-          className="textual"
-          onClick={() => append(blankOf(schemasAt(root, [...path, 0], data)))}
-        >
+        <TextButton onClick={() => append(blankOf(schemasAt(root, [...path, 0], data)))}>
           Add an item
-        </button>
+        </TextButton>
       ) : (
         key !== "endpoints" &&
         forms.some(({ additionalProperties }) => typeof additionalProperties === "object") && (
@@ -256,16 +244,8 @@ interface AddProps {
 function AddSelect({ label, keys, onAdd }: AddProps): ReactNode {
   if (keys.length === 0) return null;
   return (
-    <select
-      className="settings-add"
-      aria-label={label}
-      value=""
-      onChange={(event) => onAdd(event.currentTarget.value)}
-    >
+    <Select className="settings-add" aria-label={label} value="" options={keys} onChange={onAdd}>
       <option value="">{label.replace(/ to .*/, "")}</option>
-      {keys.map((key) => (
-        <option key={key}>{key}</option>
-      ))}
-    </select>
+    </Select>
   );
 }

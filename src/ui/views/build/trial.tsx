@@ -3,6 +3,7 @@ import { formatRecovery, type Recovery } from "../../../metrics/index.ts";
 import { dataOf } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { compareWith, edit } from "../../run/engine/run-controller.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { useSafeLoad } from "../experiments/experiment-memory.ts";
@@ -67,23 +68,22 @@ export function Trial(): ReactNode {
     <section className="trial actions" aria-label="Trial">
       <h2 className="label">Test recovery</h2>
       {target !== undefined && (
-        <button type="button" className="small outline" onClick={() => begin(target.name)}>
+        <ToolButton className="outline" onClick={() => begin(target.name)}>
           Pause {target.name} for 3 s
-        </button>
+        </ToolButton>
       )}
       {trial !== undefined && (
         <>
-          <button
-            type="button"
-            className="textual xs"
+          <TextButton
+            className="xs"
             onClick={() => void applyBuilderEdit("trial", withoutTrial, "Trial ended")}
           >
             End the trial
-          </button>
+          </TextButton>
           <RecoveryThresholdButton />
-          <button type="button" className="textual xs" onClick={compareMitigations}>
+          <TextButton className="xs" onClick={compareMitigations}>
             Compare mitigations
-          </button>
+          </TextButton>
           <Result text={text} faultDescription={describeTrial(data)} />
         </>
       )}

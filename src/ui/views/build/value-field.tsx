@@ -1,4 +1,5 @@
 import { useId, useState, type ReactNode } from "react";
+import { TextInput } from "../../shared/components/controls.tsx";
 
 interface Props {
   readonly label: string;
@@ -43,15 +44,12 @@ export function ValueField({
       <label htmlFor={id} title={description}>
         {label}
       </label>
-      <input
+      <TextInput
         id={id}
-        type="text"
-        autoComplete="off"
-        spellCheck={false}
         value={typed.text}
         placeholder={defaultValue}
-        list={choices && `${id}-choices`}
-        onChange={(event) => setTyped({ value, text: event.currentTarget.value })}
+        suggestions={choices}
+        onChange={(text) => setTyped({ value, text })}
         onBlur={send}
         onKeyDown={(event) => {
           if (event.key === "Enter") send();
@@ -59,13 +57,6 @@ export function ValueField({
         }}
       />
       {children}
-      {choices !== undefined && (
-        <datalist id={`${id}-choices`}>
-          {choices.map((choice) => (
-            <option key={choice}>{choice}</option>
-          ))}
-        </datalist>
-      )}
     </div>
   );
 }

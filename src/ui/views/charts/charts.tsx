@@ -20,7 +20,7 @@ import { formatValue } from "./kit/labels.ts";
 import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
 import { useTraceCharts, type Chart } from "./trace-charts.ts";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
-import { Select } from "../../shared/components/controls.tsx";
+import { Button, Select, ToolButton } from "../../shared/components/controls.tsx";
 import "./charts.css";
 
 const DEFAULT_CHARTS = 3;
@@ -75,18 +75,13 @@ function RunCharts({ run }: { readonly run: RunSoFar }): ReactNode {
           />
         )}
         {isExpanded && (
-          <button type="button" className="small" aria-pressed={isTable} onClick={() => setTable(!isTable)}>
+          <ToolButton aria-pressed={isTable} onClick={() => setTable(!isTable)}>
             As a table
-          </button>
+          </ToolButton>
         )}
-        <button
-          type="button"
-          className="small"
-          aria-expanded={isExpanded}
-          onClick={() => setExpanded(!isExpanded)}
-        >
+        <ToolButton aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
           {isExpanded ? "Fewer charts" : "More charts"}
-        </button>
+        </ToolButton>
       </div>
       <div className="charts-grid">
         {charts.map((chart) =>
@@ -165,9 +160,9 @@ function ChartTable({ title, unit, timesUs, series, onPick }: Chart): ReactNode 
           {shown.map((timeUs, point) => (
             <tr key={timeUs}>
               <td className="number">
-                <button type="button" className="row-button" onClick={() => pick(point)}>
+                <Button className="row-button" onClick={() => pick(point)}>
                   {timeUs / 1e6}
-                </button>
+                </Button>
               </td>
               {series.map(({ label, values }) => (
                 <td key={label} className="number">

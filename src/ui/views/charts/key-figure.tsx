@@ -10,14 +10,14 @@ import {
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { selectOn, useSide } from "../../run/state/sides.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { peakOf } from "./kit/lines.tsx";
 import { RunFigure } from "./run-figure.tsx";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
 import { pauseAt } from "../../run/state/player.ts";
 import "./charts.css";
 
-const SweepFigure = onDemandWithoutSuspense(async () => (await import("./sweep-figure.tsx")).SweepFigure);
+const SweepFigure = onDemand(async () => (await import("./sweep-figure.tsx")).SweepFigure);
 
 /** A history is redrawn at most this many times during playback. */
 const HISTORY_STEPS = 2_000;

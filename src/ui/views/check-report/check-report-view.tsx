@@ -17,6 +17,7 @@ import { HistoryFacts } from "./history-facts.tsx";
 import { OperationDetails } from "./operation-details.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
 import { useIsNarrow } from "../../shared/browser/use-media.ts";
+import { Button, Select, TextButton } from "../../shared/components/controls.tsx";
 import { levelsOf, weakerThan } from "../../../checkers/index.ts";
 import { OperationChart } from "./operation-chart.tsx";
 import "./check-report.css";
@@ -140,11 +141,11 @@ function LevelList({ levels, chosen, onChoose }: LevelListProps): ReactNode {
     return (
       <label className="level-choice field">
         Consistency level
-        <select value={chosen} onChange={(event) => onChoose(event.currentTarget.value)}>
+        <Select value={chosen} onChange={onChoose}>
           {all.map(([name, { verdict }]) => (
             <option key={name} value={name}>{`${SIGNS[verdict]} ${name}: ${verdict}`}</option>
           ))}
-        </select>
+        </Select>
       </label>
     );
   return (
@@ -153,15 +154,14 @@ function LevelList({ levels, chosen, onChoose }: LevelListProps): ReactNode {
       <ul>
         {all.map(([name, { verdict }]) => (
           <li key={name}>
-            <button
-              type="button"
+            <Button
               aria-current={name === chosen ? "true" : undefined}
               aria-label={`${name}: ${verdict}`}
               onClick={() => onChoose(name)}
             >
               <VerdictShape verdict={verdict} />
               <span>{name}</span>
-            </button>
+            </Button>
           </li>
         ))}
       </ul>
@@ -184,11 +184,8 @@ function StrongerLevel({ report: { family, levels }, name, onLevel }: StrongerLe
   if (stronger === undefined) return null;
   return (
     <p className="read stronger-level">
-      The next stronger level,{" "}
-      <button type="button" className="textual" onClick={() => onLevel(stronger)}>
-        {stronger}
-      </button>
-      , is violated: {levels[stronger]!.why}
+      The next stronger level, <TextButton onClick={() => onLevel(stronger)}>{stronger}</TextButton>, is
+      violated: {levels[stronger]!.why}
     </p>
   );
 }
@@ -224,9 +221,7 @@ function OperationList({ witness, read, selected, onSelect }: OperationListProps
   return (
     <div className="operation-list">
       {hidden > 0 && (
-        <button type="button" className="textual" onClick={() => setExpanded(true)}>
-          Show {hidden} earlier operations
-        </button>
+        <TextButton onClick={() => setExpanded(true)}>Show {hidden} earlier operations</TextButton>
       )}
       <table aria-label="Operations of the witness">
         <thead>
@@ -241,14 +236,10 @@ function OperationList({ witness, read, selected, onSelect }: OperationListProps
           {operations.slice(hidden).map((operation) => (
             <tr key={operation.index} className={operation.index === selected ? "selected" : ""}>
               <td>
-                <button
-                  type="button"
-                  aria-pressed={operation.index === selected}
-                  onClick={() => onSelect(operation.index)}
-                >
+                <Button aria-pressed={operation.index === selected} onClick={() => onSelect(operation.index)}>
                   <span className="strong">{witnessTransactionName(witness, operation.index)}</span>{" "}
                   {operation.text}
-                </button>
+                </Button>
               </td>
               <td>{operation.caller}</td>
               <td>{formatOperationLines(operation).replace(/^lines? /, "")}</td>

@@ -19,6 +19,7 @@ import {
   witnessTransactionName,
 } from "./drawn-operations.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 
 interface Props {
   readonly operation: ReportedOperation | WitnessOperation;
@@ -80,9 +81,9 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
             <Fragment key={uniqueKey(other)}>
               <dt>{title}</dt>
               <dd>
-                <button type="button" className="textual" onClick={() => onSelect(index)}>
+                <TextButton onClick={() => onSelect(index)}>
                   {witnessTransactionName(witness, index) ?? otherText}
-                </button>{" "}
+                </TextButton>{" "}
                 <span className="quiet">{formatRelation(kind)}</span>
               </dd>
             </Fragment>
@@ -135,11 +136,8 @@ function ExpectedResults({ title, results, onSelect }: ExpectedResultsProps): Re
                       "the initial value"
                     ) : (
                       <>
-                        after{" "}
-                        <button type="button" className="textual" onClick={() => onSelect(after.index)}>
-                          {after.text}
-                        </button>{" "}
-                        by {after.caller}, line {after.completeLine ?? after.invokeLine}
+                        after <TextButton onClick={() => onSelect(after.index)}>{after.text}</TextButton> by{" "}
+                        {after.caller}, line {after.completeLine ?? after.invokeLine}
                       </>
                     )}
                   </li>

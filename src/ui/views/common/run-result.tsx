@@ -3,6 +3,7 @@ import { pairHeadline } from "../../../session/index.ts";
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import "./run-result.css";
@@ -54,9 +55,9 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
     </>
   );
   return isLink ? (
-    <button type="button" className="run-result" title={tooltip} onClick={goToVerdicts}>
+    <Button className="run-result" title={tooltip} onClick={goToVerdicts}>
       {content}
-    </button>
+    </Button>
   ) : (
     <span className="run-result" title={tooltip}>
       {content}

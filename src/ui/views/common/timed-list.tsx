@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { Button } from "../../shared/components/controls.tsx";
 
 interface TimedItem {
   readonly time: string;
@@ -17,10 +18,10 @@ export function TimedList({ label, items }: { label: string; items: readonly Tim
         // Items can be equal, and have no state.
         // oxlint-disable-next-line react/no-array-index-key
         <li key={index} className={kind}>
-          <button type="button" aria-current={isCurrent} onClick={onClick}>
+          <Button aria-current={isCurrent} onClick={onClick}>
             <span>{time}</span>
             <span>{text}</span>
-          </button>
+          </Button>
         </li>
       ))}
     </ol>

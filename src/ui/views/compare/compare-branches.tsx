@@ -2,6 +2,7 @@ import { useState, type ReactNode } from "react";
 import { overlayRuns } from "../../../session/index.ts";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
 import { CompareHead, Overlay } from "./compare-parts.tsx";
 import { CompareTopology } from "./compare-topology.tsx";
@@ -28,11 +29,7 @@ export function CompareBranches({ onBack }: { readonly onBack: (branch: number) 
       <CompareHead
         headline={headlineOf(runs)}
         actions={
-          ranked && (
-            <button type="button" className="outline" onClick={() => onBack(ranked.branch)}>
-              Back to mitigations
-            </button>
-          )
+          ranked && <OutlineButton onClick={() => onBack(ranked.branch)}>Back to mitigations</OutlineButton>
         }
       />
       {overlay !== undefined && <Overlay {...overlay} />}

@@ -1,4 +1,4 @@
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { Change, RunInfo } from "../../../session/index.ts";
 import { compareWith, edit, renameBranch, showBranch } from "../../run/engine/run-controller.ts";
 import { ScenarioOptions } from "../scenario-list/scenario-options.tsx";
@@ -9,7 +9,7 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 import { defaultComparisonScenario } from "./default-comparison.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { Select } from "../../shared/components/controls.tsx";
+import { Form, Select, TextInput } from "../../shared/components/controls.tsx";
 import "./compare.css";
 
 /**
@@ -44,8 +44,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const open = useRun((state) => scenarioName(state.source?.file ?? ""));
   const [scenario, setScenario] = useState(() => defaultComparisonScenario(open));
   const [problem, setProblem] = useState("");
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     const changes: Readonly<Record<Kind, () => Promise<Change | undefined>>> = {
       branch: async () => undefined,
       scenario: async () => ({ do: "text", text: (await scenarioFile(scenario))?.text ?? "" }),
@@ -70,7 +69,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
     </div>
   );
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       {others.length > 0 &&
         option(
           "branch",
@@ -89,16 +88,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
           <ScenarioOptions without={open} />
         </Select>,
       )}
-      {option(
-        "seed",
-        "another seed",
-        <input
-          type="text"
-          aria-label="Seed"
-          value={seed}
-          onChange={(event) => setSeed(event.currentTarget.value)}
-        />,
-      )}
+      {option("seed", "another seed", <TextInput aria-label="Seed" value={seed} onChange={setSeed} />)}
       {info.params.length > 0 &&
         option(
           "parameter",
@@ -113,12 +103,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
                 setValue(info.params.find((other) => other.path === next)?.value ?? "");
               }}
             />
-            <input
-              type="text"
-              aria-label="Value"
-              value={value}
-              onChange={(event) => setValue(event.currentTarget.value)}
-            />
+            <TextInput aria-label="Value" value={value} onChange={setValue} />
           </>,
         )}
       {problem !== "" && (
@@ -129,7 +114,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       <button type="submit" className="primary">
         Compare
       </button>
-    </form>
+    </Form>
   );
 }
 

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { faultMarksOf, type Series } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { TimeSeriesChart } from "../charts/kit/time-series-chart.tsx";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { setCompareChooser } from "./compare-store.ts";
 
 interface HeadProps {
@@ -17,9 +18,7 @@ export function CompareHead({ headline, children, actions }: HeadProps): ReactNo
     <header className="compare-head actions">
       <h2>{headline}</h2>
       {actions}
-      <button type="button" className="outline" onClick={() => setCompareChooser(true)}>
-        Add variant
-      </button>
+      <OutlineButton onClick={() => setCompareChooser(true)}>Add variant</OutlineButton>
       {children !== undefined && <p>{children}</p>}
     </header>
   );

@@ -4,6 +4,7 @@ import { compareWith, findDivergence, showBranch } from "../../run/engine/run-co
 import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
 import { announce } from "../../shared/components/announcer.tsx";
+import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
 import { TopologyHeader } from "../topology/topology-header.tsx";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
@@ -39,9 +40,7 @@ export function CompareTopology({
     <section className="comparing" aria-label="Topologies of two runs">
       <TopologyHeader>
         {isHidden ? (
-          <button type="button" className="textual" onClick={() => setHidden(false)}>
-            Show the first divergence
-          </button>
+          <TextButton onClick={() => setHidden(false)}>Show the first divergence</TextButton>
         ) : (
           <DivergenceSummary />
         )}
@@ -88,17 +87,10 @@ function CompareActions(): ReactNode {
   };
   return (
     <span className="compare-actions">
-      <button type="button" className="small" onClick={swap}>
-        Swap
-      </button>
-      <button
-        type="button"
-        className="small"
-        aria-label="End the comparison"
-        onClick={() => compareWith(undefined)}
-      >
+      <ToolButton onClick={swap}>Swap</ToolButton>
+      <ToolButton aria-label="End the comparison" onClick={() => compareWith(undefined)}>
         <XIcon />
-      </button>
+      </ToolButton>
     </span>
   );
 }
@@ -124,9 +116,7 @@ function DivergenceSummary(): ReactNode {
   return (
     <p className="compare-parting">
       {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{divergenceText}</b>}{" "}
-      <button type="button" className="textual" onClick={goToDivergence}>
-        Go to the first divergence
-      </button>
+      <TextButton onClick={goToDivergence}>Go to the first divergence</TextButton>
       <br />
       <span>
         <b>A</b> {divergence.a}

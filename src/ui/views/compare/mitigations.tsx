@@ -20,7 +20,7 @@ import {
   subjectOf,
   useMitigations,
 } from "./mitigation-store.ts";
-import { Select, Checkbox } from "../../shared/components/controls.tsx";
+import { Checkbox, OutlineButton, Select, TextButton } from "../../shared/components/controls.tsx";
 
 /** The number of best mitigations that the charts show at first, and the most that they can tell apart. */
 const [DEFAULT_LINES, MAX_LINES] = [3, 7];
@@ -88,9 +88,7 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
         <progress aria-label="Runs computed" max={progress?.expected} value={progress?.runs} />
         {progress === undefined ? "Diagnosing the baseline" : `${progress.runs} of ${progress.expected} runs`}
         {remainingMs !== undefined && `, about ${formatTime(Math.ceil(remainingMs / 1_000) * 1e6)} left`}
-        <button type="button" className="textual" onClick={() => stopMitigations("canceled")}>
-          Cancel
-        </button>
+        <TextButton onClick={() => stopMitigations("canceled")}>Cancel</TextButton>
       </span>
     );
   return (
@@ -98,9 +96,7 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
       {phase === "failed"
         ? `The comparison failed: ${error}`
         : `Canceled after ${pluralize(ranking?.seeds ?? 0, "complete seed")}.`}
-      <button type="button" className="textual" onClick={() => startMitigations(info)}>
-        Resume
-      </button>
+      <TextButton onClick={() => startMitigations(info)}>Resume</TextButton>
     </span>
   );
 }
@@ -175,14 +171,9 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
               <Estimate label="Availability" cell={cells.availability} />
               <td>
                 {outcome !== baseline && (
-                  <button
-                    type="button"
-                    className="outline"
-                    aria-label={`Apply: ${name}`}
-                    onClick={() => void apply(outcome)}
-                  >
+                  <OutlineButton aria-label={`Apply: ${name}`} onClick={() => void apply(outcome)}>
                     Apply
-                  </button>
+                  </OutlineButton>
                 )}
               </td>
             </tr>

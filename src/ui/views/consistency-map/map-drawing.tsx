@@ -1,5 +1,6 @@
 import { useRef, type KeyboardEvent, type ReactNode } from "react";
 import { useSize } from "../../shared/browser/use-size.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import {
   layoutMap,
   minMapWidth,
@@ -90,9 +91,8 @@ function Drawing({ layout, states, chosen, onChoose }: Props & { readonly layout
       {layout.models.map(({ model: { id, title, family }, ...box }) => {
         const { status, follows } = states[id]!;
         return (
-          <button
+          <Button
             key={id}
-            type="button"
             className={`map-model ${status} ${follows === undefined ? "" : "follows"}`}
             data-model={id}
             aria-pressed={id === chosen}
@@ -107,7 +107,7 @@ function Drawing({ layout, states, chosen, onChoose }: Props & { readonly layout
               {family === "transactions" && "for transactions "}
               {MODEL_STATUS_LABELS[status]}
             </span>
-          </button>
+          </Button>
         );
       })}
       <p

@@ -6,6 +6,7 @@ import {
   lowercaseTitle,
   type MapModel,
 } from "../../../checkers/index.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import type { ModelStates } from "./model-states.ts";
 import { ModelPanel } from "./model-panel.tsx";
 import { StatusMark } from "./status-mark.tsx";
@@ -39,8 +40,7 @@ export function MapList({ states, chosen, onChoose, hasPanel }: Props): ReactNod
     const isChosen = model.id === chosen;
     return (
       <li key={model.id} className={isChosen ? "chosen" : ""}>
-        <button
-          type="button"
+        <Button
           className={`map-row ${status} ${follows === undefined ? "" : "follows"}`}
           data-model={model.id}
           aria-pressed={isChosen}
@@ -49,7 +49,7 @@ export function MapList({ states, chosen, onChoose, hasPanel }: Props): ReactNod
           <span className="map-row-title">{model.title}</span>
           <StatusMark status={status} />
           {weaker.length > 0 && <span className="map-row-weaker">above {weaker.join(", ")}</span>}
-        </button>
+        </Button>
         {isChosen && hasPanel && <ModelPanel {...{ model, states, onChoose }} isInList />}
       </li>
     );

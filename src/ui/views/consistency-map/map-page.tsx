@@ -3,6 +3,7 @@ import { pluralize } from "../../../base/index.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
@@ -68,9 +69,7 @@ export function MapPage(): ReactNode {
       <div className="map-main">
         <div className="map-head">
           <h2>Consistency models that this run satisfies</h2>
-          <button type="button" className="outline" onClick={closeMap}>
-            Back to the run
-          </button>
+          <OutlineButton onClick={closeMap}>Back to the run</OutlineButton>
         </div>
         <p className="read">
           Stronger models are above weaker ones. Violations propagate up, and guarantees propagate down.
@@ -112,9 +111,7 @@ function Withheld(): ReactNode {
   return (
     <p className="map-progress">
       Verdicts are shown once you have made your prediction.{" "}
-      <button type="button" className="textual" onClick={() => commitPrediction("skipped", "")}>
-        Show them now
-      </button>
+      <TextButton onClick={() => commitPrediction("skipped", "")}>Show them now</TextButton>
     </p>
   );
 }
@@ -154,9 +151,7 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
           Checking {lowercaseTitle(all.find(({ name }) => name === checking)?.title ?? "…")}: {checkedCount}{" "}
           of {all.length} models checked, {pluralize(operations, "operation")}
           {partialNote}
-          <button type="button" className="textual" onClick={cancelConsistencyCheck}>
-            Cancel
-          </button>
+          <TextButton onClick={cancelConsistencyCheck}>Cancel</TextButton>
         </p>
       );
     case "done":
@@ -168,9 +163,7 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
           {phase === "failed"
             ? "The check stopped early."
             : `Canceled: ${checkedCount} of ${all.length} models checked.`}
-          <button type="button" className="textual" onClick={() => void checkRunConsistency(true)}>
-            Check again
-          </button>
+          <TextButton onClick={() => void checkRunConsistency(true)}>Check again</TextButton>
         </p>
       );
   }

@@ -1,6 +1,7 @@
 import { useMemo, type ReactNode } from "react";
 import { formatPercent, formatTime, pluralize } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { findMapModel, lowercaseTitle, weakerOf, type MapModel } from "../../../checkers/index.ts";
 import { witnessedBy, type ModelStates } from "./model-states.ts";
@@ -45,9 +46,7 @@ export function ModelPanel({ model, states, onChoose, isInList = false }: Props)
       {follows !== undefined && (
         <p className="model-follows">
           Follows from the {isViolated ? "weaker" : "stronger"}{" "}
-          <button type="button" className="textual" onClick={() => onChoose(follows)}>
-            {titleOf(follows)}
-          </button>
+          <TextButton onClick={() => onChoose(follows)}>{titleOf(follows)}</TextButton>
           {isViolated ? ", which is violated." : ", which holds and implies this model."}
         </p>
       )}

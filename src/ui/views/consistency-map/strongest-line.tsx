@@ -6,6 +6,7 @@ import { checkRunConsistency, useKnownLevels } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import { openMap } from "./open-map.ts";
 import { formatWordList } from "../../shared/format/list.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 
 /** Longer histories are checked only when the map is opened. */
 const MAX_AUTO_CHECK_ENTRIES = 10_000;
@@ -44,9 +45,7 @@ export function StrongestLine(): ReactNode {
         : isUnchecked
           ? "The map checks the clients’ history separately, and does not count toward this verdict: "
           : formatStrongest(levels)}
-      <button type="button" className="textual" onClick={() => openMap()}>
-        see the map
-      </button>
+      <TextButton onClick={() => openMap()}>see the map</TextButton>
     </p>
   );
 }

@@ -9,6 +9,7 @@ import { openExperiment } from "../experiments/open-experiment.ts";
 import { IncidentEvents } from "../services/incident-list.tsx";
 import { incidentTimeline } from "../services/incident-timeline.ts";
 import { Facts } from "../../shared/components/facts.tsx";
+import { Button, OutlineButton } from "../../shared/components/controls.tsx";
 import "./diagnosis-panel.css";
 
 /** Names the bottleneck and the feedback loop of the run, and leads to the experiments that address them. */
@@ -65,13 +66,11 @@ function Actions(): ReactNode {
   return (
     <p className="diagnosis-actions">
       {hasThreshold && (
-        <button type="button" className="outline" onClick={() => openExperiment("threshold")}>
-          Find the recovery threshold
-        </button>
+        <OutlineButton onClick={() => openExperiment("threshold")}>Find the recovery threshold</OutlineButton>
       )}
-      <button type="button" className="primary" onClick={compare}>
+      <Button className="primary" onClick={compare}>
         Compare mitigations
-      </button>
+      </Button>
     </p>
   );
 }

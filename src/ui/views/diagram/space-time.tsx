@@ -1,4 +1,4 @@
-import { Suspense, useEffect, useId, useRef, useState, type ReactNode } from "react";
+import { useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
@@ -48,7 +48,7 @@ export function SpaceTime(): ReactNode {
 /** Shows the filter bar if the user has opened it. */
 export function DiagramFilter(): ReactNode {
   const isOpen = useFilterBar((state) => state.isOpen);
-  return <Suspense fallback={null}>{isOpen && <FilterBar />}</Suspense>;
+  return isOpen && <FilterBar />;
 }
 
 /** Interactive canvas for one run. Keyboard shortcuts apply while it has focus. */

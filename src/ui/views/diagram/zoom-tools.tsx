@@ -41,8 +41,8 @@ function FilterButton(): ReactNode {
     ({ hiddenTags, hiddenNodes, search }) => hiddenTags.length + hiddenNodes.length + (search === "" ? 0 : 1),
   );
   return (
-    <button type="button" className="small" aria-expanded={isOpen} onClick={toggleFilterBar}>
+    <ToolButton aria-expanded={isOpen} onClick={toggleFilterBar}>
       Filter{count > 0 && !isOpen && ` · ${count}`}
-    </button>
+    </ToolButton>
   );
 }

@@ -1,7 +1,7 @@
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 
 /** Shows the scenario editor, which is loaded on demand together with CodeMirror. */
-export const ScenarioView = onDemandWithoutSuspense(
+export const ScenarioView = onDemand(
   async () => (await import("./scenario-editor.tsx")).ScenarioEditor,
   <p className="quiet">Loading the editor…</p>,
 );

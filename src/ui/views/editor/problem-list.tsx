@@ -4,6 +4,7 @@ import type { InputError } from "../../../base/index.ts";
 import { useDraft } from "./draft.ts";
 import { rangeOf, toDiagnostics } from "./problems.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 
 /** Lists all validation errors, one per line. */
 export function ProblemList({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
@@ -32,13 +33,13 @@ export function Problem({ frame, error }: ProblemProps): ReactNode {
   const isNew = found !== undefined && !problem.includes(found);
   return (
     <>
-      <button type="button" className="textual" onClick={() => goTo(frame, error)}>
+      <TextButton onClick={() => goTo(frame, error)}>
         {line}:{column} {isNew ? `${problem}: found ${found}` : problem}
-      </button>
+      </TextButton>
       {nearest !== undefined && (
-        <button type="button" className="small outline" onClick={() => fix(frame, error)}>
+        <ToolButton className="outline" onClick={() => fix(frame, error)}>
           Change to {nearest}
-        </button>
+        </ToolButton>
       )}
       {accepted.length > 0 && (
         <span className="quiet editor-accepted" title={accepted.join(", ")}>

@@ -9,6 +9,7 @@ import { isSaved, keepMine, takeTheirs, useDraft, write } from "./draft.ts";
 import { loadScenarioSchema } from "./scenario-schema.ts";
 import { Problem, ProblemList } from "./problem-list.tsx";
 import { formatSeconds } from "../../shared/format/time.ts";
+import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { seek } from "../../run/state/player.ts";
 import { explanationAt } from "./hover-help.ts";
 import { entryOnLine } from "../common/yaml-location.ts";
@@ -78,9 +79,9 @@ function DraftStatus({
     <output className={`editor-standing ${count > 0 ? "wrong" : ""}`}>
       {count > 0 ? (
         <>
-          <button type="button" className="textual" aria-expanded={isListed} onClick={onList}>
+          <TextButton aria-expanded={isListed} onClick={onList}>
             {count === 1 ? "1 problem" : `${count} problems`}
-          </button>{" "}
+          </TextButton>{" "}
           (F8); {isRejected ? "it opens once the text is valid" : "showing the last valid version"}
         </>
       ) : saved ? (
@@ -103,12 +104,12 @@ function Conflict(): ReactNode {
   return (
     <div className="editor-conflict actions" role="alert">
       <p>The run’s text changed elsewhere; your edits here have not been applied.</p>
-      <button type="button" className="outline small" onClick={keepMine}>
+      <ToolButton className="outline" onClick={keepMine}>
         Keep mine
-      </button>
-      <button type="button" className="outline small" onClick={takeTheirs}>
+      </ToolButton>
+      <ToolButton className="outline" onClick={takeTheirs}>
         Take the run’s
-      </button>
+      </ToolButton>
     </div>
   );
 }
@@ -127,15 +128,9 @@ function Tools(): ReactNode {
   return (
     <p className="editor-tools">
       {opened !== undefined && opened !== text && (
-        <button type="button" className="textual" onClick={() => write(opened)}>
-          Revert all edits
-        </button>
+        <TextButton onClick={() => write(opened)}>Revert all edits</TextButton>
       )}
-      {!hasLessonText && (
-        <button type="button" className="textual" onClick={writeLesson}>
-          Write a lesson
-        </button>
-      )}
+      {!hasLessonText && <TextButton onClick={writeLesson}>Write a lesson</TextButton>}
       <DownloadButton text={text} fileName={fileName}>
         Download
       </DownloadButton>
@@ -161,9 +156,7 @@ function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
     <p className="editor-at">
       <span>{at.text}</span>
       {saved && atUs !== undefined && (
-        <button type="button" className="textual" onClick={() => seek(atUs)}>
-          Go to {formatSeconds(atUs)} s
-        </button>
+        <TextButton onClick={() => seek(atUs)}>Go to {formatSeconds(atUs)} s</TextButton>
       )}
     </p>
   );

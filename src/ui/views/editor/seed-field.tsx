@@ -1,6 +1,7 @@
-import { useState, type ReactNode, type SyntheticEvent } from "react";
+import { useState, type ReactNode } from "react";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { Popover } from "../../shared/components/popover.tsx";
+import { Form, OutlineButton, TextInput } from "../../shared/components/controls.tsx";
 import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
 import "./seed.css";
 
@@ -9,9 +10,8 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
   const [error, setError] = useState("");
   const isReadOnly = useIsHidden("changes");
   const run = async (next: string): Promise<void> => setError(await runWithSeed(next, seed));
-  const onSubmit = (event: SyntheticEvent<HTMLFormElement>): void => {
-    event.preventDefault();
-    const field = new FormData(event.currentTarget).get("seed");
+  const onSubmit = (form: HTMLFormElement): void => {
+    const field = new FormData(form).get("seed");
     void run(typeof field === "string" ? field.trim() : "");
   };
   if (isReadOnly) return <b>{seed}</b>;
@@ -24,16 +24,9 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
       triggerClass="textual"
     >
       {/* Using the seed as the React `key` remounts the form when the run's seed changes, which resets the text field. */}
-      <form key={seed} onSubmit={onSubmit}>
+      <Form key={seed} onSubmit={onSubmit}>
         <label htmlFor="seed-text">Seed: decides every random choice of the run</label>
-        <input
-          id="seed-text"
-          name="seed"
-          type="text"
-          defaultValue={seed}
-          maxLength={200}
-          autoComplete="off"
-        />
+        <TextInput id="seed-text" name="seed" defaultValue={seed} maxLength={200} />
         {error !== "" && (
           <p className="has-error" role="alert">
             {error}
@@ -43,11 +36,9 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
           <button type="submit" className="outline">
             Run with it
           </button>
-          <button type="button" className="outline" onClick={() => void run(anotherSeed(seed))}>
-            Another seed
-          </button>
+          <OutlineButton onClick={() => void run(anotherSeed(seed))}>Another seed</OutlineButton>
         </p>
-      </form>
+      </Form>
     </Popover>
   );
 }

@@ -1,4 +1,4 @@
-import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { details } from "virtual:gallery-details";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun, type RunState } from "../../run/state/run-store.ts";
@@ -6,6 +6,7 @@ import { setView, useView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
+import { Form } from "../../shared/components/controls.tsx";
 import { Choices, Grade, Violations } from "../common/question.tsx";
 import {
   exerciseHash,
@@ -65,8 +66,7 @@ function Steps({ name, question, bug }: Exercise): ReactNode {
   const [isAnswered, setAnswered] = useState(false);
   const isSolved = !useIsUnsolvedExercise();
   const isFound = useRun(isViolated);
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
+  const onSubmit = (): void => {
     setAnswered(true);
     void saveLessonAnswer(choice!, "", exerciseStorageKey(name));
     if (choice === question.answer - 1) markLessonCompleted(exerciseStorageKey(name));
@@ -85,12 +85,12 @@ function Steps({ name, question, bug }: Exercise): ReactNode {
         <Violations />
       </output>
       {isFound && (
-        <form className="predict" onSubmit={onSubmit}>
+        <Form className="predict" onSubmit={onSubmit}>
           <Choices item={question} choice={choice} onChoose={setChoice} />
           <button type="submit" className="primary">
             Answer
           </button>
-        </form>
+        </Form>
       )}
       <Hint text={bug.hint} />
     </>

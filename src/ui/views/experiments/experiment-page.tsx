@@ -9,6 +9,7 @@ import { findScenario, scenarioName } from "../../shared/catalog/scenarios.ts";
 import { withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { SiteHeader } from "../site/site-header.tsx";
 import { WorkspaceBar, type BarTab } from "../workspace/workspace-bar.tsx";
 import { experimentHash, recall, remember, type ExperimentKind } from "./experiment-memory.ts";
@@ -69,11 +70,7 @@ export function ExperimentPage({ kind, urlParams, hash, children }: Props): Reac
             <a className="button outline" href="#/analyze">
               Choose another scenario
             </a>
-            {scenario === undefined && (
-              <button type="button" className="outline" onClick={retry}>
-                Try again
-              </button>
-            )}
+            {scenario === undefined && <OutlineButton onClick={retry}>Try again</OutlineButton>}
           </p>
         </main>
       )}
@@ -110,9 +107,7 @@ function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): Re
         onSelect={(tab) => void openTab(tab)}
         status={scenario && <Verdict {...{ scenario, seed }} />}
       >
-        <button type="button" className="outline" onClick={() => void copyLink()}>
-          Share
-        </button>
+        <OutlineButton onClick={() => void copyLink()}>Share</OutlineButton>
       </WorkspaceBar>
       <nav className="experiment-kinds actions" aria-label="Experiments">
         <div className="segments">

@@ -3,6 +3,7 @@ import { formatTime, pluralize } from "../../../base/index.ts";
 import type { ExperimentState } from "../../run/worker-pool/use-experiment.ts";
 import { workerPoolSize } from "../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../shared/format/time.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import "./experiment.css";
 
 interface Props {
@@ -35,9 +36,9 @@ export function ExperimentProgress(props: Props): ReactNode {
       )}
       <p>{formatProgress(props)}</p>
       {phase !== "done" && (
-        <button type="button" className="textual" onClick={isRunning ? cancel : retry}>
+        <TextButton onClick={isRunning ? cancel : retry}>
           {isRunning ? "Cancel" : isResumable ? "Resume" : "Try again"}
-        </button>
+        </TextButton>
       )}
     </div>
   );

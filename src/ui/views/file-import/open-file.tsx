@@ -1,15 +1,16 @@
 import { FolderOpenIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
+import { Button } from "../../shared/components/controls.tsx";
 import { chooseFiles, openFiles } from "./opened-file.ts";
 import "./drop-file.css";
 
 /** Button that opens a local file of any kind. */
 export function OpenFile({ className = "" }: { readonly className?: string }): ReactNode {
   return (
-    <button type="button" className={className} onClick={chooseFiles}>
+    <Button className={className} onClick={chooseFiles}>
       <FolderOpenIcon />
       Open a file
-    </button>
+    </Button>
   );
 }
 

@@ -1,4 +1,4 @@
-import { Suspense, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import type { Term } from "./terms.ts";
@@ -15,9 +15,7 @@ interface Props {
 export function GlossaryTerm({ term, children }: Props): ReactNode {
   return (
     <Popover trigger={children} triggerClass="term" label="Definition" className="term-definition">
-      <Suspense fallback={null}>
-        <TermDefinition term={term} />
-      </Suspense>
+      <TermDefinition term={term} />
     </Popover>
   );
 }

@@ -1,5 +1,5 @@
 import { DropdownMenu, Popover } from "radix-ui";
-import { Fragment, useId, useState, type FormEvent, type ReactNode } from "react";
+import { Fragment, useId, useState, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -19,7 +19,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";
-import { Select } from "../../shared/components/controls.tsx";
+import { Button, Form, Select, TextInput } from "../../shared/components/controls.tsx";
 import "./fault-menu.css";
 
 /** Context menu for a node, link, message or fault plan marker. */
@@ -186,8 +186,7 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
   const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
   const fields = form.fields.filter(({ only }) => only === undefined || only.includes(values["what"] ?? ""));
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     setBusy(true);
     void send(form, values).then((error) => {
       setBusy(false);
@@ -198,7 +197,7 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
     });
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <h2>{form.title}</h2>
       {fields.map((field) => (
         <Field
@@ -218,11 +217,9 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
         <button type="submit" className="primary" disabled={isBusy}>
           {form.submitLabel}
         </button>
-        <button type="button" onClick={closeFaultForm}>
-          Cancel
-        </button>
+        <Button onClick={closeFaultForm}>Cancel</Button>
       </p>
-    </form>
+    </Form>
   );
 }
 
@@ -239,15 +236,12 @@ function Field({ id, field, value, onChange }: FieldProps): ReactNode {
     <div className={isCode === true ? "fault-field code" : "fault-field"}>
       <label htmlFor={id}>{label}</label>
       {choices === undefined ? (
-        <input
+        <TextInput
           id={id}
-          type="text"
           className={isCode === true ? "mono" : ""}
           value={value}
-          autoComplete="off"
-          spellCheck={false}
           aria-describedby={hint === undefined ? undefined : `${id} hint`}
-          onChange={(event) => onChange(event.currentTarget.value)}
+          onChange={onChange}
         />
       ) : (
         <Select {...{ id, value, onChange }} options={choices} />

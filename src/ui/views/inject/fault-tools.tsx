@@ -1,12 +1,15 @@
 import { Redo2Icon, Undo2Icon } from "lucide-react";
-import { Suspense, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
 import { BranchesButton } from "../branches/branch-names.tsx";
 import { redo, undo } from "../../run/engine/run-controller.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { Button, OutlineButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
-import { InjectMenu } from "./on-demand.ts";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import "./fault-tools.css";
+
+const InjectMenu = onDemand(async () => (await import("./inject-menu.tsx")).InjectMenu, <InjectButton />);
 
 /** Toolbar with undo, redo and the fault injection menu. */
 export function FaultTools(): ReactNode {
@@ -18,13 +21,7 @@ export function FaultTools(): ReactNode {
     <div className="fault-tools">
       {isPhone && info.branches.length > 1 && <BranchesButton />}
       <UndoRedo info={info} />
-      {isRequested ? (
-        <Suspense fallback={<InjectButton />}>
-          <InjectMenu info={info} />
-        </Suspense>
-      ) : (
-        <InjectButton onClick={() => setRequested(true)} />
-      )}
+      {isRequested ? <InjectMenu info={info} /> : <InjectButton onClick={() => setRequested(true)} />}
     </div>
   );
 }
@@ -37,25 +34,18 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
     ["Redo", Redo2Icon, info.canRedo, redo],
   ] as const;
   return buttons.map(([label, Icon, isEnabled, run]) => (
-    <button
-      key={label}
-      type="button"
-      className="icon"
-      title={label}
-      disabled={!isEnabled}
-      onClick={() => void run()}
-    >
+    <Button key={label} className="icon" title={label} disabled={!isEnabled} onClick={() => void run()}>
       <Icon />
       <span className="visually-hidden">{label}</span>
-    </button>
+    </Button>
   ));
 }
 
 /** Placeholder for the menu's trigger button until the menu has loaded. */
 function InjectButton({ onClick }: { readonly onClick?: () => void }): ReactNode {
   return (
-    <button type="button" className="outline" aria-haspopup="menu" aria-expanded={false} onClick={onClick}>
+    <OutlineButton aria-haspopup="menu" aria-expanded={false} onClick={onClick}>
       Inject fault
-    </button>
+    </OutlineButton>
   );
 }

@@ -2,6 +2,7 @@ import { DropdownMenu } from "radix-ui";
 import { useRef, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
@@ -40,9 +41,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
   return (
     <DropdownMenu.Root defaultOpen modal={false}>
       <DropdownMenu.Trigger asChild>
-        <button ref={trigger} type="button" className="outline">
-          Inject fault
-        </button>
+        <OutlineButton ref={trigger}>Inject fault</OutlineButton>
       </DropdownMenu.Trigger>
       <DropdownMenu.Portal container={menuContainer()}>
         <DropdownMenu.Content className="menu" align="end" collisionPadding={8} onCloseAutoFocus={onClosed}>

@@ -1,4 +1,4 @@
-import { useState, type FormEvent, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
@@ -9,7 +9,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
 import { endPartition } from "./partition-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { Checkbox } from "../../shared/components/controls.tsx";
+import { Button, Checkbox, Form, TextInput } from "../../shared/components/controls.tsx";
 import "../../shared/components/dialog.css";
 import "./partition.css";
 
@@ -59,7 +59,6 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         <Checkbox
           className="partition-group"
           ref={mark}
-
           checked={count === nodes.length}
           onChange={() => setSide(nodes, count < nodes.length)}
         >
@@ -69,8 +68,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       </div>
     );
   };
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
+  const submit = (): void => {
     const yaml = partitionYaml(sides, names, duration.trim(), groups);
     const atUs = Math.ceil(playheadNow().timeUs);
     void edit({ do: "inject", atUs, yaml }, false).then((errors) => {
@@ -81,7 +79,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
     });
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <fieldset>
         <legend>Replicas on one side; the rest are on the other</legend>
         {groups.length === 0 ? (
@@ -97,12 +95,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       </p>
       <label className="partition-lasts actions">
         for
-        <input
-          type="text"
-          value={duration}
-          placeholder="until it is healed"
-          onChange={(event) => setDuration(event.currentTarget.value)}
-        />
+        <TextInput value={duration} placeholder="until it is healed" onChange={setDuration} />
       </label>
       {problem !== "" && (
         <p className="fault-form-problem has-error" role="alert">
@@ -113,10 +106,8 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         <button type="submit" className="primary" disabled={!isPartition(sides, isReplica)}>
           Inject
         </button>
-        <button type="button" onClick={endPartition}>
-          Cancel
-        </button>
+        <Button onClick={endPartition}>Cancel</Button>
       </p>
-    </form>
+    </Form>
   );
 }

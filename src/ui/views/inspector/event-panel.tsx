@@ -29,6 +29,7 @@ import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { formatDropReason } from "../../run/data/event-labels.ts";
 import { Facts } from "../../shared/components/facts.tsx";
 import { useAsync } from "../../shared/browser/use-async.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { TimedList } from "../common/timed-list.tsx";
 import { ViolationStory } from "./violation-story.tsx";
 
@@ -130,9 +131,9 @@ function CauseChain({ detail, event }: { readonly detail: EventDetail; readonly 
       <h3>Causal chain</h3>
       <TimedList label="Causal chain" items={items} />
       {hidden > 0 && (
-        <button type="button" className="textual xs" onClick={() => setExpanded(true)}>
+        <TextButton className="xs" onClick={() => setExpanded(true)}>
           {hidden === 1 ? "1 earlier cause" : `${hidden} earlier causes`}
-        </button>
+        </TextButton>
       )}
     </>
   );
@@ -141,11 +142,7 @@ function CauseChain({ detail, event }: { readonly detail: EventDetail; readonly 
 function Jump({ event }: { readonly event: number }): ReactNode {
   const isAtPlayhead = usePlayhead((state) => state.event === event);
   if (isAtPlayhead) return null;
-  return (
-    <button type="button" className="textual" onClick={() => goToEvent(event)}>
-      Go to this time
-    </button>
-  );
+  return <TextButton onClick={() => goToEvent(event)}>Go to this time</TextButton>;
 }
 
 function Cone({ event }: { readonly event: number }): ReactNode {
@@ -185,9 +182,9 @@ function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
     <p className="entry-trail">
       {name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
       {termLabel ?? "term"} {entry.term} here.{" "}
-      <button type="button" className="textual" onClick={() => void goToEntry(entry, other, seenAt)}>
+      <TextButton onClick={() => void goToEntry(entry, other, seenAt)}>
         {other === "committed" ? "Go to commit" : "Go to append"}
-      </button>
+      </TextButton>
     </p>
   );
 }
@@ -270,24 +267,18 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
         ]}
       />
       <p className="panel-actions">
-        {cause !== NO_CAUSE && (
-          <button type="button" className="textual" onClick={() => goToEvent(cause)}>
-            Go to send
-          </button>
-        )}
-        <button type="button" className="textual" onClick={() => goToEvent(record)}>
+        {cause !== NO_CAUSE && <TextButton onClick={() => goToEvent(cause)}>Go to send</TextButton>}
+        <TextButton onClick={() => goToEvent(record)}>
           Go to {isLost ? "drop" : arrivalUs < endUs ? "processing" : "delivery"}
-        </button>
-        <button
-          type="button"
-          className="textual"
+        </TextButton>
+        <TextButton
           aria-haspopup="menu"
           onClick={({ currentTarget }) =>
             openFaultMenu({ kind: "message", from, to, tag, sentUs }, currentTarget)
           }
         >
           Drop or delay it
-        </button>
+        </TextButton>
       </p>
     </>
   );

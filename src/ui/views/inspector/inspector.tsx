@@ -3,7 +3,7 @@ import { useEffect, useRef, type ReactNode } from "react";
 import { BookmarkList } from "../bookmarks/bookmark-list.tsx";
 import { CompareVerdicts, NodeDifference } from "../compare/compare-panels.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { INSPECTOR_TABS, setView, useView, type InspectorTab } from "../../run/state/view-store.ts";
 import { handlePageKeys } from "../playback/keys.ts";
@@ -11,6 +11,7 @@ import { select, useSelection } from "../../run/state/selection-store.ts";
 import { isLeadingRole } from "../../../base/index.ts";
 import { formatPhase } from "../common/role-style.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
+import { Button, ToolButton } from "../../shared/components/controls.tsx";
 import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { EventPanel } from "./event-panel.tsx";
@@ -23,10 +24,8 @@ import { Verdicts } from "./verdicts.tsx";
 import "./inspector.css";
 
 // Only runs under load need these panels.
-const GroupPanel = onDemandWithoutSuspense(
-  async () => (await import("../services/group-panel.tsx")).GroupPanel,
-);
-const DiagnosisPanel = onDemandWithoutSuspense(
+const GroupPanel = onDemand(async () => (await import("../services/group-panel.tsx")).GroupPanel);
+const DiagnosisPanel = onDemand(
   async () => (await import("../diagnosis/diagnosis-panel.tsx")).DiagnosisPanel,
 );
 
@@ -127,17 +126,16 @@ function ClusterList(): ReactNode {
     const shown = groups.length === 0 ? name : nameInGroup(info.nodes[node]!);
     const phase = data.nodes.at(node, event);
     return (
-      <button
+      <Button
         key={name}
         title={name.length > MAX_NAME_LENGTH ? name : undefined}
-        type="button"
         className={`small ${isLeadingRole(phase.role) && phase.status === "up" ? "leads" : ""}`}
         aria-pressed={selected === node}
         aria-label={[spokenName(name, shown), formatPhase(phase)].filter(Boolean).join(", ")}
         onClick={() => select(selected === node ? { kind: "none" } : { kind: "node", node })}
       >
         {shortName(shown, MAX_NAME_LENGTH)}
-      </button>
+      </Button>
     );
   };
   return (
@@ -180,15 +178,13 @@ function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
     <>
       <div className="group-names">
         {groups.slice(0, MAX_NODES).map(({ name }) => (
-          <button
+          <ToolButton
             key={name}
-            type="button"
-            className="small"
             aria-pressed={name === chosen}
             onClick={() => select(name === chosen ? { kind: "none" } : { kind: "group", name })}
           >
             {shortName(name, MAX_NAME_LENGTH)}
-          </button>
+          </ToolButton>
         ))}
         {groups.length > MAX_NODES && <span className="quiet">and {groups.length - MAX_NODES} more</span>}
       </div>

@@ -10,6 +10,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
+import { Button, TextButton } from "../../shared/components/controls.tsx";
 import { MessageList } from "./message-list.tsx";
 
 interface Endpoints {
@@ -24,13 +25,9 @@ export function LinkPanel({ from, to }: Endpoints): ReactNode {
     <>
       <h2>
         <span>
-          <button type="button" className="textual" onClick={() => select({ kind: "node", node: from })}>
-            {names[0]}
-          </button>
+          <TextButton onClick={() => select({ kind: "node", node: from })}>{names[0]}</TextButton>
           {" – "}
-          <button type="button" className="textual" onClick={() => select({ kind: "node", node: to })}>
-            {names[1]}
-          </button>
+          <TextButton onClick={() => select({ kind: "node", node: to })}>{names[1]}</TextButton>
         </span>
         <small className="quiet">link</small>
       </h2>
@@ -121,10 +118,10 @@ function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number
     <>
       <Facts facts={facts} />
       {last >= 0 && (
-        <button type="button" className="line" onClick={() => goToEvent(last)}>
+        <Button className="line" onClick={() => goToEvent(last)}>
           <span>last: {formatEventLabel(info, data, last)}</span>
           <span className="quiet">{formatSeconds(data.columns.timeUs[last]!)}</span>
-        </button>
+        </Button>
       )}
     </>
   );

@@ -5,6 +5,7 @@ import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { Button } from "../../shared/components/controls.tsx";
 
 const MAX_MESSAGES = 8;
 
@@ -55,7 +56,7 @@ function Line({
   usePlayhead((state) => percentRemaining(message, state.timeUs));
   const remainingUs = Math.max(0, message.arrivesUs - playheadNow().timeUs);
   return (
-    <button type="button" className="line" onClick={() => selectFlight(message)}>
+    <Button className="line" onClick={() => selectFlight(message)}>
       <span>
         {tag} {endpoint} {peer}
       </span>
@@ -64,7 +65,7 @@ function Line({
           ? "will be dropped"
           : `${remainingUs > 0 ? `arrives in ${formatTime(remainingUs)}` : "arrived"}${message.blocked ? ", link cut" : ""}`}
       </span>
-    </button>
+    </Button>
   );
 }
 

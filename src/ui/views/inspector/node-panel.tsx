@@ -16,6 +16,7 @@ import { formatClock, formatInteger, formatSeconds } from "../../shared/format/t
 import { termColor } from "../../shared/components/term-color.ts";
 import { goToEntry } from "./entry-trail.ts";
 import { announce } from "../../shared/components/announcer.tsx";
+import { Button, ToolButton } from "../../shared/components/controls.tsx";
 import { goToEvent, pause, seek } from "../../run/state/player.ts";
 
 /**
@@ -95,14 +96,9 @@ function Links({ node }: { readonly node: number }): ReactNode {
       <h3>Network links</h3>
       <fieldset className="cluster-list" aria-label={`Links of ${name}`}>
         {others.map(({ name: other, id }) => (
-          <button
-            key={id}
-            type="button"
-            className="small"
-            onClick={() => select({ kind: "link", from: node, to: id })}
-          >
+          <ToolButton key={id} onClick={() => select({ kind: "link", from: node, to: id })}>
             {other}
-          </button>
+          </ToolButton>
         ))}
       </fieldset>
     </>
@@ -163,8 +159,7 @@ function NodeLog({ node, log }: { readonly node: number; readonly log: readonly 
       <ol className="log" style={{ gridTemplateColumns: `repeat(${count}, minmax(0, 1fr))` }}>
         {log.slice(-count).map((cell) => (
           <li key={cell.index} className={cell.committed ? "" : "open"}>
-            <button
-              type="button"
+            <Button
               title={`${cell.label}: when was it appended?`}
               onClick={() => void goToEntry({ node, index: cell.index, term: cell.term }, "held")}
             >
@@ -175,7 +170,7 @@ function NodeLog({ node, log }: { readonly node: number; readonly log: readonly 
               <span className="visually-hidden">: </span>
               <span>{cell.label}</span>
               <span className="visually-hidden">, {cell.committed ? "committed" : "not committed"}</span>
-            </button>
+            </Button>
           </li>
         ))}
       </ol>
@@ -231,13 +226,13 @@ interface TimerProps {
 function Timer({ node, name, dueUs }: TimerProps): ReactNode {
   const remainingUs = Math.round((dueUs - useShownTimeUs()) / 100) * 100;
   return (
-    <button type="button" className="line" onClick={() => goToTimer(node, name, dueUs)}>
+    <Button className="line" onClick={() => goToTimer(node, name, dueUs)}>
       <span>{name}</span>
       <span>
         {remainingUs < 0 ? "was due" : "fires"} at {formatSeconds(dueUs)}
         {remainingUs > 0 && `, in ${formatTime(remainingUs)}`}
       </span>
-    </button>
+    </Button>
   );
 }
 

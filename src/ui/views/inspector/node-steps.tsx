@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { stepAndAnnounce } from "../playback/play-actions.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 
 /** Buttons that step through one node's events, equivalent to Shift plus an arrow key. */
 export function NodeSteps({ node }: { readonly node: number }): ReactNode {
@@ -13,17 +14,12 @@ export function NodeSteps({ node }: { readonly node: number }): ReactNode {
   if (name === undefined) return null;
   return (
     <p className="panel-actions">
-      <button
-        type="button"
-        className="textual"
-        disabled={!hasPrevious}
-        onClick={() => stepAndAnnounce(-1, node)}
-      >
+      <TextButton disabled={!hasPrevious} onClick={() => stepAndAnnounce(-1, node)}>
         Previous event of {name}
-      </button>
-      <button type="button" className="textual" disabled={!hasNext} onClick={() => stepAndAnnounce(1, node)}>
+      </TextButton>
+      <TextButton disabled={!hasNext} onClick={() => stepAndAnnounce(1, node)}>
         Next event of {name}
-      </button>
+      </TextButton>
     </p>
   );
 }

@@ -1,17 +1,18 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { formatClientOperation, outcomeAt } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { OUTCOME_LABELS } from "../common/outcome-labels.ts";
 import { Facts } from "../../shared/components/facts.tsx";
+import { TextButton } from "../../shared/components/controls.tsx";
 
-const Journey = onDemandWithoutSuspense(async () => (await import("../services/data/journey.tsx")).Journey);
-const Steps = onDemandWithoutSuspense(async () => (await import("../services/data/request-steps.tsx")).Steps);
-const Waterfall = onDemandWithoutSuspense(async () => (await import("../services/waterfall.tsx")).Waterfall);
+const Journey = onDemand(async () => (await import("../services/data/journey.tsx")).Journey);
+const Steps = onDemand(async () => (await import("../services/data/request-steps.tsx")).Steps);
+const Waterfall = onDemand(async () => (await import("../services/waterfall.tsx")).Waterfall);
 
 /** Shows a client operation's request, result, and duration. */
 export function OperationPanel({ index }: { readonly index: number }): ReactNode {
@@ -48,13 +49,9 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
       {hasServices && <Steps key={`steps of ${index}`} operation={operation} />}
       {hasServices && key !== "" && isOpaque !== true && <Journey key={index} operation={operation} />}
       <p className="panel-actions">
-        <button type="button" className="textual" onClick={() => goToEvent(operation.invokeEvent)}>
-          Go to invocation
-        </button>
+        <TextButton onClick={() => goToEvent(operation.invokeEvent)}>Go to invocation</TextButton>
         {isDone && (
-          <button type="button" className="textual" onClick={() => goToEvent(operation.completeEvent)}>
-            Go to completion
-          </button>
+          <TextButton onClick={() => goToEvent(operation.completeEvent)}>Go to completion</TextButton>
         )}
       </p>
     </>

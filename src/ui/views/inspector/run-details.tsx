@@ -1,6 +1,7 @@
 import type { ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { Assumptions } from "../common/assumptions.tsx";
 import { openMap } from "../consistency-map/open-map.ts";
 import { Seed } from "../editor/seed-field.tsx";
@@ -33,9 +34,7 @@ export function RunDetails(): ReactNode {
           Copy command
         </CopyButton>
         {info.historyModel !== undefined && (
-          <button type="button" className="textual" onClick={() => openMap()}>
-            Consistency models
-          </button>
+          <TextButton onClick={() => openMap()}>Consistency models</TextButton>
         )}
       </p>
       {info.assumptions.length > 0 && (

@@ -9,6 +9,7 @@ import { parseRunUrlParams, runHash } from "../../shared/navigation/route.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { hasOtherChanges } from "./user-changes.ts";
 
 /**
@@ -21,14 +22,9 @@ export function VariantClaims(): ReactNode {
   const uniqueKey = createUniqueKeys();
   return claims.map(({ description, set }) => (
     <li key={uniqueKey(description)}>
-      <button
-        type="button"
-        className="outline"
-        disabled={isReadOnly}
-        onClick={() => void runWithSettings(set)}
-      >
+      <OutlineButton disabled={isReadOnly} onClick={() => void runWithSettings(set)}>
         Try
-      </button>
+      </OutlineButton>
       <span>
         {description} <span className="quiet">{describeSettings(set)}</span>
       </span>

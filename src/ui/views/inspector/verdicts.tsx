@@ -12,7 +12,7 @@ import {
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { openExperiment } from "../experiments/open-experiment.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { goToEvent } from "../../run/state/player.ts";
@@ -24,10 +24,11 @@ import { KeyEvents } from "./key-events.tsx";
 import { describeUserChanges } from "./user-changes.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { Facts } from "../../shared/components/facts.tsx";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { Claims } from "./claims.tsx";
 import { ViolationStory } from "./violation-story.tsx";
 
-const StrongestLine = onDemandWithoutSuspense(
+const StrongestLine = onDemand(
   async () => (await import("../consistency-map/strongest-line.tsx")).StrongestLine,
 );
 
@@ -86,9 +87,7 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
       ))}
       {first !== undefined && (
         <p className="first-violation">
-          <button type="button" className="outline" onClick={() => goToEvent(first.event)}>
-            Jump to the first violation
-          </button>
+          <OutlineButton onClick={() => goToEvent(first.event)}>Jump to the first violation</OutlineButton>
         </p>
       )}
       <ul className="verdicts">
@@ -135,11 +134,7 @@ function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["u
 function SearchButton(): ReactNode {
   const isRestricted = useView((state) => state.hide !== undefined);
   if (isEmbedded || isRestricted) return null;
-  return (
-    <button type="button" className="textual" onClick={() => openExperiment("fuzz")}>
-      Fuzz for failures
-    </button>
-  );
+  return <TextButton onClick={() => openExperiment("fuzz")}>Fuzz for failures</TextButton>;
 }
 
 function Check({ check }: { readonly check: CheckView }): ReactNode {
@@ -184,9 +179,7 @@ function Evidence({ check }: { readonly check: CheckView }): ReactNode {
   if (event === undefined) return <ViolationStory check={check} />;
   return (
     <span className="evidence">
-      <button type="button" className="textual" onClick={() => goToEvent(event)}>
-        Show why
-      </button>
+      <TextButton onClick={() => goToEvent(event)}>Show why</TextButton>
       {witness !== undefined && witness.length > 0 && <Witness entries={witness} />}
     </span>
   );
@@ -204,19 +197,14 @@ function Witness({ entries }: { readonly entries: readonly number[] }): ReactNod
     <>
       <span className="quiet">Witness:</span>
       {witnesses.slice(0, MAX_WITNESSES).map((operation) => (
-        <button
-          key={operation.index}
-          type="button"
-          className="textual"
-          onClick={() => showOperation(operation)}
-        >
+        <TextButton key={operation.index} onClick={() => showOperation(operation)}>
           {names?.[operation.node]?.name} {formatClientOperation(operation, operation.outcome)}
-        </button>
+        </TextButton>
       ))}
       {witnesses.length > MAX_WITNESSES && (
-        <button type="button" className="textual" onClick={() => setView({ tab: "history" })}>
+        <TextButton onClick={() => setView({ tab: "history" })}>
           {witnesses.length - MAX_WITNESSES} more, in the history
-        </button>
+        </TextButton>
       )}
     </>
   );

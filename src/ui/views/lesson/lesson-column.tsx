@@ -9,6 +9,7 @@ import { Popover } from "../../shared/components/popover.tsx";
 import { formatTimestamp } from "../../shared/format/time.ts";
 import { goTo, visitNow } from "../../shared/navigation/url.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { Button, OutlineButton } from "../../shared/components/controls.tsx";
 import { Assumptions } from "../common/assumptions.tsx";
 import { markLessonCompleted, useLastLesson } from "../courses/course-storage.ts";
 import {
@@ -83,9 +84,9 @@ export function LessonColumn(): ReactNode {
         )}
       </div>
       <div className="lesson-foot">
-        <button type="button" className="outline" disabled={previous === undefined} onClick={back}>
+        <OutlineButton disabled={previous === undefined} onClick={back}>
           Back
-        </button>
+        </OutlineButton>
         {isAsking ? (
           // The key keeps React from turning the Next button into a submit button during its own click.
           <button key="submit" type="submit" form={PREDICTION_FORM} className="primary">
@@ -96,9 +97,9 @@ export function LessonColumn(): ReactNode {
             {next === undefined ? end.text : next.isQuiz === true ? "Take the quiz" : "Next lesson"}
           </a>
         ) : (
-          <button type="button" className="primary" onClick={forward}>
+          <Button className="primary" onClick={forward}>
             Next: {STEP_TITLES[following]}
-          </button>
+          </Button>
         )}
       </div>
     </aside>
@@ -165,22 +166,12 @@ function LessonMenu(): ReactNode {
         align="end"
         closesOnClick
       >
-        {!isReadOnly && (
-          <button type="button" onClick={() => useLesson.setState({ isEditing: true })}>
-            Edit lesson
-          </button>
-        )}
-        {!isClassMode && (
-          <button type="button" onClick={() => void openHandout()}>
-            Handout
-          </button>
-        )}
+        {!isReadOnly && <Button onClick={() => useLesson.setState({ isEditing: true })}>Edit lesson</Button>}
+        {!isClassMode && <Button onClick={() => void openHandout()}>Handout</Button>}
         <a className="button" href="#/answers">
           Your answers
         </a>
-        <button type="button" onClick={() => setShowsAssumptions(true)}>
-          Assumptions
-        </button>
+        <Button onClick={() => setShowsAssumptions(true)}>Assumptions</Button>
       </Popover>
       {showsAssumptions && (
         <Dialog title="Assumptions: what is not simulated" onClose={() => setShowsAssumptions(false)}>

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { KeyFigure } from "../charts/key-figure.tsx";
 import { useExerciseName } from "../common/exercise-state.ts";
 import { PlaybackBar } from "../playback/playback-bar.tsx";
@@ -11,11 +11,9 @@ import { LessonColumn } from "./lesson-column.tsx";
 import { useQuestionLimit } from "./use-question-limit.ts";
 import "./lesson.css";
 
-const PairFigure = onDemandWithoutSuspense(async () => (await import("./pair-figure.tsx")).PairFigure);
-const WriteLesson = onDemandWithoutSuspense(async () => (await import("./write-lesson.tsx")).WriteLesson);
-const ExercisePanel = onDemandWithoutSuspense(
-  async () => (await import("../exercises/exercise-panel.tsx")).ExercisePanel,
-);
+const PairFigure = onDemand(async () => (await import("./pair-figure.tsx")).PairFigure);
+const WriteLesson = onDemand(async () => (await import("./write-lesson.tsx")).WriteLesson);
+const ExercisePanel = onDemand(async () => (await import("../exercises/exercise-panel.tsx")).ExercisePanel);
 
 /** Shows one step of the lesson next to one large picture of the run. */
 export function LessonTab(): ReactNode {

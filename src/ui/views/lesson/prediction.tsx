@@ -1,9 +1,10 @@
-import type { FormEvent, ReactNode } from "react";
+import type { ReactNode } from "react";
 import { commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { keepUnits } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { Form, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { saveLessonAnswer } from "../common/save-answer.ts";
 import { Choices, Grade } from "../common/question.tsx";
 import { goToStep } from "./steps.ts";
@@ -17,11 +18,6 @@ export function submitPrediction(): void {
   commitPrediction(choice, reason.trim());
   void saveLessonAnswer(choice, reason.trim());
   goToStep("watch");
-}
-
-function onSubmit(event: FormEvent): void {
-  event.preventDefault();
-  submitPrediction();
 }
 
 function skip(): void {
@@ -39,7 +35,7 @@ export function PredictionForm(): ReactNode {
   const asksReason = !useTheme((state) => state.isProjector);
   if (predict === undefined) return null;
   return (
-    <form id={PREDICTION_FORM} className="predict" onSubmit={onSubmit} tabIndex={-1}>
+    <Form id={PREDICTION_FORM} className="predict" onSubmit={() => submitPrediction()} tabIndex={-1}>
       <Choices
         item={predict}
         choice={choice}
@@ -49,24 +45,23 @@ export function PredictionForm(): ReactNode {
         {asksReason && (
           <label className="reason">
             <span className="label">Because</span>
-            <input
-              type="text"
+            <TextInput
+              spellCheck
               required
               pattern=".*\S.*"
-              autoComplete="off"
               value={reason}
               placeholder="One line, in your own words"
-              onChange={(event) => useLesson.setState({ reason: event.currentTarget.value })}
+              onChange={(value) => useLesson.setState({ reason: value })}
             />
           </label>
         )}
       </Choices>
       {!isCommitted && (
-        <button type="button" className="textual second" onClick={skip}>
+        <TextButton className="second" onClick={skip}>
           Skip the question
-        </button>
+        </TextButton>
       )}
-    </form>
+    </Form>
   );
 }
 

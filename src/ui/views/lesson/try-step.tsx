@@ -5,6 +5,7 @@ import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";
 import { runWithSettings } from "../inspector/variant-claims.tsx";
+import { Button, OutlineButton, Select, TextButton } from "../../shared/components/controls.tsx";
 import { Markdown } from "./markdown.tsx";
 import { reopenPair } from "./open-pair.ts";
 
@@ -61,15 +62,14 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
     const thing = thingsToTry.find(({ description }) => description.includes(quote));
     if (thing === undefined) return undefined;
     return (
-      <button
-        type="button"
+      <Button
         className="value-to-try"
         disabled={disabled}
         aria-pressed={isConfirmed(thing)}
         onClick={() => run(thing.set)}
       >
         {label}
-      </button>
+      </Button>
     );
   };
   return (
@@ -92,21 +92,19 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
         {problem !== "" && <p role="alert">{problem}</p>}
         <output>{findings.map(({ description }) => description).join(" ")}</output>
         {buttons.map((thing) => (
-          <button
+          <OutlineButton
             key={JSON.stringify(thing)}
-            type="button"
-            className="outline"
             disabled={disabled}
             aria-pressed={isConfirmed(thing)}
             onClick={() => run(thing.set)}
           >
             {thing.description}
-          </button>
+          </OutlineButton>
         ))}
         {set.length > 0 && (
-          <button type="button" className="textual second" disabled={disabled} onClick={() => run([])}>
+          <TextButton className="second" disabled={disabled} onClick={() => run([])}>
             Reset
-          </button>
+          </TextButton>
         )}
       </section>
     </>
@@ -134,18 +132,13 @@ function Knob({ param, disabled, onChange }: KnobProps): ReactNode {
     <div className="knob">
       <label htmlFor={id}>{labelOf(param)}</label>
       {slider === undefined ? (
-        <select
+        <Select
           id={id}
           disabled={disabled}
           value={value}
-          onChange={(event) => onChange(event.currentTarget.value)}
-        >
-          {choices.map((choice) => (
-            <option key={choice} value={choice}>
-              {formatValue(choice)}
-            </option>
-          ))}
-        </select>
+          onChange={onChange}
+          options={choices.map((choice) => [choice, formatValue(choice)])}
+        />
       ) : (
         <>
           <b aria-hidden="true">{formatValue(value)}</b>
@@ -199,8 +192,7 @@ export function renderValueButton(
   const [param, ...others] = params.filter(({ choices }) => choices?.includes(value) === true);
   if (param === undefined || others.length > 0) return undefined;
   return (
-    <button
-      type="button"
+    <Button
       className="value-to-try"
       title={`${labelOf(param)}: ${formatValue(value)}`}
       aria-pressed={param.value === value}
@@ -208,7 +200,7 @@ export function renderValueButton(
       onClick={() => onChange(param.name, value)}
     >
       {formatValue(value)}
-    </button>
+    </Button>
   );
 }
 

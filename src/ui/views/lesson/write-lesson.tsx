@@ -7,6 +7,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
+import { Button, OutlineButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { lessonFiles } from "./lesson-files.ts";
 import { openHandout } from "./open-handout.ts";
@@ -43,25 +44,17 @@ export function WriteLesson(): ReactNode {
           onValue={write}
         />
         <p>
-          <button
-            type="button"
-            className="textual"
-            onClick={() => setView({ workspace: "edit", editor: "yaml" })}
-          >
+          <TextButton onClick={() => setView({ workspace: "edit", editor: "yaml" })}>
             Edit parameters and claims in the scenario
-          </button>
+          </TextButton>
         </p>
       </div>
       <div className="lesson-foot">
-        <button type="button" className="outline" onClick={download}>
-          Download files
-        </button>
-        <button type="button" className="outline" onClick={() => void saveQuestion(file).then(openHandout)}>
-          Handout
-        </button>
-        <button type="button" className="primary" onClick={() => void saveQuestion(file).then(finish)}>
+        <OutlineButton onClick={download}>Download files</OutlineButton>
+        <OutlineButton onClick={() => void saveQuestion(file).then(openHandout)}>Handout</OutlineButton>
+        <Button className="primary" onClick={() => void saveQuestion(file).then(finish)}>
           Done
-        </button>
+        </Button>
       </div>
     </aside>
   );
@@ -189,20 +182,11 @@ function TimeInput({ label, value = "", onValue }: FieldProps): ReactNode {
     <div className="write-time">
       <label>
         <span>{label}</span>
-        <input
-          type="text"
-          value={value}
-          placeholder="0s"
-          onChange={(event) => onValue(event.currentTarget.value)}
-        />
+        <TextInput value={value} placeholder="0s" onChange={onValue} />
       </label>
-      <button
-        type="button"
-        className="textual"
-        onClick={() => onValue(`${Math.floor(playheadNow().timeUs / 1_000) / 1_000}s`)}
-      >
+      <TextButton onClick={() => onValue(`${Math.floor(playheadNow().timeUs / 1_000) / 1_000}s`)}>
         Now
-      </button>
+      </TextButton>
     </div>
   );
 }

@@ -14,6 +14,7 @@ import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import type { FaultMark } from "./fault-mark-list.ts";
 import { roundedTimeAt, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 import { announce } from "../../shared/components/announcer.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import "./fault-handles.css";
 
 interface Props {
@@ -133,8 +134,7 @@ function HandleButton({ handle, near, x, bounds, isTabStop, helpId, ...on }: Han
     else openFaultMenu({ kind: "fault", fault: handle.entry, near }, event.currentTarget);
   };
   return (
-    <button
-      type="button"
+    <Button
       className="fault-handle"
       data-entry={handle.entry}
       style={{ ...bounds, height: MIN_TARGET_PX }}

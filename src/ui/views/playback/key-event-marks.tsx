@@ -1,7 +1,7 @@
 import { memo, type ReactNode } from "react";
 import { BookmarkFlags } from "../bookmarks/bookmark-flags.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -11,9 +11,7 @@ import { thin } from "../charts/kit/labels.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
 import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 
-const AlertMarks = onDemandWithoutSuspense(
-  async () => (await import("../services/alert-marks.tsx")).AlertMarks,
-);
+const AlertMarks = onDemand(async () => (await import("../services/alert-marks.tsx")).AlertMarks);
 
 interface Props {
   readonly x: TimeScale;

@@ -8,15 +8,14 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { playOrFocusQuestion, stepAndAnnounce } from "./play-actions.ts";
 import { Timeline } from "./timeline.tsx";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatSpeed, roundSpeed } from "../../shared/format/speed.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { FaultTools } from "../inject/fault-tools.tsx";
 import "./playback-bar.css";
 
-const PlaybackOptions = onDemandWithoutSuspense(
-  async () => (await import("./playback-options.tsx")).PlaybackOptions,
-);
+const PlaybackOptions = onDemand(async () => (await import("./playback-options.tsx")).PlaybackOptions);
 
 /** The playback bar. With `compact`, it has only the play button, the timeline, and the time. */
 export function PlaybackBar({ compact = false }: { readonly compact?: boolean }): ReactNode {
@@ -26,22 +25,12 @@ export function PlaybackBar({ compact = false }: { readonly compact?: boolean })
       <PlayButton />
       {!compact && (
         <div className="playback-steps">
-          <button
-            type="button"
-            className="icon"
-            aria-label="Step back one event"
-            onClick={() => stepAndAnnounce(-1)}
-          >
+          <Button className="icon" aria-label="Step back one event" onClick={() => stepAndAnnounce(-1)}>
             <StepBackIcon fill="currentColor" />
-          </button>
-          <button
-            type="button"
-            className="icon"
-            aria-label="Step one event"
-            onClick={() => stepAndAnnounce(1)}
-          >
+          </Button>
+          <Button className="icon" aria-label="Step one event" onClick={() => stepAndAnnounce(1)}>
             <StepForwardIcon fill="currentColor" />
-          </button>
+          </Button>
         </div>
       )}
       <Timeline compact={compact} />
@@ -56,14 +45,13 @@ export function PlaybackBar({ compact = false }: { readonly compact?: boolean })
 function PlayButton(): ReactNode {
   const isPlaying = usePlayhead((state) => state.isPlaying);
   return (
-    <button
-      type="button"
+    <Button
       className="play"
       aria-label={isPlaying ? "Pause" : "Play"}
       onClick={isPlaying ? pause : playOrFocusQuestion}
     >
       {isPlaying ? <PauseIcon fill="currentColor" /> : <PlayIcon fill="currentColor" />}
-    </button>
+    </Button>
   );
 }
 

@@ -15,7 +15,7 @@ import { formatClock, formatInteger } from "../../shared/format/time.ts";
 import { handlePageKeys } from "./keys.ts";
 import { stepKeyEventAndAnnounce, toggleReversePlayback } from "./play-actions.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { Checkbox } from "../../shared/components/controls.tsx";
+import { Button, Checkbox, TextButton } from "../../shared/components/controls.tsx";
 
 const TITLES: Readonly<Record<KeyEventKind, string>> = {
   leader: "a node becomes leader",
@@ -42,9 +42,8 @@ export function PlaybackOptions(): ReactNode {
       <SpeedSlider />
       <div className="playback-moves">
         {MOVES.map(([label, Icon, move]) => (
-          <button
+          <Button
             key={label}
-            type="button"
             className="icon"
             title={label}
             aria-label={label}
@@ -52,15 +51,13 @@ export function PlaybackOptions(): ReactNode {
             onKeyDown={handlePageKeys}
           >
             <Icon />
-          </button>
+          </Button>
         ))}
       </div>
       <Position />
       <Kinds />
       <PlaybackBehavior />
-      <button type="button" className="textual" onClick={() => setView({ isHelpOpen: true })}>
-        Keyboard shortcuts
-      </button>
+      <TextButton onClick={() => setView({ isHelpOpen: true })}>Keyboard shortcuts</TextButton>
     </>
   );
 }
@@ -106,12 +103,7 @@ function Kinds(): ReactNode {
     <fieldset>
       <legend>A key event occurs when</legend>
       {KEY_EVENT_KINDS.map((kind) => (
-        <Checkbox
-          key={kind}
-
-          checked={chosen.includes(kind)}
-          onChange={(isOn) => toggle(kind, isOn)}
-        >
+        <Checkbox key={kind} checked={chosen.includes(kind)} onChange={(isOn) => toggle(kind, isOn)}>
           {TITLES[kind]}
         </Checkbox>
       ))}

@@ -2,7 +2,7 @@ import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNo
 import { BranchNames } from "../branches/branch-names.tsx";
 import { useBranchRows } from "../branches/branch-tree.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -25,10 +25,8 @@ import { pause, seek } from "../../run/state/player.ts";
 import { Scrub } from "./scrub.ts";
 
 // Load the drag handles lazily so that the markers render first.
-const FaultHandles = onDemandWithoutSuspense(async () => (await import("./fault-handles.tsx")).FaultHandles);
-const BranchLines = onDemandWithoutSuspense(
-  async () => (await import("../branches/branch-lines.tsx")).BranchLines,
-);
+const FaultHandles = onDemand(async () => (await import("./fault-handles.tsx")).FaultHandles);
+const BranchLines = onDemand(async () => (await import("../branches/branch-lines.tsx")).BranchLines);
 
 const NO_LABELS: FaultLabels = new Map();
 

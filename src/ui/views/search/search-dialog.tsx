@@ -1,6 +1,7 @@
 import { Dialog } from "radix-ui";
 import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { TextInput } from "../../shared/components/controls.tsx";
 import { rankItems } from "./rank.ts";
 import { setSearchOpen, useSearch, type PageCommands, type SearchItem } from "./search-store.ts";
 import { siteItems } from "./site-items.ts";
@@ -57,9 +58,9 @@ function Search(): ReactNode {
   };
   return (
     <>
-      <input
+      <TextInput
         className="search-input"
-        type="text"
+        // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role -- `TextInput` renders an `input`.
         role="combobox"
         aria-label="Search"
         aria-expanded="true"
@@ -71,11 +72,9 @@ function Search(): ReactNode {
             ? "Concepts, lessons, tools, terms and documentation"
             : "Concepts, lessons, tools, commands, nodes, or a time such as 2.1s"
         }
-        autoComplete="off"
-        spellCheck={false}
         value={search}
-        onChange={(event) => {
-          setSearch(event.currentTarget.value);
+        onChange={(value) => {
+          setSearch(value);
           setChosen(0);
         }}
         onKeyDown={onKeyDown}

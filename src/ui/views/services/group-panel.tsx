@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import {
@@ -114,9 +115,7 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
     key: node,
     name: (
       <>
-        <button type="button" className="textual" onClick={() => select({ kind: "node", node })}>
-          {names?.[node]?.name}
-        </button>
+        <TextButton onClick={() => select({ kind: "node", node })}>{names?.[node]?.name}</TextButton>
         {load.statusOf(node, timeUs) !== "up" && (
           <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
         )}

@@ -15,6 +15,7 @@ import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { openExperiment } from "../experiments/open-experiment.ts";
 import "./group-panel.css";
 
@@ -55,9 +56,9 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
 export function RecoveryThresholdButton(): ReactNode {
   if (isEmbedded) return null;
   return (
-    <button type="button" className="textual xs" onClick={() => openExperiment("threshold")}>
+    <TextButton className="xs" onClick={() => openExperiment("threshold")}>
       Recovery threshold
-    </button>
+    </TextButton>
   );
 }
 

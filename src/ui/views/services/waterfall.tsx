@@ -4,6 +4,7 @@ import { outcomeAt, type AttemptInfo, type Operation } from "../../../session/in
 import { attemptsOf } from "../../run/engine/run-controller.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { useFetched } from "./data/use-fetched.ts";
 import "./waterfall.css";
 
@@ -39,7 +40,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
           const waitEndUs = Math.min(respondedUs ?? Infinity, abandonedUs);
           return (
             <li key={number}>
-              <button type="button" onClick={() => goToEvent(event)}>
+              <Button onClick={() => goToEvent(event)}>
                 <span>
                   <b>{number}</b> {to}{" "}
                   <span className="second">
@@ -61,7 +62,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
                     />
                   )}
                 </span>
-              </button>
+              </Button>
             </li>
           );
         })}

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { historyEntryState, goTo, visitNow } from "../../shared/navigation/url.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { setView } from "../../run/state/view-store.ts";
 import "./prepared.css";
 
@@ -8,12 +9,8 @@ export function ClassModeToolbar(): ReactNode {
   return (
     <span className="prepared">
       <span className="quiet">Prepared for a class</span>
-      <button type="button" onClick={() => goTo(historyEntryState().classHash ?? visitNow().hash)}>
-        Start again
-      </button>
-      <button type="button" onClick={() => setView({ hide: undefined })}>
-        Show all
-      </button>
+      <Button onClick={() => goTo(historyEntryState().classHash ?? visitNow().hash)}>Start again</Button>
+      <Button onClick={() => setView({ hide: undefined })}>Show all</Button>
     </span>
   );
 }

@@ -13,7 +13,7 @@ import { onlyShownBranch } from "./shown-branch.ts";
 import { toAbsoluteUrl } from "./use-shared.ts";
 import { setShareOpen } from "./share-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
-import { Checkbox } from "../../shared/components/controls.tsx";
+import { Checkbox, TextInput } from "../../shared/components/controls.tsx";
 
 /** Student permissions, as pairs of URL keyword and label. */
 const PERMISSIONS = [
@@ -56,7 +56,6 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
         {PERMISSIONS.map(([permission, words]) => (
           <Checkbox
             key={permission}
-
             checked={!hidden.includes(permission)}
             onChange={(isOn) =>
               setHidden(
@@ -79,14 +78,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
         </Checkbox>
       )}
       <label className="class-code">
-        Class code{" "}
-        <input
-          type="text"
-          value={group}
-          maxLength={40}
-          placeholder="none"
-          onChange={(event) => setGroup(event.currentTarget.value)}
-        />
+        Class code <TextInput value={group} maxLength={40} placeholder="none" onChange={setGroup} />
       </label>
       <p className="share-actions actions">
         <ClassLinkButton state={prepared} />

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { runFileName, serializeRunFile } from "../../run/link/run-file.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { saveScenario } from "./save-scenario.ts";
 
@@ -30,8 +31,8 @@ export function DownloadScenario({ className }: { readonly className: string }):
   const info = useRun((state) => state.info);
   if (info === undefined) return null;
   return (
-    <button type="button" className={className} title={info.fileName} onClick={() => void saveScenario(info)}>
+    <Button className={className} title={info.fileName} onClick={() => void saveScenario(info)}>
       Download scenario
-    </button>
+    </Button>
   );
 }

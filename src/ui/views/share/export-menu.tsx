@@ -4,6 +4,7 @@ import { exportRun } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { TextButton } from "../../shared/components/controls.tsx";
 import { exportImage, type ImageFormat, type ImageSubject } from "../image-export/export-image.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
@@ -57,14 +58,9 @@ export function ExportMenu(): ReactNode {
       <ul>
         {TRACES.map(([format, name, opensIn]) => (
           <li key={format}>
-            <button
-              type="button"
-              className="textual"
-              disabled={isBusy}
-              onClick={() => void runExport(name, () => exportTraceFile(format))}
-            >
+            <TextButton disabled={isBusy} onClick={() => void runExport(name, () => exportTraceFile(format))}>
               {name}
-            </button>
+            </TextButton>
             <span className="quiet">{opensIn}</span>
           </li>
         ))}
@@ -76,16 +72,14 @@ export function ExportMenu(): ReactNode {
           <li key={subject}>
             <span>{name}</span>
             {IMAGE_FORMATS.map((format) => (
-              <button
+              <TextButton
                 key={format}
-                type="button"
-                className="textual"
                 disabled={isBusy}
                 aria-label={`${name} as ${format.toUpperCase()}`}
                 onClick={() => void runExport(name, () => exportImageFile(subject, format, name))}
               >
                 {format.toUpperCase()}
-              </button>
+              </TextButton>
             ))}
           </li>
         ))}

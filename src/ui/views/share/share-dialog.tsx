@@ -1,4 +1,4 @@
-import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -12,7 +12,7 @@ import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { historyEntryState, isFile } from "../../shared/navigation/url.ts";
 import { listStoredRuns, storeNamedRun, unusedRunName } from "../../run/saved-runs/stored-runs.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { Checkbox } from "../../shared/components/controls.tsx";
+import { Checkbox, Form, TextInput } from "../../shared/components/controls.tsx";
 import "./share-dialog.css";
 
 /** Dialog for sharing, saving, and exporting the run. */
@@ -129,8 +129,7 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
       ) : (
         <>
           <p className="share-link">
-            <input
-              type="text"
+            <TextInput
               readOnly
               value={link}
               aria-label="Link to this run"
@@ -193,8 +192,7 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
   }, []);
   const name = typed ?? unusedRunName(title, names);
   const isTaken = names.includes(name.trim());
-  const onSubmit = (event: FormEvent): void => {
-    event.preventDefault();
+  const onSubmit = (): void => {
     const wanted = name.trim();
     void storeNamedRun(wanted, state, historyEntryState().unsaved).then((result) => {
       setOutcome(result.ok ? { saved: wanted } : { error: result.error });
@@ -205,15 +203,14 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
     });
   };
   return (
-    <form onSubmit={onSubmit}>
+    <Form onSubmit={onSubmit}>
       <p className="share-link">
-        <input
-          type="text"
+        <TextInput
           value={name}
           maxLength={200}
           aria-label="Name of the saved run"
-          onChange={(event) => {
-            setTyped(event.currentTarget.value);
+          onChange={(value) => {
+            setTyped(value);
             setOutcome({});
           }}
         />
@@ -233,6 +230,6 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
               ? "A saved run already has this name and will be replaced."
               : "It will be in My work, on this device only.")}
       </output>
-    </form>
+    </Form>
   );
 }

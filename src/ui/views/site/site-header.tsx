@@ -3,9 +3,10 @@ import { useEffect, type ReactNode } from "react";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { Logo } from "../../shared/components/logo.tsx";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { toggleDark, toggleProjector, useTheme } from "../../shared/theme/theme-store.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { chooseFiles } from "../file-import/opened-file.ts";
 import { setSearchOpen, useSearch } from "../search/search-store.ts";
 import "./site-header.css";
@@ -16,9 +17,9 @@ const PREFETCH_DELAY_MS = 3_000;
 
 const loadSearch = (): Promise<typeof import("../search/search-dialog.tsx")> =>
   import("../search/search-dialog.tsx");
-const SearchDialog = onDemandWithoutSuspense(async () => (await loadSearch()).SearchDialog);
+const SearchDialog = onDemand(async () => (await loadSearch()).SearchDialog);
 
-const ClassModeToolbar = onDemandWithoutSuspense(
+const ClassModeToolbar = onDemand(
   async () => (await import("../share/class-mode-toolbar.tsx")).ClassModeToolbar,
 );
 
@@ -106,8 +107,7 @@ function Search(): ReactNode {
   }, []);
   return (
     <>
-      <button
-        type="button"
+      <Button
         className="site-search"
         aria-label="Search"
         aria-haspopup="dialog"
@@ -116,7 +116,7 @@ function Search(): ReactNode {
       >
         <SearchIcon />
         <span>Search</span>
-      </button>
+      </Button>
       {isOpen && <SearchDialog />}
     </>
   );
@@ -135,32 +135,28 @@ function MenuEntries({ hasRun, isClassMode }: MenuProps): ReactNode {
       {!isClassMode && (
         <div>
           <a href="#/work">My work</a>
-          <button type="button" onClick={chooseFiles}>
+          <Button onClick={chooseFiles}>
             Open file
             <FolderOpenIcon />
-          </button>
+          </Button>
         </div>
       )}
       <fieldset>
         <legend className="label">Display</legend>
-        <button type="button" onClick={toggleDark}>
+        <Button onClick={toggleDark}>
           {isDark ? "Light theme" : "Dark theme"}
           {isDark ? <SunIcon /> : <MoonIcon />}
-        </button>
-        <button type="button" aria-pressed={isProjector} onClick={toggleProjector}>
+        </Button>
+        <Button aria-pressed={isProjector} onClick={toggleProjector}>
           Projector mode
           <PresentationIcon />
-        </button>
+        </Button>
       </fieldset>
       <fieldset>
         <legend className="label">Help</legend>
         {!isClassMode && <a href="#/docs">Documentation</a>}
         {!isClassMode && <a href="#/glossary">Glossary</a>}
-        {hasRun && (
-          <button type="button" onClick={() => setView({ isHelpOpen: true })}>
-            Keyboard shortcuts
-          </button>
-        )}
+        {hasRun && <Button onClick={() => setView({ isHelpOpen: true })}>Keyboard shortcuts</Button>}
       </fieldset>
     </>
   );

@@ -1,6 +1,7 @@
 import { countLeading, clamp } from "../../../base/index.ts";
 import { useMemo, useState, type KeyboardEvent, type ReactNode } from "react";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { Button } from "../../shared/components/controls.tsx";
 import { formatEventLabel, eventKindLabel } from "../../run/data/event-labels.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -57,9 +58,9 @@ export function EventsTable(): ReactNode {
         </td>
         <td>
           {/* The button gives keyboard access. Its click bubbles to the row. */}
-          <button type="button" className="row-button" aria-pressed={event === selected}>
+          <Button className="row-button" aria-pressed={event === selected}>
             {formatEventLabel(info, data, event)}
-          </button>
+          </Button>
         </td>
       </tr>
     );

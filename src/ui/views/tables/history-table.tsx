@@ -4,6 +4,7 @@ import { formatTime } from "../../../base/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import {
   formatClientOperation,
   Operations,
@@ -122,9 +123,9 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
       <td>{name}</td>
       <td className="number">{formatSeconds(operation.invokeUs)}</td>
       <td>
-        <button type="button" className="row-button" aria-pressed={isSelected} onClick={choose}>
+        <Button className="row-button" aria-pressed={isSelected} onClick={choose}>
           {formatClientOperation(operation, outcome)}
-        </button>
+        </Button>
         {isWitness && <span className="witness-label">witness</span>}
       </td>
       <td className={`outcome-${outcome}`}>
@@ -132,10 +133,10 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
         {outcome === "open" ? (
           OUTCOME_LABELS.open
         ) : (
-          <button type="button" className="row-button" title="Go to completion" onClick={goToCompletion}>
+          <Button className="row-button" title="Go to completion" onClick={goToCompletion}>
             {OUTCOME_LABELS[outcome]}
             {operation.error !== undefined && <span className="quiet"> {operation.error}</span>}
-          </button>
+          </Button>
         )}
       </td>
       <td className="number wide">

@@ -1,5 +1,6 @@
 import { useEffect, useRef, type KeyboardEventHandler, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
+import { TextInput } from "../../shared/components/controls.tsx";
 import type { MatchResults } from "./use-matches.ts";
 import { scrollTopFor, useVirtualRows } from "./use-virtual-rows.ts";
 import "./tables.css";
@@ -17,12 +18,7 @@ interface SearchProps {
 export function TableSearch({ noun, example, found, onSearch }: SearchProps): ReactNode {
   return (
     <>
-      <input
-        type="search"
-        placeholder={example}
-        aria-label={`Find ${noun}s`}
-        onChange={(event) => onSearch(event.currentTarget.value)}
-      />
+      <TextInput type="search" placeholder={example} aria-label={`Find ${noun}s`} onChange={onSearch} />
       <output className="quiet">
         {pluralize(found.count, noun)} played{found.isComplete ? "" : ", searching…"}
       </output>

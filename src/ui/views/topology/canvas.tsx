@@ -1,4 +1,4 @@
-import { Suspense, useContext, useMemo, useState, type PointerEvent, type ReactNode } from "react";
+import { useContext, useMemo, useState, type PointerEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import type { LinkFrame, RunData, RunInfo } from "../../../session/index.ts";
 import { groupsOf } from "../../run/data/groups.ts";
@@ -119,11 +119,7 @@ export function Canvas(props: Props): ReactNode {
             )}
           </IsCovered>
         </g>
-        {isEditing && (
-          <Suspense fallback={null}>
-            <EditNodes info={info} nodes={shown} scene={scene} scale={k} />
-          </Suspense>
-        )}
+        {isEditing && <EditNodes info={info} nodes={shown} scene={scene} scale={k} />}
       </g>
       {hasNote && (
         <text className="tb halo" x="8" y={height * unit - 3}>
@@ -131,18 +127,16 @@ export function Canvas(props: Props): ReactNode {
         </text>
       )}
       {isPartitioning && (
-        <Suspense fallback={null}>
-          <PartitionLine
-            nodes={info.nodes.map((_, node) => node)}
-            isReplica={isReplica}
-            names={info.nodes.map(({ name }) => name)}
-            groups={groupsOf(info.nodes)}
-            points={scene.places.map((place) => ({ x: x + place.x * k, y: y + place.y * k }))}
-            radius={scene.places[0]!.r * k}
-            width={width * unit}
-            height={height * unit}
-          />
-        </Suspense>
+        <PartitionLine
+          nodes={info.nodes.map((_, node) => node)}
+          isReplica={isReplica}
+          names={info.nodes.map(({ name }) => name)}
+          groups={groupsOf(info.nodes)}
+          points={scene.places.map((place) => ({ x: x + place.x * k, y: y + place.y * k }))}
+          radius={scene.places[0]!.r * k}
+          width={width * unit}
+          height={height * unit}
+        />
       )}
     </svg>
   );

@@ -1,4 +1,4 @@
-import { Suspense, useRef, type ReactNode } from "react";
+import { useRef, type ReactNode } from "react";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { faultsAt, NARRATED_KINDS } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/player.ts";
@@ -13,6 +13,7 @@ import { fitNames } from "../../shared/components/fit-text.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { Button } from "../../shared/components/controls.tsx";
 
 /** Header of the topology view, with the latest key event and the active faults. */
 export function TopologyHeader({
@@ -35,8 +36,7 @@ export function TopologyHeader({
             </>
           ))}
       </div>
-      <Suspense fallback={null}>{isEditing && <EditTools />}</Suspense>
-      {tools}
+      {isEditing && <EditTools />} {tools}
     </div>
   );
 }
@@ -76,9 +76,9 @@ function LatestKeyEvent(): ReactNode {
     <p className={`last-key-event ${keyEvent.kind === "violation" ? "broken" : ""}`}>
       <RivalLeaders />
       {isPage ? (
-        <button type="button" title="Go to this event" onClick={() => goToEvent(keyEvent.event)}>
+        <Button title="Go to this event" onClick={() => goToEvent(keyEvent.event)}>
           {content}
-        </button>
+        </Button>
       ) : (
         content
       )}

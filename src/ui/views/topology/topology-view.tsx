@@ -13,8 +13,9 @@ import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
-import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
+import { Select, ToolButton } from "../../shared/components/controls.tsx";
 import { usePartitioning } from "../inject/partition-store.ts";
 import type { DrawingProps } from "./canvas.tsx";
 import { Cluster } from "./cluster.tsx";
@@ -27,10 +28,8 @@ import { useZoom } from "./use-zoom.ts";
 import type { ZoomControls } from "./zoom.ts";
 import "./topology-view.css";
 
-const CallGraph = onDemandWithoutSuspense(async () => (await import("./graph/call-graph.tsx")).CallGraph);
-const RetryLoopFigure = onDemandWithoutSuspense(
-  async () => (await import("./graph/retry-loop.tsx")).RetryLoopFigure,
-);
+const CallGraph = onDemand(async () => (await import("./graph/call-graph.tsx")).CallGraph);
+const RetryLoopFigure = onDemand(async () => (await import("./graph/retry-loop.tsx")).RetryLoopFigure);
 
 /** Text is 12 units high, and must be 20 px on a projector. */
 const PROJECTOR_UNIT = 20 / 12;
@@ -71,14 +70,9 @@ export function TopologyView({
   const tools = (
     <div className="topology-tools">
       {chain !== undefined && (
-        <button
-          type="button"
-          className="small"
-          aria-pressed={isLoop}
-          onClick={() => setPrefersLoop(!prefersLoop)}
-        >
+        <ToolButton aria-pressed={isLoop} onClick={() => setPrefersLoop(!prefersLoop)}>
           Retry loop
-        </button>
+        </ToolButton>
       )}
       {!isLoop && <ViewTools controls={controls} />}
     </div>
@@ -145,18 +139,16 @@ function GroupFinder({ controls }: { readonly controls: ZoomControls | undefined
   }, [controls, isLarge, selected]);
   if (!isLarge) return null;
   return (
-    <select
+    <Select
       aria-label="Group"
       value={selected}
-      onChange={(event) => select({ kind: "group", name: event.currentTarget.value })}
+      options={names.toSorted()}
+      onChange={(name) => select({ kind: "group", name })}
     >
       <option value="" disabled>
         Find…
       </option>
-      {names.toSorted().map((name) => (
-        <option key={name}>{name}</option>
-      ))}
-    </select>
+    </Select>
   );
 }
 
@@ -171,36 +163,24 @@ function ViewTools({ controls }: { readonly controls: ZoomControls | undefined }
     <>
       <GroupFinder controls={controls} />
       {hasProtocol && (
-        <button
-          type="button"
-          className="small"
+        <ToolButton
           title="Show background traffic, such as heartbeats and anti-entropy"
           aria-pressed={isShown}
           onClick={() => useBackgroundTraffic.setState({ isShown: !isShown })}
         >
           Heartbeats
-        </button>
+        </ToolButton>
       )}
       <span className="segments" title="Drag to pan. Ctrl+wheel zooms.">
-        <button
-          type="button"
-          className="small"
-          aria-label="Zoom the topology out"
-          onClick={() => controls?.scaleBy(1 / 1.5)}
-        >
+        <ToolButton aria-label="Zoom the topology out" onClick={() => controls?.scaleBy(1 / 1.5)}>
           <MinusIcon />
-        </button>
-        <button type="button" className="small" aria-label="Fit the topology" onClick={() => controls?.fit()}>
+        </ToolButton>
+        <ToolButton aria-label="Fit the topology" onClick={() => controls?.fit()}>
           Fit
-        </button>
-        <button
-          type="button"
-          className="small"
-          aria-label="Zoom the topology in"
-          onClick={() => controls?.scaleBy(1.5)}
-        >
+        </ToolButton>
+        <ToolButton aria-label="Zoom the topology in" onClick={() => controls?.scaleBy(1.5)}>
           <PlusIcon />
-        </button>
+        </ToolButton>
       </span>
     </>
   );

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import type { WorkspaceTab } from "../../run/state/view-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { Popover } from "../../shared/components/popover.tsx";
+import { Button } from "../../shared/components/controls.tsx";
 import "./workspace-bar.css";
 
 export type BarTab = WorkspaceTab | "experiments";
@@ -40,14 +41,9 @@ export function WorkspaceBar({
 }: Props): ReactNode {
   const isPhone = useIsPhone();
   const buttons = tabs.map((tab) => (
-    <button
-      key={tab}
-      type="button"
-      aria-current={tab === current ? "page" : undefined}
-      onClick={() => onSelect(tab)}
-    >
+    <Button key={tab} aria-current={tab === current ? "page" : undefined} onClick={() => onSelect(tab)}>
       {TITLES[tab]}
-    </button>
+    </Button>
   ));
   return (
     <section className="workspace-bar" aria-label="Scenario">

@@ -10,6 +10,7 @@ import {
 } from "../../../../experiments/index.ts";
 import { workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
+import { Form, OutlineButton, TextButton, TextInput } from "../../../shared/components/controls.tsx";
 import {
   canVaryMore,
   MAX_SWEEP_RUNS,
@@ -78,10 +79,9 @@ export function SweepForm({
       ? vary.length >= 2 && parsed.every(({ ok }) => ok)
       : plan !== undefined && preview.prepared?.ok === true && hasGoal;
   return (
-    <form
+    <Form
       className="sweep-form"
-      onSubmit={(event) => {
-        event.preventDefault();
+      onSubmit={() => {
         if (isReady) onRun();
       }}
     >
@@ -109,9 +109,7 @@ export function SweepForm({
         />
       ))}
       {canVaryMore(vary) && (
-        <button
-          type="button"
-          className="textual"
+        <TextButton
           onClick={() => {
             const next =
               unvariedParam === undefined
@@ -121,7 +119,7 @@ export function SweepForm({
           }}
         >
           {vary.length === 0 ? "Vary a setting" : "Vary another setting"}
-        </button>
+        </TextButton>
       )}
       {vary.length >= 2 && form === undefined && (
         <ChooseSample
@@ -147,11 +145,6 @@ export function SweepForm({
           />
         </label>
       )}
-      <datalist id={`${id}-metrics`}>
-        {metrics.map((name) => (
-          <option key={name}>{name}</option>
-        ))}
-      </datalist>
       {form === "optimize" ? (
         <>
           <TextField
@@ -171,7 +164,7 @@ export function SweepForm({
         <TextField
           label="Extra metrics"
           placeholder="such as time-to-leader"
-          list={`${id}-metrics`}
+          suggestions={metrics}
           value={draft.metrics}
           onChange={(text) => onChange({ ...draft, metrics: text })}
         />
@@ -189,18 +182,14 @@ export function SweepForm({
         <button type="submit" className="primary" disabled={!isReady}>
           Run
         </button>
-        {onLeave !== undefined && (
-          <button type="button" className="outline" onClick={onLeave}>
-            Back to the results
-          </button>
-        )}
+        {onLeave !== undefined && <OutlineButton onClick={onLeave}>Back to the results</OutlineButton>}
       </p>
-    </form>
+    </Form>
   );
 }
 
 interface TextFieldProps extends Readonly<Record<"label" | "placeholder" | "value", string>> {
-  readonly list?: string;
+  readonly suggestions?: readonly string[];
   readonly onChange: (text: string) => void;
 }
 
@@ -208,13 +197,7 @@ function TextField({ label, onChange, ...input }: TextFieldProps): ReactNode {
   return (
     <label className="sweep-field">
       {label}
-      <input
-        type="text"
-        spellCheck={false}
-        autoComplete="off"
-        onChange={(event) => onChange(event.currentTarget.value)}
-        {...input}
-      />
+      <TextInput onChange={onChange} {...input} />
     </label>
   );
 }

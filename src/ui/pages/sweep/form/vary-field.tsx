@@ -2,6 +2,7 @@ import { useId, type ReactNode } from "react";
 import type { Result } from "../../../../base/index.ts";
 import type { Param } from "../../../../scenario/index.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
+import { TextInput, ToolButton } from "../../../shared/components/controls.tsx";
 import { shortValue } from "../measure.ts";
 import {
   changeForm,
@@ -61,19 +62,16 @@ export function VaryField({
         {param?.label ?? (name === "" ? "A setting" : name)}
       </legend>
       <p className="vary-name">
-        <input
-          type="text"
+        <TextInput
           aria-label="Setting"
           list={datalistId}
-          spellCheck={false}
-          autoComplete="off"
           placeholder="a parameter or a path"
           value={name}
-          onChange={(event) => rename(event.currentTarget.value)}
+          onChange={rename}
         />
-        <button type="button" className="small" aria-label={`Do not vary ${name}`} onClick={onRemove}>
+        <ToolButton aria-label={`Do not vary ${name}`} onClick={onRemove}>
           ×
-        </button>
+        </ToolButton>
       </p>
       <p className="vary-kinds">
         {KINDS.map(([kind, word]) => (
@@ -89,27 +87,21 @@ export function VaryField({
         ))}
       </p>
       {form.kind === "list" ? (
-        <input
-          type="text"
+        <TextInput
           aria-label={`Values of ${name}`}
-          spellCheck={false}
-          autoComplete="off"
           placeholder="0, 0.1, 0.2"
           value={form.text}
-          onChange={(event) => write({ kind: "list", text: event.currentTarget.value })}
+          onChange={(list) => write({ kind: "list", text: list })}
         />
       ) : (
         <p className="vary-series">
           {(isSampled ? ENDS : [...ENDS, "count" as const]).map((part) => (
             <label key={part}>
               {{ low: "from", high: "to", count: "values" }[part]}
-              <input
-                type="text"
+              <TextInput
                 inputMode={part === "count" ? "numeric" : "text"}
-                spellCheck={false}
-                autoComplete="off"
                 value={form[part]}
-                onChange={(event) => write({ ...form, [part]: event.currentTarget.value })}
+                onChange={(value) => write({ ...form, [part]: value })}
               />
             </label>
           ))}

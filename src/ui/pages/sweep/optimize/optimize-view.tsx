@@ -10,6 +10,7 @@ import {
 } from "../../../../experiments/index.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { VerdictMark } from "../../../shared/components/verdict-mark.tsx";
+import { OutlineButton, TextButton } from "../../../shared/components/controls.tsx";
 import { formatCombination } from "../measure.ts";
 import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 import { sweepFlags } from "../sweep-command.ts";
@@ -60,9 +61,7 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
         <p>{cost}</p>
         <ExperimentProgress {...{ experiment, runs, expected }} />
         <p className="actions">
-          <button type="button" className="outline" onClick={onChange}>
-            Change
-          </button>
+          <OutlineButton onClick={onChange}>Change</OutlineButton>
         </p>
         <Command from={document.from} command={command} />
       </aside>
@@ -149,10 +148,10 @@ function CandidateTable({
               </td>
               <td className="number wide-only">{formatPassCount(one)}</td>
               <td>
-                <button type="button" className="textual" onClick={() => open(one)}>
+                <TextButton onClick={() => open(one)}>
                   {failed.has(JSON.stringify(one.set)) ? "Open one that failed" : "Open one"}
                   <span className="visually-hidden">, with {formatCombination(one.set)}</span>
-                </button>
+                </TextButton>
               </td>
             </tr>
           ))}

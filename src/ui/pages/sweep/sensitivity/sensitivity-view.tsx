@@ -27,7 +27,7 @@ import { useExperiment } from "../../../run/worker-pool/use-experiment.ts";
 import { commandLine } from "../../../views/experiments/command-line.ts";
 import { Command, SettingList, Warnings } from "../../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
-import { Select } from "../../../shared/components/controls.tsx";
+import { OutlineButton, Select } from "../../../shared/components/controls.tsx";
 
 interface SensitivityViewProps {
   readonly document: SweepScenario;
@@ -82,9 +82,7 @@ export function SensitivityView({ document, urlParams, onVary, onChange }: Sensi
         <RunLength {...{ document, vary }} />
         <ExperimentProgress {...{ experiment, runs, expected }} />
         <p className="actions">
-          <button type="button" className="outline" onClick={onChange}>
-            Change
-          </button>
+          <OutlineButton onClick={onChange}>Change</OutlineButton>
         </p>
         <Command from={document.from} command={command} />
       </aside>
@@ -103,13 +101,11 @@ export function SensitivityView({ document, urlParams, onVary, onChange }: Sensi
             </p>
             <Effects {...{ factors, result, metric, units }} />
             <p className="actions">
-              <button type="button" className="outline" onClick={() => onVary(top)}>
+              <OutlineButton onClick={() => onVary(top)}>
                 Sweep {top.map(([name]) => name).join(" and ")}
-              </button>
+              </OutlineButton>
               {experiment.phase === "done" && (
-                <button type="button" className="outline" onClick={() => setEffort(4 * effort)}>
-                  Repeat with 4 × the runs
-                </button>
+                <OutlineButton onClick={() => setEffort(4 * effort)}>Repeat with 4 × the runs</OutlineButton>
               )}
             </p>
           </>

@@ -3,6 +3,7 @@ import { useRef, type MouseEvent, type ReactNode } from "react";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { Popover } from "../../../shared/components/popover.tsx";
 import { useTextSize } from "../../../shared/theme/theme-store.ts";
+import { Button } from "../../../shared/components/controls.tsx";
 import { downloadCsv, downloadSvg, type Rows } from "./download.ts";
 import "./kit.css";
 
@@ -64,12 +65,8 @@ export function ChartFrame(props: Props): ReactNode {
           closesOnClick
         >
           <div className="plot-downloads">
-            <button type="button" onClick={() => downloadSvg(heading, svg.current!)}>
-              Download SVG
-            </button>
-            <button type="button" onClick={() => void downloadCsv(heading, rows())}>
-              Download CSV
-            </button>
+            <Button onClick={() => downloadSvg(heading, svg.current!)}>Download SVG</Button>
+            <Button onClick={() => void downloadCsv(heading, rows())}>Download CSV</Button>
           </div>
         </Popover>
       </figcaption>

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { showWindow } from "../../diagram/view.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
+import { OutlineButton } from "../../../shared/components/controls.tsx";
 import type { Operation } from "../../../../session/index.ts";
 import { goToEvent } from "../../../run/state/player.ts";
 import { useRun } from "../../../run/state/run-store.ts";
@@ -38,9 +39,9 @@ export function WitnessSection({
       <p className="read model-why">{why}</p>
       <div className="model-go actions">
         {culprit !== undefined && (
-          <button type="button" className="outline" onClick={() => show(witness, culprit)}>
+          <OutlineButton onClick={() => show(witness, culprit)}>
             Show in the run at {formatSeconds(culprit.completeUs)} s
-          </button>
+          </OutlineButton>
         )}
         <CopyButton text={witnessLines(witness, data)} itemName="witness" className="outline">
           Copy witness

@@ -19,7 +19,7 @@ import { useLaneWindow } from "../lanes.ts";
 import { currentSearch } from "./search.ts";
 import { Glyph } from "../cone-line.tsx";
 import { Popover } from "../../../shared/components/popover.tsx";
-import { Select, Checkbox } from "../../../shared/components/controls.tsx";
+import { Checkbox, Select, TextButton, TextInput, ToolButton } from "../../../shared/components/controls.tsx";
 import "./filter-bar.css";
 
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
@@ -47,20 +47,20 @@ function SearchField(): ReactNode {
   };
   return (
     <div className="filter-search">
-      <input
+      <TextInput
         type="search"
         value={search}
         placeholder="n4 RequestVote dropped"
         aria-label="Find in the diagram"
-        onChange={(event) => setFilter({ search: event.currentTarget.value })}
+        onChange={(value) => setFilter({ search: value })}
         onKeyDown={onKeyDown}
       />
-      <button type="button" className="small" disabled={!found.hasMatches} onClick={() => goToMatch(-1)}>
+      <ToolButton disabled={!found.hasMatches} onClick={() => goToMatch(-1)}>
         Previous
-      </button>
-      <button type="button" className="small" disabled={!found.hasMatches} onClick={() => goToMatch(1)}>
+      </ToolButton>
+      <ToolButton disabled={!found.hasMatches} onClick={() => goToMatch(1)}>
         Next
-      </button>
+      </ToolButton>
       <output className="quiet">{found.text}</output>
     </div>
   );
@@ -178,7 +178,6 @@ function MessageFilter(): ReactNode {
         <Checkbox
           key={tag.name}
           className="filter-row"
-
           checked={!hiddenTags.includes(tag.name)}
           onChange={() => setFilter({ hiddenTags: toggleName(hiddenTags, tag.name) })}
         >
@@ -208,7 +207,6 @@ function NodeFilter(): ReactNode {
           </Checkbox>
           <Checkbox
             className="second"
-
             aria-label={`${name} thin`}
             disabled={hiddenNodes.includes(name)}
             checked={thinNodes.includes(name)}
@@ -253,9 +251,9 @@ function Menu({ label, hidden, onShowAll, children }: MenuProps): ReactNode {
       label={`${label} in the diagram`}
     >
       {children}
-      <button type="button" className="textual xs" onClick={onShowAll}>
+      <TextButton className="xs" onClick={onShowAll}>
         Show all
-      </button>
+      </TextButton>
     </Popover>
   );
 }

@@ -7,7 +7,7 @@ import { useIsHidden } from "../../../run/state/view-store.ts";
 import { listChoices } from "./parameter-choices.ts";
 import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
 import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
-import { Select } from "../../../shared/components/controls.tsx";
+import { Select, TextButton, TextInput, ToolButton } from "../../../shared/components/controls.tsx";
 
 /** An adjustable value: a declared parameter or any other scenario setting. */
 export interface Setting {
@@ -46,29 +46,26 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
     <div className="parameter">
       <Control {...props} />
       {!isEmbedded && (
-        <button
-          type="button"
-          className="small parameter-vary"
+        <ToolButton
+          className="parameter-vary"
           aria-label={`Vary ${label}`}
           title={`What does ${label} change? Runs over many values and seeds`}
           onClick={() => openExperiment("sweep", path)}
         >
           vary
-        </button>
+        </ToolButton>
       )}
       {errors.length > 0 && <ValidationError id={`${id}-refused`} error={errors[0]!} />}
       {initialValue !== value && (
         <p className="parameter-change">
           was <b>{initialValue === "" ? "not set" : initialValue}</b>
           {initialValue !== "" && !isReadOnly && (
-            <button
-              type="button"
-              className="textual"
+            <TextButton
               aria-label={`Back to ${initialValue}: ${label}`}
               onClick={() => void commit(initialValue)}
             >
               Back
-            </button>
+            </TextButton>
           )}
         </p>
       )}
@@ -151,17 +148,14 @@ function QuantityControl({ id, setting, disabled, commit }: ControlProps): React
           onRelease={() => commit(text)}
         />
       )}
-      <input
+      <TextInput
         id={id}
-        type="text"
         disabled={disabled}
         className={slider !== undefined ? "" : value.length > MAX_INLINE_CHARS ? "long" : "wide"}
-        autoComplete="off"
-        spellCheck={false}
         value={text}
         placeholder={example === undefined ? undefined : `such as ${example}`}
         aria-describedby={`${id}-refused`}
-        onChange={(event) => setText(event.currentTarget.value)}
+        onChange={setText}
         onBlur={() => commit(text)}
         onKeyDown={(event) => {
           if (event.key === "Enter") commit(text);

@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from "react";
-import { onDemandWithoutSuspense } from "../../../shared/components/on-demand.tsx";
+import { onDemand } from "../../../shared/components/on-demand.tsx";
 import { useRun } from "../../../run/state/run-store.ts";
 import { useIsHidden } from "../../../run/state/view-store.ts";
 import { baselineOf } from "../user-changes.ts";
@@ -34,7 +34,7 @@ export function Parameters(): ReactNode {
   );
 }
 
-const Settings = onDemandWithoutSuspense(
+const Settings = onDemand(
   async () => (await import("./parameter-settings.tsx")).ParameterSettings,
   <p className="quiet">Reading the scenario…</p>,
 );

@@ -6,6 +6,7 @@ import { goToEvent } from "../../../run/state/player.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
+import { Button } from "../../../shared/components/controls.tsx";
 import { useFetched } from "./use-fetched.ts";
 import "../waterfall.css";
 
@@ -52,7 +53,7 @@ function StepList({ operation }: Props): ReactNode {
       <ol className="waterfall steps" aria-label="Steps">
         {steps.map((step) => (
           <li key={step.id}>
-            <button type="button" onClick={() => goToEvent(step.event, { kind: "operation", index })}>
+            <Button onClick={() => goToEvent(step.event, { kind: "operation", index })}>
               <span className="step-text" style={{ paddingLeft: 8 * Math.min(step.depth, MAX_INDENT) }}>
                 <span>{step.text}</span> <StepOutcome step={step} nowUs={nowUs} />
               </span>
@@ -62,7 +63,7 @@ function StepList({ operation }: Props): ReactNode {
                   style={{ left: `${percentOf(step.startUs)}%`, right: `${100 - percentOf(step.endUs)}%` }}
                 />
               </span>
-            </button>
+            </Button>
           </li>
         ))}
       </ol>

@@ -3,6 +3,7 @@ import { useEffect, type ReactNode } from "react";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
+import { ToolButton } from "../../../shared/components/controls.tsx";
 import { addClusterNode, resetAllPositions, removeClusterNode } from "./edit-cluster.ts";
 import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
 
@@ -33,30 +34,21 @@ export function EditTools(): ReactNode {
     });
   return (
     <div className="edit-tools fault-tools">
-      <button
-        type="button"
-        className="small"
-        disabled={isGrouped && system === undefined}
-        onClick={() => void addClusterNode(system)}
-      >
+      <ToolButton disabled={isGrouped && system === undefined} onClick={() => void addClusterNode(system)}>
         {!isGrouped ? "Add a node" : system === undefined ? "Add: select a node" : `Add to ${system}`}
-      </button>
-      <button
-        type="button"
-        className="small"
+      </ToolButton>
+      <ToolButton
         disabled={name === undefined || replicas === 1}
         onClick={() => name !== undefined && remove(name)}
       >
         {name === undefined ? "Remove: select a node" : `Remove ${name}`}
-      </button>
+      </ToolButton>
       {Object.keys(positions).length > 0 && (
-        <button type="button" className="small" onClick={() => void resetAllPositions()}>
-          Reset positions
-        </button>
+        <ToolButton onClick={() => void resetAllPositions()}>Reset positions</ToolButton>
       )}
-      <button type="button" className="small outline" onClick={() => setEditing(false)}>
+      <ToolButton className="outline" onClick={() => setEditing(false)}>
         Done
-      </button>
+      </ToolButton>
       {error !== "" && <EditError text={error} />}
     </div>
   );
@@ -78,9 +70,9 @@ function EditError({ text }: { readonly text: string }): ReactNode {
   return (
     <div className="edit-error">
       <p role="alert">{text}</p>
-      <button type="button" className="small" aria-label="Close" onClick={dismissEditError}>
+      <ToolButton aria-label="Close" onClick={dismissEditError}>
         <XIcon />
-      </button>
+      </ToolButton>
       {lines.length > 0 && (
         <details>
           <summary>{lines.length === 1 ? "The line" : `The ${lines.length} lines`}</summary>
