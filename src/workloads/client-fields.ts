@@ -345,11 +345,11 @@ function loadShapeOf({
   mix,
 }: ClientFields & Partial<Pick<LoadShape, "mix">>): Pick<ClientOptions, "load"> {
   if (!Array.isArray(load) && (load ?? 0) === 0)
-    return thinkTime === undefined ? {} : { load: { isClosedLoop: true, fromUs, untilUs, mix } };
+    return thinkTime === undefined ? {} : { load: { thinkTime, fromUs, untilUs, mix } };
   const count = typeof clients === "number" ? clients : clients.length;
   const curve: RateCurve = Array.isArray(load) ? load : [[0, load!]];
   const perClientRate = curve.map(([us, perUs]) => [us, perUs / count] as const);
-  return { load: { isClosedLoop: false, fromUs, untilUs, mix, rate: perClientRate } };
+  return { load: { fromUs, untilUs, mix, rate: perClientRate } };
 }
 
 /**

@@ -225,7 +225,7 @@ export function createClient(
       saturation: (state) => [saturationOf(edgeOf(state))],
       outstanding(state) {
         const { load, policy } = state.options;
-        return load?.isClosedLoop === true || policy.bulkhead !== undefined ? outstandingOf(state.rpc) : [];
+        return load?.thinkTime !== undefined || policy.bulkhead !== undefined ? outstandingOf(state.rpc) : [];
       },
     },
     display: {

@@ -132,7 +132,8 @@ export interface ClientOptions extends EdgeOptions {
 
 /** A closed loop, or an open loop whose rate may follow a curve. */
 export interface LoadShape {
-  readonly isClosedLoop: boolean;
+  /** The time between a response and the next request. Present only in a closed loop. */
+  readonly thinkTime?: Distribution;
   /** The time at which the client starts sending, in microseconds. */
   readonly fromUs: number;
   /** The time at which the client stops sending, in microseconds, or undefined if it never stops. */

@@ -56,6 +56,29 @@ test("derives the values of the mitigations from the diagnosis", () => {
   ]);
 });
 
+const queued = (concurrency: number): string => `lightcone: 2
+title: A queue
+services:
+  jobs: { program: queue, consumer: worker, prefetch: 1 }
+  worker: { concurrency: ${concurrency}, serviceTime: constant(20ms) }
+clients: { producers: { calls: jobs, rate: 80/s, arrivals: constant, mix: { write: 1 } } }
+network: { latency: 100us }
+run: { until: 6s }
+`;
+
+test("raises a queue's prefetch, and ranks by a backlog that producers do not notice", async () => {
+  expect(settingsOf(planOf(queued(1)))["More capacity"]).toEqual({
+    "services.worker.concurrency": "2",
+    "services.jobs.prefetch": "2",
+  });
+  const { headline, baseline, mitigations } = await mitigate(queued(16), { seeds: 5 });
+  expect(headline).toBe("More capacity leaves the smallest backlog without losing availability");
+  expect(mitigations[0]!.set).toEqual([["services.jobs.prefetch", "2"]]);
+  // 80 messages arrive per second and one leaves every 20.2 ms, for 6 s.
+  expect(baseline!.backlog!.value).toBeCloseTo(6 * (80 - 1 / 0.0202), -1);
+  expect(mitigations[0]!.backlog!.value).toBeLessThan(10);
+});
+
 const chain = (api: string, clients: string, faults = ""): string => `lightcone: 2
 title: A chain
 services:

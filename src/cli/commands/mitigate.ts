@@ -88,12 +88,22 @@ async function mitigate(name: string, options: MitigateOptions): Promise<ExitCod
 function describe(title: string, ranking: MitigationRanking): string {
   const { headline, diagnosis, baseline, mitigations } = ranking;
   const hasFault = baseline?.recovered !== undefined;
+  const hasBacklog = baseline?.backlog !== undefined;
   const rows = (baseline === undefined ? [] : [baseline, ...mitigations]).map((outcome) => {
-    const { recovered, recoveryTime, availability } = formatMitigationCells(outcome);
-    const cells = [...(hasFault ? [recovered, recoveryTime] : []), availability];
+    const { recovered, recoveryTime, availability, backlog } = formatMitigationCells(outcome);
+    const cells = [
+      ...(hasFault ? [recovered, recoveryTime] : []),
+      availability,
+      ...(hasBacklog ? [backlog] : []),
+    ];
     return [outcome.name, ...cells.map((cell) => cell.join(" ").trim())];
   });
-  const header = ["variant", ...(hasFault ? ["runs recovered", "time to recovery"] : []), "availability"];
+  const header = [
+    "variant",
+    ...(hasFault ? ["runs recovered", "time to recovery"] : []),
+    "availability",
+    ...(hasBacklog ? ["backlog at the end"] : []),
+  ];
   const flags = mitigations.flatMap(({ name, change, set }) => [
     `${name}: ${change}`,
     `  ${set.map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`).join(" ")}`,

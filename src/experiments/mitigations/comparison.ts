@@ -41,6 +41,8 @@ export interface MitigationOutcome extends Mitigation {
   readonly notWithinUs?: number;
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
+  /** The messages that queues and streams have not delivered at the end. Absent if there is neither. */
+  readonly backlog?: SampleMean;
   readonly goodput: MeanSeries;
   readonly offered: MeanSeries;
 }
@@ -57,7 +59,7 @@ export interface MitigationRanking {
   readonly timesUs: readonly number[];
   /** Absent until its first run has finished. */
   readonly baseline?: MitigationOutcome;
-  /** Best first: by the fraction of runs that recovered, then by recovery time, then by availability. */
+  /** Best first: by the fraction of runs that recovered, then by recovery time, availability and backlog. */
   readonly mitigations: readonly MitigationOutcome[];
   readonly skipped: readonly SkippedMitigation[];
 }
@@ -174,6 +176,7 @@ function summarize(
     runs.flatMap((run) => run.availability ?? []),
     1,
   );
+  const backlog = meanOf(runs.flatMap((run) => run.backlog ?? []));
   return {
     runs: runs.length,
     ...(verdicts.length > 0 && {
@@ -187,6 +190,7 @@ function summarize(
     ...(recoveryTimeUs !== undefined && { recoveryTimeUs }),
     ...(withinUs.length > 0 && { notWithinUs: Math.min(...withinUs) }),
     ...(availability !== undefined && { availability }),
+    ...(backlog !== undefined && { backlog }),
     goodput: seriesOf("goodput"),
     offered: seriesOf("offered"),
   };
@@ -203,7 +207,8 @@ function compareOutcomes(a: MitigationOutcome, b: MitigationOutcome): number {
   return (
     recoveredFraction(b) - recoveredFraction(a) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
-    (b.availability?.value ?? 0) - (a.availability?.value ?? 0)
+    (b.availability?.value ?? 0) - (a.availability?.value ?? 0) ||
+    (a.backlog?.value ?? 0) - (b.backlog?.value ?? 0)
   );
 }
 
@@ -265,8 +270,25 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const helpful = ranked
     .filter((one) => isMoreAvailable(one, baseline) && !recoversMore(baseline, one))
     .sort((a, b) => b.outcome.availability!.value - a.outcome.availability!.value);
-  if (helpful.length === 0)
+  if (helpful.length > 0) {
+    const winners = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
+    return say(winners, "has the highest availability", "have the highest availability");
+  }
+  // Producers do not notice a backlog. Rejecting their messages shortens it too, which does not count as better.
+  const hasLessBacklog = (one: Entry, other: Entry): boolean =>
+    isLower(one, other, ({ backlog }) => backlog, ofMeans);
+  const draining = ranked
+    .filter(
+      (one) =>
+        hasLessBacklog(one, baseline) && !isMoreAvailable(baseline, one) && !recoversMore(baseline, one),
+    )
+    .sort((a, b) => a.outcome.backlog!.value - b.outcome.backlog!.value);
+  if (draining.length === 0)
     return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
-  const winners = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
-  return say(winners, "has the highest availability", "have the highest availability");
+  const winners = draining.filter((one) => !hasLessBacklog(draining[0]!, one));
+  return say(
+    winners,
+    "leaves the smallest backlog without losing availability",
+    "leave the smallest backlog without losing availability",
+  );
 }

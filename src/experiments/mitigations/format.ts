@@ -8,8 +8,8 @@ type Cell = readonly [value: string, interval: string];
 
 export function formatMitigationCells(
   outcome: MitigationOutcome,
-): Readonly<Record<"recovered" | "recoveryTime" | "availability", Cell>> {
-  const { runs, recovered, recoveryTimeUs, notWithinUs, availability } = outcome;
+): Readonly<Record<"recovered" | "recoveryTime" | "availability" | "backlog", Cell>> {
+  const { runs, recovered, recoveryTimeUs, notWithinUs, availability, backlog } = outcome;
   const percent = (fraction: number, round = Math.round): string => toPercent(fraction, 1, round).toFixed(1);
   const unknown =
     recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
@@ -31,6 +31,8 @@ export function formatMitigationCells(
         : toCell(availability, "%", (fraction) =>
             percent(fraction, fraction > 0.999 ? Math.floor : Math.round),
           ),
+    backlog:
+      backlog === undefined ? ["–", ""] : toCell(backlog, "", (count) => formatNumber(Math.round(count))),
   };
 }
 

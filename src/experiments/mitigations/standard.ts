@@ -40,6 +40,7 @@ interface Options {
 interface Site {
   readonly scenario: Scenario;
   readonly diagnosis: Diagnosis | undefined;
+  readonly edges: readonly Edge[];
   /** The systems from the queue to the bottleneck. */
   readonly path: readonly System[];
   /**
@@ -134,6 +135,7 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   return {
     scenario,
     diagnosis,
+    edges,
     path,
     guarded,
     calls,
@@ -161,9 +163,12 @@ function guardedOf(
   ];
 }
 
-/** Combines the changes at all guarded systems. If there is none, gives the reason of the last system. */
 function atGuarded({ guarded }: Site, propose: (one: Guarded) => Proposal): Proposal {
-  const proposals = guarded.map(propose);
+  return combine(guarded.map(propose));
+}
+
+/** Combines several changes. If there is none, gives the last reason. */
+function combine(proposals: readonly Proposal[]): Proposal {
   const changes = proposals.filter((one) => typeof one !== "string");
   if (changes.length === 0) return proposals.at(-1) ?? NO_QUEUE;
   return { change: changes.map(({ change }) => change).join("; "), set: changes.flatMap(({ set }) => set) };
@@ -332,8 +337,29 @@ function coalescing({ calls }: Site): Proposal {
   };
 }
 
-/** Doubles the saturated resource. The services that wait for it get more slots too, or they would be the next limit. */
-function moreCapacity({ path, diagnosis }: Site): Proposal {
+/**
+ * Doubles the saturated resource. The services and queues that wait for it may have twice as many requests in flight
+ * too, or they would be the next limit.
+ */
+function moreCapacity(site: Site): Proposal {
+  const { path, edges, diagnosis } = site;
+  const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
+  const limits = edges.filter(({ from, to, concurrency }) =>
+    kind === "deliveries" && from === path.at(-1)
+      ? concurrency?.option === resource
+      : concurrency?.value !== undefined && path.some((one, at) => one === from && path[at + 1] === to),
+  );
+  return combine([
+    ...(kind === "deliveries" ? [] : [doubleResource(site)]),
+    ...Array.from(
+      new Map(limits.map(({ from, concurrency }) => [from, concurrency!])),
+      ([from, { option, value }]) =>
+        changeOption(from as System, option, 2 * value!, `2× ${option.split(".").at(-1)!}`),
+    ),
+  ]);
+}
+
+function doubleResource({ path, diagnosis }: Site): Proposal {
   const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
   const bottleneck = path.at(-1);
   if (bottleneck === undefined || kind === undefined) return "no bottleneck was found";

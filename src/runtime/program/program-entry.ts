@@ -155,9 +155,12 @@ export interface SystemCall {
   readonly membership?: "checked" | "sharded" | "static";
   /**
    * A limit, outside of `policy`, on the number of requests that the program has in flight to the called system.
-   * `option` names the option that sets the limit, such as a queue's `prefetch`. Omitted if there is no such limit.
+   * `option` names the option that sets the limit, such as a queue's `prefetch`, and `value` is its value if it is a
+   * number. Omitted if there is no such limit.
    */
-  readonly concurrency?: { readonly option: string; readonly bound?: InFlightBound | undefined } | undefined;
+  readonly concurrency?:
+    | { readonly option: string; readonly value?: number; readonly bound?: InFlightBound | undefined }
+    | undefined;
   /** The path of the call's policy relative to the options, if it has one. */
   readonly policyAt?: readonly (string | number)[];
   /**

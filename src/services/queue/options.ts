@@ -155,7 +155,7 @@ export function queueCalls(config: QueueConfig): readonly SystemCall[] {
   return [
     {
       ...consumerCall(options, []),
-      concurrency: { option: "prefetch", bound },
+      concurrency: { option: "prefetch", value: prefetch, bound },
       retriesForever: delivery === "at-least-once" && maxDeliveries === Infinity,
       warnings,
     },

@@ -162,6 +162,7 @@ export function streamCalls({ consumerGroups, partitions }: StreamOptions): read
           ? undefined
           : { limit: partitions * maxPollRecords, timeoutUs: Math.min(maxPollInterval, sessionTimeout) },
         option: maxPollRecords === 1 ? "partitions" : `consumerGroups.${name}.maxPollRecords`,
+        value: maxPollRecords === 1 ? partitions : maxPollRecords,
       },
       warnings: ({ length }, minLatencyUs) => [
         ...(length <= partitions

@@ -164,6 +164,41 @@ it.each([
   });
 });
 
+it.each([
+  // One delivery at a time takes 20 ms, which gives 50 per second.
+  ["prefetch", "program: queue, consumer: db, prefetch: 1"],
+  ["partitions", "program: stream, partitions: 1, consumerGroups: { g: { consumer: db } }"],
+])("names the limit on deliveries in flight: %s", (resource, options) => {
+  const services = `q: { ${options} }, db: { concurrency: 16, serviceTime: constant(20ms) }`;
+  expect(diagnosisOf(services, "calls: q, rate: 80/s, mix: { write: 1 }", "", 6)).toMatchObject({
+    headline: `The bottleneck is the "${resource}" limit of q`,
+    bottleneck: { system: "q", kind: "deliveries", resource, offered: near(80) },
+    admitted: near(50),
+    loop: "none",
+  });
+});
+
+it("accounts for the requests that closed-loop clients would start without retries", () => {
+  const closed = (count: number): Diagnosis =>
+    diagnose(
+      `lightcone: 2\ntitle: T\nservices: { ${DB} }\nclients: { c: { calls: db, count: ${count}, thinkTime: 1s, policy: { timeout: 1s, retry: { maxAttempts: 3 } } } }\nfaults: [${PAUSE}]\nrun: { until: 30s }`,
+    )!;
+  // Without retries, each client starts one request per second of think time plus second of timeout.
+  expect(closed(300)).toMatchObject({ bottleneck: { firstAttempts: near(150) }, loop: "abandoned-work" });
+  expect(closed(170)).toMatchObject({ bottleneck: { firstAttempts: near(85) }, loop: "client-retries" });
+});
+
+it("points out idle replicas beside a saturated one, and errors that cause retries", () => {
+  const services = `lb: { program: load-balancer, calls: db, algorithm: consistent-hash }, db: { replicas: 4, serviceTime: constant(20ms), concurrency: 1 }`;
+  expect(diagnosisOf(services, "calls: lb, rate: 70/s, keys: 1, policy: {}", "", 6).detail).toContain(
+    "100% of the requests to db go to 1 of its 4 replicas; the rest are at 0% utilization.",
+  );
+  const failing = "db: { concurrency: 2, serviceTime: constant(20ms), errorRate: 100% }";
+  expect(diagnosisOf(failing, `calls: db, rate: 70/s, ${RETRIES}`, "", 6).detail).toContain(
+    "100% of its responses are errors.",
+  );
+});
+
 it("names a load balancer's connection limit", () => {
   const services = `lb: { program: load-balancer, calls: db, connections: 1 }, db: { concurrency: 100, serviceTime: constant(10ms) }`;
   expect(diagnosisOf(services, "calls: lb, rate: 150/s, policy: {}", "", 6).bottleneck).toMatchObject({

@@ -16,6 +16,8 @@ export interface LoadOverTime {
    * the last second. Undefined without requests.
    */
   readonly availability: number | undefined;
+  /** The messages that queues and streams have not delivered at the end. Undefined if there is neither. */
+  readonly backlog?: number | undefined;
 }
 
 const MAX_POINTS = 60;
@@ -48,10 +50,15 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
       succeeded += early.succeeded + late.succeeded;
       counted += early.requests + late.succeeded + late.failed;
     }
+  const backlogs = samples.columns.flatMap(({ node, name }, at) => {
+    const { forwarding, metrics } = nodes[node]!.program;
+    return forwarding?.isAsync === true && metrics?.measures?.[name]?.role === "backlog" ? at : [];
+  });
   return {
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),
     availability: counted === 0 ? undefined : succeeded / counted,
+    backlog: backlogs.length === 0 ? undefined : sum(backlogs.map((at) => all.at(-1)?.values[at] ?? 0)),
   };
 }

@@ -607,7 +607,7 @@ export function clientGroups(
   const closedLoopClients = new Map<string, number>();
   for (const node of nodes) {
     const group = node.spec.group ?? "";
-    if (loadOf(node)?.isClosedLoop === true)
+    if (loadOf(node)?.thinkTime !== undefined)
       closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
   }
   const impaired = nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);

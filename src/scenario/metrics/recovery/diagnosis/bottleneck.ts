@@ -5,6 +5,7 @@
  */
 import { mean, sum } from "../../../../base/index.ts";
 import type { Node } from "../../../../runtime/index.ts";
+import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
 import { ratio, reachable, type Component, type LoadWindow, type Wait } from "./load-window.ts";
 
@@ -16,6 +17,7 @@ import { ratio, reachable, type Component, type LoadWindow, type Wait } from "./
  * - `pool`, `lock`, `deadlock`: requests wait for a pool or local lock, or for each other.
  * - `concurrency`: its slots or `maxInFlight` are used up by requests that wait for unsaturated dependencies.
  * - `connections`: a load balancer's `connections` or a bulkhead.
+ * - `deliveries`: a queue's or stream's limit on the messages in flight at its consumers, such as `prefetch`.
  * - `rate-limit`: its `rateLimit`.
  * - `unavailable`: all of its nodes are paused or down.
  */
@@ -30,6 +32,7 @@ export type BottleneckKind =
   | "deadlock"
   | "concurrency"
   | "connections"
+  | "deliveries"
   | "rate-limit"
   | "unavailable";
 
@@ -39,7 +42,7 @@ export interface Limit {
   readonly path: readonly Component[];
   /** The saturated nodes of the bottleneck. */
   readonly nodes: readonly Node[];
-  /** The name of the pool or lock. */
+  /** The name of the pool or lock, or of the option that limits deliveries. */
   readonly resource?: string;
   /** The fraction of the resource that is in use. */
   readonly utilization: number;
@@ -247,6 +250,8 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   }
   if (window.mean(nodes, "bulkhead-queue-length") >= 1) return limit("connections");
   if (kind === "load-balancer") return limit("connections");
+  const option = kind === "queue" || kind === "stream" ? deliveryLimit(nodes, window) : undefined;
+  if (option !== undefined) return { ...limit("deliveries"), resource: option };
   if (kind !== "service") return undefined;
   const isFull = nodes.some(
     (node) =>
@@ -254,6 +259,26 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   );
   const isBlocked = blockedSlots(nodes, window) >= MIN_BLOCKED * window.mean(nodes, "active");
   return isFull && isBlocked ? limit("concurrency") : undefined;
+}
+
+/** Returns the option whose limit on deliveries in flight held back the most messages of a queue or stream. */
+function deliveryLimit(nodes: readonly Node[], window: LoadWindow): string | undefined {
+  const [finished, redelivered] = [window.rate(nodes, "finished"), window.rate(nodes, "redelivered")];
+  // A message that keeps failing blocks its partition, however high the limit is.
+  const isFull = window.mean(nodes, "active") >= SATURATED * window.mean(nodes, "concurrency");
+  if (redelivered >= finished || (redelivered > 0 && !isFull) || window.rate(nodes, "rebalances") > 0)
+    return undefined;
+  const saturations = nodes.map(({ program, state }) =>
+    state === undefined ? undefined : program.recovery?.saturation?.(state),
+  );
+  return callsOf(nodes[0]!)
+    .map(({ concurrency }, at) => {
+      const own = saturations.flatMap((all) => all?.[at] ?? []);
+      const byPolicy = sum(own.flatMap(({ heldBackByLayer = {} }) => Object.values(heldBackByLayer)));
+      return { option: concurrency?.option, excess: sum(own.map(({ heldBack }) => heldBack)) - byPolicy };
+    })
+    .filter(({ excess }) => excess > 0)
+    .sort((a, b) => b.excess - a.excess)[0]?.option;
 }
 
 function contendedResource(nodes: readonly Node[]) {

@@ -3,7 +3,10 @@
  * reject requests. Each caller's part of the arrivals is therefore scaled by what the tiers on its routes hold back.
  */
 import { groupBy, mean, sum } from "../../../../base/index.ts";
+import { meanUs } from "../../../../kernel/index.ts";
+import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
+import { loadOf } from "../load-plan.ts";
 import { flowThrough, type Limit } from "./bottleneck.ts";
 import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
@@ -13,8 +16,10 @@ export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "red
 export interface Demand {
   /** The arrivals, plus those that the tiers in front hold back or reject. */
   readonly offered: number;
-  /** What `offered` would be without retries, hedges and redeliveries. */
+  /** What `offered` would be without retries, hedges and redeliveries. With closed-loop clients, a lower bound. */
   readonly firstAttempts: number;
+  /** The upper bound of `firstAttempts`. It is Infinity if closed-loop clients have no think time. */
+  readonly maxFirstAttempts: number;
   /** The measured throughput. */
   readonly throughput: number;
   /** The throughput at full utilization. Undefined if it cannot be measured. */
@@ -48,15 +53,47 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
     own.throughput >= window.perSecond(MIN_COMPLETIONS) &&
     (bottleneck.callees.length === 0 || window.rate(nodes, "expired") <= MARGIN * own.throughput) &&
     (!isCancelable(bottleneck) || window.rate(nodes, "expired") === 0);
+  const repeaters = scale.repeaters
+    .filter(({ fraction }) => fraction >= MARGIN)
+    .sort((a, b) => b.fraction - a.fraction);
+  const [minFactor, maxFactor] = speedupWithoutRepeats(bottleneck, repeaters, window);
   return {
     offered: own.offered * scale.offered,
-    firstAttempts: own.offered * scale.firstAttempts,
+    firstAttempts: own.offered * scale.firstAttempts * minFactor,
+    maxFirstAttempts: own.offered * scale.firstAttempts * maxFactor,
     throughput: own.throughput,
     capacity: isOwnWork && isMeasurable ? own.throughput / utilization : undefined,
-    repeaters: scale.repeaters
-      .filter(({ fraction }) => fraction >= MARGIN)
-      .sort((a, b) => b.fraction - a.fraction),
+    repeaters,
   };
+}
+
+/**
+ * Returns the bounds of the factor by which the clients' request rate would rise without repeats. A closed-loop client
+ * starts no request while it retries, so its measured rate understates that load. Without retries, it would start one
+ * per think time plus latency, and the latency is at most its timeout.
+ */
+function speedupWithoutRepeats(
+  bottleneck: Component,
+  repeaters: readonly Repeater[],
+  window: LoadWindow,
+): readonly [min: number, max: number] {
+  const groups = Array.from(reachable([bottleneck], ({ callers }) => callers)).filter(
+    ({ kind, nodes }) => kind === "clients" && window.rate(nodes, "started") > 0,
+  );
+  if (repeaters.length === 0 || groups.length === 0) return [1, 1];
+  const bounds = groups.map(({ nodes }): readonly [number, number] => {
+    const thinkTime = loadOf(nodes[0]!)?.thinkTime;
+    if (thinkTime === undefined) return [1, 1];
+    const { timeoutUs, deadlineUs } = (nodes[0]!.spec.options as ClientOptions).policy;
+    const cycleUs = (1e6 * nodes.length) / window.rate(nodes, "started");
+    const factorAt = (latencyUs: number): number => Math.max(1, cycleUs / (meanUs(thinkTime) + latencyUs));
+    const min = factorAt(Math.min(timeoutUs, deadlineUs));
+    const isTimingOut =
+      repeaters.every(({ loop }) => loop === "client-retries") &&
+      window.rate(nodes, "timeouts") >= (1 - 2 * MARGIN) * window.rate(nodes, "attempts");
+    return [min, isTimingOut ? min : factorAt(0)];
+  });
+  return [Math.min(...bounds.map(([min]) => min)), Math.max(...bounds.map(([, max]) => max))];
 }
 
 interface Flow {
@@ -69,11 +106,17 @@ interface Flow {
 function serviceFlow({ nodes, kind }: Limit, window: LoadWindow): Flow | undefined {
   if (!window.has(nodes, "offered")) return undefined;
   const offered = window.rate(nodes, "offered");
+  const retried = ratio(window.rate(nodes, "offered-retries"), offered);
+  // A stream counts the messages of all consumer groups together.
+  if (kind === "deliveries")
+    return callsOf(nodes[0]!).length > 1
+      ? undefined
+      : { offered, throughput: window.rate(nodes, "finished"), retried };
   const isOwnWork = kind === "work" || kind === "cores";
   return {
     offered,
     throughput: window.rate(nodes, "served", "responses", ...(isOwnWork ? ["failed"] : [])),
-    retried: ratio(window.rate(nodes, "offered-retries"), offered),
+    retried,
   };
 }
 

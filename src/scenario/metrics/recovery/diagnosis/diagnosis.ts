@@ -49,13 +49,13 @@ interface Bottleneck {
   /** The names of the saturated nodes. */
   readonly nodes: readonly string[];
   readonly kind: BottleneckKind;
-  /** The name of the pool or lock. */
+  /** The name of the pool or lock, or of the option that limits deliveries. */
   readonly resource?: string;
   /** The throughput at full utilization. Absent if it cannot be measured. */
   readonly capacity?: number;
   /** The load that the bottleneck would receive if no tier in front of it queued or rejected requests. */
   readonly offered?: number;
-  /** The part of `offered` that remains without retries, hedges and redeliveries. */
+  /** What `offered` would be without retries, hedges and redeliveries. With closed-loop clients, a lower bound. */
   readonly firstAttempts?: number;
 }
 
@@ -231,9 +231,7 @@ function explain(
     limit.kind === "deadlock" ? capitalize(deadlock!) : "",
     isStopped || demand === undefined ? "" : describeDemand(limit, demand, tense),
     describeFeedback(feedback, demand, tense),
-    limit.kind === "concurrency"
-      ? `Its slots ${tense("wait", "waited")} for dependencies that are not saturated.`
-      : "",
+    ...describeCircumstances(limit, window, tense),
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
@@ -246,6 +244,24 @@ function explain(
 }
 
 type Tense = (present: string, past: string) => string;
+
+/** Returns the sentences that tell why the bottleneck is saturated while other capacity is not. */
+function describeCircumstances({ kind, path, nodes }: Limit, window: LoadWindow, tense: Tense): string[] {
+  if (kind === "concurrency")
+    return [`Its slots ${tense("wait", "waited")} for dependencies that are not saturated.`];
+  if (kind === "deliveries") return [`Its consumers ${tense("are", "were")} not saturated.`];
+  if (kind !== "work" && kind !== "cores") return [];
+  const { name, nodes: all } = path.at(-1)!;
+  const others = all.filter((node) => !nodes.includes(node));
+  const offered = window.rate(all, "offered");
+  const share = ratio(window.rate(nodes, "offered"), offered);
+  const errors = ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
+  return [
+    others.length > 0 &&
+      `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(ownUtilization(others, window), 0)} utilization.`,
+    errors >= 2 * MARGIN && `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors.`,
+  ].filter((sentence) => sentence !== false);
+}
 
 /** Describes a queue whose bottleneck is unknown. */
 function explainQueue(
@@ -316,7 +332,12 @@ function headlineOf(limit: Limit, demand: Demand | undefined, loop: FeedbackLoop
   if (kind === "deadlock") return `A deadlock blocks ${system}`;
   if (kind === "unavailable")
     return `Requests ${tense("wait", "waited")} for ${system}, which ${is} unavailable`;
-  const part = resource === undefined ? RESOURCE_NAMES[kind] : `${kind} "${resource}"`;
+  const part =
+    resource === undefined
+      ? RESOURCE_NAMES[kind]
+      : kind === "deliveries"
+        ? `"${resource.split(".").at(-1)!}" limit`
+        : `${kind} "${resource}"`;
   const name = part === undefined ? system : `the ${part} of ${system}`;
   const subject = LOOP_SUBJECTS[loop];
   if (subject !== undefined) return `${subject} ${tense("keep", "kept")} ${name} saturated`;
@@ -352,13 +373,20 @@ function describeFeedback(
     repeater?.loop === "redeliveries" ? "redeliveries" : repeater?.loop === "hedging" ? "hedges" : "retries";
   return [
     repeater !== undefined &&
-      `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}${demand!.repeaters.length > 1 ? " and other tiers" : ""}, the load would be ${formatNumber(demand!.firstAttempts)}.`,
+      `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}${demand!.repeaters.length > 1 ? " and other tiers" : ""}, the load would be ${formatFirstAttempts(demand!)}.`,
     first !== undefined &&
       `${first} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`,
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)
     .join(" ");
+}
+
+function formatFirstAttempts({ firstAttempts: min, maxFirstAttempts: max }: Demand): string {
+  if (max <= (1 + MARGIN) * min) return formatNumber(min);
+  const range =
+    max === Infinity ? `at least ${formatNumber(min)}` : `${formatNumber(min)} to ${formatNumber(max)}`;
+  return `${range}, because closed-loop clients would start more requests`;
 }
 
 function formatSpan({ fromUs, toUs }: LoadWindow): string {

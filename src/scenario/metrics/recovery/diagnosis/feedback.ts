@@ -29,7 +29,7 @@ export function findFeedback(
   before: LoadWindow | undefined,
 ): Feedback {
   const bottleneck = limit.path.at(-1)!;
-  const { offered, firstAttempts, throughput, capacity = throughput, repeaters } = demand;
+  const { offered, firstAttempts, maxFirstAttempts, throughput, capacity = throughput, repeaters } = demand;
   const upstream = Array.from(reachable([bottleneck], ({ callers }) => callers)).slice(1);
   const fits = (load: number): boolean => load < (1 - MARGIN) * throughput;
   if (offered < (1 - MARGIN) * capacity && repeaters.length === 0) return { loop: "none" };
@@ -38,12 +38,12 @@ export function findFeedback(
     const [was, is] = [missRatio(cache, before), missRatio(cache, window)];
     if (
       is > 2 * was &&
-      fits((firstAttempts * was) / is) &&
+      fits((maxFirstAttempts * was) / is) &&
       (!fits(firstAttempts) || fits((offered * was) / is))
     )
       return { loop: "cache-misses", through: cache, fractions: [was, is] };
   }
-  if (repeaters.length > 0 && fits(firstAttempts)) return { loop: repeaters[0]!.loop };
+  if (repeaters.length > 0 && fits(maxFirstAttempts)) return { loop: repeaters[0]!.loop };
   if (firstAttempts <= (1 + MARGIN) * capacity && repeaters.length > 0) return { loop: "unknown" };
   // If the same load was served before the fault and the fault is over, something has reduced the capacity.
   const wasServed = before !== undefined && before.rate(limit.nodes, "served") > (1 + 2 * MARGIN) * capacity;
