@@ -41,6 +41,14 @@ const frontMatter = z.strictObject({
   terms: names.default([]),
   related: names,
   lessons: names.min(1),
+  adds: z
+    .union([
+      z.strictObject({
+        component: z.enum(["load-balancer", "service", "cache", "queue", "stream", "store"]),
+      }),
+      z.strictObject({ mitigation: z.string() }),
+    ])
+    .optional(),
   /** Replaces the `view.figure` of both runs. The engine validates it. */
   figure: z.record(z.string(), z.unknown()).optional(),
 });

@@ -16,6 +16,7 @@ export * from "./optimize/plan-optimization.ts";
 export * from "./sampling/factor.ts";
 export * from "./sampling/sample.ts";
 export * from "./sampling/sensitivity-indices.ts";
+export { applicableSearches } from "./applicable.ts";
 export * from "./experiment.ts";
 export * from "./runner/jobs.ts";
 export * from "./runner/run-experiment.ts";

@@ -354,3 +354,10 @@ checks: [${OBJECT_LEVELS.map(({ name }) => name).join(", ")}, convergence]
 metrics: [operations, operations-ok, operations-info, latency p50, latency p99, write-latency p50, stale-reads, lost-updates]
 `;
 }
+
+/** Returns one job for each store under each fault. */
+export function matrixJobs(seed: string): MatrixJob[] {
+  return MATRIX_FAULTS.flatMap((fault) =>
+    MATRIX_STORES.map((store) => ({ store: store.id, fault: fault.id, seed })),
+  );
+}

@@ -249,6 +249,8 @@ export interface RunInfo {
     readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
   }[];
+  /** The searches that apply to the scenario. */
+  readonly searches?: readonly ("threshold" | "fuzz")[];
   /** All claims that have a `with` key, whether or not they apply to this run, except those about a pair's second side. */
   readonly thingsToTry?: RunInfo["claimsElsewhere"];
   /** Set if the lesson shows this run next to a second one. */

@@ -1,4 +1,5 @@
 import { shellQuote } from "../base/index.ts";
+import { applicableSearches } from "../experiments/index.ts";
 import {
   connectionAssumptions,
   hasServices,
@@ -86,6 +87,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     isCounted: scenario.document.run.record === "metrics",
     keywords: scenario.document.keywords ?? [],
     params: scenario.params,
+    searches: applicableSearches(scenario),
     claimsElsewhere: scenario.variantClaims,
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),

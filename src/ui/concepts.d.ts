@@ -16,7 +16,12 @@ declare module "virtual:concepts" {
     readonly related: readonly string[];
     /** Names of gallery scenarios, in reading order. */
     readonly lessons: readonly string[];
+    readonly adds?: Addition;
   }
+  /** What "Add to my system" adds: a component of the editor, or a standard mitigation by its name. */
+  export type Addition =
+    | { readonly component: import("./views/build/systems.ts").Kind }
+    | { readonly mitigation: string };
   /** One of the two runs of a key figure: a gallery scenario with the settings of a claim. */
   export interface FigureVariant {
     readonly label: string;

@@ -5,12 +5,13 @@ import { browserTest, screenshot } from "./browser.ts";
 import { clickWhenPresent, waitForRun, until, fingerprintOf } from "./run-page-steps.ts";
 
 browserTest("the matrix computes the same result as Node, and a cell opens its run", async ({ visit }) => {
-  const { page, problems } = await visit("#/matrix");
+  // The default seed's results are precomputed in Node, so only another seed tests the browser.
+  const { page, problems } = await visit("#/matrix?seed=4");
   const all = MATRIX_STORES.length * MATRIX_FAULTS.length;
   if (isThorough) await page.getByText(`${all} runs in`).waitFor();
   const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
-  const cell = runCell({ store: raft.id, fault: crash.id, seed: "1" });
+  const cell = runCell({ store: raft.id, fault: crash.id, seed: "4" });
   const share = `${Math.floor(cell.availabilityDuringFault * 100)}% available`;
   const button = page.getByRole("button", { name: /^Raft, Node crash: / });
   await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { concepts, readConcept } from "virtual:concepts";
 import { describe, expect, it } from "vitest";
 import { parseConcept, type Catalog } from "../../scripts/vite/concept-file.ts";
+import { standardMitigations } from "../../src/experiments/mitigations/standard.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { parseRunUrlParams } from "../../src/ui/shared/navigation/route.ts";
 import { termNamed } from "../../src/ui/views/glossary/find-terms.ts";
@@ -17,6 +18,13 @@ it("links each glossary term to at most one concept, by its display name", () =>
   const terms = concepts.flatMap((concept) => concept.terms);
   expect(terms.map((term) => termNamed(term)?.names[0])).toEqual(terms);
   expect(terms.filter((term, index) => terms.indexOf(term) !== index)).toEqual([]);
+});
+
+it("adds only mitigations that the Compare tab tries", () => {
+  const file = "scenarios/overload/retry-storm.yaml";
+  const parsed = parseScenario(readFileSync(file), file);
+  const known = parsed.ok ? standardMitigations(parsed.value, undefined).map(({ name }) => name) : [];
+  for (const { adds } of concepts) if (adds !== undefined && "mitigation" in adds) expect(known).toContain(adds.mitigation);
 });
 
 /** Returns the descriptions of the claims that the engine checks in the run that a URL opens. */

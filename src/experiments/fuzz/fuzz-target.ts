@@ -6,6 +6,7 @@ import {
   storeCapabilities,
   type Scenario,
 } from "../../scenario/index.ts";
+import { findSkippedChecks } from "../applicable.ts";
 
 /** A scenario as plain data, parsed from its YAML. */
 export type RawScenario = Readonly<Record<string, unknown>>;
@@ -148,22 +149,6 @@ function smallerOf(
 export function highestClientIn(preserved: RawScenario): number {
   const names = JSON.stringify(preserved).matchAll(/"c(\d+)"/g);
   return Array.from(names).reduce((highest, [, number]) => Math.max(highest, Number(number)), 0);
-}
-
-/**
- * Returns the checks that the fuzzer skips, each with the reason. A violation of these checks need not be a bug, and
- * would end the search before it finds a real one:
- *
- * - Checks that the scenario expects to be violated.
- * - The default consistency check, such as `linearizable`, which a scenario gets if it has no `checks` section. The
- *   store may never have promised that model.
- */
-function findSkippedChecks({ violations, checks, document }: Scenario): FuzzTarget["skippedChecks"] {
-  return checks.flatMap((name): FuzzTarget["skippedChecks"] => {
-    if (violations.includes(name)) return [[name, "the scenario expects its violation"]];
-    if (document.checks !== undefined || name.includes("/") || name === "convergence") return [];
-    return [[name, "the scenario does not list it under `checks`"]];
-  });
 }
 
 function workloadOf(scenario: Scenario, data: RawScenario): FuzzWorkload | undefined {

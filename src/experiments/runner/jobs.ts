@@ -1,6 +1,6 @@
 /** The types of jobs that experiments consist of, and the code that runs them in every executor's workers. */
-import { ok, type InputError, type Result } from "../../base/index.ts";
-import type { RunResult } from "../../scenario/index.ts";
+import { hashValue, ok, type InputError, type Result } from "../../base/index.ts";
+import { ENGINE, type RunResult } from "../../scenario/index.ts";
 import { runFuzzJob, type FuzzJob, type FuzzJobResult } from "../fuzz/fuzz.ts";
 import { TrialRunner } from "../fuzz/run-trial.ts";
 import { runCell, type MatrixCell, type MatrixJob } from "../matrix.ts";
@@ -49,6 +49,11 @@ export const MATRIX_JOBS: JobType<MatrixJob, MatrixCell> = { kind: "matrix" };
 export const FUZZ_JOBS: JobType<FuzzJob, FuzzJobResult> = { kind: "fuzz" };
 
 export const RARE_EVENT_JOBS: JobType<RareJob, RareJobResult> = { kind: "rare-event" };
+
+/** Identifies a result by the engine version and by `inputs`, which must be all the plain data that determines it. */
+export function resultKey(inputs: unknown): string {
+  return hashValue(ENGINE + JSON.stringify(inputs));
+}
 
 export interface BatchLimits {
   /** Polled between jobs. Once it returns true, the batch ends with the results so far. */

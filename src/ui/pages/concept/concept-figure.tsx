@@ -1,38 +1,44 @@
-import { useState, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import type { ConceptText } from "virtual:concepts";
-import {
-  faultMarksOf,
-  figureOf,
-  timeSeriesOf,
-  type Series,
-  type TimeSeries,
-} from "../../../session/index.ts";
+import type { Series } from "../../../session/index.ts";
+import { startEngine, type Engine } from "../../run/engine/engine.ts";
+import { openResultTable } from "../../run/worker-pool/result-cache.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { Button, OutlineButton } from "../../shared/components/controls.tsx";
+import { HistoryChart } from "../../views/charts/kit/history-chart.tsx";
 import { TimeSeriesChart } from "../../views/charts/kit/time-series-chart.tsx";
-import { RunFigure } from "../../views/charts/run-figure.tsx";
-import { useVariantRun, type VariantRun } from "./use-variant-run.ts";
+import { loadVariantFigure, type VariantFigure } from "./variant-figure.ts";
 
-interface Props extends Pick<ConceptText, "variants" | "figureSettings"> {
+interface Props {
+  readonly concept: string;
+  readonly text: ConceptText;
   /** The caption. */
   readonly children: ReactNode;
 }
 
 /** Shows the key figure of the run without the pattern, or of the run with it. */
-export function ConceptFigure({ variants, figureSettings, children }: Props): ReactNode {
+export function ConceptFigure({ concept, text, children }: Props): ReactNode {
   const [shown, setShown] = useState<0 | 1>(0);
-  const [attempt, setAttempt] = useState(0);
-  const runs = [
-    { ...variants[0], ...useVariantRun(variants[0], figureSettings, attempt) },
-    { ...variants[1], ...useVariantRun(variants[1], figureSettings, attempt) },
-  ] as const;
+  const [figures, setFigures] = useState<readonly VariantFigure[] | Error>();
+  const isMissing = figures === undefined;
+  useEffect(() => {
+    if (!isMissing) return undefined;
+    const engines: Engine[] = [];
+    let show = setFigures;
+    const start = (): Engine => engines[engines.push(startEngine((why) => show(new Error(why)))) - 1]!;
+    openResultTable(`concept-${concept}`)
+      .then((table) => Promise.all(text.variants.map((one) => loadVariantFigure(one, text, table, start))))
+      .then(
+        (loaded) => show(loaded),
+        (error: Error) => show(error),
+      );
+    return () => {
+      show = () => {};
+      for (const engine of engines) engine.stop();
+    };
+  }, [concept, text, isMissing]);
+  const { variants } = text;
   const { name, set, result } = variants[shown];
-  const error = runs[0].error ?? runs[1].error;
-  const isBusy = error === undefined && runs.some(({ checks }) => checks === undefined);
-  const progress = runs.reduce(
-    (sum, { run }) => sum + (run ? run.computedUs / (run.info.figure?.to ?? run.info.untilUs) : 0),
-    0,
-  );
   return (
     <figure className="concept-figure">
       <header>
@@ -51,19 +57,19 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
         {result}
       </p>
       <div className="concept-drawing">
-        {isBusy && (
-          <label className="concept-progress">
-            Simulating both runs: {Math.min(99, Math.floor((100 * progress) / runs.length))}%
-            <progress max={runs.length} value={progress} />
-          </label>
-        )}
-        {error === undefined ? (
-          <Drawing runs={runs} shown={shown} />
-        ) : (
-          <div className="concept-status" role="alert">
-            The runs could not be computed: {error}
-            <OutlineButton onClick={() => setAttempt(attempt + 1)}>Try again</OutlineButton>
+        {figures === undefined ? (
+          <div className="concept-status">
+            <progress aria-label="Loading both runs" />
           </div>
+        ) : figures instanceof Error ? (
+          <div className="concept-status" role="alert">
+            The runs could not be computed: {figures.message}
+            <OutlineButton onClick={() => setFigures(undefined)}>
+              Try again
+            </OutlineButton>
+          </div>
+        ) : (
+          <Drawing {...{ figures, variants, shown }} />
         )}
       </div>
       <figcaption>{children}</figcaption>
@@ -71,48 +77,27 @@ export function ConceptFigure({ variants, figureSettings, children }: Props): Re
   );
 }
 
-type LabeledRun = VariantRun & { readonly label: string };
+interface DrawingProps extends Pick<ConceptText, "variants"> {
+  readonly figures: readonly VariantFigure[];
+  readonly shown: number;
+}
 
-function Drawing(props: {
-  readonly runs: readonly [LabeledRun, LabeledRun];
-  readonly shown: 0 | 1;
-}): ReactNode {
-  const { runs, shown } = props;
-  const { run, checks, label } = runs[shown];
-  const other = runs[1 - shown]!;
-  if (run === undefined) return <div className="concept-status" />;
-  const figure = figureOf(run.info);
-  const chart = chartOf(runs[shown]);
-  const otherChart = chartOf(other);
-  const [line, ...moreLines] = linesOf(chart);
-  const [otherLine] = linesOf(otherChart);
-  const isSameAxis = chart?.timesUs.join() === otherChart?.timesUs.join() && chart?.unit === otherChart?.unit;
-  if (chart === undefined || line === undefined || moreLines.length > 0 || !isSameAxis)
-    return <RunFigure {...{ run, figure, checks }} seenUs={run.computedUs} />;
+/** Draws the shown run. If that is a single line, the other run's line is drawn on the same axes. */
+function Drawing({ figures, variants, shown }: DrawingProps): ReactNode {
+  const [chart, other] = [figures[shown]!, figures[1 - shown]!];
+  if ("lanes" in chart) return <HistoryChart {...chart} />;
+  const [line, ...moreLines] = chart.series.filter(isLine);
+  const isSameAxis =
+    "series" in other && chart.unit === other.unit && chart.timesUs.join() === other.timesUs.join();
+  if (line === undefined || moreLines.length > 0 || !isSameAxis) return <TimeSeriesChart {...chart} />;
+  const { values = [] } = other.series.find(isLine) ?? {};
+  const look = shown === 0 ? ({ tone: "fault" } as const) : ({ tone: "ok", area: {} } as const);
   const series: Series[] = [
     ...chart.series.filter((one) => one !== line),
-    { label: other.label, values: otherLine?.values ?? [], tone: "muted", dash: "dashed" },
-    { label, values: line.values, ...(shown === 0 ? { tone: "fault" } : { tone: "ok", area: {} }) },
+    { label: variants[1 - shown]!.label, values, tone: "muted", dash: "dashed" },
+    { label: variants[shown]!.label, values: line.values, ...look },
   ];
-  return (
-    <TimeSeriesChart
-      {...chart}
-      series={series}
-      faults={faultMarksOf(run)}
-      fromUs={figure.from}
-      untilUs={figure.to}
-    />
-  );
+  return <TimeSeriesChart {...chart} series={series} />;
 }
 
-/** Returns undefined if the run has not started, or if its figure is a history. */
-function chartOf({ run, checks }: VariantRun): TimeSeries | undefined {
-  const figure = run && figureOf(run.info);
-  return run && figure?.kind === "time-series"
-    ? timeSeriesOf({ ...run, checks }, figure, run.computedUs)
-    : undefined;
-}
-
-function linesOf(chart: TimeSeries | undefined): Series[] {
-  return chart?.series.filter(({ isLimit }) => isLimit !== true) ?? [];
-}
+const isLine = ({ isLimit }: Series): boolean => isLimit !== true;

@@ -6,6 +6,7 @@ import { Button } from "../../shared/components/controls.tsx";
 import { renderMarkdownSections } from "../../views/lesson/markdown.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { NotFoundPage } from "../not-found/not-found-page.tsx";
+import { AddToSystem } from "./add-to-system.tsx";
 import { ConceptFigure } from "./concept-figure.tsx";
 import "./concept.css";
 
@@ -38,7 +39,7 @@ export function ConceptPage({ name }: { readonly name: string }): ReactNode {
           {text === "failed" && (
             <p role="alert">This page could not be loaded. Reload it when you are back online.</p>
           )}
-          {typeof text === "object" && <Sections {...text} />}
+          {typeof text === "object" && <Sections concept={name} text={text} />}
         </article>
         <SideColumn {...concept} />
       </main>
@@ -46,14 +47,15 @@ export function ConceptPage({ name }: { readonly name: string }): ReactNode {
   );
 }
 
-function Sections({ sections, ...figure }: ConceptText): ReactNode {
+function Sections(props: { readonly concept: string; readonly text: ConceptText }): ReactNode {
+  const { sections } = props.text;
   const bodies = renderMarkdownSections(sections.map(({ text }) => text));
   return sections.map(({ title }, index) => (
     <section key={title} id={slugOf(title)} tabIndex={-1}>
       {/* The first two sections need no visible heading, which leaves the first screen to the figure. */}
       <h2 className={index < 2 ? "visually-hidden" : undefined}>{title}</h2>
       {title === "Key figure" ? (
-        <ConceptFigure {...figure}>{bodies[index]}</ConceptFigure>
+        <ConceptFigure {...props}>{bodies[index]}</ConceptFigure>
       ) : (
         <div className="concept-text">{bodies[index]}</div>
       )}
@@ -95,12 +97,13 @@ function Contents({ sections }: Pick<ConceptText, "sections">): ReactNode {
 
 const sectionOf = (title: string): HTMLElement | null => document.querySelector(`#${slugOf(title)}`);
 
-function SideColumn({ lessons, related, synonyms }: Concept): ReactNode {
+function SideColumn({ lessons, related, synonyms, adds }: Concept): ReactNode {
   return (
     <aside aria-label="Lessons and related concepts">
       <a className="button primary" href={`#/lesson/${lessons[0]}`}>
         Start the first lesson
       </a>
+      {adds !== undefined && <AddToSystem adds={adds} />}
       <h2 className="label">Lessons</h2>
       <ol>
         {lessons.map((lesson) => (

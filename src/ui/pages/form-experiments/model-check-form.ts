@@ -103,17 +103,8 @@ export function withBounds(source: SweepSource, fields: readonly Field[], values
     const text = values[name]!.trim();
     if (alias === undefined || text === "") return [];
     if (!CONDITION_KINDS.has(name)) return [[alias, text]];
-    return [
-      [
-        alias,
-        JSON.stringify(
-          text
-            .split(";")
-            .map((part) => part.trim())
-            .filter(Boolean),
-        ),
-      ],
-    ];
+    const conditions = text.split(";").map((part) => part.trim());
+    return [[alias, JSON.stringify(conditions.filter(Boolean))]];
   });
   const others = source.set.filter(([path]) => overrides.every(([overridden]) => overridden !== path));
   return { ...source, set: [...others, ...overrides] };

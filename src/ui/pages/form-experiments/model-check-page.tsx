@@ -82,6 +82,7 @@ function Outcome({ scenario, fields, values }: Inputs): ReactNode {
         expected={isCounting ? undefined : maxStates}
         bound="at most"
         unit="state"
+        isResumable={false}
       />
     </>
   );

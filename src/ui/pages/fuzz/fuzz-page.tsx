@@ -15,11 +15,12 @@ import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
-import { commandLine } from "../../views/experiments/command-line.ts";
+import type { Settings } from "../../shared/navigation/route.ts";
+import { commandLine, type Flag } from "../../views/experiments/command-line.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command, SettingList } from "../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
-import { formHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
+import { countIn, formHash, parseScenarioRef } from "../../views/experiments/experiment-urls.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
 import "./fuzz.css";
@@ -30,17 +31,24 @@ const SEARCH_S = 60;
 /** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
 export function FuzzPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
   const [urlParams] = useState(() => parseScenarioRef(of, query));
-  const [round, setRound] = useState(Number(/(?:^|&)round=(\d{1,9})/.exec(query)?.[1] ?? 1));
-  const hash = formHash("fuzz", urlParams, [["round", round === 1 ? undefined : String(round)]]);
+  const [plan, setPlan] = useState(() => ({
+    round: countIn(query, "round") ?? 1,
+    maxRuns: countIn(query, "runs"),
+  }));
+  const { round, maxRuns } = plan;
+  const hash = formHash("fuzz", urlParams, [
+    ["round", round === 1 ? undefined : String(round)],
+    ["runs", maxRuns?.toString()],
+  ]);
   return (
     <ExperimentPage kind="fuzz" {...{ urlParams, hash }}>
       {(scenario) =>
         scenario.fuzzed.ok && (
           <Search
-            scenario={scenario}
+            {...{ scenario, maxRuns }}
             target={scenario.fuzzed.value.target}
             seed={String(round)}
-            onAgain={() => setRound(round + 1)}
+            onAgain={() => setPlan({ round: round + 1, maxRuns })}
           />
         )
       }
@@ -52,20 +60,22 @@ interface SearchProps {
   readonly scenario: SweepScenario;
   readonly target: FuzzTarget;
   readonly seed: string;
+  /** Ends the search after this many runs, so that its result does not depend on the speed of the machine. */
+  readonly maxRuns: number | undefined;
   readonly onAgain: () => void;
 }
 
 /** Performs the same runs as `lightcone fuzz --keep-going`. */
-function Search({ scenario: { from, engine }, target, seed, onAgain }: SearchProps): ReactNode {
+function Search({ scenario: { from, engine }, target, seed, maxRuns, onAgain }: SearchProps): ReactNode {
   const experiment = useExperiment<{ readonly found?: FuzzResult }>(
-    ["fuzz", from.source, seed],
+    ["fuzz", from.source, seed, maxRuns],
     {},
     async (pool, onProgress) => {
-      const fuzzer = new Fuzzer({ target, seed, keepsGoing: true });
+      const fuzzer = new Fuzzer({ target, seed, keepsGoing: true, runs: maxRuns ?? Infinity });
       const options = { signal: pool.signal, onProgress: () => onProgress({ found: fuzzer.result() }) };
       await Promise.race([
         runExperiment(fuzzer, pool.executor(FUZZ_JOBS), options),
-        new Promise((resolve) => setTimeout(resolve, SEARCH_S * 1_000)),
+        new Promise((resolve) => maxRuns ?? setTimeout(resolve, SEARCH_S * 1_000)),
       ]);
     },
     { isOpenEnded: true },
@@ -74,14 +84,16 @@ function Search({ scenario: { from, engine }, target, seed, onAgain }: SearchPro
   const { runs = 0, failures = [], unfinished } = results.found ?? {};
   const { requiredChecks, skippedChecks, workload } = target;
   const liveness = workload === undefined ? [] : ["operations succeed again after all faults end"];
-  const flags = [["--seed", seed], ["--time-limit", `${SEARCH_S}s`], ["--keep-going"]] as const;
+  const limit: Flag =
+    maxRuns === undefined ? ["--time-limit", `${SEARCH_S}s`] : ["--max-runs", String(maxRuns)];
+  const flags = [["--seed", seed], limit, ["--keep-going"]] as const;
   return (
     <>
       <aside aria-label="What was run">
         <h2>Fuzz</h2>
         <ExperimentProgress
           {...{ experiment, runs }}
-          expected={runs === 0 ? undefined : Math.round((runs * SEARCH_S * 1_000) / elapsedMs)}
+          expected={maxRuns ?? (runs === 0 ? undefined : Math.round((runs * SEARCH_S * 1_000) / elapsedMs))}
         />
         {phase === "done" && (
           <p className="actions">
@@ -95,7 +107,7 @@ function Search({ scenario: { from, engine }, target, seed, onAgain }: SearchPro
           ))}
         </ul>
         <SettingList title="Not checked" entries={skippedChecks} />
-        {results.found !== undefined && <CoverageStats found={results.found} />}
+        {results.found !== undefined && <SettingList title="Coverage" entries={coverageOf(results.found)} />}
         <Command from={from} command={commandLine("fuzz", from.source, flags)} />
       </aside>
       <main>
@@ -106,69 +118,52 @@ function Search({ scenario: { from, engine }, target, seed, onAgain }: SearchPro
               ? `No failures found${phase === "running" ? " yet" : ""}.`
               : `Found a failure. ${phase === "running" ? "Shrinking its scenario…" : "The search ended before it was shrunk."}`}
         </h2>
-        <FailureList {...{ failures, engine }} />
+        <ol className="failure-list">
+          {failures.map((failure) => (
+            <FailureItem key={failure.properties.join()} {...{ failure, engine }} />
+          ))}
+        </ol>
       </main>
     </>
   );
 }
 
-/** Shows the fuzzer's coverage, which is needed to interpret a search that found no failures. */
-function CoverageStats({
-  found: { coverage, coincidences, states },
-}: {
-  readonly found: FuzzResult;
-}): ReactNode {
-  const faults = Object.entries(coverage.faults).sort(([, one], [, other]) => other - one);
-  const stats = [
-    ...faults.map(([kind, count]) => [kind, formatInteger(count)] as const),
-    ["leader changes", formatInteger(coverage.leaders)] as const,
-    ["operations", formatInteger(coverage.operations["invoke"] ?? 0)] as const,
-    ["fault × message pairs", formatInteger(coincidences.length)] as const,
-    ["distinct states", formatInteger(states.count)] as const,
-  ];
-  return <SettingList title="Coverage" entries={stats} />;
+/** Lists the fuzzer's coverage, which is needed to interpret a search that found no failures. */
+function coverageOf({ coverage, coincidences, states }: FuzzResult): Settings {
+  return Object.entries({
+    ...Object.fromEntries(Object.entries(coverage.faults).sort(([, one], [, other]) => other - one)),
+    "leader changes": coverage.leaders,
+    operations: coverage.operations["invoke"] ?? 0,
+    "fault × message pairs": coincidences.length,
+    "distinct states": states.count,
+  }).map(([name, count]) => [name, formatInteger(count)]);
 }
 
-interface Props {
-  readonly failures: readonly Failure[];
-  readonly engine: string;
-}
-
-/** Lists each failure with its shrunk scenario. */
-function FailureList({ failures, engine }: Props): ReactNode {
+/** Shows a failure with its shrunk scenario, which opens at the time of the violation. */
+function FailureItem({ failure, engine }: { readonly failure: Failure; readonly engine: string }): ReactNode {
+  const { properties, why, data, atUs } = failure;
+  const [file, text] = ["failure.yaml", formatScenarioYaml(data)];
+  const seed = String((data["seed"] as string | number | undefined) ?? 1);
+  const open = async (): Promise<void> =>
+    visitRun(
+      await generatedRunHash({ engine, file, text, seed }, atUs),
+      "The shrunk scenario of a failure that the fuzzer found.",
+    );
   return (
-    <ol className="failure-list">
-      {failures.map((failure) => (
-        <li key={failure.properties.join()}>
-          <h3>
-            <VerdictMark verdict="invalid" /> {failure.properties.join(", ")}
-          </h3>
-          <p>{failure.why}</p>
-          <pre className="mono">{formatScenarioYaml(failure.data)}</pre>
-          <p className="actions">
-            <OutlineButton
-              onClick={() =>
-                void failureHash(failure, engine).then((hash) =>
-                  visitRun(hash, "The shrunk scenario of a failure that the fuzzer found."),
-                )
-              }
-            >
-              Open at {formatTime(failure.atUs)}
-            </OutlineButton>
-            <DownloadButton text={formatScenarioYaml(failure.data)} fileName="failure.yaml">
-              Download the scenario
-            </DownloadButton>
-          </p>
-        </li>
-      ))}
-    </ol>
+    <li>
+      <h3>
+        <VerdictMark verdict="invalid" /> {properties.join(", ")}
+      </h3>
+      <p>{why}</p>
+      <pre className="mono">{text}</pre>
+      <p className="actions">
+        <OutlineButton onClick={() => void open()}>
+          Open at {formatTime(atUs)}
+        </OutlineButton>
+        <DownloadButton text={text} fileName={file}>
+          Download the scenario
+        </DownloadButton>
+      </p>
+    </li>
   );
-}
-
-/** Returns a URL fragment that opens the failing run at the time of the violation. */
-function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
-  const { seed } = data;
-  const text = formatScenarioYaml(data);
-  const seedText = typeof seed === "string" || typeof seed === "number" ? String(seed) : "1";
-  return generatedRunHash({ engine, file: "failure.yaml", text, seed: seedText }, atUs);
 }

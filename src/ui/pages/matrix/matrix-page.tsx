@@ -5,6 +5,7 @@ import {
   MATRIX_FAULTS,
   MATRIX_JOBS,
   MATRIX_STORES,
+  matrixJobs,
   runExperiment,
   type MatrixCell,
 } from "../../../experiments/index.ts";
@@ -12,7 +13,6 @@ import { formatPercent, validateSeed } from "../../../base/index.ts";
 import { formatMetric } from "../../../session/index.ts";
 import { OBJECT_LEVELS } from "../../../checkers/index.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
-import { withCache } from "../../run/worker-pool/worker-pool.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { Button, Form, TextInput } from "../../shared/components/controls.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
@@ -22,10 +22,6 @@ import "./matrix.css";
 
 /** The store whose fault-free run is the baseline for the PACELC classification of the other stores. */
 const BASELINE_STORE = "single-node";
-
-const CELLS = MATRIX_FAULTS.flatMap((fault) =>
-  MATRIX_STORES.map((store) => ({ store: store.id, fault: fault.id })),
-);
 
 const cellId = (store: string, fault: string): string => `${store} ${fault}`;
 
@@ -39,13 +35,15 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
   const experiment = useExperiment<Matrix>(
     ["matrix", seed],
     { cells: new Map() },
-    async (pool, onProgress, previous) => {
-      const cache = new Map(previous.cells);
-      await runExperiment(
-        fixedExperiment([CELLS.map((cell) => ({ ...cell, seed }))]),
-        withCache(pool.executor(MATRIX_JOBS), cache, ({ store, fault }) => cellId(store, fault)),
-        { signal: pool.signal, onProgress: () => onProgress({ cells: new Map(cache) }) },
-      );
+    (pool, onProgress, previous) => {
+      const cells = new Map(previous.cells);
+      return runExperiment(fixedExperiment([matrixJobs(seed)]), pool.executor(MATRIX_JOBS), {
+        signal: pool.signal,
+        onProgress(_, finished) {
+          for (const cell of finished) cells.set(cellId(cell.store, cell.fault), cell);
+          onProgress({ cells: new Map(cells) });
+        },
+      });
     },
   );
   const { cells } = experiment.results;
@@ -53,7 +51,7 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
     <SitePage
       place="analyze"
       title="The strongest consistency of each store under each fault"
-      lead="One workload, five replicas, four clients. The fault is active from 3 s to 7 s. Each cell is a run, computed in this browser and checked against ten models. Click a cell to open its run."
+      lead="One workload, five replicas, four clients. The fault is active from 3 s to 7 s. Each cell is a run, checked against ten models. Click a cell to open its run."
     >
       <div>
         <div className="matrix-tools actions">
@@ -65,9 +63,8 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
           <ExperimentProgress
             experiment={experiment}
             runs={cells.size}
-            expected={CELLS.length}
+            expected={MATRIX_STORES.length * MATRIX_FAULTS.length}
             bound="exactly"
-            isResumable
           />
         </div>
         <section className="matrix-scroll" aria-label="The matrix">

@@ -44,18 +44,16 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   };
   const parquet = async (): Promise<void> =>
     save("parquet", await parquetTable(columns, [runs.rows], record));
-  const formats = [
-    ["CSV", csv],
-    ["Parquet", () => void parquet()],
-    ["JSON", json],
-  ] as const;
   return (
-    <p className="actions">
-      {formats.map(([label, download]) => (
-        <TextButton key={label} onClick={download}>
-          {label}
-        </TextButton>
-      ))}
-    </p>
+    <>
+      <h3>Download, with provenance</h3>
+      <p className="actions">
+        {Object.entries({ CSV: csv, Parquet: parquet, JSON: json }).map(([label, download]) => (
+          <TextButton key={label} onClick={() => void download()}>
+            {label}
+          </TextButton>
+        ))}
+      </p>
+    </>
   );
 }

@@ -1,3 +1,4 @@
+import { ascending } from "d3";
 import {
   observedValue,
   type CellSummary,
@@ -89,7 +90,7 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
     const value = observedValue(row, measure);
     return value === null ? -Infinity : sign * value;
   };
-  return rows.toSorted((a, b) => compare(badness(a), badness(b)) || a.index - b.index);
+  return rows.toSorted((a, b) => ascending(badness(a), badness(b)) || a.index - b.index);
 }
 
 /**
@@ -107,10 +108,6 @@ export function worstDecile(all: readonly SweepRow[], measure: Measure): number 
   if (measure.kind !== "metric" || rows.length < MIN_RUNS_FOR_DECILE) return undefined;
   const row = worstFirst(rows, measure)[Math.floor(rows.length / 10)]!;
   return observedValue(row, measure) ?? undefined;
-}
-
-function compare(a: number, b: number): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 type Units = PreparedSweep["units"];

@@ -1,4 +1,4 @@
-import { useCallback, useId, type ReactNode } from "react";
+import { useId, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import {
   isPassingSelfCheck,
@@ -39,16 +39,8 @@ interface ResultsProps {
 }
 
 /** Shows the charts that suit the number of varied parameters, and the runs of the selected combination. */
-export function Results({
-  document,
-  vary,
-  runs,
-  prepared,
-  isIdle,
-  urlParams,
-  onViewChange,
-}: ResultsProps): ReactNode {
-  const select = useCallback((cell: number) => onViewChange({ cell }), [onViewChange]);
+export function Results(props: ResultsProps): ReactNode {
+  const { document, vary, runs, prepared, isIdle, urlParams, onViewChange } = props;
   const { units } = prepared;
   const summaries = runs.points.map((_, index) => runs.summaryOf(index));
   const results = runs.columns.results.filter(
@@ -70,7 +62,8 @@ export function Results({
   const { cell } = urlParams;
   const isSample = vary.some(([, , together]) => together !== undefined);
   const selected = cell !== undefined && cell < runs.points.length ? cell : worstCell(summaries, measure);
-  const common = { vary, runs, measure, units, selected, onSelect: select };
+  const onSelect = (chosen: number): void => onViewChange({ cell: chosen });
+  const common = { vary, runs, measure, units, selected, onSelect };
   const summary = summaries[selected]!;
   const stoppedEarly = summaries.reduce((sum, one) => sum + one.stoppedEarly, 0);
   const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;

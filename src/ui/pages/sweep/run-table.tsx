@@ -26,7 +26,10 @@ import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.t
 import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
 
-interface Props extends SweepRunContext {
+interface Props {
+  readonly document: SweepScenario;
+  /** The scenario with the sweep's additional metrics. */
+  readonly source: SweepSource;
   readonly runs: SweepRuns;
   /**
    * All metrics, claims, and correctness checks that the sweep reports for each run. The table gets an extra column for
@@ -49,15 +52,12 @@ const MAX_CHECK_COLUMNS = 2;
  * relevant to the displayed measure.
  */
 export function RunTable(props: Props): ReactNode {
-  const { runs, results, measure, units, selected, isIdle, document, source } = props;
+  const { runs, results, measure, units, selected } = props;
   const [isExpanded, setExpanded] = useState(false);
   const all = worstFirst(runs.rowsOf(selected), measure);
   const shown = isExpanded ? all : all.slice(0, INITIAL_ROWS);
-  const { openingTimes, open } = useRunOpener(
-    { document, source },
-    isIdle ? shown.slice(0, INITIAL_ROWS) : [],
-    measure.name,
-  );
+  const openingTimes = useOpeningTimes(props, all.slice(0, INITIAL_ROWS));
+  const open = (row: SweepRow): void => void openRun(props, row, openingTimes.get(row.index));
   const maxValue = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
   const checks = results
     .filter(({ kind, name }) => kind === "check" && (measure.kind !== "check" || name !== measure.name))
@@ -197,73 +197,37 @@ function RunValue({
   return formatMeasureValue(value, measure, units);
 }
 
-/** The inputs needed to open one run of a sweep. */
-interface SweepRunContext {
-  readonly document: SweepScenario;
-  /** The scenario with the sweep's additional metrics added. */
-  readonly source: SweepSource;
-}
-
-interface RunOpener {
-  /** The position in simulated time at which to open each run, by run index. */
-  readonly openingTimes: ReadonlyMap<number, RunPosition>;
-  readonly open: (row: SweepRow) => void;
-}
-
-/**
- * Returns a function that opens a run of the sweep at its most interesting time, and precomputes that time for each run
- * in `rows`.
- *
- * A run opens at its first violation. Without a violation, the time depends on the displayed measure. For a latency
- * metric, for example, the run opens when its slowest operation completes.
- *
- * @param measureName - Name of the displayed measure.
- */
-function useRunOpener(
-  { document, source }: SweepRunContext,
+/** Finds the times at which the first runs open, once the sweep has left the workers idle. */
+function useOpeningTimes(
+  { source, measure, isIdle }: Props,
   rows: readonly SweepRow[],
-  measureName: string,
-): RunOpener {
-  const { openingTimes } = useExperiment<Pick<RunOpener, "openingTimes">>(
-    rows.length === 0
-      ? undefined
-      : ["openings", source, measureName, rows.map(({ index, seed, set }) => [index, seed, set])],
-    { openingTimes: new Map() },
+): ReadonlyMap<number, RunPosition> {
+  const jobs = rows.map(({ index, seed, set }) => ({ index, seed, set }));
+  return useExperiment(
+    isIdle && jobs.length > 0 ? ["openings", source, measure.name, jobs] : undefined,
+    { found: new Map<number, RunPosition>() },
     async (pool, onProgress) => {
       const found = new Map<number, RunPosition>();
-      for (const row of rows) {
-        found.set(row.index, await pool.call((api) => api.findKeyEvent(source, row, measureName)));
-        onProgress({ openingTimes: new Map(found) });
+      for (const job of jobs) {
+        found.set(job.index, await pool.call((api) => api.findKeyEvent(source, job, measure.name)));
+        onProgress({ found: new Map(found) });
       }
     },
     DEBOUNCED,
-  ).results;
-  return {
-    openingTimes,
-    open: (row) => void openRun({ document, source }, row, measureName, openingTimes.get(row.index)),
-  };
+  ).results.found;
 }
 
+/** Opens a run at its first violation, or else at the time most relevant to the measure. See `findKeyEvent`. */
 async function openRun(
-  { document, source }: SweepRunContext,
+  { document, source, measure }: Props,
   row: SweepRow,
-  measureName: string,
-  cachedPosition: RunPosition | undefined,
+  position?: RunPosition,
 ): Promise<void> {
-  const position = cachedPosition ?? (await findKeyEvent(source, row, measureName));
+  if (position === undefined) {
+    const pool = startWorkerPool(1);
+    position = await pool.call((api) => api.findKeyEvent(source, row, measure.name)).catch(() => undefined);
+    pool.stop();
+  }
   const settings = [formatCombination(row.set), `seed ${row.seed}`].filter(Boolean).join(", ");
   visitRun(await document.from.hashOf(row.set, row.seed, position), `A run of the sweep, with ${settings}.`);
-}
-
-async function findKeyEvent(
-  source: SweepSource,
-  row: SweepRow,
-  measureName: string,
-): Promise<RunPosition | undefined> {
-  const pool = startWorkerPool(1);
-  const position = await pool
-    .call((api) => api.findKeyEvent(source, row, measureName))
-    .catch(() => undefined);
-  pool.stop();
-  return position;
 }

@@ -1,4 +1,4 @@
-import { useCallback, useMemo, useState, type Dispatch, type ReactNode, type SetStateAction } from "react";
+import { useState, type ReactNode } from "react";
 import { recall, remember, type Draft } from "../../views/experiments/experiment-memory.ts";
 import { OptimizeView } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
@@ -41,36 +41,33 @@ const DEFAULT_SEEDS = 20;
 interface ExperimentProps {
   readonly document: SweepScenario;
   readonly urlParams: SweepUrl;
-  readonly setUrlParams: Dispatch<SetStateAction<SweepUrl>>;
+  readonly setUrlParams: (url: SweepUrl) => void;
 }
 
 function Experiment({ document, urlParams, setUrlParams }: ExperimentProps): ReactNode {
   const { seeds: _, sensitivity, constraint, cost = "", ...rest } = urlParams;
   const plan = constraint === undefined ? undefined : parseSweepPlan(urlParams.vary, 1);
+  if (plan !== undefined)
+    return (
+      <OptimizeView
+        {...{ document, urlParams }}
+        vary={plan}
+        onChange={() => {
+          remember(urlParams, { goal: { constraint: constraint!, cost } });
+          setUrlParams({ ...rest, form: "optimize" });
+        }}
+      />
+    );
+  if (sensitivity !== true) return <SweepView {...{ document, urlParams, setUrlParams }} />;
   // A sensitivity analysis ranks all of the scenario's parameters unless the URL names some.
   const factors = rest.vary.length > 0 ? rest.vary : initialVary(document.params);
   return (
-    <>
-      {plan !== undefined ? (
-        <OptimizeView
-          {...{ document, urlParams }}
-          vary={plan}
-          onChange={() => {
-            remember(urlParams, { goal: { constraint: constraint ?? "", cost } });
-            setUrlParams({ ...rest, form: "optimize" });
-          }}
-        />
-      ) : sensitivity === true ? (
-        <SensitivityView
-          document={document}
-          urlParams={{ ...urlParams, vary: factors }}
-          onVary={(vary) => setUrlParams({ ...rest, vary })}
-          onChange={() => setUrlParams({ ...rest, vary: factors, form: "sensitivity" })}
-        />
-      ) : (
-        <SweepView {...{ document, urlParams, setUrlParams }} />
-      )}
-    </>
+    <SensitivityView
+      document={document}
+      urlParams={{ ...urlParams, vary: factors }}
+      onVary={(vary) => setUrlParams({ ...rest, vary })}
+      onChange={() => setUrlParams({ ...rest, vary: factors, form: "sensitivity" })}
+    />
   );
 }
 
@@ -94,12 +91,9 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
   const [title, explanation] = FORMS[form ?? "sweep"];
   const [draft, setDraft] = useState(() => initialDraft(document, urlParams));
   const [goal, setGoal] = useState(() => recall(urlParams).goal ?? { constraint: "", cost: "" });
-  const { vary, seeds, metrics, sample } = urlParams;
+  const { vary, seeds, metrics = [], sample } = urlParams;
   const { variations, isPending = false } = useVariations(document.from.source, vary, seeds ?? 1, sample);
-  const plan = useMemo(() => {
-    if (variations === undefined || seeds === undefined) return undefined;
-    return { vary: variations, seeds, ...(metrics === undefined ? {} : { metrics }) };
-  }, [variations, seeds, metrics]);
+  const plan = variations && seeds !== undefined ? { vary: variations, seeds, metrics } : undefined;
   const [isEditing, setEditing] = useState(
     plan === undefined && (sample === undefined || seeds === undefined),
   );
@@ -118,10 +112,6 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
     });
     setEditing(false);
   };
-  const updateView = useCallback(
-    (patch: Partial<SweepUrl>) => setUrlParams((before) => ({ ...before, ...patch })),
-    [setUrlParams],
-  );
   return (
     <>
       <aside aria-label={isEditing ? "What to run" : "What was run"}>
@@ -169,7 +159,7 @@ function SweepView({ document, urlParams, setUrlParams }: ExperimentProps): Reac
             {...{ document, urlParams, runs, prepared }}
             vary={plan.vary}
             isIdle={sweep.phase !== "running"}
-            onViewChange={updateView}
+            onViewChange={(patch) => setUrlParams({ ...urlParams, ...patch })}
           />
         )}
       </main>
@@ -220,7 +210,7 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
     ([name, values]) => [name, values.replace(/,\s*/g, ", ")] as const,
   );
   const command = sweepCommand(from.source, urlParams, params);
-  const { runs, cached } = sweep.results;
+  const { runs, restored } = sweep.results;
   return (
     <>
       <SettingList
@@ -238,19 +228,16 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
       />
       <RunLength {...{ document, vary }} />
       <ExperimentProgress
-        experiment={sweep}
+        experiment={{ ...sweep, cached: sweep.cached + restored }}
         runs={runs?.done ?? 0}
         expected={runs?.total}
-        cached={cached}
         bound="exactly"
-        isResumable
       />
       <p className="actions">
         <OutlineButton onClick={onChange}>
           {sweep.phase === "running" ? "Cancel and change" : "Change and run again"}
         </OutlineButton>
       </p>
-      {runs !== undefined && <h3>Download, with provenance</h3>}
       <Downloads
         {...{ document, command }}
         sweep={sweep.results}

@@ -19,7 +19,7 @@ export interface SweepResults {
   /** Mutated as runs complete. The object's identity does not change. */
   readonly runs?: SweepRuns;
   /** The number of runs that were loaded from the browser's storage. */
-  readonly cached: number;
+  readonly restored: number;
 }
 
 /** Interval between UI updates. It grows with the number of combinations, since each takes time to draw. */
@@ -36,7 +36,7 @@ export function useSweep(
   const { source } = document.from;
   return useExperiment<SweepResults>(
     plan && ["sweep", source, plan],
-    { cached: 0 },
+    { restored: 0 },
     async (pool, onProgress, previous) => {
       const { vary, seeds, metrics = [] } = plan!;
       const cacheKey = hashValue([document.engine, source.text, source.set, vary, metrics]);
@@ -46,7 +46,7 @@ export function useSweep(
       const runs = previous.runs ?? new SweepRuns(plan!, prepared.value.columns);
       if (previous.runs === undefined) {
         runs.addRows(await loadCachedRows(cacheKey, seeds));
-        onProgress({ prepared: prepared.value, runs, cached: runs.done });
+        onProgress({ prepared: prepared.value, runs, restored: runs.done });
       }
       if (pool.signal.aborted) return undefined;
       const unsaved: SweepRow[] = [];

@@ -1,3 +1,4 @@
+import { group } from "d3";
 import type { ThresholdRun, ThresholdSearchState } from "./search-threshold.ts";
 import { UNKNOWN_CAPACITY, type LoadSearchPlan } from "../../../experiments/index.ts";
 
@@ -15,18 +16,15 @@ export interface RunColumn {
 
 /** Groups the runs by load, in ascending order. */
 export function runColumns(runs: readonly ThresholdRun[]): RunColumn[] {
-  const byLoad = new Map<number, ThresholdRun[]>();
-  for (const run of runs) {
-    const same = byLoad.get(run.at);
-    if (same === undefined) byLoad.set(run.at, [run]);
-    else same.push(run);
-  }
-  return Array.from(byLoad, ([at, runsAtLoad]) => ({
-    at,
-    runs: runsAtLoad.toSorted((a, b) => rank(a) - rank(b)),
-    recovered: runsAtLoad.filter(({ didHold }) => didHold === true).length,
-    conclusive: runsAtLoad.filter(({ didHold }) => didHold !== undefined).length,
-  })).sort((a, b) => a.at - b.at);
+  return Array.from(
+    group(runs, (run) => run.at),
+    ([at, runsAtLoad]) => ({
+      at,
+      runs: runsAtLoad.toSorted((a, b) => rank(a) - rank(b)),
+      recovered: runsAtLoad.filter(({ didHold }) => didHold === true).length,
+      conclusive: runsAtLoad.filter(({ didHold }) => didHold !== undefined).length,
+    }),
+  ).sort((a, b) => a.at - b.at);
 }
 
 /**

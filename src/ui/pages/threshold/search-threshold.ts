@@ -9,15 +9,13 @@ import {
   scenarioJobs,
   DEFAULT_THRESHOLD_PROBABILITY,
   type Capacity,
-  type Executor,
   type ThresholdResult,
   type LoadSearchPlan,
   type SkippedFaultRuns,
-  type SweepJob,
   type SweepRow,
   type SweepSource,
 } from "../../../experiments/index.ts";
-import { withCache, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** One run of the search. */
 export interface ThresholdRun {
@@ -55,9 +53,6 @@ export interface ThresholdSearchState {
   readonly capacity?: Capacity;
 }
 
-/** Cached run results, keyed by settings and seed. */
-export type RowCache = Map<string, SweepRow>;
-
 /** Precision of the threshold search. It is coarser than the command-line default, to keep the UI interactive. */
 export const PRECISION = 0.05;
 export const MAX_THRESHOLD_RUNS = 600;
@@ -70,7 +65,6 @@ export async function searchThreshold(
   pool: WorkerPool,
   source: SweepSource,
   plan: LoadSearchPlan,
-  cache: RowCache,
   onProgress: (soFar: ThresholdSearchState) => void,
 ): Promise<void> {
   const [parameter, range] = plan.vary;
@@ -89,7 +83,7 @@ export async function searchThreshold(
   const update = (patch: Partial<ThresholdSearchState>): void => onProgress((state = { ...state, ...patch }));
   const runWarnings = new RunWarnings();
   const { signal } = pool;
-  await runExperiment(search, cachingExecutor(pool, withCondition, cache), {
+  await runExperiment(search, pool.executor(scenarioJobs(withCondition)), {
     signal,
     onResults: (rows) => runWarnings.take(rows),
     onProgress({ expected }, rows) {
@@ -103,17 +97,18 @@ export async function searchThreshold(
     },
   });
   if (signal.aborted) return;
-  update({ expected: search.progress.expected, result: search.result() });
+  const result = search.result();
   update({
+    result,
     isFinished: true,
     warnings: runWarnings.warnings(),
     skippedFaultRuns: runWarnings.skippedFaultRuns,
   });
-  const { kind, holds, point = 0 } = search.result();
+  const { kind, holds, point = 0 } = result;
   const failsAtHighLoad = (kind === "found" && holds === "up-to") || kind === "nowhere";
   if (!failsAtHighLoad) return;
   const capacity = new CapacitySearch(source, plan, point);
-  await runExperiment(capacity, cachingExecutor(pool, capacity.source, cache), { signal });
+  await runExperiment(capacity, pool.executor(scenarioJobs(capacity.source)), { signal });
   if (!signal.aborted) update({ capacity: capacity.result() });
 }
 
@@ -125,14 +120,4 @@ function toThresholdRun(row: SweepRow): ThresholdRun {
     ...(row.exceededLimit === undefined ? {} : { hasStoppedEarly: true }),
     ...(row.extendedTo === undefined ? {} : { extendedTo: row.extendedTo }),
   };
-}
-
-function cachingExecutor(
-  pool: WorkerPool,
-  source: SweepSource,
-  cache: RowCache,
-): Executor<SweepJob, SweepRow> {
-  return withCache(pool.executor(scenarioJobs(source)), cache, ({ set, seed }) =>
-    JSON.stringify([source.set, set, seed]),
-  );
 }

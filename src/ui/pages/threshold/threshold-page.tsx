@@ -1,4 +1,4 @@
-import { useState, type ReactNode } from "react";
+import { useState, type ComponentProps, type ReactNode } from "react";
 import {
   formatThresholdCommand,
   formatThresholdCsv,
@@ -29,7 +29,6 @@ import {
   MAX_THRESHOLD_RUNS,
   PRECISION,
   searchThreshold,
-  type RowCache,
   type ThresholdRun,
   type ThresholdSearchState,
 } from "./search-threshold.ts";
@@ -57,20 +56,18 @@ interface SearchProps {
 interface Found {
   readonly plan?: LoadSearchPlan;
   readonly searchState: ThresholdSearchState;
-  /** A search that was interrupted repeats its steps from these rows. */
-  readonly rows: RowCache;
 }
 
 function Search({ from, urlParams }: SearchProps): ReactNode {
   const { source } = from;
   const experiment = useExperiment<Found>(
     ["threshold", source, urlParams.range],
-    { searchState: { runs: [], expected: 0, isFinished: false }, rows: new Map() },
-    async (pool, onProgress, { rows }) => {
+    { searchState: { runs: [], expected: 0, isFinished: false } },
+    async (pool, onProgress) => {
       const planned = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
       if (!planned.ok) return planned.error;
       onProgress({ plan: planned.value });
-      return searchThreshold(pool, source, planned.value, rows, (state) => {
+      return searchThreshold(pool, source, planned.value, (state) => {
         onProgress({ searchState: state });
         const { safe, holds } = state.result ?? {};
         if (safe !== undefined && holds === "up-to" && source.set.length === 0)
@@ -88,7 +85,6 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
           experiment={experiment}
           runs={runs.length}
           expected={result === undefined || isFinished ? undefined : expected}
-          isResumable
         />
         {plan !== undefined && <Details {...{ from, plan, searchState }} />}
       </aside>
@@ -101,7 +97,7 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
   );
 }
 
-interface DetailsProps extends Pick<SearchProps, "from">, Required<Omit<Found, "rows">> {}
+interface DetailsProps extends Pick<SearchProps, "from">, Required<Found> {}
 
 function Results(props: SearchProps & DetailsProps & { readonly isRunning: boolean }): ReactNode {
   const { from, urlParams, plan, searchState, isRunning } = props;
@@ -143,7 +139,7 @@ function Results(props: SearchProps & DetailsProps & { readonly isRunning: boole
       <Warnings warnings={warnings} />
       <LoadBand {...{ plan, searchState }} />
       <RunsChart searchState={searchState} onOpen={open} />
-      <RunList runs={runs} onOpen={open} />
+      <RunList searchState={searchState} onOpen={open} />
       <p className="actions">
         <OutlineButton onClick={() => void compare()}>Compare mitigations</OutlineButton>
       </p>
@@ -151,13 +147,8 @@ function Results(props: SearchProps & DetailsProps & { readonly isRunning: boole
   );
 }
 
-interface Props {
-  readonly runs: readonly ThresholdRun[];
-  readonly onOpen: (run: ThresholdRun) => void;
-}
-
 /** Lists every run by seed, as an accessible alternative to the chart. */
-function RunList({ runs, onOpen }: Props): ReactNode {
+function RunList({ searchState: { runs }, onOpen }: ComponentProps<typeof RunsChart>): ReactNode {
   const [isOpen, setOpen] = useState(false);
   return (
     <details className="experiment-table" onToggle={(event) => setOpen(event.currentTarget.open)}>

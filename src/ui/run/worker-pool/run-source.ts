@@ -1,6 +1,7 @@
 import { err, ok, type Result } from "../../../base/index.ts";
 import type { SweepSet, SweepSource } from "../../../experiments/index.ts";
 import type { RunPosition } from "../../../scenario/index.ts";
+import type { SavedRun } from "../../../session/index.ts";
 import { galleryText, scenarioFile } from "../../shared/catalog/scenarios.ts";
 import { DEFAULT_SAVED_VIEW } from "../link/link-state.ts";
 import { readLink } from "../link/read-link.ts";
@@ -65,26 +66,20 @@ async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<R
   return ok({
     source,
     isInGallery: false,
-    hashOf: (set, seed = run.seed, startAt = { atUs: 0 }) => {
-      const baseRun = { lightcone: "run", version: 1, branches: [], shown: 0 } as const;
-      const singleRun = { ...baseRun, engine, file, text, seed, set: [...source.set, ...set] };
-      const { atUs: timeUs, ...event } = startAt;
-      const position = { timeUs, ...event, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
-      return linkHash({ run: singleRun, position }, undefined);
-    },
+    hashOf: (set, seed = run.seed, { atUs, event } = { atUs: 0 }) =>
+      generatedRunHash({ engine, file, text, seed, set: [...source.set, ...set] }, atUs, event),
   });
 }
 
 /** Returns a URL fragment that opens a scenario that an experiment has generated, such as a counterexample. */
 export function generatedRunHash(
-  scenario: Readonly<Record<"engine" | "file" | "text" | "seed", string>> & { readonly fingerprint?: string },
+  scenario: Pick<SavedRun, "engine" | "file" | "text" | "seed"> & Partial<SavedRun>,
   timeUs: number,
+  event?: number,
 ): Promise<string> {
-  const run = { lightcone: "run", version: 1, ...scenario, set: [], branches: [], shown: 0 } as const;
-  return linkHash(
-    { run, position: { timeUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
-    undefined,
-  );
+  const run = { lightcone: "run", version: 1, set: [], branches: [], shown: 0, ...scenario } as const;
+  const position = { timeUs, ...(event !== undefined && { event }), view: DEFAULT_SAVED_VIEW };
+  return linkHash({ run, position: { ...position, selection: { kind: "none" } } }, undefined);
 }
 
 function positionParams({ atUs, event }: RunPosition): { readonly at: string; readonly event?: string } {

@@ -6,6 +6,8 @@ export interface ExperimentState<Found> {
   readonly results: Found;
   /** The wall-clock time that all attempts have taken until the last update of `results`. */
   readonly elapsedMs: number;
+  /** The number of jobs that the first attempt found in the cache. They took no time. */
+  readonly cached: number;
   /** Set if `phase` is `failed`. */
   readonly error?: string | undefined;
   /** Terminates the workers immediately and keeps the results. */
@@ -57,7 +59,7 @@ export function useExperiment<Found>(
   const [attempt, setAttempt] = useState(0);
   const [latest, setLatest] = useState<State<Found>>();
   const known = latest?.key === key ? latest : (kept.get(key) as State<Found> | undefined);
-  const shown: State<Found> = known ?? { key, phase: "running", results: initial, elapsedMs: 0 };
+  const shown: State<Found> = known ?? { key, phase: "running", results: initial, elapsedMs: 0, cached: 0 };
   const cancel = useRef<() => void>(undefined);
   useEffect(() => {
     if (key === undefined || shown.phase === "done") return undefined;
@@ -66,7 +68,8 @@ export function useExperiment<Found>(
     const startMs = performance.now() - shown.elapsedMs;
     const update = (patch: Partial<State<Found>>): void => {
       if (state.phase !== "running") return;
-      state = { ...state, ...patch, elapsedMs: performance.now() - startMs };
+      const cached = shown.elapsedMs === 0 ? (pool?.cachedJobs ?? 0) : shown.cached;
+      state = { ...state, ...patch, cached, elapsedMs: performance.now() - startMs };
       setLatest(state);
       if (state.phase === "running") return;
       clearTimeout(timer);

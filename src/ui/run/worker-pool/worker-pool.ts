@@ -2,8 +2,15 @@
 // oxlint-disable-next-line import/default
 import workerUrl from "../../../../workers/experiment.worker.ts?worker&url";
 import { ok } from "../../../base/index.ts";
-import type { BatchResult, Executor, ExperimentWorker, JobType } from "../../../experiments/index.ts";
+import {
+  resultKey,
+  type BatchResult,
+  type Executor,
+  type ExperimentWorker,
+  type JobType,
+} from "../../../experiments/index.ts";
 import { startRemote, type Remote } from "../engine/remote.ts";
+import { openResultTable, storeResult } from "./result-cache.ts";
 
 /** Maximum number of workers, regardless of the CPU count. */
 const MAX_WORKERS = 4;
@@ -21,13 +28,17 @@ type WorkerApi = {
 /** A fixed number of Web Workers that plan experiments and run their jobs. */
 export class WorkerPool {
   readonly size: number;
+  /** The number of jobs whose results came from the cache. */
+  cachedJobs = 0;
+  readonly #openTable: typeof openResultTable;
   readonly #workers: readonly Remote<ExperimentWorker>[];
   readonly #idle: Remote<ExperimentWorker>[];
   /** Requests that are waiting for an idle worker, oldest first. */
   readonly #waiting: ((worker: Remote<ExperimentWorker>) => void)[] = [];
   readonly #controller = new AbortController();
 
-  constructor(workers: readonly Remote<ExperimentWorker>[]) {
+  constructor(workers: readonly Remote<ExperimentWorker>[], openTable = openResultTable) {
+    this.#openTable = openTable;
     this.size = workers.length;
     this.#workers = workers;
     this.#idle = [...workers];
@@ -52,13 +63,31 @@ export class WorkerPool {
     }
   }
 
-  /** Returns an executor for `runExperiment` that uses these workers. */
+  /**
+   * Returns an executor for `runExperiment` that uses these workers. It runs only the jobs whose results are not cached,
+   * so an experiment that starts again continues where it stopped.
+   */
   executor<Job, Output>(type: JobType<Job, Output>): Executor<Job, Output> {
-    return {
-      concurrency: this.size,
-      run: (jobs) =>
-        this.call((api) => api.runBatch({ type, jobs }, BATCH_TIME_LIMIT_MS)) as Promise<BatchResult<Output>>,
+    const scenario = "source" in type ? `-${type.source.file.replace(/^.*\/|\.yaml$/g, "")}` : "";
+    const opened = this.#openTable(type.kind + scenario);
+    const typeKey = resultKey(type);
+    const run = async (jobs: readonly Job[]): Promise<BatchResult<Output>> => {
+      const table = await opened;
+      const keys = jobs.map((job) => resultKey([typeKey, job]));
+      // Handle either the leading hits or the leading misses. The runner resubmits the remaining jobs.
+      const isCached = table.has(keys[0]!);
+      const change = keys.findIndex((key) => table.has(key) !== isCached);
+      const end = change < 0 ? jobs.length : change;
+      if (isCached) {
+        this.cachedJobs += end;
+        return ok(keys.slice(0, end).map((key) => table.get(key) as Output));
+      }
+      const batch = { type, jobs: jobs.slice(0, end) };
+      const results = await this.call((api) => api.runBatch(batch, BATCH_TIME_LIMIT_MS));
+      if (results.ok) results.value.forEach((result, index) => storeResult(table, keys[index]!, result));
+      return results as BatchResult<Output>;
     };
+    return { concurrency: this.size, run };
   }
 
   /** Terminates the workers immediately. Pending requests never settle. */
@@ -66,31 +95,6 @@ export class WorkerPool {
     this.#controller.abort();
     for (const worker of this.#workers) worker.stop();
   }
-}
-
-/**
- * Wraps an executor so that it runs only the jobs whose results are not in `cache`, and adds their results to it. A page
- * keeps the cache for when the user navigates back from a run or resumes after canceling.
- */
-export function withCache<Job, Output>(
-  executor: Executor<Job, Output>,
-  cache: Map<string, Output>,
-  keyOf: (job: Job) => string,
-): Executor<Job, Output> {
-  return {
-    concurrency: executor.concurrency,
-    async run(jobs) {
-      // Handle only a prefix of `jobs`: either consecutive cache hits or consecutive cache misses. The experiment
-      // runner resubmits the remaining jobs.
-      const isCached = cache.has(keyOf(jobs[0]!));
-      const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
-      const leading = end < 0 ? jobs : jobs.slice(0, end);
-      if (isCached) return ok(leading.map((job) => cache.get(keyOf(job))!));
-      const results = await executor.run(leading);
-      if (results.ok) results.value.forEach((result, index) => cache.set(keyOf(leading[index]!), result));
-      return results;
-    },
-  };
 }
 
 /** Returns the number of workers to start, leaving one CPU for the UI. */

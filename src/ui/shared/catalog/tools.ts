@@ -6,7 +6,7 @@ export interface Tool {
   readonly description: string;
   /** Other names under which users look for the tool. */
   readonly keywords: readonly string[];
-  /** The URL fragment of an example that runs without further input. */
+  /** The URL fragment of an example. Run `npm run precompute` after changing it. */
   readonly example: string;
   /** Set if the tool works on a scenario. `hashOf` opens it for a gallery scenario that supports `experiment`. */
   readonly scenarios?: { readonly experiment: ExperimentName; readonly hashOf: (name: string) => string };
@@ -67,14 +67,14 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
       "experiment",
     ],
     example:
-      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=20&precision=50&run=true",
+      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=20&precision=50&maxRuns=56&run=true",
     scenarios: { experiment: "rare-event", hashOf: (name) => `#/rare-event/${name}` },
   },
   {
     title: "Fuzz",
     description: "Search random faults for a violation, and shrink it to a minimal scenario.",
     keywords: ["fuzzer", "fuzzing", "chaos testing", "simulation testing", "shrinking", "experiment"],
-    example: "#/fuzz/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
+    example: "#/fuzz/consensus/leader-partition?set=cluster.options.bug=skip-log-check&runs=96",
     scenarios: { experiment: "fuzz", hashOf: (name) => `#/fuzz/${name}` },
   },
   {

@@ -41,7 +41,7 @@ export function BuildPanel(): ReactNode {
                 title={`${title}: ${description}`}
                 onClick={() => {
                   setPreviewed(undefined);
-                  void addAndSelect(kind, title);
+                  void addAndSelect(kind);
                 }}
                 onPointerEnter={() => setPreviewed(kind)}
                 onFocus={() => setPreviewed(kind)}
@@ -65,7 +65,9 @@ export function BuildPanel(): ReactNode {
   );
 }
 
-async function addAndSelect(kind: Kind, title: string): Promise<void> {
+/** Adds a component next to the selected one, and selects it. */
+export async function addAndSelect(kind: Kind): Promise<void> {
+  const [, title] = COMPONENT_TYPES.find(([one]) => one === kind)!;
   let name = "";
   const change = (before: Data): Data => {
     const added = add(before, kind);

@@ -10,7 +10,7 @@ import {
   type MitigationRanking,
 } from "../../../experiments/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
-import { startWorkerPool, withCache, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 interface MitigationState {
   /** The scenario text and seed that the results belong to. */
@@ -34,11 +34,10 @@ export const useMitigations = create<MitigationState>(() => ({
 export const subjectOf = ({ text, seed }: RunInfo): string => `${seed}\n${text}`;
 
 let pool: WorkerPool | undefined;
-/** The finished jobs of the latest subjects, for resuming, for adding seeds and for returning from a branch. */
-const caches = new Map<string, Map<string, MitigationOutput>>();
-const MAX_SUBJECTS = 4;
+/** The subjects whose comparison has started to produce results. */
+const compared = new Set<string>();
 
-export const hasMitigations = (info: RunInfo): boolean => (caches.get(subjectOf(info))?.size ?? 0) > 0;
+export const hasMitigations = (info: RunInfo): boolean => compared.has(subjectOf(info));
 
 /** The comparison that the user canceled last. It stays canceled when the user returns to it from another branch. */
 let canceled: MitigationState | undefined;
@@ -54,21 +53,18 @@ export function startMitigations(info: RunInfo, seeds = useMitigations.getState(
   pool?.stop();
   const subject = subjectOf(info);
   if (canceled?.subject === subject) canceled = undefined;
-  const cache = caches.get(subject) ?? new Map<string, MitigationOutput>();
-  caches.delete(subject);
-  caches.set(subject, cache);
-  if (caches.size > MAX_SUBJECTS) caches.delete(caches.keys().next().value!);
   if (subject !== useMitigations.getState().subject)
     useMitigations.setState({ ranking: undefined, progress: undefined });
   useMitigations.setState({ subject, seeds, phase: "running", remainingMs: undefined });
   const own = (pool = startWorkerPool());
   const comparison = new MitigationComparison({ seeds, diagnosedSeed: info.seed });
   const jobs = mitigationJobs({ file: info.file, text: info.text, set: [] });
-  const [startMs, cached] = [performance.now(), cache.size];
+  const startMs = performance.now();
   const outputs: MitigationOutput[] = [];
   const onResults = (results: readonly MitigationOutput[]): void => void outputs.push(...results);
   const onProgress = (progress: ExperimentProgress): void => {
-    const computed = cache.size - cached;
+    compared.add(subject);
+    const computed = progress.runs - own.cachedJobs;
     const remainingMs =
       computed < 3
         ? undefined
@@ -79,8 +75,7 @@ export function startMitigations(info: RunInfo, seeds = useMitigations.getState(
       ranking: comparison.result(outputs.filter((output) => output.kind === "run")),
     });
   };
-  const executor = withCache(own.executor(jobs), cache, (job) => JSON.stringify(job));
-  runExperiment(comparison, executor, { signal: own.signal, onProgress, onResults }).then(
+  runExperiment(comparison, own.executor(jobs), { signal: own.signal, onProgress, onResults }).then(
     () => own.signal.aborted || stopMitigations("done"),
     (error: unknown) =>
       own.signal.aborted || stopMitigations("failed", error instanceof Error ? error.message : String(error)),

@@ -5,7 +5,7 @@ import { compareWith } from "../../run/engine/run-controller.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
-import { openExperiment } from "../experiments/open-experiment.ts";
+import { openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
 import { IncidentEvents } from "../services/incident-list.tsx";
 import { incidentTimeline } from "../services/incident-timeline.ts";
 import { Facts } from "../../shared/components/facts.tsx";
@@ -54,10 +54,7 @@ function KeyEvents({ diagnosis: { path, toUs } }: { readonly diagnosis: Diagnosi
 
 function Actions(): ReactNode {
   const isRestricted = useView((state) => state.hide !== undefined);
-  const hasThreshold = useRun(
-    ({ report, info }) =>
-      report?.recovery !== undefined && info?.nodes.some(({ hasRate }) => hasRate) === true,
-  );
+  const hasThreshold = useOffersSearch("threshold");
   if (isEmbedded || isRestricted) return null;
   const compare = (): void => {
     compareWith(undefined);

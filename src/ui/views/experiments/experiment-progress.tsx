@@ -13,17 +13,15 @@ interface Props {
   readonly expected?: number | undefined;
   /** How `expected` relates to the real total. Default: `about`. */
   readonly bound?: "about" | "at most" | "exactly";
-  /** How many of `runs` came from a cache, and thus took no time. */
-  readonly cached?: number;
   /** What the experiment counts, in the singular. Default: run. */
   readonly unit?: string;
-  /** Whether a new attempt keeps the finished runs. */
+  /** Whether a new attempt keeps the finished work, as every experiment made of jobs does. Default: true. */
   readonly isResumable?: boolean;
 }
 
 /** Shows an experiment's progress and time left, or how it ended, with a button to cancel or continue it. */
 export function ExperimentProgress(props: Props): ReactNode {
-  const { experiment, runs, expected, unit = "run", isResumable = false } = props;
+  const { experiment, runs, expected, unit = "run", isResumable = true } = props;
   const { phase, cancel, retry } = experiment;
   const isRunning = phase === "running";
   return (
@@ -45,8 +43,8 @@ export function ExperimentProgress(props: Props): ReactNode {
 }
 
 function formatProgress(props: Props): string {
-  const { experiment, runs, expected, bound = "about", cached = 0, unit = "run" } = props;
-  const { phase, elapsedMs, error = "" } = experiment;
+  const { experiment, runs, expected, bound = "about", unit = "run" } = props;
+  const { phase, elapsedMs, cached, error = "" } = experiment;
   const countOf = (count: number): string => `${formatInteger(count)} ${unit}${count === 1 ? "" : "s"}`;
   if (phase === "failed") return `Failed: ${error}`;
   if (phase === "canceled") return `Canceled after ${countOf(runs)}.`;

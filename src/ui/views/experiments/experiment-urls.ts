@@ -75,7 +75,7 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
   });
   const metrics = fields.getAll("metric");
   const form = fields.get("form");
-  const [seeds, cell] = [countOf(fields.get("seeds")), countOf(fields.get("cell"))];
+  const [seeds, cell] = [countIn(query, "seeds"), countIn(query, "cell")];
   const textFields = (["sample", "show", "against", "constraint", "cost"] as const).flatMap((name) => {
     const text = fields.get(name);
     return text === null ? [] : [[name, text] as const];
@@ -92,8 +92,10 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
   };
 }
 
-function countOf(text: string | null): number | undefined {
-  return text !== null && /^\d{1,9}$/.test(text) ? Number(text) : undefined;
+/** Returns the whole number in a field of a query string, or undefined if there is none. */
+export function countIn(query: string, name: string): number | undefined {
+  const text = new URLSearchParams(query).get(name) ?? "";
+  return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
 }
 
 /** URL state of a search for the highest load at which a scenario recovers on its own. */

@@ -1,5 +1,14 @@
+import { useRun } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import type { ExperimentKind } from "./experiment-memory.ts";
+
+/** Returns whether to offer a search for the open run. An embedded run and a class link lead to no other pages. */
+export function useOffersSearch(kind: "threshold" | "fuzz"): boolean {
+  const isRestricted = useView((state) => state.hide !== undefined);
+  return useRun(({ info }) => info?.searches?.includes(kind) === true) && !isEmbedded && !isRestricted;
+}
 
 /**
  * Opens an experiment on the current run, including its edits.

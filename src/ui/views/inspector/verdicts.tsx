@@ -11,18 +11,17 @@ import {
 } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { openExperiment } from "../experiments/open-experiment.ts";
+import { openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { goToEvent } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { setView, useView } from "../../run/state/view-store.ts";
+import { setView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { KeyEvents } from "./key-events.tsx";
 import { describeUserChanges } from "./user-changes.ts";
-import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { Facts } from "../../shared/components/facts.tsx";
 import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { Claims } from "./claims.tsx";
@@ -127,14 +126,14 @@ function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["u
   );
 }
 
-/**
- * Opens the fuzzer to search for faults that violate a check. Hidden when embedded or when a teacher's link restricts
- * the UI.
- */
+/** Opens the fuzzer to search for faults that violate a check. */
 function SearchButton(): ReactNode {
-  const isRestricted = useView((state) => state.hide !== undefined);
-  if (isEmbedded || isRestricted) return null;
-  return <TextButton onClick={() => openExperiment("fuzz")}>Fuzz for failures</TextButton>;
+  if (!useOffersSearch("fuzz")) return null;
+  return (
+    <TextButton onClick={() => openExperiment("fuzz")}>
+      Fuzz for failures
+    </TextButton>
+  );
 }
 
 function Check({ check }: { readonly check: CheckView }): ReactNode {

@@ -14,9 +14,8 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { TextButton } from "../../shared/components/controls.tsx";
-import { openExperiment } from "../experiments/open-experiment.ts";
+import { openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
 import "./group-panel.css";
 
 interface Props {
@@ -52,9 +51,9 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
   );
 }
 
-/** Opens the search for the highest load at which the system recovers. An embedded run has no other pages. */
+/** Opens the search for the highest load at which the system recovers. */
 export function RecoveryThresholdButton(): ReactNode {
-  if (isEmbedded) return null;
+  if (!useOffersSearch("threshold")) return null;
   return (
     <TextButton className="xs" onClick={() => openExperiment("threshold")}>
       Recovery threshold

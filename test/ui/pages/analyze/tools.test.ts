@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { ExperimentName } from "virtual:gallery-details";
 import { expect, test } from "vitest";
 import {
+  applicableSearches,
   conditionSettings,
   createExperimentWorker,
   formatScenarioYaml,
@@ -39,6 +40,18 @@ test("offers the fuzzer only for scenarios with a property that can fail", () =>
     return requiredChecks.length === 0 && workload === undefined;
   });
   expect(pointless).toEqual([]);
+});
+
+test("a run offers exactly the searches that the engine accepts", () => {
+  for (const { name } of shownEntries) {
+    const scenario = parseCombination(sourceOf(name), []);
+    if (!scenario.ok) throw new Error(name);
+    const { requiredChecks, workload } = fuzzTargetOf(scenario.value);
+    expect(applicableSearches(scenario.value), name).toEqual([
+      ...(planLoadSearch(sourceOf(name)).ok ? ["threshold"] : []),
+      ...(requiredChecks.length > 0 || workload !== undefined ? ["fuzz"] : []),
+    ]);
+  }
 });
 
 test("offers rare events and model checking only for scenarios that the engine accepts", () => {

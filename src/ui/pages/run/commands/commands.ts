@@ -52,7 +52,9 @@ export const runCommands: PageCommands = {
 /** Returns the app's commands with their keyboard shortcuts. */
 export function commandItems(isPhone: boolean): SearchItem[] {
   const { info } = runNow();
-  const lines: readonly (readonly [title: string, run: () => void, keys?: string])[] = [
+  type Line = readonly [title: string, run: () => void, keys?: string];
+  const only = (applies: boolean | undefined, line: Line): Line[] => (applies === true ? [line] : []);
+  const lines: readonly Line[] = [
     ["Play", playOrFocusQuestion, "Space"],
     ["Play backwards", toggleReversePlayback, "J"],
     ["Pause", pause, "Space"],
@@ -78,13 +80,12 @@ export function commandItems(isPhone: boolean): SearchItem[] {
     ["Edit the scenario as YAML", () => setView({ workspace: "edit", editor: "yaml" })],
     ["Show the settings", () => setView({ workspace: "run", inspector: "settings" })],
     ["Share and save this run", () => setShareOpen(true)],
-    ["Models: which consistency models this run satisfies", () => openMap()],
-    ...(info === undefined
-      ? []
-      : ([
-          ["Sweep: vary settings over many runs", () => openExperiment("sweep")],
-          ["Fuzz: search for failures", () => openExperiment("fuzz")],
-        ] as const)),
+    ...only(info?.historyModel !== undefined, [
+      "Models: which consistency models this run satisfies",
+      () => openMap(),
+    ]),
+    ...only(info !== undefined, ["Sweep: vary settings over many runs", () => openExperiment("sweep")]),
+    ...only(info?.searches?.includes("fuzz"), ["Fuzz: search for failures", () => openExperiment("fuzz")]),
     ["Show the verdicts", goToVerdicts],
     ["Light or dark", toggleDark],
     ["Projector mode on or off", toggleProjector],

@@ -1,4 +1,4 @@
-import { err, ok, type Result } from "../../../../base/index.ts";
+import { err, type Result } from "../../../../base/index.ts";
 import {
   countCombinations,
   factorValue,
@@ -82,8 +82,6 @@ export function parseVariedFactors(vary: Settings): readonly Result<Factor, stri
 }
 
 /** Returns the values of a list, or the bounds of a range. */
-export function valuesOfFactor(factor: Result<Factor, string>): Result<readonly string[], string> {
-  if (!factor.ok) return factor;
-  const { value } = factor;
-  return ok(value.kind === "list" ? value.values : [0, 1].map((end) => factorValue(value, end)));
+export function valuesOfFactor(factor: Factor): readonly string[] {
+  return factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end));
 }

@@ -68,7 +68,7 @@ export function SweepForm({
   const parsed =
     sample === undefined && form !== "sensitivity"
       ? parseVariedValues(vary)
-      : parseVariedFactors(vary).map(valuesOfFactor);
+      : parseVariedFactors(vary).map((one) => (one.ok ? { ...one, value: valuesOfFactor(one.value) } : one));
   const { variations: plan, error } = useVariations(document.from.source, vary, seeds, sample);
   const preview = usePreview(document.from.source, plan, metricsOf(draft));
   const unvariedParam = params.find((param) => !vary.some(([name]) => findParam(params, name) === param));
@@ -239,11 +239,15 @@ function Forecast({ document, draft, plan, preview, isValid }: ForecastProps): R
       </div>
     );
   }
-  const { prepared, runMs, error } = preview;
-  if (error !== undefined || prepared?.ok === false)
+  const {
+    prepared,
+    runMs,
+    error = prepared?.ok === false ? formatRejection(prepared.error) : undefined,
+  } = preview;
+  if (error !== undefined)
     return (
       <p className="sweep-forecast has-error" role="alert">
-        {error ?? formatRejection(prepared!)}
+        {error}
       </p>
     );
   const parts = [...lengths, seeds].map(formatInteger).join(" × ");
@@ -260,9 +264,7 @@ function Forecast({ document, draft, plan, preview, isValid }: ForecastProps): R
   );
 }
 
-function formatRejection(prepared: NonNullable<Preview["prepared"]>): string {
-  if (prepared.ok) return "";
-  const { errors, invalidCount, checkedCount } = prepared.error;
+function formatRejection({ errors, invalidCount, checkedCount }: InvalidSweep): string {
   const [{ problem, accepted = [], nearest }] = errors as [(typeof errors)[number]];
   const count =
     invalidCount === checkedCount

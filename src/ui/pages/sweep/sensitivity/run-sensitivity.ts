@@ -1,7 +1,5 @@
 import { formatInputError, type InputError } from "../../../../base/index.ts";
 import {
-  factorValue,
-  parseFactorValues,
   runExperiment,
   RunWarnings,
   scenarioJobs,
@@ -13,7 +11,7 @@ import {
 } from "../../../../experiments/index.ts";
 import type { WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { toFactorTexts } from "../form/values-form.ts";
+import { parseVariedFactors, valuesOfFactor } from "../form/parse-plan.ts";
 
 /** Progress and results of a sensitivity analysis. */
 export interface SensitivityState {
@@ -51,18 +49,11 @@ export async function runSensitivityAnalysis(
   onProgress: (news: Partial<SensitivityState>) => void,
 ): Promise<string | undefined> {
   const all: Factor[] = [];
-  for (const [name, text] of toFactorTexts(vary)) {
-    const factor = parseFactorValues(name, text);
-    if (!factor.ok) return `${name}: ${factor.error}`;
+  for (const [index, factor] of parseVariedFactors(vary).entries()) {
+    if (!factor.ok) return `${vary[index]![0]}: ${factor.error}`;
     all.push(factor.value);
   }
-  const extremes = all.map(
-    (factor) =>
-      [
-        factor.path,
-        factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end)),
-      ] as const,
-  );
+  const extremes = all.map((factor) => [factor.path, valuesOfFactor(factor)] as const);
   const [resolved, prepared, varied] = await Promise.all([
     pool.call((api) => api.resolveFactors(document, all)),
     pool.call((api) => api.prepareSweep(document, [], requestedMetrics)),
@@ -75,13 +66,13 @@ export async function runSensitivityAnalysis(
   const metrics = requestedMetrics.length > 0 ? requestedMetrics : scenarioMetrics;
   if (metrics.length === 0) return "The scenario has no metrics. Enter a metric to measure.";
   const factors = resolved.value;
-  const common = { seeds: 1, confidence: 0.95 };
   const search = new Sensitivity({
     factors,
     metrics,
     trajectories: MORRIS_TRAJECTORIES * effort,
     points: SOBOL_SAMPLES * effort,
-    ...common,
+    seeds: 1,
+    confidence: 0.95,
   });
   const { warnings } = varied.ok ? varied.value : prepared.value;
   onProgress({ factors, units, warnings, expected: search.progress.expected });

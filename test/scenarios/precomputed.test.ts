@@ -1,0 +1,162 @@
+/**
+ * Computes the results that the web app shows without simulating, and compares them with the files in `precomputed/`.
+ * It runs the pages' own code. After an intentional change, run `npm run precompute`.
+ *
+ * Computing everything takes minutes, so only THOROUGH=1 does. Otherwise, the test computes the results that a file
+ * lacks and a sample of those that it has. If one of the sample differs, run `THOROUGH=1 npm run precompute`.
+ */
+import { readdirSync } from "node:fs";
+import { concepts, readConcept } from "virtual:concepts";
+import { expect, test } from "vitest";
+import type { Result } from "../../src/base/index.ts";
+import {
+  createExperimentWorker,
+  DEFAULT_MITIGATION_SEEDS,
+  fixedExperiment,
+  FUZZ_JOBS,
+  Fuzzer,
+  MATRIX_JOBS,
+  matrixJobs,
+  MitigationComparison,
+  mitigationJobs,
+  runExperiment,
+  scenarioJobs,
+  type RareResult,
+} from "../../src/experiments/index.ts";
+import { createSession } from "../../src/session/index.ts";
+import { loadVariantFigure } from "../../src/ui/pages/concept/variant-figure.ts";
+import { readValues } from "../../src/ui/pages/form-experiments/fields.ts";
+import { rareEventFields, runRareEvent } from "../../src/ui/pages/form-experiments/run-rare-event.ts";
+import { parseSweepPlan } from "../../src/ui/pages/sweep/form/parse-plan.ts";
+import { runOptimization } from "../../src/ui/pages/sweep/optimize/run-optimization.ts";
+import { runSensitivityAnalysis } from "../../src/ui/pages/sweep/sensitivity/run-sensitivity.ts";
+import { SweepRuns } from "../../src/ui/pages/sweep/sweep-runs.ts";
+import { searchThreshold } from "../../src/ui/pages/threshold/search-threshold.ts";
+import type { Engine } from "../../src/ui/run/engine/engine.ts";
+import { openResultTable, type ResultTable } from "../../src/ui/run/worker-pool/result-cache.ts";
+import { loadRunSource } from "../../src/ui/run/worker-pool/run-source.ts";
+import type { WorkerPool } from "../../src/ui/run/worker-pool/worker-pool.ts";
+import { findScenario } from "../../src/ui/shared/catalog/scenarios.ts";
+import { EXPERIMENT_TOOLS } from "../../src/ui/shared/catalog/tools.ts";
+import { countIn, parseSweepUrl, parseThresholdUrl } from "../../src/ui/views/experiments/experiment-urls.ts";
+import { isThorough } from "../thorough.ts";
+import { createInlineWorkerPool } from "../ui/pages/sweep/inline-worker-pool.ts";
+
+const worker = createExperimentWorker(() => 0);
+const ignore = (): void => {};
+
+/** The examples, by the name of the table that their jobs fill. Those of the other tools take no noticeable time. */
+const EXAMPLES: Readonly<Record<string, (pool: WorkerPool) => Promise<unknown>>> = {
+  async "run-split-vote"(pool) {
+    const sweep = await exampleOf("Sweep");
+    const plan = { vary: parseSweepPlan(sweep.url.vary, 1)!, seeds: sweep.url.seeds! };
+    const { source, columns } = unwrap(worker.prepareSweep(sweep.source, plan.vary, []));
+    const jobs = new SweepRuns(plan, columns).remainingJobs();
+    await runExperiment(fixedExperiment(jobs), pool.executor(scenarioJobs(source)));
+
+    const sensitivity = await exampleOf("Sensitivity analysis");
+    const failure = await runSensitivityAnalysis(pool, sensitivity.source, sensitivity.url.vary, [], 1, ignore);
+
+    const optimization = await exampleOf("Optimization");
+    const { vary, constraint = "", cost = "" } = optimization.url;
+    const problem = { vary: parseSweepPlan(vary, 1)!, constraint, cost };
+    return failure ?? runOptimization(pool, optimization.source, problem, ignore);
+  },
+  async "run-stall-tolerance"(pool) {
+    const { source, url, query } = await exampleOf("Recovery threshold");
+    const plan = unwrap(worker.planLoadSearch(source, parseThresholdUrl(url.of, query).range));
+    return searchThreshold(pool, source, plan, ignore);
+  },
+  async "mitigation-retry-storm"(pool) {
+    const { source, url } = await exampleOf("Mitigations");
+    const options = { seeds: DEFAULT_MITIGATION_SEEDS, diagnosedSeed: findScenario(url.of)!.seed };
+    return runExperiment(new MitigationComparison(options), pool.executor(mitigationJobs(source)));
+  },
+  async "rare-event"(pool) {
+    const { source, url, query } = await exampleOf("Rare events");
+    const fields = unwrap(rareEventFields({ gauges: worker.findRareGauges(source) }, url));
+    const values = readValues(fields, query);
+    let result: RareResult | undefined;
+    await runRareEvent(pool, source, values, (state) => (result = state.result ?? result));
+    // The search starts estimates ahead. With a higher limit, it would start some that have no stored result.
+    expect(result).toMatchObject({ isPrecise: true, estimates: Number(values["maxRuns"]) });
+  },
+  async fuzz(pool) {
+    const { source, query } = await exampleOf("Fuzz");
+    const { target } = unwrap(worker.readFuzzTarget(source));
+    const fuzzer = new Fuzzer({ target, seed: "1", keepsGoing: true, runs: countIn(query, "runs")! });
+    await runExperiment(fuzzer, pool.executor(FUZZ_JOBS));
+    return fuzzer.result().failures.length > 0 ? undefined : "the example finds no failure";
+  },
+  matrix: (pool) => runExperiment(fixedExperiment([matrixJobs("1")]), pool.executor(MATRIX_JOBS)),
+};
+
+test.each(Object.entries(EXAMPLES))("precomputed/%s.js is up to date", async (name, run) => {
+  const table = await openSample(name);
+  const pool = createInlineWorkerPool([worker], async (opened) => {
+    expect(opened).toBe(name);
+    return table;
+  });
+  expect(await run(pool)).toBeUndefined();
+  await expectFile(name, table);
+});
+
+test.each(concepts.map(({ name }) => name))("precomputed/concept-%s.js is up to date", async (name) => {
+  const table = await openSample(`concept-${name}`);
+  const text = (await readConcept(name))!;
+  for (const variant of text.variants) await loadVariantFigure(variant, text, table, startInlineEngine);
+  await expectFile(`concept-${name}`, table);
+});
+
+test("precomputed/ has no other files", () => {
+  const names = [...Object.keys(EXAMPLES), ...concepts.map(({ name }) => `concept-${name}`)];
+  expect(readdirSync("precomputed").filter((file) => !names.includes(file.replace(/\.js$/, "")))).toEqual([]);
+});
+
+/** A table that reports which of its results were used. */
+interface Sample extends ResultTable {
+  readonly used: Set<string>;
+}
+
+const SAMPLING_INTERVAL = 16;
+
+/** Returns the stored results, without those that the test computes again. */
+async function openSample(name: string): Promise<Sample> {
+  const stored = isThorough ? [] : [...(await openResultTable(name))];
+  const table = new Map(stored.filter((_, index) => index % SAMPLING_INTERVAL !== 0));
+  const used = new Set<string>();
+  const has = (key: string): boolean => used.add(key) && Map.prototype.has.call(table, key);
+  return Object.assign(table, { used, has });
+}
+
+async function exampleOf(title: string) {
+  const { example } = EXPERIMENT_TOOLS.find((tool) => tool.title === title)!;
+  const [, of = "", query = ""] = /^#\/[\w-]+\/([^?]+)\?(.*)$/.exec(example)!;
+  const url = parseSweepUrl(of, query);
+  return { url, query, source: unwrap(await loadRunSource(url)).source };
+}
+
+function startInlineEngine(): Engine {
+  const session = createSession(() => 0);
+  return { send: (request) => request(session), stop: ignore };
+}
+
+function unwrap<T>(result: Result<T, unknown>): T {
+  if (!result.ok) throw new Error(JSON.stringify(result.error));
+  return result.value;
+}
+
+async function expectFile(name: string, table: Sample): Promise<void> {
+  const lines = Array.from(table.used, (key) => `"${key}":${toSource(table.get(key))},\n`).sort();
+  const text = `// Generated by \`npm run precompute\`. Do not edit.\nexport default {\n${lines.join("")}};\n`;
+  await expect(text, "run `npm run precompute`").toMatchFileSnapshot(`../../precomputed/${name}.js`);
+}
+
+/** Formats plain data as JavaScript. JSON would lose infinities, and the gaps in a series. */
+function toSource(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value !== "object" || value === null) return String(value);
+  if (Array.isArray(value)) return `[${Array.from(value, toSource).join()}]`;
+  expect([Object.prototype, null]).toContain(Object.getPrototypeOf(value));
+  return `{${Object.entries(value).map(([key, field]) => `${JSON.stringify(key)}:${toSource(field)}`).join()}}`;
+}
