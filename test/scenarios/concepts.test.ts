@@ -24,7 +24,8 @@ it("adds only mitigations that the Compare tab tries", () => {
   const file = "scenarios/overload/retry-storm.yaml";
   const parsed = parseScenario(readFileSync(file), file);
   const known = parsed.ok ? standardMitigations(parsed.value, undefined).map(({ name }) => name) : [];
-  for (const { adds } of concepts) if (adds !== undefined && "mitigation" in adds) expect(known).toContain(adds.mitigation);
+  const added = concepts.flatMap(({ adds }) => (adds !== undefined && "mitigation" in adds ? adds.mitigation : []));
+  expect(known).toEqual(expect.arrayContaining(added));
 });
 
 /** Returns the descriptions of the claims that the engine checks in the run that a URL opens. */

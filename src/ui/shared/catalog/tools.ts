@@ -67,7 +67,7 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
       "experiment",
     ],
     example:
-      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=20&precision=50&maxRuns=56&run=true",
+      "#/rare-event/overload/utilization-and-latency?gauge=queue-length+of+till&threshold=12&splits=20&precision=50&maxRuns=51&run=true",
     scenarios: { experiment: "rare-event", hashOf: (name) => `#/rare-event/${name}` },
   },
   {

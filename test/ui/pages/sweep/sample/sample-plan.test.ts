@@ -27,8 +27,8 @@ test("round-trips a sampling plan through a URL and includes it in the command",
 });
 
 test("requires a range or at least two values for each sampled setting", () => {
-  const read = parseVariedFactors([...vary, ["nodes", "3"], ["loss", "0..1"]]).map(valuesOfFactor);
-  expect(read.map((values) => (values.ok ? values.value.join() : values.error))).toEqual([
+  const read = parseVariedFactors([...vary, ["nodes", "3"], ["loss", "0..1"]]);
+  expect(read.map((values) => (values.ok ? valuesOfFactor(values.value).join() : values.error))).toEqual([
     "0,0.3",
     "fifo,lifo",
     '"3" is not a range, and a list requires at least two values',
