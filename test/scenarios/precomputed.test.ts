@@ -120,12 +120,15 @@ interface Sample extends ResultTable {
 
 const SAMPLING_INTERVAL = 16;
 
-/** Returns the stored results, without those that the test computes again. */
+/** Returns the stored results. The first that is requested is missing, because it can be a plan, and so are some others. */
 async function openSample(name: string): Promise<Sample> {
-  const stored = isThorough ? [] : [...(await openResultTable(name))];
-  const table = new Map(stored.filter((_, index) => index % SAMPLING_INTERVAL !== 0));
+  const table = new Map(isThorough ? [] : await openResultTable(name));
   const used = new Set<string>();
-  const has = (key: string): boolean => used.add(key) && Map.prototype.has.call(table, key);
+  const has = (key: string): boolean => {
+    if (!used.has(key) && used.size % SAMPLING_INTERVAL === 0) table.delete(key);
+    used.add(key);
+    return table.get(key) !== undefined;
+  };
   return Object.assign(table, { used, has });
 }
 

@@ -64,9 +64,7 @@ export function ConceptFigure({ concept, text, children }: Props): ReactNode {
         ) : figures instanceof Error ? (
           <div className="concept-status" role="alert">
             The runs could not be computed: {figures.message}
-            <OutlineButton onClick={() => setFigures(undefined)}>
-              Try again
-            </OutlineButton>
+            <OutlineButton onClick={() => setFigures(undefined)}>Try again</OutlineButton>
           </div>
         ) : (
           <Drawing {...{ figures, variants, shown }} />

@@ -157,9 +157,7 @@ function FailureItem({ failure, engine }: { readonly failure: Failure; readonly 
       <p>{why}</p>
       <pre className="mono">{text}</pre>
       <p className="actions">
-        <OutlineButton onClick={() => void open()}>
-          Open at {formatTime(atUs)}
-        </OutlineButton>
+        <OutlineButton onClick={() => void open()}>Open at {formatTime(atUs)}</OutlineButton>
         <DownloadButton text={text} fileName={file}>
           Download the scenario
         </DownloadButton>

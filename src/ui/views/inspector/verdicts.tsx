@@ -129,11 +129,7 @@ function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["u
 /** Opens the fuzzer to search for faults that violate a check. */
 function SearchButton(): ReactNode {
   if (!useOffersSearch("fuzz")) return null;
-  return (
-    <TextButton onClick={() => openExperiment("fuzz")}>
-      Fuzz for failures
-    </TextButton>
-  );
+  return <TextButton onClick={() => openExperiment("fuzz")}>Fuzz for failures</TextButton>;
 }
 
 function Check({ check }: { readonly check: CheckView }): ReactNode {
