@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { MitigationComparison } from "../../src/experiments/index.ts";
+import { formatMitigationNotes, MitigationComparison } from "../../src/experiments/index.ts";
 import {
   runMitigationJob,
   type MitigationPlan,
@@ -53,6 +53,7 @@ test("derives the values of the mitigations from the diagnosis", () => {
   expect(plan.variants).toHaveLength(11);
   expect(plan.skipped).toEqual([
     { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
+    { name: "Lower prefetch", reason: "no queue keeps redelivering" },
   ]);
 });
 
@@ -77,6 +78,68 @@ test("raises a queue's prefetch, and ranks by a backlog that producers do not no
   // 80 messages arrive per second and one leaves every 20.2 ms, for 6 s.
   expect(baseline!.backlog!.value).toBeCloseTo(6 * (80 - 1 / 0.0202), -1);
   expect(mitigations[0]!.backlog!.value).toBeLessThan(10);
+});
+
+const system = (services: string, clients: string, faults = ""): string =>
+  `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { u: { ${clients} } }\nfaults: [${faults}]\nrun: { until: 40s }`;
+
+test("changes a setting in the reconfigure fault that replaces it", () => {
+  const db = "db: { concurrency: 4, serviceTime: constant(400ms) }";
+  const retries = "{ at: 4s, reconfigure: u, to: { policy: { timeout: 1s, retry: { maxAttempts: 4 } } } }";
+  const storm = planOf(
+    system(db, "calls: db, rate: 6/s, policy: { timeout: 1s }", `${retries}, { at: 8s, pause: db, for: 4s }`),
+  );
+  expect(settingsOf(storm)).toMatchObject({
+    "Fewer attempts": { "faults[0].to.policy.retry.maxAttempts": "1" },
+    "Deadline propagation": { "faults[0].to.policy.propagateDeadline": "true" },
+  });
+  const shrunk = planOf(
+    system(db, "calls: db, rate: 4/s", "{ at: 4s, reconfigure: db1, to: { concurrency: 1 } }"),
+  );
+  expect(shrunk.variants.find(({ name }) => name === "More capacity")).toEqual({
+    name: "More capacity",
+    change: "2× concurrency at db, from the reconfigure at 4 s",
+    set: [["faults[0].to.concurrency", "2"]],
+  });
+});
+
+test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
+  const bulkhead = planOf(
+    system(
+      "api: { concurrency: 50, serviceTime: 0, calls: db, policy: { bulkhead: 1 } }, db: { concurrency: 10, serviceTime: 300ms }",
+      "calls: api, rate: 10/s, policy: {}",
+    ),
+  );
+  // Erlang's loss formula for one server: 3 / (1 + 3) of the calls are rejected.
+  expect(bulkhead.diagnosis).toMatchObject({
+    headline: "The bottleneck is the bulkhead of api",
+    detail: expect.stringMatching(/held back 7\d%/),
+  });
+  expect(settingsOf(bulkhead)["More capacity"]).toEqual({
+    "services.api.policy.bulkhead.maxConcurrent": "2",
+  });
+  const db = "db: { concurrency: 4, serviceTime: 400ms, nodeOptions: { db1: { concurrency: 1 } } }";
+  expect(settingsOf(planOf(system(db, "calls: db, rate: 4/s, policy: {}")))["More capacity"]).toMatchObject({
+    "services.db.nodeOptions.db1.concurrency": "2",
+  });
+});
+
+test("ends a redelivery loop with a lower prefetch, and says which mitigations had no effect", async () => {
+  const text = system(
+    "q: { program: queue, consumer: worker, visibilityTimeout: 1s, maxDeliveries: 5, prefetch: 20 }, worker: { concurrency: 1, serviceTime: constant(120ms) }",
+    "calls: q, rate: 5/s, mix: { write: 1 }, policy: { timeout: 2s }",
+    "{ at: 5s, pause: worker, for: 5s }",
+  );
+  const ranking = await mitigate(text, { seeds: 1 });
+  expect(ranking.baseline!.recovered!.count).toBe(0);
+  expect(ranking.mitigations.find(({ name }) => name === "Lower prefetch")).toMatchObject({
+    set: [["services.q.prefetch", "1"]],
+    recovered: { count: 1 },
+  });
+  // The producers' requests never fail.
+  expect(formatMitigationNotes(ranking)).toContainEqual(
+    expect.stringMatching(/^No effect in any run: .*Circuit breaker/),
+  );
 });
 
 const chain = (api: string, clients: string, faults = ""): string => `lightcone: 2

@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatList, formatTime } from "../../base/index.ts";
+import { formatList, formatPercent, formatTime } from "../../base/index.ts";
 import type { Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -262,18 +262,23 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const winners = ranked.filter((one) => recoveredFraction(one.outcome) === 1 && !isFaster(best, one));
     return say(winners, "recovers fastest", "recover fastest");
   }
-  const { notWithinUs } = baseline.outcome;
-  if (fraction === 0 && recoveredFraction(baseline.outcome) === 0 && notWithinUs !== undefined)
-    return ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
-      ? "No mitigation is shown to recover"
-      : `No mitigation recovers within ${formatTime(notWithinUs)}`;
   const helpful = ranked
     .filter((one) => isMoreAvailable(one, baseline) && !recoversMore(baseline, one))
     .sort((a, b) => b.outcome.availability!.value - a.outcome.availability!.value);
-  if (helpful.length > 0) {
-    const winners = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
-    return say(winners, "has the highest availability", "have the highest availability");
+  const leaders = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
+  const { notWithinUs } = baseline.outcome;
+  if (fraction === 0 && recoveredFraction(baseline.outcome) === 0 && notWithinUs !== undefined) {
+    const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
+      ? "No mitigation is shown to recover"
+      : `No mitigation recovers within ${formatTime(notWithinUs)}`;
+    if (leaders.length === 0) return verdict;
+    const [from, to] = [baseline, leaders[0]!].map(({ outcome }) =>
+      formatPercent(outcome.availability!.value, 1),
+    );
+    return `${verdict}; ${leaders[0]!.outcome.name} raises availability from ${from!} to ${to!}`;
   }
+  if (leaders.length > 0)
+    return say(leaders, "has the highest availability", "have the highest availability");
   // Producers do not notice a backlog. Rejecting their messages shortens it too, which does not count as better.
   const hasLessBacklog = (one: Entry, other: Entry): boolean =>
     isLower(one, other, ({ backlog }) => backlog, ofMeans);

@@ -54,6 +54,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     groupBy(skipped, ({ reason }) => reason),
     ([reason, group]) => `${group.map(({ name }) => name).join(", ")} (${reason})`,
   );
+  const idle = mitigations.filter((one) => measurementsOf(one) === measurementsOf(baseline));
   return [
     seeds === 1
       ? "One seed gives no confidence interval for a mean."
@@ -63,6 +64,11 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
       ? ["A longer run.until may decide the inconclusive runs."]
       : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
+    ...(idle.length === 0 ? [] : [`No effect in any run: ${idle.map(({ name }) => name).join(", ")}.`]),
     ...(reasons.length === 0 ? [] : [`Not tried: ${reasons.join("; ")}.`]),
   ];
+}
+
+function measurementsOf(outcome: MitigationOutcome): string {
+  return JSON.stringify({ ...outcome, name: undefined, change: undefined, set: undefined });
 }

@@ -13,6 +13,7 @@ import {
 } from "../../scenario/index.ts";
 import { parseCombination, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
+import { Reconfigurations } from "./reconfigured.ts";
 import { describeBaseline, standardMitigations } from "./standard.ts";
 
 export type MitigationJob =
@@ -93,7 +94,12 @@ function planMitigations(
   const variants: Mitigation[] = [{ name: "Baseline", change: describeBaseline(scenario), set: [] }];
   const skipped: SkippedMitigation[] = [];
   const texts = new Set([scenario.text]);
-  for (const one of [...standardMitigations(scenario, diagnosis), ...claimedMitigations(source, scenario)]) {
+  const changes = new Reconfigurations(scenario, seed ?? scenario.seed, diagnosis?.toUs ?? scenario.untilUs);
+  const current = parseCombination(source, changes.inForce);
+  const standard = standardMitigations(current.ok ? current.value : scenario, diagnosis).map((one) =>
+    "reason" in one ? one : changes.redirect(one),
+  );
+  for (const one of [...standard, ...claimedMitigations(source, scenario)]) {
     if ("reason" in one) {
       skipped.push(one);
       continue;

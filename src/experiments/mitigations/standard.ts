@@ -1,4 +1,4 @@
-/** Derives the standard mitigations of overload from a scenario and its diagnosis. They apply from the start of a run. */
+/** Derives the standard mitigations of overload from a scenario and its diagnosis. */
 import { formatDuration, formatList, formatTime, pluralize } from "../../base/index.ts";
 import {
   DEFAULT_POLICY,
@@ -85,6 +85,7 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "LIFO queue": (site) => atGuarded(site, lifo),
   "Rate limit": rateLimit,
   "Request coalescing": coalescing,
+  "Lower prefetch": lowerPrefetch,
   "More capacity": moreCapacity,
 };
 
@@ -157,8 +158,10 @@ function guardedOf(
     for (const { from, to } of edges) if (to === callee && to !== queue) sources.add(from);
   const { capacity } = diagnosis?.bottleneck ?? {};
   const isBypassed = kindOf(bottleneck) === "service" && Array.from(sources).some((one) => !isSystem(one));
+  // Redeliveries lower a queue's throughput. Without them, it would equal the capacity of its consumer.
+  const isConsumer = diagnosis?.loop === "redeliveries" && kindOf(queue) === "queue" && path.length === 2;
   return [
-    { system: queue, throughput: diagnosis?.admitted ?? 0 },
+    { system: queue, throughput: (isConsumer ? capacity : undefined) ?? diagnosis?.admitted ?? 0 },
     ...(isBypassed && capacity !== undefined ? [{ system: bottleneck, throughput: capacity }] : []),
   ];
 }
@@ -337,6 +340,20 @@ function coalescing({ calls }: Site): Proposal {
   };
 }
 
+/** Messages that wait at a consumer use up their visibility timeout. Messages that wait in the queue do not. */
+function lowerPrefetch({ edges, path, diagnosis }: Site): Proposal {
+  const edge = edges.find(
+    ({ from, to, concurrency }) =>
+      concurrency?.option === "prefetch" &&
+      path.includes(to) &&
+      (path.includes(from as System) || diagnosis!.retrying.includes(from.name!)),
+  );
+  if (diagnosis?.loop !== "redeliveries" || edge === undefined) return "no queue keeps redelivering";
+  const { concurrency = 1 } = optionsOf(edge.to);
+  if (edge.concurrency!.value! <= concurrency) return PRESENT;
+  return changeOption(edge.from as System, "prefetch", concurrency, `Prefetch ${concurrency}`);
+}
+
 /**
  * Doubles the saturated resource. The services and queues that wait for it may have twice as many requests in flight
  * too, or they would be the next limit.
@@ -347,7 +364,8 @@ function moreCapacity(site: Site): Proposal {
   const limits = edges.filter(({ from, to, concurrency }) =>
     kind === "deliveries" && from === path.at(-1)
       ? concurrency?.option === resource
-      : concurrency?.value !== undefined && path.some((one, at) => one === from && path[at + 1] === to),
+      : (concurrency?.value ?? Infinity) < 2 * (optionsOf(to).concurrency ?? 1) * to.replicas.length &&
+        path.some((one, at) => one === from && path[at + 1] === to),
   );
   return combine([
     ...(kind === "deliveries" ? [] : [doubleResource(site)]),
@@ -359,7 +377,8 @@ function moreCapacity(site: Site): Proposal {
   ]);
 }
 
-function doubleResource({ path, diagnosis }: Site): Proposal {
+function doubleResource(site: Site): Proposal {
+  const { scenario, path, edges, diagnosis } = site;
   const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
   const bottleneck = path.at(-1);
   if (bottleneck === undefined || kind === undefined) return "no bottleneck was found";
@@ -375,6 +394,13 @@ function doubleResource({ path, diagnosis }: Site): Proposal {
     );
   if (kind === "connections" && connections !== undefined)
     return changeOption(bottleneck, "connections.max", 2 * connections.max, "2× connections");
+  const bulkheads = edges.filter(
+    (edge): edge is Call => edge.from === bottleneck && edge.policy?.bulkhead !== undefined,
+  );
+  if (kind === "connections" && bulkheads.length > 0)
+    return changePolicies(site, bulkheads, "2× bulkhead", ({ bulkhead }) => ({
+      "bulkhead.maxConcurrent": 2 * bulkhead!.maxConcurrent,
+    }));
   if (kind === "cpu" && typeof cpuPerEvent === "number" && cpuPerEvent > 1)
     return {
       change: `2× CPU speed${at([bottleneck])}`,
@@ -395,7 +421,15 @@ function doubleResource({ path, diagnosis }: Site): Proposal {
     set: services.flatMap((service) =>
       (["concurrency", "cores"] as const).flatMap((key) => {
         const value = optionsOf(service)[key];
-        return value === undefined ? [] : [setting([...service.optionsAt, key], 2 * value)];
+        const nodesAt = [...service.path, "nodeOptions"];
+        const overrides = Object.keys(valueAtPath(scenario.written, nodesAt) ?? {}).flatMap((node) => {
+          const ownAt = [...nodesAt, node, key];
+          const own = valueAtPath(scenario.written, ownAt);
+          return typeof own === "number" ? [setting(ownAt, 2 * own)] : [];
+        });
+        return value === undefined
+          ? overrides
+          : [setting([...service.optionsAt, key], 2 * value), ...overrides];
       }),
     ),
   };

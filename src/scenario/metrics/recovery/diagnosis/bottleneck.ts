@@ -4,7 +4,8 @@
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
 import { mean, sum } from "../../../../base/index.ts";
-import type { Node } from "../../../../runtime/index.ts";
+import type { CallPolicy } from "../../../../rpc/index.ts";
+import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
 import { ratio, reachable, type Component, type LoadWindow, type Wait } from "./load-window.ts";
@@ -268,17 +269,48 @@ function deliveryLimit(nodes: readonly Node[], window: LoadWindow): string | und
   const isFull = window.mean(nodes, "active") >= SATURATED * window.mean(nodes, "concurrency");
   if (redelivered >= finished || (redelivered > 0 && !isFull) || window.rate(nodes, "rebalances") > 0)
     return undefined;
-  const saturations = nodes.map(({ program, state }) =>
-    state === undefined ? undefined : program.recovery?.saturation?.(state),
-  );
   return callsOf(nodes[0]!)
     .map(({ concurrency }, at) => {
-      const own = saturations.flatMap((all) => all?.[at] ?? []);
+      const own = saturationsOf(nodes, at);
       const byPolicy = sum(own.flatMap(({ heldBackByLayer = {} }) => Object.values(heldBackByLayer)));
       return { option: concurrency?.option, excess: sum(own.map(({ heldBack }) => heldBack)) - byPolicy };
     })
     .filter(({ excess }) => excess > 0)
     .sort((a, b) => b.excess - a.excess)[0]?.option;
+}
+
+export interface Bulkhead {
+  readonly caller: Component;
+  /** The fraction of the calls that it held back, over the whole run. */
+  readonly fraction: number;
+}
+
+/** Returns the bulkhead that held back the largest fraction of its calls, if that is enough to count as congestion. */
+export function findBulkhead(components: readonly Component[]): Bulkhead | undefined {
+  return components
+    .flatMap((caller) => {
+      const first = caller.nodes[0]!;
+      const policies = first.isReplica ? callsOf(first) : [first.spec.options as { policy?: unknown }];
+      return policies.flatMap(({ policy }, at) => {
+        if ((policy as CallPolicy | undefined)?.bulkhead === undefined) return [];
+        const own = saturationsOf(caller.nodes, at);
+        const fraction = ratio(
+          sum(own.map(({ heldBack }) => heldBack)),
+          sum(own.map(({ requests }) => requests)),
+        );
+        return fraction < MIN_REJECTED || ["queue", "stream"].includes(caller.kind)
+          ? []
+          : { caller, fraction };
+      });
+    })
+    .sort((a, b) => b.fraction - a.fraction)[0];
+}
+
+/** Returns what each running node reports about the concurrency limit of its call with the index `call`. */
+function saturationsOf(nodes: readonly Node[], call: number): Saturation[] {
+  return nodes.flatMap(({ program, state }) =>
+    state === undefined ? [] : (program.recovery?.saturation?.(state)[call] ?? []),
+  );
 }
 
 function contendedResource(nodes: readonly Node[]) {

@@ -5,11 +5,13 @@ import { hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts
 import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import {
+  findBulkhead,
   findLimit,
   findQueue,
   flowThrough,
   ownUtilization,
   type BottleneckKind,
+  type Bulkhead,
   type Evidence,
   type Limit,
 } from "./bottleneck.ts";
@@ -128,6 +130,10 @@ export function diagnose(
     totals(final.fromUs, final.toUs, "requests"),
   );
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
+  const hasFault = faults.some(
+    (one) => one.kind !== "load" && one.kind !== "reconfigure" && (one.isLasting || one.toUs > final.fromUs),
+  );
+  const bulkhead = failed < 0.01 || hasFault ? undefined : findBulkhead(system.components);
   const burst =
     isSampled && recovery?.kind !== "not-recovered"
       ? findBurst(services, system.window(0, endUs)!)
@@ -139,7 +145,7 @@ export function diagnose(
         ? "No bottleneck at this load"
         : "No bottleneck found",
     detail: isSampled
-      ? describeSpareCapacity(services, final)
+      ? describeSpareCapacity(services, final, failed)
       : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
     fromUs: final.fromUs,
     toUs: final.toUs,
@@ -147,7 +153,22 @@ export function diagnose(
     path: [],
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
-    ...(burst && explainBurst(burst)),
+    ...(bulkhead ? explainBulkhead(bulkhead) : burst && explainBurst(burst)),
+  };
+}
+
+/** Describes a bulkhead that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
+function explainBulkhead({ caller, fraction }: Bulkhead): Partial<Diagnosis> {
+  const { name, nodes, kind } = caller;
+  return {
+    headline: `The bottleneck is the bulkhead of ${name}`,
+    detail: `It held back ${formatPercent(fraction, 0)} of its calls during the run. No dependency is saturated.`,
+    isOngoing: true,
+    loop: "none",
+    ...(kind !== "clients" && {
+      path: [name],
+      bottleneck: { system: name, nodes: nodes.map((node) => node.name), kind: "connections" },
+    }),
   };
 }
 
@@ -177,11 +198,11 @@ function baselineOf(
     .findLast((before) => before !== undefined && findQueue(system.components, before) === undefined);
 }
 
-function describeSpareCapacity(services: readonly Component[], window: LoadWindow): string {
+function describeSpareCapacity(services: readonly Component[], window: LoadWindow, failed: number): string {
   const [busiest] = services
     .map(({ name, nodes }) => ({ name, utilization: ownUtilization(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
-  const sentence = `No component has a lasting queue ${formatSpan(window)}.`;
+  const sentence = `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the requests fail`}.`;
   if (busiest === undefined) return sentence;
   return `${sentence} The busiest service is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
 }

@@ -1,0 +1,81 @@
+/**
+ * Makes mitigations work with `reconfigure` faults. Such a fault replaces a setting, and would undo a change to its
+ * initial value. Mitigations are therefore derived from the settings that are in force, and change the fault instead.
+ */
+import { formatTime } from "../../base/index.ts";
+import {
+  formatFlowYaml,
+  formatPath,
+  isSystem,
+  plannedFaults,
+  Topology,
+  valueAtPath,
+  type Scenario,
+} from "../../scenario/index.ts";
+import type { SweepSet } from "../sweep/sweep.ts";
+import type { Mitigation } from "./mitigation.ts";
+
+/** One setting of a system or client group that a `reconfigure` fault replaces. */
+interface Replacement {
+  readonly atUs: number;
+  /** The path of the initial value. */
+  readonly path: string;
+  /** The path of the new value in the fault. */
+  readonly faultPath: string;
+  readonly value: string;
+  /** Whether the value applies to all nodes of its owner at the time of interest. */
+  readonly isInForce: boolean;
+}
+
+export class Reconfigurations {
+  /** In order of time. */
+  readonly #replacements: readonly Replacement[];
+
+  /** @param atUs - The time whose settings the mitigations address. */
+  constructor(scenario: Scenario, seed: string, atUs: number) {
+    const topology = new Topology(scenario);
+    const planned = plannedFaults(scenario, seed);
+    this.#replacements = scenario.document.faults
+      .flatMap((fault, index): Replacement[] => {
+        const fromUs = planned.find(({ entry }) => entry === index)?.atUs;
+        if (!("reconfigure" in fault) || fault.disabled || fromUs === undefined) return [];
+        const isNamed = (name: string | undefined): boolean =>
+          name !== undefined && fault.reconfigure.includes(name);
+        return topology.ownersOf(fault.reconfigure).flatMap((owner) => {
+          const [nodes, all] = isSystem(owner) ? [owner.replicas, "replicas"] : [owner.clients, "clients"];
+          const isWhole = isNamed(owner.name) || isNamed(all) || nodes.every(isNamed);
+          return Object.keys(fault.to).map((key) => ({
+            atUs: fromUs,
+            path: formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), key]),
+            faultPath: formatPath(["faults", index, "to", key]),
+            value: formatFlowYaml(valueAtPath(scenario.writtenFaults, [index, "to", key])),
+            isInForce: fromUs <= atUs && isWhole,
+          }));
+        });
+      })
+      .sort((a, b) => a.atUs - b.atUs);
+  }
+
+  /** The overrides that make the settings in force the initial ones. */
+  get inForce(): SweepSet {
+    return Array.from(
+      new Map(
+        this.#replacements.filter(({ isInForce }) => isInForce).map(({ path, value }) => [path, value]),
+      ),
+    );
+  }
+
+  /** Moves a mitigation's changes into the faults that set those values, and names a fault that still replaces one. */
+  redirect(mitigation: Mitigation): Mitigation {
+    const notes = new Set<string>();
+    const set = mitigation.set.map(([path, value]): [string, string] => {
+      const all = this.#replacements.filter((one) => `${path}.`.startsWith(`${one.path}.`));
+      const at = all.findLastIndex(({ isInForce }) => isInForce);
+      const [current, later] = [all[at], all[at + 1]];
+      if (current !== undefined) notes.add(`from the reconfigure at ${formatTime(current.atUs)}`);
+      if (later !== undefined) notes.add(`except under the reconfigure at ${formatTime(later.atUs)}`);
+      return [current === undefined ? path : current.faultPath + path.slice(current.path.length), value];
+    });
+    return { ...mitigation, change: [mitigation.change, ...notes].join(", "), set: Array.from(new Map(set)) };
+  }
+}
