@@ -37,9 +37,7 @@ export function AnswersPage(): ReactNode {
           <>
             <ol className="answers">
               {given.map((answer) => (
-                <li key={questionKey(answer)}>
-                  <AnswerItem answer={answer} />
-                </li>
+                <AnswerItem key={questionKey(answer)} answer={answer} />
               ))}
             </ol>
             <SubmitAnswers answers={answers} />
@@ -56,12 +54,12 @@ export function AnswersPage(): ReactNode {
 function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
   const { title, hash, question, choice } = resolveAnswer(answer);
   return (
-    <>
+    <li>
       {hash === undefined ? title : <a href={hash}>{title}</a>}
       <p className="read">{question?.question}</p>
       {question === undefined ? <p>{choice}</p> : <Grade item={question} choice={answer.choice - 1} />}
       {answer.reason !== "" && <p className="quiet">Because {answer.reason}</p>}
-    </>
+    </li>
   );
 }
 
@@ -75,19 +73,10 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
       <p className="actions">
         <label>
           Your name{" "}
-          <TextInput
-            value={answers.student}
-            maxLength={80}
-            onChange={(value) => setAnswers({ student: value })}
-          />
+          <TextInput value={answers.student} maxLength={80} onChange={(student) => setAnswers({ student })} />
         </label>
         <label>
-          Class{" "}
-          <TextInput
-            value={answers.group}
-            maxLength={40}
-            onChange={(value) => setAnswers({ group: value })}
-          />
+          Class <TextInput value={answers.group} maxLength={40} onChange={(group) => setAnswers({ group })} />
         </label>
       </p>
       {text !== "" && (

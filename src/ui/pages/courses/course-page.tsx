@@ -66,7 +66,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
           <TextInput
             value={course.title}
             maxLength={100}
-            onChange={(value) => setCourse({ ...course, title: value })}
+            onChange={(title) => setCourse({ ...course, title })}
           />
         </label>
         <ol className="course-steps">

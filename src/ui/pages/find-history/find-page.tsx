@@ -44,9 +44,9 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
   const props = decodeExamQuestion(urlParams);
   const isQuestion = urlParams.question !== undefined;
   const family = familyOf(props.family);
-  const names = levelsOf(family).map(({ name }) => name);
+  const models = levelsOf(family).map(({ name, title }) => [name, title] as const);
   const modelOrDefault = (name: string | undefined, fallback: string): string =>
-    name !== undefined && names.includes(name) ? name : fallback;
+    models.find(([known]) => known === name)?.[0] ?? fallback;
   const holds = modelOrDefault(props.holds, DEFAULT_MODELS[family].holds);
   const broken = modelOrDefault(props.broken, DEFAULT_MODELS[family].broken);
   const search = useSearch({ family, holds, broken });
@@ -78,18 +78,14 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
               onChange={(name) => choose({ family: familyOf(name), ...DEFAULT_MODELS[familyOf(name)] })}
             />
           </label>
-          <ModelChoice
-            family={family}
-            label="that satisfies"
-            value={holds}
-            onChange={(name) => choose({ holds: name })}
-          />
-          <ModelChoice
-            family={family}
-            label="and violates"
-            value={broken}
-            onChange={(name) => choose({ broken: name })}
-          />
+          <label>
+            that satisfies
+            <Select value={holds} options={models} onChange={(name) => choose({ holds: name })} />
+          </label>
+          <label>
+            and violates
+            <Select value={broken} options={models} onChange={(name) => choose({ broken: name })} />
+          </label>
           <OutlineButton onClick={() => choose({ holds: broken, broken: holds })}>Swap</OutlineButton>
         </Form>
       )}
@@ -101,22 +97,6 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
         <output>{explainNoResult(found, { family, holds, broken, isQuestion })}</output>
       )}
     </SitePage>
-  );
-}
-
-interface ChoiceProps {
-  readonly family: Family;
-  readonly label: string;
-  readonly value: string;
-  readonly onChange: (name: string) => void;
-}
-
-function ModelChoice({ family, label, value, onChange }: ChoiceProps): ReactNode {
-  return (
-    <label>
-      {label}
-      <Select {...{ value, onChange }} options={levelsOf(family).map(({ name, title }) => [name, title])} />
-    </label>
   );
 }
 
@@ -160,15 +140,9 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
           </p>
         )}
         <div className="find-actions actions">
-          {isQuestion ? (
-            <a className="button outline" href={findHash(urlParams)}>
-              Show the answer
-            </a>
-          ) : (
-            <a className="button outline" href={questionHash(urlParams)}>
-              As an exam question
-            </a>
-          )}
+          <a className="button outline" href={(isQuestion ? findHash : questionHash)(urlParams)}>
+            {isQuestion ? "Show the answer" : "As an exam question"}
+          </a>
           <CopyButton className="outline" itemName="history" text={historyLines(found)}>
             Copy history
           </CopyButton>

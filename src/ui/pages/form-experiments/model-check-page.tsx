@@ -22,6 +22,7 @@ import { modelCheckCommand, modelCheckFields, withBounds } from "./model-check-f
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import { visitRun } from "../../views/experiments/visit-run.ts";
+import { TableHead } from "../../shared/components/table-head.tsx";
 
 const MODEL_CHECKING: FormExperiment = {
   kind: "model-check",
@@ -148,13 +149,7 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
     <>
       <table>
         <caption>Shortest counterexample</caption>
-        <thead>
-          <tr>
-            <th scope="col">Step</th>
-            <th scope="col">Event</th>
-            <th scope="col">Sends</th>
-          </tr>
-        </thead>
+        <TableHead columns={["Step", "Event", "Sends"]} />
         <tbody>
           {steps.map(({ node, action, sends }, index) => (
             // oxlint-disable-next-line react/no-array-index-key
@@ -197,12 +192,7 @@ function Properties({
 }): ReactNode {
   return (
     <table aria-label="Properties">
-      <thead>
-        <tr>
-          <th scope="col">Property</th>
-          <th scope="col">Result</th>
-        </tr>
-      </thead>
+      <TableHead columns={["Property", "Result"]} />
       <tbody>
         {properties.map((property, index) => {
           const { finding, why, steps } = property;

@@ -1,5 +1,11 @@
-import { useState, type ReactNode } from "react";
-import { figureOf } from "../../../session/index.ts";
+import { useEffect, useState, type ReactNode } from "react";
+import {
+  figureOf,
+  type RunReport,
+  type RunSoFar,
+  type SavedRun,
+  type ScenarioSource,
+} from "../../../session/index.ts";
 import { readLink } from "../../run/link/read-link.ts";
 import { askedAtUs } from "../../run/state/lesson-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
@@ -9,6 +15,7 @@ import {
   findScenario,
   galleryText,
   readLesson,
+  scenarioFile,
   scenarioName,
   type Prediction,
 } from "../../shared/catalog/scenarios.ts";
@@ -23,7 +30,8 @@ import { parseRoute, runHash } from "../../shared/navigation/route.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { Button, Checkbox } from "../../shared/components/controls.tsx";
-import { useSheetRuns, type SheetRun, type SheetSource } from "./use-sheet-runs.ts";
+import { computeRun } from "../../run/engine/compute-run.ts";
+import { startEngine, type Engine } from "../../run/engine/engine.ts";
 import "../../views/lesson/lesson.css";
 import "./handout.css";
 
@@ -207,4 +215,53 @@ function Question({
       {hasAnswer ? <p className="read">{predict.explanation}</p> : <p className="sheet-lines">Because</p>}
     </section>
   );
+}
+
+interface SheetRun extends RunSoFar {
+  readonly report: RunReport;
+  /** The second run of a pair. */
+  readonly second?: SheetRun | undefined;
+}
+
+/** A gallery scenario or, with `saved`, a run of the user's own. */
+interface SheetSource {
+  readonly name: string;
+  readonly saved?: SavedRun;
+}
+
+/** Simulates scenarios one after another, and returns the runs so far. A run that fails is undefined. */
+function useSheetRuns(sheets: readonly SheetSource[]): readonly (SheetRun | undefined)[] {
+  const [runs, setRuns] = useState<readonly (SheetRun | undefined)[]>([]);
+  useEffect(() => {
+    let isCurrent = true;
+    const engine = startEngine(() => undefined);
+    void (async () => {
+      const all: (SheetRun | undefined)[] = [];
+      for (const sheet of sheets) {
+        all.push(await simulateSheet(engine, sheet).catch(() => undefined));
+        if (!isCurrent) return;
+        setRuns([...all]);
+      }
+    })();
+    return () => {
+      isCurrent = false;
+      engine.stop();
+    };
+  }, [sheets]);
+  return runs;
+}
+
+async function simulateSheet(engine: Engine, { name, saved }: SheetSource): Promise<SheetRun | undefined> {
+  const source = saved ?? (await scenarioFile(name));
+  const run = source && (await simulate(engine, source));
+  if (run?.info.pair === undefined) return run;
+  const { file, text, seed, pair } = run.info;
+  return { ...run, second: await simulate(engine, { file, text, seed, set: pair.set }) };
+}
+
+async function simulate(engine: Engine, source: ScenarioSource | SavedRun): Promise<SheetRun | undefined> {
+  let run: RunSoFar | undefined;
+  for await (const longer of computeRun(engine, source)) run = longer;
+  const report = await engine.send((api) => api.evaluate());
+  return run && report && { ...run, report };
 }

@@ -7,6 +7,7 @@ import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory, openHistory } from "../../views/file-import/opened-history.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
+import { useAsync } from "../../shared/browser/use-async.ts";
 import "./history.css";
 
 /**
@@ -19,22 +20,18 @@ const DEFAULT_OPTIONS = { level: "all" } as const;
 const HISTORY_LOST_MESSAGE =
   "This history was too large for the URL, so it was lost on reload. Choose the file again.";
 
+const readLink = async (packed: string) => (packed === "" ? undefined : readHistoryLink(packed));
+
 /** Checks a recorded history from a file, a link, or the clipboard in the browser. */
 export function HistoryPage({ packed }: { readonly packed: string }): ReactNode {
-  const [opened, setOpened] = useState<LinkedHistory | string | undefined>(() => {
+  const [chosen] = useState<LinkedHistory | string | undefined>(() => {
     if (packed !== "" || !location.hash.includes("?")) return undefined;
     const source = location.hash.endsWith("?example")
       ? { name: "example.jsonl", content: new Blob([EXAMPLE]) }
       : openedHistory();
     return source === undefined ? HISTORY_LOST_MESSAGE : { source, question: DEFAULT_OPTIONS };
   });
-  useEffect(() => {
-    let isCurrent = true;
-    if (packed !== "") void readHistoryLink(packed).then((read) => isCurrent && setOpened(read));
-    return () => {
-      isCurrent = false;
-    };
-  }, [packed]);
+  const opened = useAsync(packed, readLink) ?? chosen;
   const isOpening = packed !== "" && opened === undefined;
   return (
     <>

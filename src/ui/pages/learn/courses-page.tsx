@@ -31,10 +31,7 @@ function AllCourses(): ReactNode {
       title="All courses"
       lead="Each lesson asks for a prediction, runs a simulation, and explains the result."
     >
-      {[...saved, ...(START_COURSE === undefined ? [] : [START_COURSE])].map((course) => (
-        <CourseSection key={course.name} course={course} />
-      ))}
-      {topics.map((course) => (
+      {[...saved, ...(START_COURSE === undefined ? [] : [START_COURSE]), ...topics].map((course) => (
         <CourseSection key={course.name} course={course} />
       ))}
     </SitePage>
@@ -47,17 +44,8 @@ function Lessons({ course }: { readonly course: Course }): ReactNode {
     <SitePage place="learn" title={course.title} lead={course.description ?? ""}>
       <SiteSection
         title="Lessons"
-        actions={
-          <>
-            <CourseProgress course={course} />
-            <a className="site-link" href={`#/handout/${course.name}`}>
-              Handout
-            </a>
-            <a className="site-link" href="#/courses">
-              All courses
-            </a>
-          </>
-        }
+        actions={<CourseProgress course={course} />}
+        links={{ Handout: `#/handout/${course.name}`, "All courses": "#/courses" }}
       >
         <ol className="site-cards">
           {course.steps.map((step, index) => {

@@ -1,9 +1,13 @@
 import type { ReactNode } from "react";
 import { runHash } from "../../shared/navigation/route.ts";
-import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
 import { knownBad } from "../../views/scenario-list/entries.ts";
 import { SitePage, SiteSection } from "../../views/site/site-page.tsx";
+import { CheckIcon } from "lucide-react";
+import { useCompletedLessons } from "../../views/courses/course-storage.ts";
+import { exercises } from "../../views/exercises/exercise.ts";
+import { exerciseHash, exerciseStorageKey } from "../../views/common/exercise-state.ts";
 import "./learn.css";
+import "../../views/exercises/exercises.css";
 
 /** Lists protocols with a seeded bug as exercises. The bugs are named only on request. */
 export function ExercisesPage(): ReactNode {
@@ -13,14 +17,7 @@ export function ExercisesPage(): ReactNode {
       title="Exercises"
       lead="Each program breaks one rule of its protocol. Inject faults to expose the bug, then identify the rule."
     >
-      <SiteSection
-        title="Find the bug"
-        actions={
-          <a className="site-link" href="#/answers">
-            Your answers
-          </a>
-        }
-      >
+      <SiteSection title="Find the bug" links={{ "Your answers": "#/answers" }}>
         <ExerciseList />
         <details>
           <summary>The bugs by name, each with a schedule that exposes it</summary>
@@ -36,5 +33,32 @@ export function ExercisesPage(): ReactNode {
         </details>
       </SiteSection>
     </SitePage>
+  );
+}
+
+/** Lists the exercises by protocol and number, with a check mark for solved ones. */
+function ExerciseList(): ReactNode {
+  const solved = useCompletedLessons((state) => state.names);
+  return (
+    <ul className="exercises site-cards">
+      {exercises.map(([protocol, group]) => (
+        <li key={protocol} className="actions">
+          <span>{protocol}</span>
+          {group.map(({ name, title }, index) => {
+            const isSolved = solved.includes(exerciseStorageKey(name));
+            return (
+              <a
+                key={name}
+                className="button outline"
+                href={exerciseHash(name)}
+                aria-label={isSolved ? `${title} (found)` : title}
+              >
+                {isSolved ? <CheckIcon /> : index + 1}
+              </a>
+            );
+          })}
+        </li>
+      ))}
+    </ul>
   );
 }

@@ -14,14 +14,7 @@ export function LearnPage(): ReactNode {
   const completed = useCompletedLessons((state) => state.names);
   return (
     <SitePage place="learn" title="Learn">
-      <SiteSection
-        title="Courses"
-        actions={
-          <a className="site-link" href="#/courses">
-            All {courses.length} courses
-          </a>
-        }
-      >
+      <SiteSection title="Courses" links={{ [`All ${courses.length} courses`]: "#/courses" }}>
         <ul className="site-cards learn-courses">
           {FEATURED_COURSES.map((name) => (
             <CourseCard key={name} name={name} />
@@ -29,19 +22,7 @@ export function LearnPage(): ReactNode {
         </ul>
       </SiteSection>
       <Pairs />
-      <SiteSection
-        title="Concepts"
-        actions={
-          <>
-            <a className="site-link" href="#/exercises">
-              Exercises
-            </a>
-            <a className="site-link" href="#/glossary">
-              Glossary
-            </a>
-          </>
-        }
-      >
+      <SiteSection title="Concepts" links={{ Exercises: "#/exercises", Glossary: "#/glossary" }}>
         <ul className="site-cards">
           {[...new Set(concepts.map(({ area }) => area))].map((area) => (
             <li key={area} className="site-card">
@@ -72,11 +53,7 @@ function Pairs(): ReactNode {
   return (
     <SiteSection
       title={course.title}
-      actions={
-        <a className="site-link" href="#/courses/pairs">
-          All {course.steps.length} comparisons
-        </a>
-      }
+      links={{ [`All ${course.steps.length} comparisons`]: "#/courses/pairs" }}
     >
       <ul className="site-cards">
         {course.steps.slice(0, FEATURED_PAIRS).map((step) => {

@@ -16,8 +16,8 @@ import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { ToolButton } from "../../shared/components/controls.tsx";
-import { NoEventsNotice } from "./no-events-notice.tsx";
+import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
+import { edit } from "../../run/engine/run-controller.ts";
 
 const EventsTable = onDemand(async () => (await import("../../views/tables/events-table.tsx")).EventsTable);
 const HistoryTable = onDemand(
@@ -142,5 +142,26 @@ function Computing(): ReactNode {
       Computing the run up to {formatTimestamp(targetUs)}
       {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
     </p>
+  );
+}
+
+/** Replaces the per-event views when the run does not record individual events. */
+function NoEventsNotice(): ReactNode {
+  const isReadOnly = useIsHidden("changes");
+  return (
+    <div className="table-empty">
+      <p className="quiet">
+        This run counts its messages and operations instead of recording each one, which saves memory in long
+        runs. The charts and the topology show the counts.
+      </p>
+      <p>
+        <OutlineButton
+          disabled={isReadOnly}
+          onClick={() => void edit({ do: "set", path: "run.record", value: "full" })}
+        >
+          Record every event
+        </OutlineButton>
+      </p>
+    </div>
   );
 }

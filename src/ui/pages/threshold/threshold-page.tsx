@@ -33,6 +33,7 @@ import {
   type ThresholdSearchState,
 } from "./search-threshold.ts";
 import { formatCapacity, formatTestedLoad, summarizeThreshold } from "./threshold-labels.ts";
+import { TableHead } from "../../shared/components/table-head.tsx";
 import "./threshold.css";
 
 /**
@@ -155,14 +156,9 @@ function RunList({ searchState: { runs }, onOpen }: ComponentProps<typeof RunsCh
       <summary>All runs as a list</summary>
       {isOpen && (
         <table>
-          <thead>
-            <tr>
-              <th scope="col">requests/s</th>
-              <th scope="col">recovered: seeds</th>
-              <th scope="col">not recovered: seeds</th>
-              <th scope="col">inconclusive: seeds</th>
-            </tr>
-          </thead>
+          <TableHead
+            columns={["requests/s", "recovered: seeds", "not recovered: seeds", "inconclusive: seeds"]}
+          />
           <tbody>
             {runColumns(runs).map((column) => (
               <tr key={column.at}>

@@ -12,7 +12,7 @@ import { saveText } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { Form, TextButton, TextInput } from "../../shared/components/controls.tsx";
+import { Form, Problem, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./saved-runs-section.css";
 
@@ -33,11 +33,7 @@ export function SavedRunsSection(): ReactNode {
   );
   return (
     <>
-      {error !== undefined && (
-        <p className="saved-runs-error has-error" role="alert">
-          {error}
-        </p>
-      )}
+      <Problem text={error} />
       {list("Drafts", "Runs that you edit are saved here automatically.", unsaved)}
       {list("Saved runs", "Save a run by name under Share.", named)}
     </>

@@ -110,3 +110,13 @@ export function Form({ onSubmit, ...rest }: FormProps): ReactNode {
     />
   );
 }
+
+/** Shows why an input was rejected. Renders nothing without a message. */
+export function Problem({ text = "" }: { readonly text: string | undefined }): ReactNode {
+  if (text === "") return null;
+  return (
+    <p className="problem has-error" role="alert">
+      {text}
+    </p>
+  );
+}

@@ -21,17 +21,15 @@ export function CopyButton({ text, itemName, children, className = "textual" }: 
     const timer = setTimeout(() => setCopied(false), 1_600);
     return () => clearTimeout(timer);
   }, [isCopied]);
-  const copy = (): void => {
-    void copyText(text, itemName).then(setCopied);
-  };
+  const copy = (): void => void copyText(text, itemName).then(setCopied);
   if (children !== undefined)
     return (
-      <Button className={className} onClick={() => void copy()} title={text}>
+      <Button className={className} onClick={copy} title={text}>
         {isCopied ? "Copied" : children}
       </Button>
     );
   return (
-    <ToolButton onClick={() => void copy()} aria-label={isCopied ? `Copied ${itemName}` : `Copy ${itemName}`}>
+    <ToolButton onClick={copy} aria-label={isCopied ? `Copied ${itemName}` : `Copy ${itemName}`}>
       {isCopied ? <CheckIcon /> : <CopyIcon />}
     </ToolButton>
   );

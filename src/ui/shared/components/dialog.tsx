@@ -7,16 +7,18 @@ import "./dialog.css";
 interface Props {
   readonly title: string;
   readonly className?: string;
+  /** Whether to omit the header. The title is then only for screen readers. */
+  readonly isBare?: boolean;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
 
 /** A modal dialog that traps focus and restores it on close. Mount it only while it is open. */
-export function Dialog({ title, className = "", onClose, children }: Props): ReactNode {
+export function Dialog({ title, className = "", isBare = false, onClose, children }: Props): ReactNode {
   const [opener] = useState(() => document.activeElement);
   const restoreFocus = (event: Event): void => {
     event.preventDefault();
-    if (opener instanceof HTMLElement) opener.focus();
+    if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
   };
   return (
     <Radix.Root open onOpenChange={onClose}>
@@ -27,13 +29,13 @@ export function Dialog({ title, className = "", onClose, children }: Props): Rea
           aria-describedby={undefined}
           onCloseAutoFocus={restoreFocus}
         >
-          <header>
+          <header className={isBare ? "visually-hidden" : undefined}>
             <Radix.Title>{title}</Radix.Title>
-            <Radix.Close asChild>
-              <Button className="icon" aria-label="Close">
+            {!isBare && (
+              <Button className="icon" aria-label="Close" onClick={onClose}>
                 <XIcon />
               </Button>
-            </Radix.Close>
+            )}
           </header>
           {children}
         </Radix.Content>

@@ -21,6 +21,7 @@ import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
 import { useTraceCharts, type Chart } from "./trace-charts.ts";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
 import { Button, Select, ToolButton } from "../../shared/components/controls.tsx";
+import { TableHead } from "../../shared/components/table-head.tsx";
 import "./charts.css";
 
 const DEFAULT_CHARTS = 3;
@@ -147,15 +148,9 @@ function ChartTable({ title, unit, timesUs, series, onPick }: Chart): ReactNode 
     <div className="table-scroll">
       <table>
         <caption>{unit === "" ? title : `${title} (${unit})`}</caption>
-        <thead>
-          <tr>
-            {["Time (s)", ...series.map(({ label }) => label)].map((label) => (
-              <th key={label} className="number">
-                {label}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead
+          columns={["Time (s)", ...series.map(({ label }) => label)].map((label) => [label, "number"])}
+        />
         <tbody>
           {shown.map((timeUs, point) => (
             <tr key={timeUs}>

@@ -20,6 +20,7 @@ import { useIsNarrow } from "../../shared/browser/use-media.ts";
 import { Button, Select, TextButton } from "../../shared/components/controls.tsx";
 import { levelsOf, weakerThan } from "../../../checkers/index.ts";
 import { OperationChart } from "./operation-chart.tsx";
+import { TableHead } from "../../shared/components/table-head.tsx";
 import "./check-report.css";
 
 /** Returns the consistency level to show first: the level that determined the report's overall verdict. */
@@ -169,17 +170,10 @@ function LevelList({ levels, chosen, onChoose }: LevelListProps): ReactNode {
   );
 }
 
-interface StrongerLevelProps {
-  readonly report: CheckReport;
-  /** Name of a consistency level that holds. */
-  readonly name: string;
-  readonly onLevel: (name: string) => void;
-}
-
 /**
  * Given a consistency level that holds (`name`), shows the weakest level above it that the history violates, and why.
  */
-function StrongerLevel({ report: { family, levels }, name, onLevel }: StrongerLevelProps): ReactNode {
+function StrongerLevel({ report: { family, levels }, name, onLevel }: Omit<LevelProps, "level">): ReactNode {
   const stronger = violatedAbove(family, levels, name);
   if (stronger === undefined) return null;
   return (
@@ -224,14 +218,7 @@ function OperationList({ witness, read, selected, onSelect }: OperationListProps
         <TextButton onClick={() => setExpanded(true)}>Show {hidden} earlier operations</TextButton>
       )}
       <table aria-label="Operations of the witness">
-        <thead>
-          <tr>
-            <th>Operation</th>
-            <th>By</th>
-            <th>Lines</th>
-            {isTimed && <th className="list-time">Time</th>}
-          </tr>
-        </thead>
+        <TableHead columns={["Operation", "By", "Lines", isTimed && ["Time", "list-time"]]} />
         <tbody>
           {operations.slice(hidden).map((operation) => (
             <tr key={operation.index} className={operation.index === selected ? "selected" : ""}>

@@ -5,6 +5,7 @@ import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { TableHead } from "../../shared/components/table-head.tsx";
 import "./compare.css";
 
 /** Shows how a node's state differs between the two runs at the playhead. Renders nothing outside a comparison. */
@@ -94,13 +95,7 @@ function Table({ subject, rows }: { readonly subject: string; readonly rows: rea
   if (rows.length === 0) return null;
   return (
     <table className="compare-table">
-      <thead>
-        <tr>
-          <th scope="col">{subject}</th>
-          <th scope="col">A: {nameA}</th>
-          <th scope="col">B: {nameB}</th>
-        </tr>
-      </thead>
+      <TableHead columns={[subject, `A: ${nameA}`, `B: ${nameB}`]} />
       <tbody>
         {rows.map(({ label, a = "–", b = "–", differs }) => (
           <tr key={uniqueKey(label)} className={differs ? "differs" : ""}>

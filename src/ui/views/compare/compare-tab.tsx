@@ -1,11 +1,16 @@
 import { useState, type ReactNode } from "react";
-import { hasLoad } from "../../../session/index.ts";
-import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { hasLoad, overlayRuns } from "../../../session/index.ts";
+import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { PlaybackBar } from "../playback/playback-bar.tsx";
-import { CompareBranches } from "./compare-branches.tsx";
-import { CompareHead } from "./compare-parts.tsx";
+import { CompareHead, Overlay } from "./compare-parts.tsx";
 import { Mitigations } from "./mitigations.tsx";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
+import { shortName } from "../../shared/components/fit-text.ts";
+import { OutlineButton } from "../../shared/components/controls.tsx";
+import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
+import { CompareTopology } from "./compare-topology.tsx";
+import { hasMitigations } from "./mitigation-store.ts";
+import { CompareDiagram } from "./compare-diagram.tsx";
 import "./compare-tab.css";
 
 /** Compares two branches if the user has chosen them, and otherwise the mitigations of a system under load. */
@@ -43,4 +48,51 @@ function SingleRun(): ReactNode {
       </CompareHead>
     );
   return <Mitigations info={info} />;
+}
+
+const MAX_LABEL_LENGTH = 24;
+
+/** Compares the open branch (A) with another (B): their outcomes, their load, and then their topologies and events. */
+function CompareBranches({ onBack }: { readonly onBack: (branch: number) => void }): ReactNode {
+  const runs = [useRun((state) => state), useCompared()] as const;
+  const [hasDiagram, setHasDiagram] = useState(false);
+  const sides = runs.flatMap((run) => {
+    const { info, data } = run;
+    return info === undefined || data === undefined
+      ? []
+      : { ...run, info, data, label: shortName(branchNameOf(run), MAX_LABEL_LENGTH) };
+  });
+  const overlay = sides.length < 2 ? undefined : overlayRuns(sides);
+  const ranked = runs.findLast(({ info }) => info !== undefined && hasMitigations(info))?.info;
+  const hasEvents = runs.every(({ info }) => info?.isCounted !== true);
+  return (
+    <>
+      <CompareHead
+        headline={headlineOf(runs)}
+        actions={
+          ranked && <OutlineButton onClick={() => onBack(ranked.branch)}>Back to mitigations</OutlineButton>
+        }
+      />
+      {overlay !== undefined && <Overlay {...overlay} />}
+      <div className={runs[0].data?.samples === undefined ? "compare-runs" : "compare-runs with-services"}>
+        <section className="panel">
+          <CompareVerdicts />
+        </section>
+        <CompareTopology hidesDivergence />
+      </div>
+      {hasEvents && (
+        <details onToggle={(event) => setHasDiagram(event.currentTarget.open)}>
+          <summary>Space-time diagrams</summary>
+          <div className="compare-events">{hasDiagram && <CompareDiagram />}</div>
+        </details>
+      )}
+    </>
+  );
+}
+
+function headlineOf(runs: readonly RunState[]): string {
+  const [a, b] = runs.map(({ report }) => report?.summary.title);
+  const [first, second] = runs.map(branchNameOf);
+  if (a === undefined || b === undefined) return `Simulating ${first} and ${second}…`;
+  return a === b ? `${first} and ${second}: ${a}` : `${first}: ${a}. ${second}: ${b}`;
 }

@@ -30,6 +30,7 @@ import { MapList } from "./map-list.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { chooseModel, closeMap } from "./open-map.ts";
 import { StatusShape } from "./status-mark.tsx";
+import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 import "./map.css";
 
 /** Shows the hierarchy of consistency models, colored by the current run's verdicts. */
@@ -48,13 +49,9 @@ export function MapPage(): ReactNode {
   const named = findNamedModel(requestedName, family);
   const model = named ?? findMapModel(defaultModelId(states))!;
   useUnknownName(named === undefined ? requestedName : "");
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      if (event.key === "Escape" && !event.defaultPrevented) closeMap();
-    };
-    addEventListener("keydown", onKeyDown);
-    return () => removeEventListener("keydown", onKeyDown);
-  }, []);
+  useWindowEvent("keydown", (event) => {
+    if (event.key === "Escape" && !event.defaultPrevented) closeMap();
+  });
   useEffect(() => {
     const compared = useCompared.getState().info;
     // Close the map when a comparison starts, since comparisons appear on the run page.

@@ -1,15 +1,22 @@
 import { useMemo, type ReactNode } from "react";
 import { formatPercent, formatTime, pluralize } from "../../../base/index.ts";
-import { formatInteger } from "../../shared/format/time.ts";
-import { TextButton } from "../../shared/components/controls.tsx";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { findMapModel, lowercaseTitle, weakerOf, type MapModel } from "../../../checkers/index.ts";
 import { witnessedBy, type ModelStates } from "./model-states.ts";
 import { StatusMark } from "./status-mark.tsx";
-import { WitnessSection } from "./witness/witness-section.tsx";
-import { resolveWitness, type ResolvedWitness } from "./witness/resolve-witness.ts";
+import { resolveWitness, witnessLines, type ResolvedWitness } from "./witness/resolve-witness.ts";
 import { useKnownLevels } from "./check-run.ts";
-import { measureCost, type AvailabilityStats, type Latency } from "../../../session/index.ts";
+import { measureCost, type AvailabilityStats, type Latency, type Operation } from "../../../session/index.ts";
+import { TableHead } from "../../shared/components/table-head.tsx";
+import { showWindow } from "../diagram/view.ts";
+import { CopyButton } from "../../shared/components/copy-button.tsx";
+import { goToEvent } from "../../run/state/player.ts";
+import { showWitness } from "../../run/state/witness-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import { leaveMapFor } from "./open-map.ts";
+import { WitnessDrawing } from "./witness/witness-drawing.tsx";
 
 interface Props {
   readonly model: MapModel;
@@ -147,17 +154,7 @@ function CostFacts(): ReactNode {
     <section>
       <h3>Cost to the clients of this run, the same for every model</h3>
       <table className="cost">
-        <thead>
-          <tr>
-            <th scope="col">completed</th>
-            <th scope="col" className="number">
-              p50
-            </th>
-            <th scope="col" className="number">
-              p99
-            </th>
-          </tr>
-        </thead>
+        <TableHead columns={["completed", ["p50", "number"], ["p99", "number"]]} />
         <tbody>
           {row(isTransactional ? "reading transaction" : "read", reads)}
           {row(isTransactional ? "writing transaction" : "write", writes)}
@@ -247,3 +244,61 @@ const SESSION_DEFINITIONS: Readonly<Record<string, string>> = {
   "monotonic-reads": `${OLDER}. Reading a value again after reading a different one also counts as going backward. ${NEWER} ${ALONE}`,
   "writes-follow-reads": `${OLDER}. So is a value that the writer read before overwriting it. ${NEWER} ${ALONE}`,
 };
+
+/** Shows the minimal witness and its explanation, with buttons to view it in the run and copy it as a history. */
+function WitnessSection({
+  witness,
+  why,
+}: {
+  readonly witness: ResolvedWitness;
+  readonly why: string;
+}): ReactNode {
+  const data = useRun((state) => state.data);
+  const nodes = useRun((state) => state.info?.nodes);
+  if (data === undefined || witness.operations.length === 0) return <p className="model-why">{why}</p>;
+  const { operations, culprit, keys, pattern } = witness;
+  const callerOf = ({ node, process }: Operation): string =>
+    `${nodes?.[node]?.name}${data.operations.hasMultipleProcesses(node) ? ` p${process}` : ""}`;
+  const noun = operations[0]!.f === "txn" ? "transactions" : "operations";
+  return (
+    <section>
+      <h3>
+        Smallest witness: {operations.length} of {formatInteger(data.operations.all.length)} {noun},{" "}
+        {keys === 1 ? "one key" : `${keys} keys`}
+        {pattern !== undefined && findMapModel(pattern) === undefined && `, known as ${pattern}`}
+      </h3>
+      <WitnessDrawing witness={witness} callerOf={callerOf} />
+      <p className="read model-why">{why}</p>
+      <div className="model-go actions">
+        {culprit !== undefined && (
+          <OutlineButton onClick={() => show(witness, culprit)}>
+            Show in the run at {formatSeconds(culprit.completeUs)} s
+          </OutlineButton>
+        )}
+        <CopyButton text={witnessLines(witness, data)} itemName="witness" className="outline">
+          Copy witness
+        </CopyButton>
+      </div>
+    </section>
+  );
+}
+
+/** Returns a time window that covers the witness with a margin on each side. */
+function windowAround(
+  operations: readonly Operation[],
+  culprit: Operation,
+): { fromUs: number; toUs: number } {
+  const firstUs = Math.min(...operations.map(({ invokeUs }) => invokeUs));
+  const marginUs = Math.max(5_000, (culprit.completeUs - firstUs) * 0.15);
+  return { fromUs: firstUs - marginUs, toUs: culprit.completeUs + marginUs };
+}
+
+/** Navigates to the completion of the anomalous operation and highlights the witness. */
+function show({ operations }: ResolvedWitness, culprit: Operation): void {
+  leaveMapFor(() => {
+    showWitness(operations.map(({ index }) => index));
+    setView({ workspace: "run", tab: "space-time" });
+    goToEvent(culprit.completeEvent, { kind: "operation", index: culprit.index });
+    showWindow(windowAround(operations, culprit));
+  });
+}

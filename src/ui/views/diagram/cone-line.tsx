@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
 import type { TagInfo } from "../../../session/index.ts";
-import { formatInteger } from "../../shared/format/time.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { useReadout } from "./readout.ts";
 import { formatNamedVector, useLogicalTimes } from "./use-logical-times.ts";
 import { crossPath, glyphPath, type Family } from "../../shared/components/glyphs.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
-import { EventLabel } from "../common/event-label.tsx";
+import { formatEventLabel } from "../../run/data/event-labels.ts";
 
 /** Status line below the diagram. Shows the selected or hovered event and the glyph legend. */
 export function ConeLine(): ReactNode {
@@ -96,5 +96,18 @@ export function Glyph({ tag }: { readonly tag: TagInfo }): ReactNode {
     <svg className={`message ${tag.family}`} viewBox="-6 -6 12 12" width="12" height="12" aria-hidden="true">
       <path className={`glyph ${tag.reply ? "reply" : ""}`} d={glyphPath(tag.family, 3.8)} />
     </svg>
+  );
+}
+
+/** Shows a short event summary without waiting for the engine. The inspector has the full description. */
+function EventLabel({ event }: { readonly event: number }): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  if (info === undefined || data === undefined || event >= data.columns.length) return null;
+  return (
+    <>
+      <span className="quiet">{formatSeconds(data.columns.timeUs[event]!)}</span>{" "}
+      {formatEventLabel(info, data, event)}
+    </>
   );
 }

@@ -11,7 +11,6 @@ import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
 import { ConeLine } from "./cone-line.tsx";
 import { drawDiagram, DrawScheduler } from "./drawing/draw.ts";
 import { pointAt, useGestures } from "./gestures.ts";
-import { fitCanvas } from "../../shared/components/fit-canvas.ts";
 import { scrollLanes, useLaneWindow } from "./lanes.ts";
 import { paletteFor } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
@@ -155,4 +154,12 @@ function DiagramDescription({ id, isPhone }: { readonly id: string; readonly isP
       {`It shows ${pluralize(lanes, "node")} ${when}: ${pluralize(events, "played event")}.`}
     </span>
   );
+}
+
+/** Sizes a canvas for the device pixel ratio and scales its context so that drawing uses CSS pixels. */
+function fitCanvas(context: CanvasRenderingContext2D, width: number, height: number): void {
+  const ratio = Math.min(3, devicePixelRatio);
+  context.canvas.width = Math.round(width * ratio);
+  context.canvas.height = Math.round(height * ratio);
+  context.setTransform(ratio, 0, 0, ratio, 0, 0);
 }

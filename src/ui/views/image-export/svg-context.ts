@@ -9,6 +9,11 @@ export class SvgPath {
     return this.#d;
   }
 
+  beginPath(): void {
+    this.#d = "";
+    this.#isOpen = false;
+  }
+
   moveTo(x: number, y: number): void {
     this.#d += `M${formatCoordinate(x)} ${formatCoordinate(y)}`;
     this.#isOpen = true;
@@ -56,14 +61,13 @@ export type MeasureText = (text: string, font: string) => number;
  * Records canvas 2D drawing calls as SVG. Implements only the subset of the API that `drawDiagram` documents. A pattern
  * is a fill such as `url(#hatch)`, and the caller must add its definition.
  */
-export class SvgContext {
+export class SvgContext extends SvgPath {
   readonly #measure: MeasureText;
   /** Prefix for all element IDs. */
   readonly #prefix: string;
   readonly #shapes: string[] = [];
   readonly #clips: string[] = [];
   readonly #saved: object[] = [];
-  #path = new SvgPath();
   /** Clip path ID of the currently open group. */
   #openClipId = "";
   fillStyle = "#000";
@@ -77,6 +81,7 @@ export class SvgContext {
   clipId = "";
 
   constructor(measure: MeasureText, prefix = "") {
+    super();
     this.#measure = measure;
     this.#prefix = prefix;
   }
@@ -103,36 +108,17 @@ export class SvgContext {
     Object.assign(this, this.#saved.pop());
   }
 
-  beginPath(): void {
-    this.#path = new SvgPath();
-  }
-  moveTo(x: number, y: number): void {
-    this.#path.moveTo(x, y);
-  }
-  lineTo(x: number, y: number): void {
-    this.#path.lineTo(x, y);
-  }
-  rect(x: number, y: number, width: number, height: number): void {
-    this.#path.rect(x, y, width, height);
-  }
-  arc(x: number, y: number, radius: number, from: number, to: number): void {
-    this.#path.arc(x, y, radius, from, to);
-  }
-  closePath(): void {
-    this.#path.closePath();
-  }
-
   /** Replaces the clip path instead of intersecting with it, since the diagram never nests clips. */
   clip(): void {
-    this.#clips.push(this.#path.d);
+    this.#clips.push(this.d);
     this.clipId = `${this.#prefix}clip-${this.#clips.length}`;
   }
 
-  fill(path = this.#path): void {
+  fill(path: SvgPath = this): void {
     if (path.d !== "") this.#add("path", { d: path.d, fill: this.fillStyle, ...this.#alpha() });
   }
 
-  stroke(path = this.#path): void {
+  stroke(path: SvgPath = this): void {
     if (path.d !== "") this.#add("path", { d: path.d, ...this.#strokes() });
   }
 

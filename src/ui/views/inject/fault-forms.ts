@@ -42,6 +42,17 @@ function createInjectionForm(
   return { title, submitLabel: "Inject", fields, toChanges };
 }
 
+/**
+ * Creates a form whose entry has one key for each field. The fields `what` and `direction` instead give the kind of
+ * the fault and its target. `fixed` has those that the form does not ask for.
+ */
+function plainForm(title: string, atUs: number, fields: readonly FormField[], fixed: Values = {}): FaultForm {
+  return createInjectionForm(title, atUs, fields, (values) => {
+    const { what = "", direction, node, ...options } = { ...fixed, ...values };
+    return entry([what, direction ?? node], ...Object.entries(options));
+  });
+}
+
 /** Creates the field that selects the kind of fault. The first choice is the default. */
 function kindField(choices: Readonly<Record<string, string>>, label = "what"): FormField {
   return { name: "what", label, value: Object.keys(choices)[0]!, choices: Object.entries(choices) };
@@ -56,19 +67,15 @@ export function outageForm(node: string, atUs: number): FaultForm {
     isolate: "isolate from all others",
   });
   const fields = [kind, { ...DURATION_FIELD, value: "500ms" }];
-  return createInjectionForm(`Temporary fault on ${node}`, atUs, fields, (values) =>
-    entry([values["what"]!, node], ["for", values["for"]]),
-  );
+  return plainForm(`Temporary fault on ${node}`, atUs, fields, { node });
 }
 
 export function slowNodeForm(node: string, atUs: number): FaultForm {
   const add = { name: "add", label: "added CPU time per event", value: "20ms" };
-  return createInjectionForm(
-    `Slow CPU of ${node}`,
-    atUs,
-    [add, { ...DURATION_FIELD, value: "2s" }],
-    (values) => entry(["slow-node", node], ["add", values["add"]], ["for", values["for"]]),
-  );
+  return plainForm(`Slow CPU of ${node}`, atUs, [add, { ...DURATION_FIELD, value: "2s" }], {
+    what: "slow-node",
+    node,
+  });
 }
 
 export function diskForm(node: string, atUs: number): FaultForm {
@@ -76,12 +83,7 @@ export function diskForm(node: string, atUs: number): FaultForm {
     "disk-stall": "syncs do not complete",
     "disk-lose-writes": "loses acknowledged writes",
   });
-  return createInjectionForm(
-    `Disk of ${node}`,
-    atUs,
-    [kind, { ...DURATION_FIELD, value: "500ms" }],
-    (values) => entry([values["what"]!, node], ["for", values["for"]]),
-  );
+  return plainForm(`Disk of ${node}`, atUs, [kind, { ...DURATION_FIELD, value: "500ms" }], { node });
 }
 
 export function clockForm(node: string, atUs: number): FaultForm {
@@ -111,9 +113,7 @@ function directionField(from: string, to: string): FormField {
 
 export function cutForm(from: string, to: string, atUs: number): FaultForm {
   const fields = [directionField(from, to), { ...DURATION_FIELD, value: "1s" }];
-  return createInjectionForm("Cut one direction", atUs, fields, (values) =>
-    entry(["cut", values["direction"]!], ["for", values["for"]]),
-  );
+  return plainForm("Cut one direction", atUs, fields, { what: "cut" });
 }
 
 export function slowLinkForm(from: string, to: string, atUs: number): FaultForm {
@@ -123,14 +123,7 @@ export function slowLinkForm(from: string, to: string, atUs: number): FaultForm 
     { name: "add", label: "added latency", value: "0" },
     DURATION_FIELD,
   ];
-  return createInjectionForm("Slow one direction", atUs, fields, (values) =>
-    entry(
-      ["slow-link", values["direction"]!],
-      ["factor", values["factor"]],
-      ["add", values["add"]],
-      ["for", values["for"]],
-    ),
-  );
+  return plainForm("Slow one direction", atUs, fields, { what: "slow-link" });
 }
 
 export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm {
@@ -140,13 +133,7 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
   );
   const probability = { name: "probability", label: "probability", value: "50%" };
   const fields = [directionField(from, to), kind, probability, DURATION_FIELD];
-  return createInjectionForm("Lose, duplicate, reorder", atUs, fields, (values) =>
-    entry(
-      [values["what"]!, values["direction"]!],
-      ["probability", values["probability"]],
-      ["for", values["for"]],
-    ),
-  );
+  return plainForm("Lose, duplicate, reorder", atUs, fields);
 }
 
 /** The fields that identify an in-flight message in a fault entry. */

@@ -19,7 +19,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";
-import { Button, Form, Select, TextInput } from "../../shared/components/controls.tsx";
+import { Button, Form, Problem, Select, TextInput } from "../../shared/components/controls.tsx";
 import "./fault-menu.css";
 
 /** Context menu for a node, link, message or fault plan marker. */
@@ -208,11 +208,7 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
           onChange={(value) => setValues({ ...values, [field.name]: value })}
         />
       ))}
-      {problem !== "" && (
-        <p className="fault-form-problem has-error" role="alert">
-          {problem}
-        </p>
-      )}
+      <Problem text={problem} />
       <p className="fault-form-ends actions">
         <button type="submit" className="primary" disabled={isBusy}>
           {form.submitLabel}

@@ -9,7 +9,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
 import { endPartition } from "./partition-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { Button, Checkbox, Form, TextInput } from "../../shared/components/controls.tsx";
+import { Button, Checkbox, Form, Problem, TextInput } from "../../shared/components/controls.tsx";
 import "../../shared/components/dialog.css";
 import "./partition.css";
 
@@ -97,11 +97,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         for
         <TextInput value={duration} placeholder="until it is healed" onChange={setDuration} />
       </label>
-      {problem !== "" && (
-        <p className="fault-form-problem has-error" role="alert">
-          {problem}
-        </p>
-      )}
+      <Problem text={problem} />
       <p className="fault-form-ends actions">
         <button type="submit" className="primary" disabled={!isPartition(sides, isReplica)}>
           Inject

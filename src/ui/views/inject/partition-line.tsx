@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState, type PointerEvent, type ReactNode } from "react";
+import { useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { inject } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { suppressTextSelection } from "../../shared/browser/suppress-selection.ts";
@@ -14,6 +14,7 @@ import {
   type DrawnLine,
 } from "./partition-sides.ts";
 import { endPartition, usePartitioning } from "./partition-store.ts";
+import { useEscape } from "../../shared/browser/use-window-event.ts";
 import "./partition.css";
 
 interface Props {
@@ -36,7 +37,7 @@ export function PartitionLine(props: Props): ReactNode {
   const start = usePartitioning((state) => state.from);
   const [line, setLine] = useState<DrawnLine | undefined>(start && { from: start, to: start });
   const background = useRef<SVGRectElement>(null);
-  useEscape();
+  useEscape(endPartition);
   const sides = line !== undefined && isLine(line) ? sidesOf(line, nodes, points) : undefined;
   const isReady = sides !== undefined && isPartition(sides, isReplica);
   const ends = line && extendLine(line, width, height);
@@ -91,18 +92,4 @@ export function PartitionLine(props: Props): ReactNode {
       </text>
     </g>
   );
-}
-
-/** Cancels on Escape. Listens in the capture phase so that the key does not also clear the selection. */
-function useEscape(): void {
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      if (event.key !== "Escape") return;
-      event.preventDefault();
-      event.stopPropagation();
-      endPartition();
-    };
-    addEventListener("keydown", onKeyDown, true);
-    return () => removeEventListener("keydown", onKeyDown, true);
-  }, []);
 }

@@ -1,5 +1,4 @@
-import { memo, type ReactNode } from "react";
-import { BookmarkFlags } from "../bookmarks/bookmark-flags.tsx";
+import type { ReactNode } from "react";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
@@ -10,6 +9,7 @@ import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { thin } from "../charts/kit/labels.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
 import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { goToBookmark } from "../bookmarks/bookmark-actions.ts";
 
 const AlertMarks = onDemand(async () => (await import("../services/alert-marks.tsx")).AlertMarks);
 
@@ -55,15 +55,10 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
       {groups.map((item, index) => (
         <Mark
           key={`${item.first.kind} ${item.first.event}`}
-          event={item.first.event}
-          title={item.first.text}
-          isViolation={item.first.kind === "violation"}
-          label={labelOf(item)}
-          isMany={item.count > 1}
+          group={item}
           x={x(item.first.timeUs)}
           labelX={isPhone ? undefined : centers[index]}
-          rows={rows}
-          onPress={onPress}
+          {...{ rows, onPress }}
         />
       ))}
       {hasServices && <AlertMarks {...{ x, rows, isPhone, onPress }} taken={wishes} />}
@@ -72,35 +67,21 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   );
 }
 
-interface MarkProps {
-  readonly event: number;
-  readonly title: string;
-  readonly isViolation: boolean;
-  readonly label: string;
-  readonly isMany: boolean;
+interface MarkProps extends Pick<Props, "rows" | "onPress"> {
+  readonly group: KeyEventGroup;
   readonly x: number;
   /** The center of the label, if there is space for it. */
   readonly labelX: number | undefined;
-  readonly rows: TimelineRows;
-  readonly onPress: Props["onPress"];
 }
 
-const Mark = memo(function Mark({
-  event,
-  title,
-  isViolation,
-  label,
-  isMany,
-  x,
-  labelX,
-  rows,
-  onPress,
-}: MarkProps): ReactNode {
+function Mark({ group, x, labelX, rows, onPress }: MarkProps): ReactNode {
+  const { event, text, kind } = group.first;
+  const isViolation = kind === "violation";
   // A marker seeks to its exact event, whereas a click on the timeline is approximate. Keyboard users can use the
   // command palette.
   return (
     <g className="key-event-mark" onPointerDown={() => onPress(() => goToEvent(event))}>
-      <title>{title}</title>
+      <title>{text}</title>
       <circle cx={x} cy={rows.line} r="9" fill="transparent" />
       {isViolation ? (
         <>
@@ -108,19 +89,53 @@ const Mark = memo(function Mark({
           <path className="violation-cross" d={`M${x - 2.5} ${rows.line - 2.5}l5 5m0-5l-5 5`} />
         </>
       ) : (
-        <circle className={isMany ? "leader-mark many" : "leader-mark"} cx={x} cy={rows.line} r="4" />
+        <circle
+          className={group.count > 1 ? "leader-mark many" : "leader-mark"}
+          cx={x}
+          cy={rows.line}
+          r="4"
+        />
       )}
       {labelX !== undefined && (
         <text className={isViolation ? "mid tf tb halo" : "mid tl halo"} x={labelX} y={rows.labels}>
-          {label}
+          {labelOf(group)}
         </text>
       )}
     </g>
   );
-});
+}
 
 function labelOf({ first, count }: KeyEventGroup): string {
   if (first.kind === "violation") return count > 1 ? `${count} violations` : "violated";
   if (count === 1) return first.text;
   return first.text.endsWith(" leads") ? `${count} elections` : `${count} ballots`;
+}
+
+/** Size of the touch target, in pixels. */
+const HIT_SIZE = 24;
+
+interface BookmarkFlagsProps {
+  readonly x: TimeScale;
+  readonly rows: TimelineRows;
+  readonly onPress: (jump: () => void) => void;
+}
+
+/**
+ * Draws bookmarks as flags below the timeline, since the fault handles are above it. The list in the inspector provides
+ * keyboard access.
+ */
+function BookmarkFlags({ x, rows, onPress }: BookmarkFlagsProps): ReactNode {
+  const marks = useBookmarks((state) => state.marks);
+  return marks.map((mark) => {
+    const { event, timeUs, name } = mark;
+    const at = Math.round(x(timeUs)) + 0.5;
+    return (
+      <g key={event} className="mark-flag" onPointerDown={() => onPress(() => goToBookmark(mark))}>
+        <title>{name}</title>
+        <rect x={at - HIT_SIZE / 2} y={rows.line - 2} width={HIT_SIZE} height={HIT_SIZE} fill="transparent" />
+        <path className="mark-pole" d={`M${at} ${rows.line - 5}v20`} />
+        <path className="mark-pennant" d={`M${at} ${rows.line + 7}l9 4-9 4z`} />
+      </g>
+    );
+  });
 }

@@ -1,4 +1,4 @@
-import { useEffect, type KeyboardEvent as ReactKeyboardEvent } from "react";
+import type { KeyboardEvent as ReactKeyboardEvent } from "react";
 import { fit, follow, panBy, zoomBy } from "../diagram/view.ts";
 import { redo, undo } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -15,6 +15,7 @@ import {
   stepKeyEventAndAnnounce,
   toggleReversePlayback,
 } from "./play-actions.ts";
+import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 
 /** Global shortcuts. They apply unless the focused control handles the key itself. */
 const globalShortcuts: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
@@ -50,26 +51,22 @@ const characterShortcuts: Readonly<Record<string, (isPhone: boolean) => void>> =
 };
 
 export function useKeys(isPhone: boolean): void {
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      if (event.defaultPrevented) return;
-      // The consistency map has no playback and defines its own shortcuts.
-      if (useView.getState().models !== undefined) return;
-      if (undoOrRedo(event) || event.ctrlKey || event.metaKey || event.altKey) return;
-      const target = event.target instanceof Element ? event.target : document.body;
-      const isTimeline = target.closest("[data-keys]") !== null;
-      if (!isTimeline && controlHandlesKey(target, event.key)) return;
-      const single =
-        isTimeline && useView.getState().singleKeys ? characterShortcuts[event.key.toLowerCase()] : undefined;
-      const action = globalShortcuts[event.key] ?? single;
-      if (action === undefined) return;
-      event.preventDefault();
-      if (single === action) single(isPhone);
-      else globalShortcuts[event.key]?.(event);
-    };
-    addEventListener("keydown", onKeyDown);
-    return () => removeEventListener("keydown", onKeyDown);
-  }, [isPhone]);
+  useWindowEvent("keydown", (event) => {
+    if (event.defaultPrevented) return;
+    // The consistency map has no playback and defines its own shortcuts.
+    if (useView.getState().models !== undefined) return;
+    if (undoOrRedo(event) || event.ctrlKey || event.metaKey || event.altKey) return;
+    const target = event.target instanceof Element ? event.target : document.body;
+    const isTimeline = target.closest("[data-keys]") !== null;
+    if (!isTimeline && controlHandlesKey(target, event.key)) return;
+    const single =
+      isTimeline && useView.getState().singleKeys ? characterShortcuts[event.key.toLowerCase()] : undefined;
+    const action = globalShortcuts[event.key] ?? single;
+    if (action === undefined) return;
+    event.preventDefault();
+    if (single === action) single(isPhone);
+    else globalShortcuts[event.key]?.(event);
+  });
 }
 
 /** Handles PageUp and PageDown as global shortcuts on a Radix control, which would otherwise use them to move the focus. */

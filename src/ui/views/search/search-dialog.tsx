@@ -1,39 +1,17 @@
-import { Dialog } from "radix-ui";
 import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { TextInput } from "../../shared/components/controls.tsx";
 import { rankItems } from "./rank.ts";
 import { setSearchOpen, useSearch, type PageCommands, type SearchItem } from "./search-store.ts";
 import { siteItems } from "./site-items.ts";
-import "../../shared/components/dialog.css";
+import { Dialog } from "../../shared/components/dialog.tsx";
 import "./search-dialog.css";
 
-/** Searches the whole site and the commands of the open run. */
+/**
+ * Searches the whole site and the commands of the open run. It is a combobox: focus stays in the input, the arrow keys
+ * move the selection, and Enter runs the selected item.
+ */
 export function SearchDialog(): ReactNode {
-  const [opener] = useState(() => document.activeElement);
-  const restoreFocus = (event: Event): void => {
-    event.preventDefault();
-    if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
-  };
-  return (
-    <Dialog.Root open onOpenChange={() => setSearchOpen(false)}>
-      <Dialog.Portal>
-        <Dialog.Overlay className="dialog-ground" />
-        <Dialog.Content
-          className="search-dialog dialog"
-          aria-describedby={undefined}
-          onCloseAutoFocus={restoreFocus}
-        >
-          <Dialog.Title className="visually-hidden">Search</Dialog.Title>
-          <Search />
-        </Dialog.Content>
-      </Dialog.Portal>
-    </Dialog.Root>
-  );
-}
-
-/** A combobox. Focus stays in the input, the arrow keys move the selection, and Enter runs the selected item. */
-function Search(): ReactNode {
   const isPhone = useIsPhone();
   const [search, setSearch] = useState("");
   const [chosen, setChosen] = useState(0);
@@ -57,7 +35,7 @@ function Search(): ReactNode {
     runItem(item);
   };
   return (
-    <>
+    <Dialog title="Search" className="search-dialog" isBare onClose={() => setSearchOpen(false)}>
       <TextInput
         className="search-input"
         // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role -- `TextInput` renders an `input`.
@@ -66,7 +44,7 @@ function Search(): ReactNode {
         aria-expanded="true"
         aria-controls={listId}
         aria-autocomplete="list"
-        {...(items.length > 0 ? { "aria-activedescendant": `${listId}-${at}` } : {})}
+        aria-activedescendant={items.length > 0 ? `${listId}-${at}` : undefined}
         placeholder={
           commands === undefined
             ? "Concepts, lessons, tools, terms and documentation"
@@ -83,7 +61,7 @@ function Search(): ReactNode {
       {items.length === 0 && (
         <p className="search-none">No results. Try the name of a concept, a protocol, a fault or a tool.</p>
       )}
-    </>
+    </Dialog>
   );
 }
 

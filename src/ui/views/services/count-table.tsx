@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
+import { TableHead } from "../../shared/components/table-head.tsx";
 
 interface Props {
   readonly label: string;
@@ -19,15 +20,7 @@ export function CountTable({ label, columns, rows }: Props): ReactNode {
   return (
     <>
       <table className="replicas" aria-label={label}>
-        <thead>
-          <tr>
-            {columns.map((title) => (
-              <th key={title} scope="col">
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead columns={columns} />
         <tbody>
           {rows.slice(0, MAX_ROWS).map(({ key, name, counts }) => (
             <tr key={key}>

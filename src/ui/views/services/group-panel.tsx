@@ -10,7 +10,9 @@ import {
   clientLatencyBreakdown,
   clientsOf,
   isMeasured,
+  readsOf,
   residenceTimeBreakdown,
+  type CacheLoad,
   type CallGroup,
   type RunLoad,
 } from "../../../session/index.ts";
@@ -19,11 +21,11 @@ import { CountTable } from "./count-table.tsx";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { IncidentList } from "./incident-list.tsx";
-import { CacheReadBreakdown, StackedBar } from "./stacked-bar.tsx";
 import { systemAt } from "./data/system-state.ts";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
 import { describeStopped } from "./data/load-labels.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
+import { formatWholePercent } from "./data/system-labels.ts";
 import "./group-panel.css";
 
 /**
@@ -181,6 +183,52 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
     <>
       <StaleNote />
       {tables}
+    </>
+  );
+}
+
+interface Part {
+  readonly name: string;
+  readonly size: number;
+  readonly text: string;
+}
+
+/** Draws a stacked bar with a legend. */
+function StackedBar({ parts }: { readonly parts: readonly Part[] }): ReactNode {
+  return (
+    <>
+      <p className="time-bar" aria-hidden="true">
+        {parts.map(({ name, size }) => (
+          <i key={name} data-part={name} style={{ flexGrow: size }} />
+        ))}
+      </p>
+      <ul className="time-parts">
+        {parts.map(({ name, text }) => (
+          <li key={name}>
+            <i data-part={name} aria-hidden="true" />
+            {name} {text}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+/** Breaks down a cache's reads into hits, stale hits, and misses. */
+function CacheReadBreakdown({ now }: { readonly now: CacheLoad }): ReactNode {
+  const reads = readsOf(now);
+  const parts = [
+    { name: "hits", size: now.hits },
+    { name: "stale hits", size: now.stale },
+    { name: "misses", size: now.misses },
+  ].filter(({ size }) => size > 0);
+  if (parts.length === 0) return null;
+  return (
+    <>
+      <h3>
+        <span>Reads by outcome</span>
+      </h3>
+      <StackedBar parts={parts.map((part) => ({ ...part, text: formatWholePercent(part.size / reads) }))} />
     </>
   );
 }

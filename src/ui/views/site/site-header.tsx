@@ -9,6 +9,7 @@ import { toggleDark, toggleProjector, useTheme } from "../../shared/theme/theme-
 import { Button } from "../../shared/components/controls.tsx";
 import { chooseFiles } from "../file-import/opened-file.ts";
 import { setSearchOpen, useSearch } from "../search/search-store.ts";
+import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 import "./site-header.css";
 
 const PLACES = { learn: "Learn", build: "Build", analyze: "Analyze", teach: "Teach" } as const;
@@ -89,18 +90,16 @@ export function SiteHeader({ place, hidesPlaces = false, children }: Props): Rea
 
 function Search(): ReactNode {
   const isOpen = useSearch((state) => state.isOpen);
+  useWindowEvent("keydown", (event) => {
+    // The modifier makes it safe to handle the shortcut in text fields too.
+    if (!(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || event.key !== "k") return;
+    event.preventDefault();
+    setSearchOpen(true);
+  });
   useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      // The modifier makes it safe to handle the shortcut in text fields too.
-      if (!(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || event.key !== "k") return;
-      event.preventDefault();
-      setSearchOpen(true);
-    };
-    addEventListener("keydown", onKeyDown);
     // Keys typed while the dialog is still loading would be lost.
     const timer = setTimeout(() => void loadSearch().catch(() => {}), PREFETCH_DELAY_MS);
     return () => {
-      removeEventListener("keydown", onKeyDown);
       clearTimeout(timer);
       setSearchOpen(false);
     };

@@ -45,21 +45,37 @@ export function SitePage({ place, title, lead, children }: Props): ReactNode {
 interface SectionProps {
   readonly title: string;
   readonly description?: string | undefined;
-  /** Links at the end of the heading's line. */
+  /** Content at the end of the heading's line, followed by `links`, which maps labels to URLs. */
   readonly actions?: ReactNode;
+  readonly links?: Readonly<Record<string, string>>;
   readonly children: ReactNode;
 }
 
-export function SiteSection({ title, description, actions, children }: SectionProps): ReactNode {
+export function SiteSection({ title, description, actions, links, children }: SectionProps): ReactNode {
   return (
     <section className="site-section" aria-label={title}>
       <header>
         <h2>{title}</h2>
         {description !== undefined && <p>{description}</p>}
-        {actions !== undefined && <div>{actions}</div>}
+        {(actions ?? links) !== undefined && (
+          <div>
+            {actions}
+            {Object.entries(links ?? {}).map(([label, href]) => (
+              <SiteLink key={href} {...{ href, label }} />
+            ))}
+          </div>
+        )}
       </header>
       {children}
     </section>
+  );
+}
+
+function SiteLink({ href, label }: { readonly href: string; readonly label: string }): ReactNode {
+  return (
+    <a className="site-link" href={href}>
+      {label}
+    </a>
   );
 }
 
@@ -75,15 +91,7 @@ interface CardProps {
 export function SiteCard({ title, description, href, children }: CardProps): ReactNode {
   return (
     <li className="site-card">
-      <h3>
-        {href === undefined ? (
-          title
-        ) : (
-          <a className="site-link" href={href}>
-            {title}
-          </a>
-        )}
-      </h3>
+      <h3>{href === undefined ? title : <SiteLink href={href} label={title} />}</h3>
       <p>{description}</p>
       {children}
     </li>

@@ -1,8 +1,9 @@
-import { useEffect, useRef, type KeyboardEventHandler, type ReactNode } from "react";
+import { useEffect, useRef, useState, type KeyboardEventHandler, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { TextInput } from "../../shared/components/controls.tsx";
 import type { MatchResults } from "./use-matches.ts";
-import { scrollTopFor, useVirtualRows } from "./use-virtual-rows.ts";
+import { scrollTopFor, visibleRowRange } from "./virtual-rows.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import "./tables.css";
 
 const ROW_HEIGHT = 28;
@@ -40,7 +41,10 @@ interface Props {
 /** A table that renders only the rows in view. */
 export function VirtualTable({ label, count, shown, renderRow, onKeyDown, children }: Props): ReactNode {
   const scroller = useRef<HTMLDivElement>(null);
-  const { first, last, above, below } = useVirtualRows(scroller, count, ROW_HEIGHT);
+  const [scrollTop, setScrollTop] = useState(0);
+  const { height } = useSize(scroller);
+  const { first, last, above, below } = visibleRowRange(scrollTop, height, count, ROW_HEIGHT);
+  const onScroll = (): void => setScrollTop(scroller.current!.scrollTop);
   useEffect(() => {
     if (shown < 0) return;
     const to = scrollTopFor(Math.min(shown, count - 1), count, ROW_HEIGHT, scroller.current!, ROW_HEIGHT);
@@ -49,7 +53,7 @@ export function VirtualTable({ label, count, shown, renderRow, onKeyDown, childr
   return (
     // The scroll container handles the arrow keys, which move the selection.
     // oxlint-disable-next-line jsx-a11y/no-static-element-interactions
-    <div ref={scroller} className="table-scroll" onKeyDown={onKeyDown}>
+    <div ref={scroller} className="table-scroll" onKeyDown={onKeyDown} onScroll={onScroll}>
       <table aria-label={label} aria-rowcount={count + 1}>
         <thead>
           <tr>{children}</tr>

@@ -9,7 +9,7 @@ import {
   visibleRowRange,
   scrollTopFor,
   MAX_SCROLL_HEIGHT,
-} from "../../../../src/ui/views/tables/use-virtual-rows.ts";
+} from "../../../../src/ui/views/tables/virtual-rows.ts";
 import type { Operation } from "../../../../src/session/analysis/trace/operations.ts";
 import { columnsOf } from "../../../session/analysis/records.ts";
 

@@ -26,6 +26,7 @@ import { commandLine } from "../../../views/experiments/command-line.ts";
 import { Command, Warnings } from "../../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
 import { visitRun } from "../../../views/experiments/visit-run.ts";
+import { TableHead } from "../../../shared/components/table-head.tsx";
 
 interface Props {
   readonly document: SweepScenario;
@@ -116,21 +117,15 @@ function CandidateTable({
   return (
     <div className="sweep-runs experiment-table">
       <table aria-label="Combinations, cheapest first">
-        <thead>
-          <tr>
-            <th scope="col">combination</th>
-            <th scope="col" className="number">
-              cost
-            </th>
-            <th scope="col">constraint</th>
-            <th scope="col" className="number wide-only">
-              runs that met it
-            </th>
-            <th scope="col">
-              <span className="visually-hidden">a run</span>
-            </th>
-          </tr>
-        </thead>
+        <TableHead
+          columns={[
+            "combination",
+            ["cost", "number"],
+            "constraint",
+            ["runs that met it", "number wide-only"],
+            ["a run", "visually-hidden"],
+          ]}
+        />
         <tbody>
           {tried.slice(from, from + MAX_ROWS).map((one) => (
             <tr key={formatCombination(one.set)} className={one.set === result?.best?.set ? "best" : ""}>

@@ -28,6 +28,7 @@ import { commandLine } from "../../../views/experiments/command-line.ts";
 import { Command, SettingList, Warnings } from "../../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
 import { OutlineButton, Select } from "../../../shared/components/controls.tsx";
+import { TableHead } from "../../../shared/components/table-head.tsx";
 
 interface SensitivityViewProps {
   readonly document: SweepScenario;
@@ -137,25 +138,15 @@ function Effects({ factors, result, metric, units }: EffectsProps): ReactNode {
     <div className="experiment-table">
       <table className="effects" aria-label={`What changes ${metric}`}>
         <caption>{measureTitle(measure, units)}: largest change over the values of each setting</caption>
-        <thead>
-          <tr>
-            <th scope="col">setting</th>
-            <th scope="col">change</th>
-            <th scope="col" className="wide-only">
-              direction
-            </th>
-            {hasSobolIndices && (
-              <>
-                <th scope="col" className="number wide-only">
-                  first-order index
-                </th>
-                <th scope="col" className="number wide-only">
-                  total-order index
-                </th>
-              </>
-            )}
-          </tr>
-        </thead>
+        <TableHead
+          columns={[
+            "setting",
+            "change",
+            ["direction", "wide-only"],
+            hasSobolIndices && ["first-order index", "number wide-only"],
+            hasSobolIndices && ["total-order index", "number wide-only"],
+          ]}
+        />
         <tbody>
           {rows.map(({ name, size, finding, firstOrder, total }) => (
             <tr key={name}>

@@ -5,6 +5,7 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger, formatRate } from "../../../shared/format/time.ts";
 import { StaleNote } from "../../common/stale-frame.tsx";
 import { CountTable } from "../count-table.tsx";
+import { TableHead } from "../../../shared/components/table-head.tsx";
 
 interface Props {
   readonly group: CallGroup;
@@ -83,15 +84,7 @@ function TotalsTable({ label, counted, rows }: TableProps): ReactNode {
   return (
     <>
       <table className="replicas call-totals" aria-label={label}>
-        <thead>
-          <tr>
-            {[counted, "errors", "degraded", "p50", "p99"].map((title) => (
-              <th key={title} scope="col">
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead columns={[counted, "errors", "degraded", "p50", "p99"]} />
         {rows
           .slice(0, MAX_ROWS)
           .map(({ name, requests, attempts = requests, errors, degraded, p50Ms, p99Ms }) => (

@@ -1,11 +1,12 @@
 import { XIcon } from "lucide-react";
-import { useEffect, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
 import { ToolButton } from "../../../shared/components/controls.tsx";
 import { addClusterNode, resetAllPositions, removeClusterNode } from "./edit-cluster.ts";
 import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
+import { useEscape } from "../../../shared/browser/use-window-event.ts";
 
 /** Toolbar for adding and removing nodes. It replaces the fault tools in edit mode. */
 export function EditTools(): ReactNode {
@@ -57,16 +58,7 @@ export function EditTools(): ReactNode {
 /** Explains a rejected edit and shows the offending lines. Escape dismisses it. */
 function EditError({ text }: { readonly text: string }): ReactNode {
   const lines = useTopologyEdit((state) => state.errorLines);
-  useEffect(() => {
-    const onKeyDown = (event: KeyboardEvent): void => {
-      if (event.key !== "Escape") return;
-      event.preventDefault();
-      event.stopPropagation();
-      dismissEditError();
-    };
-    addEventListener("keydown", onKeyDown, true);
-    return () => removeEventListener("keydown", onKeyDown, true);
-  }, []);
+  useEscape(dismissEditError);
   return (
     <div className="edit-error">
       <p role="alert">{text}</p>

@@ -1,7 +1,4 @@
-import { useEffect, useState, type RefObject } from "react";
-import { useSize } from "../../shared/browser/use-size.ts";
-
-export interface VirtualRows {
+interface VirtualRows {
   readonly first: number;
   readonly last: number;
   /** Heights of the unrendered rows above and below, in pixels. */
@@ -17,23 +14,6 @@ const OVERSCAN = 6;
 export const MAX_SCROLL_HEIGHT = 12_000_000;
 
 /** Returns the visible range of a scrolling list with `count` rows of equal height. */
-export function useVirtualRows(
-  ref: RefObject<HTMLElement | null>,
-  count: number,
-  rowHeight: number,
-): VirtualRows {
-  const { height } = useSize(ref);
-  const [scrollTop, setScrollTop] = useState(0);
-  useEffect(() => {
-    const element = ref.current;
-    if (element === null) return;
-    const onScroll = (): void => setScrollTop(element.scrollTop);
-    element.addEventListener("scroll", onScroll, { passive: true });
-    return () => element.removeEventListener("scroll", onScroll);
-  }, [ref]);
-  return visibleRowRange(scrollTop, height, count, rowHeight);
-}
-
 export function visibleRowRange(
   scrollTop: number,
   height: number,
