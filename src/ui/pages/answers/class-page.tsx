@@ -15,7 +15,7 @@ import { ExportButtons } from "./export-buttons.tsx";
 import { resolveAnswer } from "./answer-records.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { Form, Select, TextButton } from "../../shared/components/controls.tsx";
+import { Form, Select, SubmitButton, TextButton } from "../../shared/components/controls.tsx";
 import "./answers.css";
 
 /** Lets a teacher tally student submissions without a server. `added` is a submission passed in the URL. */
@@ -89,9 +89,7 @@ function PasteForm({ onImport }: { readonly onImport: (taken: ImportResult) => v
         </span>
         <textarea rows={4} value={text} onChange={(event) => setText(event.currentTarget.value)} />
       </label>
-      <button type="submit" className="primary" disabled={text.trim() === ""}>
-        Count answers
-      </button>
+      <SubmitButton disabled={text.trim() === ""}>Count answers</SubmitButton>
     </Form>
   );
 }

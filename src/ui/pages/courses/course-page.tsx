@@ -6,9 +6,14 @@ import { useAsync } from "../../shared/browser/use-async.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
-import { isFile, replaceUrl } from "../../shared/navigation/url.ts";
-import { OutlineButton, Select, TextButton, TextInput } from "../../shared/components/controls.tsx";
-import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
+import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
+import {
+  LinkButton,
+  OutlineButton,
+  Select,
+  TextButton,
+  TextInput,
+} from "../../shared/components/controls.tsx";
 import { EMPTY_COURSE, saveCourse, useCourseDraft } from "../../views/courses/course-storage.ts";
 import {
   parseCourseFile,
@@ -97,7 +102,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
             {!isFile() && (
               <CopyButton
                 className="primary"
-                text={hash === undefined ? "" : toAbsoluteUrl(hash)}
+                text={hash === undefined ? "" : linkTo(hash)}
                 itemName="the link to this course"
               >
                 Copy link
@@ -106,13 +111,12 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
             <DownloadButton className="outline" text={serializeCourse(course)} fileName="course.yaml">
               Download file
             </DownloadButton>
-            <a
-              className="button outline"
+            <LinkButton
               href={`#/handout/${validated.value.name}`}
               onClick={() => saveCourse(validated.value)}
             >
               Handout
-            </a>
+            </LinkButton>
             <TextButton
               onClick={() => {
                 saveCourse(validated.value);

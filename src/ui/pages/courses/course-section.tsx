@@ -35,7 +35,7 @@ export function CourseSection({ course }: { readonly course: Course }): ReactNod
           return (
             <li key={step.lesson}>
               <a href={link?.href} className={link ? undefined : "quiet"}>
-                <span className="course-number">
+                <span className="course-number second">
                   {isRead ? <CheckIcon /> : index + 1}
                   {isRead && <span className="visually-hidden">Read: </span>}
                 </span>

@@ -60,7 +60,7 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
         </p>
         <InputErrors />
         {phase === "bug" ? <EngineStopped /> : <TopologyView />}
-        <div className="views">
+        <div className="views stack">
           <SpaceTime />
         </div>
       </main>

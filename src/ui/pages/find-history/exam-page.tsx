@@ -6,7 +6,7 @@ import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
 import { callerOf, formatExamQuestion, HistoryExplanation, toPageWitness } from "./history-explanation.tsx";
 import { useSearch } from "./use-search.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
-import { Button, Checkbox, OutlineButton, Select } from "../../shared/components/controls.tsx";
+import { Checkbox, OutlineButton, PrimaryButton, Select } from "../../shared/components/controls.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
@@ -32,7 +32,6 @@ export function ExamPage(): ReactNode {
             />
           </label>
           <Checkbox checked={hasKey} onChange={setKey}>
-            {" "}
             With answer key
           </Checkbox>
           <OutlineButton
@@ -43,9 +42,9 @@ export function ExamPage(): ReactNode {
           >
             Another sheet
           </OutlineButton>
-          <Button className="primary" disabled={readyCount < count} onClick={() => print()}>
+          <PrimaryButton disabled={readyCount < count} onClick={() => print()}>
             Print
-          </Button>
+          </PrimaryButton>
           <output className="quiet">
             {readyCount < count && `Searching for history ${readyCount + 1} of ${count}…`}
           </output>

@@ -22,7 +22,7 @@ import {
 import { useSearch } from "./use-search.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import { SitePage } from "../../views/site/site-page.tsx";
-import { Form, OutlineButton, Select } from "../../shared/components/controls.tsx";
+import { Form, LinkButton, OutlineButton, Select } from "../../shared/components/controls.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 
@@ -140,9 +140,9 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
           </p>
         )}
         <div className="find-actions actions">
-          <a className="button outline" href={(isQuestion ? findHash : questionHash)(urlParams)}>
+          <LinkButton href={(isQuestion ? findHash : questionHash)(urlParams)}>
             {isQuestion ? "Show the answer" : "As an exam question"}
-          </a>
+          </LinkButton>
           <CopyButton className="outline" itemName="history" text={historyLines(found)}>
             Copy history
           </CopyButton>

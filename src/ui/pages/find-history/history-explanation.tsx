@@ -18,11 +18,11 @@ export function HistoryExplanation({ found, family, holds, broken }: Props): Rea
   const weaker = weakerThan(levelsOf(family), holds);
   return (
     <>
-      <h2>
+      <h2 className="actions">
         <VerdictMark verdict="invalid" label="violates" /> {modelTitleIn(family, broken)}
       </h2>
       <p className="read">{found.broken.why}</p>
-      <h2>
+      <h2 className="actions">
         <VerdictMark verdict="valid" label="satisfies" /> {modelTitleIn(family, holds)}
       </h2>
       <p className="read">{found.holds.why}</p>

@@ -25,11 +25,10 @@ import { splitLesson } from "../../views/lesson/lesson-sections.ts";
 import { Markdown } from "../../views/lesson/markdown.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { findCourse } from "../../views/courses/courses.ts";
-import { isFile } from "../../shared/navigation/url.ts";
+import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { parseRoute, runHash } from "../../shared/navigation/route.ts";
-import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { Button, Checkbox } from "../../shared/components/controls.tsx";
+import { Checkbox, PrimaryButton } from "../../shared/components/controls.tsx";
 import { computeRun } from "../../run/engine/compute-run.ts";
 import { startEngine, type Engine } from "../../run/engine/engine.ts";
 import "../../views/lesson/lesson.css";
@@ -66,12 +65,11 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
         <h1 className="handout-title">Handout</h1>
         <p className="handout-tools actions">
           <Checkbox checked={hasAnswers} onChange={setAnswers}>
-            {" "}
             With answers
           </Checkbox>
-          <Button className="primary" disabled={isComputing} onClick={() => print()}>
+          <PrimaryButton disabled={isComputing} onClick={() => print()}>
             Print
-          </Button>
+          </PrimaryButton>
           <output className="quiet">
             {runs.length < lessons.length && `Drawing figure ${runs.length + 1} of ${lessons.length}…`}
           </output>
@@ -158,7 +156,7 @@ function Sheet({ lesson, run, neutralTitle, hasAnswers }: SheetProps): ReactNode
       {predict !== undefined && <Question predict={predict} hasAnswer={hasAnswers} />}
       {showsAll && <Markdown text={[...rest, sources].join("\n\n")} hasGlossary={false} />}
       {showsAll && lesson.hash !== undefined && !isFile() && (
-        <p className="xs quiet">{toAbsoluteUrl(lesson.hash)}</p>
+        <p className="xs quiet">{linkTo(lesson.hash)}</p>
       )}
     </article>
   );

@@ -89,7 +89,7 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
   );
   if (!isPhone) return form;
   return (
-    <details className="question-folded">
+    <details className="question-folded second">
       <summary>
         As {report?.model ?? (model || "guessed")},{" "}
         {level === undefined || level === "all" ? "all levels" : level}

@@ -8,7 +8,7 @@ import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { CheckOptionsForm } from "./check-options-form.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { Button, OutlineButton, TextButton } from "../../shared/components/controls.tsx";
+import { LinkButton, OutlineButton, PrimaryButton, TextButton } from "../../shared/components/controls.tsx";
 // oxlint-disable-next-line import/default
 import workerUrl from "../../../../workers/history.worker.ts?worker&url";
 import type { HistoryWorkerApi } from "../../../../workers/history.worker.ts";
@@ -49,14 +49,13 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
             <p className="initial-hint actions">
               The verdict assumes that the initial value is null. With the initial value{" "}
               {JSON.stringify(suggestedInitial)}, the history is valid.
-              <Button
-                className="primary"
+              <PrimaryButton
                 onClick={() =>
                   setRequest({ ...request, question: { ...request.question, initial: suggestedInitial } })
                 }
               >
                 Check with initial value {JSON.stringify(suggestedInitial)}
-              </Button>
+              </PrimaryButton>
             </p>
           )}
           {form}
@@ -74,9 +73,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
           Copy link
         </CopyButton>
       )}
-      <a className="button outline" href="#/history">
-        Check another
-      </a>
+      <LinkButton href="#/history">Check another</LinkButton>
     </CheckedHistory>
   );
 }
@@ -114,9 +111,7 @@ function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "err
           <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
         ))}
       </ol>
-      <a className="button outline" href="#/history">
-        Check another
-      </a>
+      <LinkButton href="#/history">Check another</LinkButton>
     </section>
   );
 }

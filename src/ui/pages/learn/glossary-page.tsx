@@ -26,7 +26,7 @@ export function GlossaryPage({ selected }: { readonly selected: string }): React
           return (
             <div key={name} aria-current={slugOf(name) === selected ? "true" : undefined}>
               <dt>{name}</dt>
-              <dd>{description}</dd>
+              <dd className="read">{description}</dd>
               <dd className="link-list">
                 {concept !== undefined && <a href={`#/learn/${concept.name}`}>Concept: {concept.title}</a>}
                 <a href={`#/lesson/${lesson}`}>Lesson: {findScenario(lesson)?.title}</a>

@@ -151,7 +151,7 @@ function MatrixTable({ cells }: Matrix): ReactNode {
 }
 
 function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of: string }): ReactNode {
-  if (cell === undefined) return <span className="matrix-waiting">…</span>;
+  if (cell === undefined) return <span className="matrix-waiting quiet">…</span>;
   const labels = formatCellLabels(cell);
   return (
     <Button
@@ -164,7 +164,7 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
       <b>{labels.strongest}</b>
       <span>{labels.availability}</span>
       <span>{labels.p99}</span>
-      <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{labels.lost}</span>
+      <span className={cell.lost === 0 ? undefined : "matrix-lost strong"}>{labels.lost}</span>
     </Button>
   );
 }
@@ -178,7 +178,7 @@ interface PacelcCellProps {
 function PacelcCell({ cells, baseline, isBaseline }: PacelcCellProps): ReactNode {
   if (isBaseline) return <span className="matrix-choice">one copy: no choice</span>;
   const choice = classifyCap(cells, baseline);
-  if (choice === undefined) return <span className="matrix-waiting">…</span>;
+  if (choice === undefined) return <span className="matrix-waiting quiet">…</span>;
   const { partitioned, otherwise, why } = choice;
   return (
     <span className="matrix-choice">
@@ -192,7 +192,7 @@ function PacelcCell({ cells, baseline, isBaseline }: PacelcCellProps): ReactNode
 
 function MatrixGuide(): ReactNode {
   return (
-    <section className="matrix-reading" aria-label="How to read it">
+    <section className="matrix-reading second" aria-label="How to read it">
       <p>
         <b>Each cell</b> names the strongest model that the history of its run satisfied (“+ 1”: and another
         that neither implies nor is implied by it), availability (the fraction of operations started during

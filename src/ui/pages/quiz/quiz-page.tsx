@@ -1,7 +1,7 @@
 import { useState, type ReactNode } from "react";
 import { recordAnswer, setAnswers } from "../../run/state/answers-store.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { Form } from "../../shared/components/controls.tsx";
+import { Form, LinkButton, SubmitButton } from "../../shared/components/controls.tsx";
 import { Choices, Grade } from "../../views/common/question.tsx";
 import { findCourse, type Course } from "../../views/courses/courses.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -79,14 +79,10 @@ function Quiz({ title, questions, group }: QuizProps): ReactNode {
       <p className="quiz-end actions">
         <output>{isChecked && `${score} of ${questions.length} correct`}</output>
         {!isChecked ? (
-          <button type="submit" className="primary">
-            Check answers
-          </button>
+          <SubmitButton>Check answers</SubmitButton>
         ) : (
           <>
-            <a className="button outline" href="#/answers">
-              Your answers
-            </a>
+            <LinkButton href="#/answers">Your answers</LinkButton>
             <a className="button primary" href="#/learn">
               Choose the next course
             </a>

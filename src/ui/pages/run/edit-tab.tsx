@@ -37,7 +37,7 @@ export function EditTab(): ReactNode {
               {info !== undefined && <UndoRedo info={info} />}
             </div>
           </div>
-          <Tabs.Content className={`view-body edit-${editor}`} value={editor} tabIndex={-1}>
+          <Tabs.Content className={`view-body pane edit-${editor}`} value={editor} tabIndex={-1}>
             {isDiagram && <TopologyView />}
             {isDiagram && hasServices && <BuildPanel />}
             {!isDiagram && info !== undefined && <ScenarioView />}

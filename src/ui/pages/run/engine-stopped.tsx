@@ -3,7 +3,7 @@ import { openRun, restartEngine } from "../../run/engine/run-controller.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
-import { Button, TextButton } from "../../shared/components/controls.tsx";
+import { PrimaryButton, TextButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import "./trouble.css";
 
@@ -40,9 +40,7 @@ export function EngineStopped(): ReactNode {
             Your work is kept. If the engine stops again, download the scenario or restart without your edits.
           </p>
           <p className="error-panel-actions actions">
-            <Button className="primary" onClick={() => void restartEngine()}>
-              Restart the engine
-            </Button>
+            <PrimaryButton onClick={() => void restartEngine()}>Restart the engine</PrimaryButton>
             <DownloadButton text={info?.text ?? source.text} fileName={info?.fileName ?? "scenario.yaml"}>
               Download the scenario
             </DownloadButton>

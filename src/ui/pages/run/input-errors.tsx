@@ -1,4 +1,3 @@
-import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { ScenarioView } from "../../views/editor/on-demand.tsx";
 import { editRejectedScenario, dismissErrors } from "../../run/engine/run-controller.ts";
@@ -6,7 +5,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { ErrorLine } from "./error-line.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
+import { CloseButton, OutlineButton } from "../../shared/components/controls.tsx";
 import "./trouble.css";
 
 /** Lists the errors in an invalid scenario and lets the user correct its text. The previous run stays open. */
@@ -30,11 +29,7 @@ export function InputErrors(): ReactNode {
           {hasRun && rejectedSource !== undefined && (
             <OutlineButton onClick={openInEditor}>Fix the text</OutlineButton>
           )}
-          {hasRun && (
-            <ToolButton aria-label="Close" onClick={dismissErrors}>
-              <XIcon />
-            </ToolButton>
-          )}
+          {hasRun && <CloseButton onClick={dismissErrors} />}
         </header>
         <ol>
           {errors.slice(0, 20).map((error) => (

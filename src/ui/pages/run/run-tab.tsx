@@ -66,7 +66,12 @@ function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
   const isCompared = useCompared((state) => state.info !== undefined);
   const isPhone = useIsPhone();
   return (
-    <Tabs.Root className="views" data-view={id} value={id} onValueChange={(next) => setView({ tab: next })}>
+    <Tabs.Root
+      className="views stack"
+      data-view={id}
+      value={id}
+      onValueChange={(next) => setView({ tab: next })}
+    >
       <div className="view-bar actions">
         <Tabs.List className="segments" aria-label="Views of this run">
           {views.map((view) => (
@@ -83,7 +88,7 @@ function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
       {isCompared && id !== "space-time" && id !== "topology" && (
         <p>Run A only. Swap to see run B, or use the Compare tab to see both.</p>
       )}
-      <Tabs.Content className="view-body" value={id} tabIndex={-1}>
+      <Tabs.Content className="view-body pane" value={id} tabIndex={-1}>
         {isCounted && showsEvents ? <NoEventsNotice /> : <Component />}
       </Tabs.Content>
       <Computing />
@@ -109,7 +114,7 @@ function Overview(): ReactNode {
         <Topologies />
       </div>
       {hasServices && !isCompared && (
-        <div className="overview-charts">
+        <div className="overview-charts stack">
           <Charts />
         </div>
       )}

@@ -1,3 +1,4 @@
+import { XIcon } from "lucide-react";
 import { useId, type ComponentProps, type ReactNode } from "react";
 
 type ButtonProps = ComponentProps<"button">;
@@ -15,6 +16,34 @@ export const OutlineButton = buttonWith("outline");
 export const ToolButton = buttonWith("small");
 /** A button that looks like inline text. */
 export const TextButton = buttonWith("textual");
+/** The main action of a page, dialog or form. */
+export const PrimaryButton = buttonWith("primary");
+
+/** The main action of a form. */
+export function SubmitButton(props: ButtonProps): ReactNode {
+  return <PrimaryButton type="submit" {...props} />;
+}
+
+/** A compact button that closes or removes something. */
+export function CloseButton({
+  label = "Close",
+  ...rest
+}: ButtonProps & { readonly label?: string }): ReactNode {
+  return (
+    <ToolButton aria-label={label} {...rest}>
+      <XIcon />
+    </ToolButton>
+  );
+}
+
+/** A link that looks like an `OutlineButton`. */
+export function LinkButton({ children, ...rest }: ComponentProps<"a">): ReactNode {
+  return (
+    <a className="button outline" {...rest}>
+      {children}
+    </a>
+  );
+}
 
 /** Zooms a time axis. A factor greater than 1 zooms in. */
 export function ZoomButtons({ onZoom }: { readonly onZoom: (factor: number) => void }): ReactNode {

@@ -1,6 +1,5 @@
-import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { TextButton, ToolButton } from "../components/controls.tsx";
+import { CloseButton, TextButton } from "../components/controls.tsx";
 import { dismiss, useNotices, type Notice } from "./notice-store.ts";
 import "./notices.css";
 
@@ -18,7 +17,7 @@ export function Notices(): ReactNode {
 
 function Line({ notice: { subject, text, action } }: { readonly notice: Notice }): ReactNode {
   return (
-    <span className="notice">
+    <span className="notice row">
       <span>{text}</span>
       {action !== undefined && (
         <TextButton
@@ -30,9 +29,7 @@ function Line({ notice: { subject, text, action } }: { readonly notice: Notice }
           {action.label}
         </TextButton>
       )}
-      <ToolButton aria-label="Close the notice" onClick={() => dismiss(subject)}>
-        <XIcon />
-      </ToolButton>
+      <CloseButton label="Close the notice" onClick={() => dismiss(subject)} />
     </span>
   );
 }

@@ -1,7 +1,6 @@
-import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { Button, TextButton, TextInput, ToolButton } from "../../shared/components/controls.tsx";
+import { Button, CloseButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { bookmarkAndAnnounce, goToBookmark } from "./bookmark-actions.ts";
 import { deleteBookmark, renameBookmark, useBookmarks } from "../../run/state/bookmarks-store.ts";
 import "./marks.css";
@@ -27,9 +26,7 @@ export function BookmarkList(): ReactNode {
               value={mark.name}
               onChange={(value) => renameBookmark(mark.event, value)}
             />
-            <ToolButton aria-label={`Delete ${mark.name}`} onClick={() => deleteBookmark(mark.event)}>
-              <XIcon />
-            </ToolButton>
+            <CloseButton label={`Delete ${mark.name}`} onClick={() => deleteBookmark(mark.event)} />
           </li>
         ))}
       </ul>

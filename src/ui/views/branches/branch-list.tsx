@@ -57,7 +57,7 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
       ) : (
         <Button
           ref={isShown ? focusSoon : undefined}
-          className="branch-show"
+          className={`branch-show truncate ${isShown ? "strong" : ""}`}
           aria-current={isShown}
           onClick={show}
         >
@@ -93,7 +93,7 @@ function BranchDetails({ branch, isShown }: Omit<BranchProps, "depth">): ReactNo
     parent === undefined ? "" : divergeUs === Infinity ? "no changes" : `from ${formatSeconds(divergeUs)} s`,
   ].filter(Boolean);
   return (
-    <span className="branch-facts">
+    <span className="branch-facts xs quiet">
       {details.join(" · ")}
       {details.length > 0 && " · "}
       {fingerprint === undefined ? (

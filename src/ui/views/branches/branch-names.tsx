@@ -34,7 +34,7 @@ export function BranchNames({
           aria-label={`Show branch ${name}, another run from ${formatSeconds(startUs)} seconds on`}
           onClick={() => switchBranch(id, name)}
         >
-          <span>{name}</span>
+          <span className="truncate">{name}</span>
         </ToolButton>
       ))}
       {hidden > 0 && (
@@ -70,7 +70,7 @@ export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
         aria-label={`Branch ${name}, ${count} in all: list of branches`}
         onClick={() => setBranchList(!isOpen)}
       >
-        <span>{name}</span>
+        <span className="truncate">{name}</span>
         <ChevronDownIcon />
       </ToolButton>
       {isOpen && <BranchList button={button} />}

@@ -1,9 +1,9 @@
-import { ArrowUpIcon, XIcon } from "lucide-react";
+import { ArrowUpIcon } from "lucide-react";
 import { useState, type ReactNode } from "react";
 import { hashValue, isRecord } from "../../../base/index.ts";
 import { declaredAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { useScenarioSchema } from "../editor/scenario-schema.ts";
-import { Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
+import { CloseButton, Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import {
   sectionOf,
@@ -139,9 +139,7 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
           <ArrowUpIcon />
         </ToolButton>
       )}
-      <ToolButton aria-label={`Delete ${label}`} onClick={() => onChange(undefined)}>
-        <XIcon />
-      </ToolButton>
+      <CloseButton label={`Delete ${label}`} onClick={() => onChange(undefined)} />
     </>
   );
   const description = declaredAt(root, path, data)[0]?.description;

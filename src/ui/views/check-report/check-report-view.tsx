@@ -71,7 +71,7 @@ function Level({ report, name, level, onLevel }: LevelProps): ReactNode {
   return (
     <>
       <section className="level-why" aria-labelledby="level-title">
-        <h2 id="level-title">
+        <h2 id="level-title" className="actions">
           <VerdictMark verdict={verdict} /> <span>{name}</span>
         </h2>
         <p className="read">{why}</p>
@@ -112,7 +112,7 @@ const OUTCOMES = [
 
 function HistoryLegend(): ReactNode {
   return (
-    <ul className="operation-details history-key">
+    <ul className="operation-details history-key second">
       {OUTCOMES.map(([type, label]) => (
         <li key={type}>
           <svg width={28} height={14} aria-hidden="true">

@@ -18,7 +18,7 @@ export function HistoryFacts({ report }: { readonly report: CheckReport }): Reac
   const notes = [...(guess === undefined ? [] : [guess]), ...read.notes];
   const uniqueKey = createUniqueKeys();
   return (
-    <div className="history-facts">
+    <div className="history-facts second">
       {hints.length > 0 && (
         <section>
           <h3>Assumptions behind the verdict</h3>

@@ -72,7 +72,7 @@ export function OperationChart({ report, witness, around, selected, onSelect }: 
   };
   return (
     <figure className="witness-figure">
-      <figcaption className="chart-tools actions">
+      <figcaption className="chart-tools second actions">
         {isTimed ? (
           (["time", "order"] as const).map((one) => (
             <ToolButton key={one} aria-pressed={one === kind} onClick={() => setChosen(one)}>

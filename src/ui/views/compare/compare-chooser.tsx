@@ -9,7 +9,7 @@ import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 import { defaultComparisonScenario } from "./default-comparison.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { Form, Select, TextInput } from "../../shared/components/controls.tsx";
+import { Form, Problem, Select, SubmitButton, TextInput } from "../../shared/components/controls.tsx";
 import "./compare.css";
 
 /**
@@ -106,14 +106,8 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
             <TextInput aria-label="Value" value={value} onChange={setValue} />
           </>,
         )}
-      {problem !== "" && (
-        <p className="has-error" role="alert">
-          {problem}
-        </p>
-      )}
-      <button type="submit" className="primary">
-        Compare
-      </button>
+      <Problem text={problem} />
+      <SubmitButton>Compare</SubmitButton>
     </Form>
   );
 }

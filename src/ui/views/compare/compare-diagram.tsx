@@ -10,14 +10,14 @@ import "./compare.css";
 export function CompareDiagram(): ReactNode {
   const isPhone = useIsPhone();
   return (
-    <div className="space-time">
+    <div className="space-time pane">
       {isPhone && <ZoomTools isPhone />}
       <DiagramFilter />
-      <div className="compare-diagram">
+      <div className="compare-diagram pane">
         <b aria-hidden="true">A</b>
         <SpaceTimePlot label="Space-time diagram of run A. The Events tab shows the same events as a table." />
       </div>
-      <div className="compare-diagram">
+      <div className="compare-diagram pane">
         <b aria-hidden="true">B</b>
         <ComparedRunProvider>
           <SpaceTimePlot label="Space-time diagram of run B. Show that branch for its events as a table." />

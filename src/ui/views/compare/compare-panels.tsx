@@ -94,7 +94,7 @@ function Table({ subject, rows }: { readonly subject: string; readonly rows: rea
   const uniqueKey = createUniqueKeys();
   if (rows.length === 0) return null;
   return (
-    <table className="compare-table">
+    <table className="compare-table xs">
       <TableHead columns={[subject, `A: ${nameA}`, `B: ${nameB}`]} />
       <tbody>
         {rows.map(({ label, a = "–", b = "–", differs }) => (

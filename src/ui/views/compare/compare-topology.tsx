@@ -1,10 +1,9 @@
-import { XIcon } from "lucide-react";
 import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { compareWith, findDivergence, showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
 import { announce } from "../../shared/components/announcer.tsx";
-import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
+import { CloseButton, TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
 import { TopologyHeader } from "../topology/topology-header.tsx";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
@@ -37,7 +36,7 @@ export function CompareTopology({
     };
   }, []);
   return (
-    <section className="comparing" aria-label="Topologies of two runs">
+    <section className="comparing pane" aria-label="Topologies of two runs">
       <TopologyHeader>
         {isHidden ? (
           <TextButton onClick={() => setHidden(false)}>Show the first divergence</TextButton>
@@ -64,8 +63,8 @@ interface RunTopologyProps {
 
 function RunTopology({ side, children }: RunTopologyProps): ReactNode {
   return (
-    <figure className="compare-stage">
-      <figcaption>
+    <figure className="compare-stage stack">
+      <figcaption className="actions xs">
         <RunName side={side} />
         {children}
         <p className="compare-result">
@@ -88,9 +87,7 @@ function CompareActions(): ReactNode {
   return (
     <span className="compare-actions">
       <ToolButton onClick={swap}>Swap</ToolButton>
-      <ToolButton aria-label="End the comparison" onClick={() => compareWith(undefined)}>
-        <XIcon />
-      </ToolButton>
+      <CloseButton label="End the comparison" onClick={() => compareWith(undefined)} />
     </span>
   );
 }
@@ -190,7 +187,7 @@ function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
   const name = useRun(branchNameOf);
   const seed = useRun((state) => state.info?.seed);
   return (
-    <span className="run-name">
+    <span className="run-name row">
       <b>{side}</b>
       <svg width="20" height="8" aria-hidden="true">
         {side === "A" ? (

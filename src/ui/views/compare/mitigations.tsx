@@ -70,7 +70,7 @@ export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
         <>
           <Overlay timesUs={ranking.timesUs} goodput={seriesOf("goodput")} offered={seriesOf("offered")} />
           <Ranking {...{ ranking, baseline, shown }} onToggle={toggle} />
-          <p className="compare-notes">
+          <p className="compare-notes quiet">
             {formatMitigationNotes(ranking).join(" ")} <Seeds info={info} />
           </p>
         </>

@@ -48,7 +48,7 @@ export function MapList({ states, chosen, onChoose, hasPanel }: Props): ReactNod
         >
           <span className="map-row-title">{model.title}</span>
           <StatusMark status={status} />
-          {weaker.length > 0 && <span className="map-row-weaker">above {weaker.join(", ")}</span>}
+          {weaker.length > 0 && <span className="map-row-weaker xs quiet">above {weaker.join(", ")}</span>}
         </Button>
         {isChosen && hasPanel && <ModelPanel {...{ model, states, onChoose }} isInList />}
       </li>
@@ -56,7 +56,7 @@ export function MapList({ states, chosen, onChoose, hasPanel }: Props): ReactNod
   };
   return sections.map(({ family, title }) => (
     <section key={family} className="map-list">
-      <h3>{title}</h3>
+      <h3 className="label">{title}</h3>
       <ol>{MAP_MODELS.filter((model) => model.family === family).map(row)}</ol>
     </section>
   ));

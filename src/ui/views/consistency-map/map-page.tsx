@@ -63,8 +63,8 @@ export function MapPage(): ReactNode {
   const mapProps = { states, chosen: model.id, onChoose };
   return (
     <main className="map-page">
-      <div className="map-main">
-        <div className="map-head">
+      <div className="map-main stack">
+        <div className="map-head row">
           <h2>Consistency models that this run satisfies</h2>
           <OutlineButton onClick={closeMap}>Back to the run</OutlineButton>
         </div>
@@ -186,7 +186,7 @@ function Legend({ states, family }: Props): ReactNode {
     objects: "the history has no transactions",
   };
   return (
-    <ul className="map-legend">
+    <ul className="map-legend xs">
       {entry("holds", "no counterexample exists in this history")}
       {entry("violated", "a witness was found; dashed: it follows from a weaker model")}
       {hasUnknown && entry("unknown", "no verdict within the limits")}

@@ -49,7 +49,7 @@ export function ModelPanel({ model, states, onChoose, isInList = false }: Props)
         </>
       )}
       <p className="read">{definition}</p>
-      <p className="model-source">{source}</p>
+      <p className="model-source xs quiet">{source}</p>
       {follows !== undefined && (
         <p className="model-follows">
           Follows from the {isViolated ? "weaker" : "stronger"}{" "}

@@ -9,7 +9,7 @@ import { openExperiment, useOffersSearch } from "../experiments/open-experiment.
 import { IncidentEvents } from "../services/incident-list.tsx";
 import { incidentTimeline } from "../services/incident-timeline.ts";
 import { Facts } from "../../shared/components/facts.tsx";
-import { Button, OutlineButton } from "../../shared/components/controls.tsx";
+import { OutlineButton, PrimaryButton } from "../../shared/components/controls.tsx";
 import "./diagnosis-panel.css";
 
 /** Names the bottleneck and the feedback loop of the run, and leads to the experiments that address them. */
@@ -25,7 +25,7 @@ export function DiagnosisPanel(): ReactNode {
   return (
     <section className="panel diagnosis" aria-label="Diagnosis">
       <h2>{headline}</h2>
-      <p className="diagnosis-detail">{detail}</p>
+      <p className="diagnosis-detail second">{detail}</p>
       {path.length > 0 && <Facts facts={facts} />}
       {path.length > 0 && <KeyEvents diagnosis={diagnosis} />}
       <Actions />
@@ -65,9 +65,7 @@ function Actions(): ReactNode {
       {hasThreshold && (
         <OutlineButton onClick={() => openExperiment("threshold")}>Find the recovery threshold</OutlineButton>
       )}
-      <Button className="primary" onClick={compare}>
-        Compare mitigations
-      </Button>
+      <PrimaryButton onClick={compare}>Compare mitigations</PrimaryButton>
     </p>
   );
 }

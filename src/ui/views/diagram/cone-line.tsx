@@ -15,7 +15,7 @@ export function ConeLine(): ReactNode {
   const readout = useReadout((state) => state.text);
   const event = hovered >= 0 ? hovered : selection.kind === "event" ? selection.event : -1;
   return (
-    <div className={`cone-line ${event >= 0 || readout !== "" ? "has-event" : ""}`}>
+    <div className={`cone-line row xs second ${event >= 0 || readout !== "" ? "has-event" : ""}`}>
       <p className="cone-event truncate">
         {readout !== "" ? (
           readout

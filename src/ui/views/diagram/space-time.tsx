@@ -35,7 +35,7 @@ const KEY_PX = 45;
 export function SpaceTime(): ReactNode {
   const isPhone = useIsPhone();
   return (
-    <div className="space-time">
+    <div className="space-time pane">
       {isPhone && <ZoomTools isPhone />}
       <DiagramFilter />
       <SpaceTimePlot label="Space-time diagram. The Events tab shows the same events as a table." />

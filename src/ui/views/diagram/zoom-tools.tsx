@@ -20,7 +20,7 @@ export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): 
     return Math.round(toUs - fromUs);
   });
   return (
-    <div className="view-tools">
+    <div className="view-tools quiet">
       <span>
         {formatTime(lengthUs)} <span className="shown">shown</span>
       </span>

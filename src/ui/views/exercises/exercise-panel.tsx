@@ -6,7 +6,7 @@ import { setView, useView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
-import { Form } from "../../shared/components/controls.tsx";
+import { Form, LinkButton, SubmitButton } from "../../shared/components/controls.tsx";
 import { Choices, Grade, Violations } from "../common/question.tsx";
 import {
   exerciseHash,
@@ -41,7 +41,7 @@ export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
   const next = exerciseAfter(name);
   useEffect(() => dismiss(SUBJECT), []);
   return (
-    <aside className="lesson" aria-label="Find the bug">
+    <aside className="lesson stack" aria-label="Find the bug">
       {/* A scrollable region must be keyboard focusable. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
       <div className="lesson-text exercise" tabIndex={0}>
@@ -52,7 +52,7 @@ export function ExercisePanel({ name }: { readonly name: string }): ReactNode {
           <Steps key={name} {...exercise} />
         )}
       </div>
-      <p className="lesson-foot">
+      <p className="lesson-foot row">
         <a href="#/exercises">All exercises</a>
         {next !== undefined && <a href={exerciseHash(next.name)}>Next: {next.title}</a>}
       </p>
@@ -87,9 +87,7 @@ function Steps({ name, question, bug }: Exercise): ReactNode {
       {isFound && (
         <Form className="predict" onSubmit={onSubmit}>
           <Choices item={question} choice={choice} onChoose={setChoice} />
-          <button type="submit" className="primary">
-            Answer
-          </button>
+          <SubmitButton>Answer</SubmitButton>
         </Form>
       )}
       <Hint text={bug.hint} />
@@ -125,9 +123,7 @@ function Explanation({ scenario, correctRule, buggyRule, source }: Exercise["bug
       </dl>
       <p className="xs quiet">{source}</p>
       <p className="prose">{details[name]?.summary}</p>
-      <a className="button outline" href={runHash({ name })}>
-        A schedule that exposes it
-      </a>
+      <LinkButton href={runHash({ name })}>A schedule that exposes it</LinkButton>
     </>
   );
 }

@@ -9,7 +9,7 @@ import { findScenario, scenarioName } from "../../shared/catalog/scenarios.ts";
 import { withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo, historyEntryState, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { OutlineButton } from "../../shared/components/controls.tsx";
+import { LinkButton, OutlineButton } from "../../shared/components/controls.tsx";
 import { SiteHeader } from "../site/site-header.tsx";
 import { WorkspaceBar, type BarTab } from "../workspace/workspace-bar.tsx";
 import { experimentHash, recall, remember, type ExperimentKind } from "./experiment-memory.ts";
@@ -67,9 +67,7 @@ export function ExperimentPage({ kind, urlParams, hash, children }: Props): Reac
             {problem.replaceAll("`", "")}
           </p>
           <p className="actions">
-            <a className="button outline" href="#/analyze">
-              Choose another scenario
-            </a>
+            <LinkButton href="#/analyze">Choose another scenario</LinkButton>
             {scenario === undefined && <OutlineButton onClick={retry}>Try again</OutlineButton>}
           </p>
         </main>

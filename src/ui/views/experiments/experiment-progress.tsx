@@ -25,7 +25,7 @@ export function ExperimentProgress(props: Props): ReactNode {
   const { phase, cancel, retry } = experiment;
   const isRunning = phase === "running";
   return (
-    <div className="experiment-progress actions" role={phase === "failed" ? "alert" : undefined}>
+    <div className="experiment-progress second actions" role={phase === "failed" ? "alert" : undefined}>
       {isRunning && (
         <progress
           aria-label={`Computed ${unit}s`}

@@ -19,7 +19,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";
-import { Button, Form, Problem, Select, TextInput } from "../../shared/components/controls.tsx";
+import { Button, Form, Problem, Select, SubmitButton, TextInput } from "../../shared/components/controls.tsx";
 import "./fault-menu.css";
 
 /** Context menu for a node, link, message or fault plan marker. */
@@ -210,9 +210,7 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
       ))}
       <Problem text={problem} />
       <p className="fault-form-ends actions">
-        <button type="submit" className="primary" disabled={isBusy}>
-          {form.submitLabel}
-        </button>
+        <SubmitButton disabled={isBusy}>{form.submitLabel}</SubmitButton>
         <Button onClick={closeFaultForm}>Cancel</Button>
       </p>
     </Form>

@@ -18,7 +18,7 @@ export function FaultTools(): ReactNode {
   const [isRequested, setRequested] = useState(false);
   if (info === undefined) return null;
   return (
-    <div className="fault-tools">
+    <div className="fault-tools row">
       {isPhone && info.branches.length > 1 && <BranchesButton />}
       <UndoRedo info={info} />
       {isRequested ? <InjectMenu info={info} /> : <InjectButton onClick={() => setRequested(true)} />}

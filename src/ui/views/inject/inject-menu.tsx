@@ -87,7 +87,7 @@ function Submenu({
     <DropdownMenu.Sub>
       <DropdownMenu.SubTrigger className="menu-item">
         {title}
-        <span className="menu-more" aria-hidden="true">
+        <span className="quiet" aria-hidden="true">
           ›
         </span>
       </DropdownMenu.SubTrigger>

@@ -9,7 +9,14 @@ import { useRun } from "../../run/state/run-store.ts";
 import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
 import { endPartition } from "./partition-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { Button, Checkbox, Form, Problem, TextInput } from "../../shared/components/controls.tsx";
+import {
+  Button,
+  Checkbox,
+  Form,
+  Problem,
+  SubmitButton,
+  TextInput,
+} from "../../shared/components/controls.tsx";
 import "../../shared/components/dialog.css";
 import "./partition.css";
 
@@ -55,9 +62,9 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       if (box !== null) box.indeterminate = count > 0 && count < nodes.length;
     };
     return (
-      <div key={name} className="partition-nodes">
+      <div key={name} className="partition-nodes actions">
         <Checkbox
-          className="partition-group"
+          className="partition-group strong"
           ref={mark}
           checked={count === nodes.length}
           onChange={() => setSide(nodes, count < nodes.length)}
@@ -81,14 +88,14 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   return (
     <Form onSubmit={submit}>
       <fieldset>
-        <legend>Replicas on one side; the rest are on the other</legend>
+        <legend className="second">Replicas on one side; the rest are on the other</legend>
         {groups.length === 0 ? (
-          <div className="partition-nodes">{ids.slice(0, MAX_LISTED).map(renderNode)}</div>
+          <div className="partition-nodes actions">{ids.slice(0, MAX_LISTED).map(renderNode)}</div>
         ) : (
           groups.map(renderGroup)
         )}
       </fieldset>
-      <p className="partition-label" aria-live="polite">
+      <p className="partition-label strong" aria-live="polite">
         {isPartition(sides, isReplica)
           ? formatPartitionSides(sides, names, groups)
           : "A partition needs replicas on both sides"}
@@ -99,9 +106,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       </label>
       <Problem text={problem} />
       <p className="fault-form-ends actions">
-        <button type="submit" className="primary" disabled={!isPartition(sides, isReplica)}>
-          Inject
-        </button>
+        <SubmitButton disabled={!isPartition(sides, isReplica)}>Inject</SubmitButton>
         <Button onClick={endPartition}>Cancel</Button>
       </p>
     </Form>

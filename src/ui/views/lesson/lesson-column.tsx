@@ -9,7 +9,7 @@ import { Popover } from "../../shared/components/popover.tsx";
 import { formatTimestamp } from "../../shared/format/time.ts";
 import { goTo, visitNow } from "../../shared/navigation/url.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { Button, OutlineButton } from "../../shared/components/controls.tsx";
+import { Button, OutlineButton, PrimaryButton } from "../../shared/components/controls.tsx";
 import { Assumptions } from "../common/assumptions.tsx";
 import { markLessonCompleted, useLastLesson } from "../courses/course-storage.ts";
 import {
@@ -51,8 +51,8 @@ export function LessonColumn(): ReactNode {
   useStepPlayback(current);
   useRemote(back, forward);
   return (
-    <aside className="lesson" aria-label="Lesson">
-      <div className="lesson-head actions">
+    <aside className="lesson stack" aria-label="Lesson">
+      <div className="lesson-head quiet actions">
         <output>
           Step {index + 1} of {steps.length}: {STEP_TITLES[step]}
         </output>
@@ -78,12 +78,12 @@ export function LessonColumn(): ReactNode {
       <div key={step} className="lesson-text" data-step={step} tabIndex={0}>
         <StepContent {...current} />
         {following === undefined && next !== undefined && (
-          <p className="lesson-note lesson-next">
+          <p className="lesson-note lesson-next second">
             <b>Next: {next.title.replace(/(?<![.?!])$/, ".")}</b> {next.because}
           </p>
         )}
       </div>
-      <div className="lesson-foot">
+      <div className="lesson-foot row">
         <OutlineButton disabled={previous === undefined} onClick={back}>
           Back
         </OutlineButton>
@@ -97,9 +97,7 @@ export function LessonColumn(): ReactNode {
             {next === undefined ? end.text : next.isQuiz === true ? "Take the quiz" : "Next lesson"}
           </a>
         ) : (
-          <Button className="primary" onClick={forward}>
-            Next: {STEP_TITLES[following]}
-          </Button>
+          <PrimaryButton onClick={forward}>Next: {STEP_TITLES[following]}</PrimaryButton>
         )}
       </div>
     </aside>

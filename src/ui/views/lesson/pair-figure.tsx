@@ -33,7 +33,7 @@ export function PairFigure({ pair }: { readonly pair: PairInfo }): ReactNode {
   };
   return (
     <div className="pair" data-figure={figureTitle}>
-      <div className="pair-side pair-labels" aria-hidden="true">
+      <div className="pair-side stack pair-labels" aria-hidden="true">
         <span className="pair-heading" />
         <span className="pair-topology">Nodes</span>
         {shared.hasFigure && <span className="pair-key-figure">{figureTitle}</span>}
@@ -68,7 +68,7 @@ function Side({
 }: SideProps): ReactNode {
   const kindEnd = name.indexOf(":") + 1;
   return (
-    <section className="pair-side" aria-label={name}>
+    <section className="pair-side stack" aria-label={name}>
       <div className="pair-heading">
         <h2 className="truncate">
           <b>{name.slice(0, kindEnd)}</b>

@@ -7,7 +7,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { Button, OutlineButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
+import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { lessonFiles } from "./lesson-files.ts";
 import { openHandout } from "./open-handout.ts";
@@ -34,7 +34,7 @@ export function WriteLesson(): ReactNode {
     if (useLesson.getState().answer === undefined) commitPrediction("skipped", "");
   }, []);
   return (
-    <aside className="lesson" aria-label="Lesson">
+    <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
         {file !== undefined && <Question file={file} />}
         <TextField
@@ -49,12 +49,10 @@ export function WriteLesson(): ReactNode {
           </TextButton>
         </p>
       </div>
-      <div className="lesson-foot">
+      <div className="lesson-foot row">
         <OutlineButton onClick={download}>Download files</OutlineButton>
         <OutlineButton onClick={() => void saveQuestion(file).then(openHandout)}>Handout</OutlineButton>
-        <Button className="primary" onClick={() => void saveQuestion(file).then(finish)}>
-          Done
-        </Button>
+        <PrimaryButton onClick={() => void saveQuestion(file).then(finish)}>Done</PrimaryButton>
       </div>
     </aside>
   );

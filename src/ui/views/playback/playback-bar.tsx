@@ -93,13 +93,13 @@ function ProjectedKeys(): ReactNode {
   return (
     <dl className="projected-keys">
       {PROJECTED_SHORTCUTS.map(([keys, action]) => (
-        <div key={action}>
+        <div key={action} className="row">
           <dt>
             {keys.map((key) => (
               <kbd key={key}>{key}</kbd>
             ))}
           </dt>
-          <dd>{action}</dd>
+          <dd className="second">{action}</dd>
         </div>
       ))}
     </dl>

@@ -59,7 +59,9 @@ export function SearchDialog(): ReactNode {
       />
       <ResultList items={items} activeIndex={at} listId={listId} />
       {items.length === 0 && (
-        <p className="search-none">No results. Try the name of a concept, a protocol, a fault or a tool.</p>
+        <p className="search-none second">
+          No results. Try the name of a concept, a protocol, a fault or a tool.
+        </p>
       )}
     </Dialog>
   );
@@ -101,9 +103,9 @@ function ResultList({ items, activeIndex, listId }: ResultListProps): ReactNode 
         >
           <span className="truncate">{item.title}</span>
           {item.detail !== undefined && item.detail !== "" && (
-            <span className="search-detail truncate">{item.detail}</span>
+            <span className="search-detail second truncate">{item.detail}</span>
           )}
-          <span className="search-kind">{item.kind}</span>
+          <span className="search-kind second">{item.kind}</span>
         </div>
       ))}
     </div>

@@ -225,9 +225,7 @@ function CacheReadBreakdown({ now }: { readonly now: CacheLoad }): ReactNode {
   if (parts.length === 0) return null;
   return (
     <>
-      <h3>
-        <span>Reads by outcome</span>
-      </h3>
+      <h3>Reads by outcome</h3>
       <StackedBar parts={parts.map((part) => ({ ...part, text: formatWholePercent(part.size / reads) }))} />
     </>
   );

@@ -42,9 +42,7 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
         : "What happened";
   return (
     <>
-      <h3>
-        <span>{title}</span>
-      </h3>
+      <h3>{title}</h3>
       {outcome === "invalid" && report?.diagnosis !== undefined && (
         <p>
           <b>{report.diagnosis.headline}</b>

@@ -107,7 +107,7 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
   };
   return (
     <div className={safe === undefined ? "load-dial" : "load-dial tested"} style={zones as CSSProperties}>
-      <p className="load-scale">
+      <p className="load-scale second">
         <span>
           Load of {clients.name}: <b>{formatMean(shown)} req/s</b>
         </span>
@@ -130,7 +130,7 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
         }}
         onBlur={commit}
       />
-      <p className="load-scale">
+      <p className="load-scale second">
         <span>{safe === undefined ? 0 : `Safe load ${formatMean(safe)}`}</span>
         <span>
           {capacity === undefined

@@ -5,7 +5,7 @@ import { attemptsOf } from "../../run/engine/run-controller.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { Button } from "../../shared/components/controls.tsx";
-import { useFetched } from "./data/use-fetched.ts";
+import { useAsync } from "../../shared/browser/use-async.ts";
 import "./waterfall.css";
 
 /** Shows a request's attempts as bars on a shared time axis. Clicking an attempt seeks to its arrival. */
@@ -15,7 +15,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
     () => attemptsOf({ event: invokeEvent, process, node, untilUs }),
     [invokeEvent, process, node, untilUs],
   );
-  const all = useFetched(operation, fetch) ?? [];
+  const all = useAsync(operation, fetch) ?? [];
   const seenUs = usePlayhead((state) => state.seenUs);
   const isOver = usePlayhead((state) => outcomeAt(operation, state.seenEvent) !== "open");
   const attempts = all.filter(({ sentUs }) => sentUs <= seenUs);

@@ -7,7 +7,7 @@ import "./prepared.css";
 /** Toolbar for a run that a teacher has restricted for a class. Lifting the restrictions is an explicit action. */
 export function ClassModeToolbar(): ReactNode {
   return (
-    <span className="prepared">
+    <span className="prepared row">
       <span className="quiet">Prepared for a class</span>
       <Button onClick={() => goTo(historyEntryState().classHash ?? visitNow().hash)}>Start again</Button>
       <Button onClick={() => setView({ hide: undefined })}>Show all</Button>

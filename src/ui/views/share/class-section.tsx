@@ -4,13 +4,12 @@ import { resetLinkPosition, shortestHashFor } from "../../run/link/capture-state
 import type { LinkState } from "../../run/link/link-state.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { isFile } from "../../shared/navigation/url.ts";
+import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./downloads.tsx";
 import { onlyShownBranch } from "./shown-branch.ts";
-import { toAbsoluteUrl } from "./use-shared.ts";
 import { setShareOpen } from "./share-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
 import { Checkbox, TextInput } from "../../shared/components/controls.tsx";
@@ -118,7 +117,7 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
  */
 function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
   const hash = useAsync(state, shortestHashFor);
-  const link = hash === undefined ? "" : toAbsoluteUrl(hash);
+  const link = hash === undefined ? "" : linkTo(hash);
   if (isFile() || link.length > MAX_LINK_LENGTH)
     return (
       <DownloadRun className="outline" state={state}>

@@ -37,8 +37,7 @@ export function useShared(): Shared | "late" | undefined {
           shortestHashFor(state),
           shortestHashFor(resetLinkPosition(state)),
         ]);
-        if (!isClosed)
-          setShared({ state, playheadUrl: toAbsoluteUrl(playheadHash), startUrl: toAbsoluteUrl(startHash) });
+        if (!isClosed) setShared({ state, playheadUrl: linkTo(playheadHash), startUrl: linkTo(startHash) });
         return;
       }
       if (performance.now() > endMs) setShared("late");
@@ -50,8 +49,4 @@ export function useShared(): Shared | "late" | undefined {
     };
   }, []);
   return shared;
-}
-
-export function toAbsoluteUrl(hash: string): string {
-  return linkTo(hash);
 }

@@ -56,16 +56,16 @@ export function SiteHeader({ place, hidesPlaces = false, children }: Props): Rea
     </nav>
   );
   return (
-    <header className="site-header">
+    <header className="site-header row">
       {isClassMode ? (
-        <span className="site-brand">{brand}</span>
+        <span className="site-brand row strong">{brand}</span>
       ) : (
-        <a className="site-brand" href="#/">
+        <a className="site-brand row strong" href="#/">
           {brand}
         </a>
       )}
       {!isPhone && places}
-      <span className="site-tools">
+      <span className="site-tools row">
         {isClassMode ? !isPhone && <ClassModeToolbar /> : <Search />}
         <Popover
           trigger={

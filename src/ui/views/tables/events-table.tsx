@@ -66,7 +66,7 @@ export function EventsTable(): ReactNode {
     );
   };
   return (
-    <div className="table-view">
+    <div className="table-view pane">
       <div className="table-tools actions">
         <TableSearch noun="event" example="n4 RequestVote dropped" found={found} onSearch={setSearch} />
       </div>

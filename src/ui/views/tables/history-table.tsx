@@ -60,7 +60,7 @@ export function HistoryTable(): ReactNode {
     return <HistoryRow key={index} event={seenEvent} {...{ operation, row, isSelected, isWitness }} />;
   };
   return (
-    <div className="table-view">
+    <div className="table-view pane">
       <div className="table-tools actions">
         <TableSearch noun="operation" example="c1 write x fail" found={found} onSearch={setSearch} />
         <Summary />
@@ -126,7 +126,7 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
         <Button className="row-button" aria-pressed={isSelected} onClick={choose}>
           {formatClientOperation(operation, outcome)}
         </Button>
-        {isWitness && <span className="witness-label">witness</span>}
+        {isWitness && <span className="witness-label strong">witness</span>}
       </td>
       <td className={`outcome-${outcome}`}>
         <span className="outcome-sign">{OUTCOME_ICONS[outcome]}</span>{" "}

@@ -26,8 +26,8 @@ export function TopologyHeader({
   const { isMain } = useSide();
   const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
   return (
-    <div className="topology-header">
-      <div className="topology-now">
+    <div className="topology-header row">
+      <div className="topology-now row xs">
         {children ??
           (!isEditing && (
             <>
@@ -73,7 +73,7 @@ function LatestKeyEvent(): ReactNode {
   // the main run. The playhead uses the main run's event numbers, so it cannot seek to an event of the other run.
   const isPage = run.getState === useRun.getState;
   return (
-    <p className={`last-key-event ${keyEvent.kind === "violation" ? "broken" : ""}`}>
+    <p className={`last-key-event second ${keyEvent.kind === "violation" ? "broken" : ""}`}>
       <RivalLeaders />
       {isPage ? (
         <Button title="Go to this event" onClick={() => goToEvent(keyEvent.event)}>

@@ -68,7 +68,7 @@ export function TopologyView({
     (figure ? isAboutRetries(info!, chain) : prefersLoop && !isEditing && !isPartitioning);
   const [zoom, controls] = useZoom(area, figure || isLoop ? undefined : info?.file);
   const tools = (
-    <div className="topology-tools">
+    <div className="topology-tools row">
       {chain !== undefined && (
         <ToolButton aria-pressed={isLoop} onClick={() => setPrefersLoop(!prefersLoop)}>
           Retry loop
@@ -78,7 +78,7 @@ export function TopologyView({
     </div>
   );
   return (
-    <section className="topology" aria-label={isMain ? "Topology" : "Topology of run B"}>
+    <section className="topology stack" aria-label={isMain ? "Topology" : "Topology of run B"}>
       {!figure && (bare ? tools : <TopologyHeader tools={tools} />)}
       <div className="topology-area" ref={area}>
         <IsFigure value={figure}>

@@ -46,15 +46,17 @@ export function WorkspaceBar({
     </Button>
   ));
   return (
-    <section className="workspace-bar" aria-label="Scenario">
-      <div className="workspace-title">
+    <section className="workspace-bar row" aria-label="Scenario">
+      <div className="workspace-title row quiet">
         {isInGallery !== undefined && !isPhone && (
           <>
             <a href={isInGallery ? "#/learn" : "#/work"}>{isInGallery ? "Learn" : "My work"}</a>
             <span aria-hidden="true">›</span>
           </>
         )}
-        <h1 title={title}>{title}</h1>
+        <h1 className="truncate" title={title}>
+          {title}
+        </h1>
       </div>
       {!isPhone && tabs.length > 0 && (
         <nav className="tablist" aria-label="Workspace">

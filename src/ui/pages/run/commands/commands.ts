@@ -32,9 +32,8 @@ import { MAX_LINK_LENGTH } from "../../../run/link/write-link.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { copyText } from "../../../shared/browser/copy-text.ts";
 import { saveText } from "../../../shared/browser/save-file.ts";
-import { isFile } from "../../../shared/navigation/url.ts";
+import { isFile, linkTo } from "../../../shared/navigation/url.ts";
 import { saveScenario } from "../../../views/share/save-scenario.ts";
-import { toAbsoluteUrl } from "../../../views/share/use-shared.ts";
 
 /** Everything in the open run that the search can find. */
 export const runCommands: PageCommands = {
@@ -130,7 +129,7 @@ function copy(text: string, what: string): void {
 async function copyLink(): Promise<void> {
   pause();
   const state = await captureLinkState();
-  const link = state === undefined ? "" : toAbsoluteUrl(await shortestHashFor(state));
+  const link = state === undefined ? "" : linkTo(await shortestHashFor(state));
   if (isFile() || link === "" || link.length > MAX_LINK_LENGTH) setShareOpen(true);
   else copy(link, "link");
 }

@@ -10,7 +10,13 @@ import {
 } from "../../../../experiments/index.ts";
 import { workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
-import { Form, OutlineButton, TextButton, TextInput } from "../../../shared/components/controls.tsx";
+import {
+  Form,
+  OutlineButton,
+  SubmitButton,
+  TextButton,
+  TextInput,
+} from "../../../shared/components/controls.tsx";
 import {
   canVaryMore,
   MAX_SWEEP_RUNS,
@@ -179,9 +185,7 @@ export function SweepForm({
         />
       )}
       <p className="actions">
-        <button type="submit" className="primary" disabled={!isReady}>
-          Run
-        </button>
+        <SubmitButton disabled={!isReady}>Run</SubmitButton>
         {onLeave !== undefined && <OutlineButton onClick={onLeave}>Back to the results</OutlineButton>}
       </p>
     </Form>

@@ -61,7 +61,7 @@ export function VaryField({
       <legend className={param?.label === undefined ? "visually-hidden" : "vary-label"}>
         {param?.label ?? (name === "" ? "A setting" : name)}
       </legend>
-      <p className="vary-name">
+      <p className="vary-name row">
         <TextInput
           aria-label="Setting"
           list={datalistId}
@@ -73,7 +73,7 @@ export function VaryField({
           ×
         </ToolButton>
       </p>
-      <p className="vary-kinds">
+      <p className="vary-kinds actions">
         {KINDS.map(([kind, word]) => (
           <label key={kind}>
             <input
@@ -94,7 +94,7 @@ export function VaryField({
           onChange={(list) => write({ kind: "list", text: list })}
         />
       ) : (
-        <p className="vary-series">
+        <p className="vary-series row">
           {(isSampled ? ENDS : [...ENDS, "count" as const]).map((part) => (
             <label key={part}>
               {{ low: "from", high: "to", count: "values" }[part]}

@@ -54,7 +54,7 @@ export function ChartFrame(props: Props): ReactNode {
       <figcaption>
         <span className="plot-title">
           <b>{title}</b> {unit !== "" && `(${unit})`} {props.remark}
-          {Boolean(note) && <span className="plot-note">{note}</span>}
+          {Boolean(note) && <span className="plot-note xs">{note}</span>}
         </span>
         <Popover
           trigger={<DownloadIcon />}

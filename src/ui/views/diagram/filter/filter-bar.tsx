@@ -46,7 +46,7 @@ function SearchField(): ReactNode {
     event.stopPropagation();
   };
   return (
-    <div className="filter-search">
+    <div className="filter-search row">
       <TextInput
         type="search"
         value={search}
@@ -160,7 +160,7 @@ function VectorOrder(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes);
   const names = nodes?.map(({ name }) => name).join(" ") ?? "";
   return (
-    <span className="vector-order truncate" title={names}>
+    <span className="vector-order second truncate" title={names}>
       counts of {names}
     </span>
   );
@@ -198,7 +198,7 @@ function NodeFilter(): ReactNode {
   return (
     <Menu label="Nodes" hidden={hidden} onShowAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
       {nodes.map(({ name }) => (
-        <div key={name} className="filter-row">
+        <div key={name} className="filter-row row">
           <Checkbox
             checked={!hiddenNodes.includes(name)}
             onChange={() => setFilter({ hiddenNodes: toggleName(hiddenNodes, name) })}

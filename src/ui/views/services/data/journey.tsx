@@ -47,9 +47,7 @@ function UpdateHops({ operation }: Props): ReactNode {
   const title = "Downstream processing";
   return (
     <>
-      <h3>
-        <span>{title}</span>
-      </h3>
+      <h3>{title}</h3>
       {hops.length === 0 ? (
         <p className="quiet">No consumer has received it yet.</p>
       ) : (

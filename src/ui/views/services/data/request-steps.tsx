@@ -7,7 +7,7 @@ import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { Button } from "../../../shared/components/controls.tsx";
-import { useFetched } from "./use-fetched.ts";
+import { useAsync } from "../../../shared/browser/use-async.ts";
 import "../waterfall.css";
 
 interface Props {
@@ -41,7 +41,7 @@ function StepList({ operation }: Props): ReactNode {
     // oxlint-disable-next-line react/exhaustive-deps
     [index, invokeEvent, completeUs, isDone],
   );
-  const found = useFetched(operation, fetch);
+  const found = useAsync(operation, fetch);
   const lastUs = Math.max(operation.invokeUs, ...(found?.steps ?? []).map(({ endUs }) => endUs));
   const nowUs = usePlayhead(({ seenUs }) => Math.min(seenUs, lastUs, found?.untilUs ?? 0));
   if (found === undefined) return <p className="quiet">Loading…</p>;

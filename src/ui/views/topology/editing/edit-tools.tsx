@@ -1,9 +1,8 @@
-import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
-import { ToolButton } from "../../../shared/components/controls.tsx";
+import { CloseButton, ToolButton } from "../../../shared/components/controls.tsx";
 import { addClusterNode, resetAllPositions, removeClusterNode } from "./edit-cluster.ts";
 import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
 import { useEscape } from "../../../shared/browser/use-window-event.ts";
@@ -34,7 +33,7 @@ export function EditTools(): ReactNode {
       if (useTopologyEdit.getState().error === "") select({ kind: "none" });
     });
   return (
-    <div className="edit-tools fault-tools">
+    <div className="edit-tools fault-tools row">
       <ToolButton disabled={isGrouped && system === undefined} onClick={() => void addClusterNode(system)}>
         {!isGrouped ? "Add a node" : system === undefined ? "Add: select a node" : `Add to ${system}`}
       </ToolButton>
@@ -62,9 +61,7 @@ function EditError({ text }: { readonly text: string }): ReactNode {
   return (
     <div className="edit-error">
       <p role="alert">{text}</p>
-      <ToolButton aria-label="Close" onClick={dismissEditError}>
-        <XIcon />
-      </ToolButton>
+      <CloseButton onClick={dismissEditError} />
       {lines.length > 0 && (
         <details>
           <summary>{lines.length === 1 ? "The line" : `The ${lines.length} lines`}</summary>
