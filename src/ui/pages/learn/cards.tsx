@@ -1,6 +1,6 @@
 import { CircleCheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { thumbnailUrl } from "../../shared/catalog/thumbnails.ts";
+import { thumbnails } from "virtual:thumbnails";
 import { findCourse } from "../../views/courses/courses.ts";
 import { CourseProgress } from "../courses/course-section.tsx";
 import "./learn.css";
@@ -29,7 +29,7 @@ export function CourseCard({ name }: { readonly name: string }): ReactNode {
 }
 
 export function Thumbnail({ name }: { readonly name: string }): ReactNode {
-  const url = thumbnailUrl(name);
+  const url = thumbnails[name];
   if (url === undefined) return null;
   return (
     <span className="learn-thumbnail">

@@ -45,7 +45,7 @@ export function EditTab(): ReactNode {
         </main>
       </Tabs.Root>
       {isDiagram && info !== undefined && (
-        <aside className="inspector" aria-label="Settings">
+        <aside className="inspector stack" aria-label="Settings">
           <section className="inspector-body panel">
             {hasServices ? <ComponentPanel /> : <Parameters />}
           </section>

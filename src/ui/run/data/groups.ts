@@ -1,4 +1,5 @@
 import type { NodeInfo } from "../../../session/index.ts";
+import { groupBy } from "../../../base/index.ts";
 
 /** A system or a client group in a run with multiple systems. */
 export interface NodeGroup {
@@ -11,14 +12,9 @@ export interface NodeGroup {
 
 /** Returns all groups, systems first. Returns none if the run has a single system, whose nodes need no grouping. */
 export function groupsOf(nodes: readonly NodeInfo[]): readonly NodeGroup[] {
-  const groups = new Map<string, { name: string; nodes: number[]; calls: string | undefined }>();
-  for (const [id, { group, calls }] of nodes.entries()) {
-    if (group === undefined) return [];
-    const existing = groups.get(group);
-    if (existing === undefined) groups.set(group, { name: group, nodes: [id], calls });
-    else existing.nodes.push(id);
-  }
-  const all = Array.from(groups.values());
+  if (nodes.some(({ group }) => group === undefined)) return [];
+  const groups = groupBy(nodes.keys(), (id) => nodes[id]!.group!);
+  const all = Array.from(groups, ([name, ids]) => ({ name, nodes: ids, calls: nodes[ids[0]!]!.calls }));
   return all.filter(isSystem).length < 2 ? [] : all;
 }
 

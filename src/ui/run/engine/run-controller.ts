@@ -1,20 +1,13 @@
 import { formatTime, type InputError, type Result } from "../../../base/index.ts";
 import type {
-  AttemptInfo,
-  AttemptsQuery,
   Change,
   CheckView,
-  Divergence,
   EventDetail,
   ExportedFile,
   ExportFormat,
-  FollowQuery,
-  FollowResult,
-  RequestSteps,
   RunInfo,
   SavedRun,
   ScenarioSource,
-  StepsQuery,
   StoryLine,
 } from "../../../session/index.ts";
 import { playheadNow } from "../state/playhead-store.ts";
@@ -232,11 +225,6 @@ async function beginComparison(branch: number): Promise<void> {
   void pump();
 }
 
-/** Returns the first event at which two branches differ, within the part simulated for both. */
-export function findDivergence(a: number, b: number): Promise<Divergence | undefined> {
-  return queryEngine((api) => api.divergence(a, b));
-}
-
 export function eventDetail(index: number): Promise<EventDetail | undefined> {
   return queryEngine((api) => api.event(index));
 }
@@ -250,22 +238,6 @@ export async function explainViolation({ event, witness }: CheckView): Promise<r
     }),
   );
   return response ?? [];
-}
-
-export async function attemptsOf(of: AttemptsQuery): Promise<readonly AttemptInfo[]> {
-  return (await queryEngine((api) => api.attempts(of))) ?? [];
-}
-
-export function stepsOf(of: StepsQuery): Promise<RequestSteps | undefined> {
-  return queryEngine((api) => api.steps(of));
-}
-
-/**
- * Follows requests from node to node. If `of.operationId` is set, returns the requests caused by that write operation.
- * Otherwise, returns the latest requests for `of.key`. Returns undefined if the engine did not respond.
- */
-export function traceRequests(of: FollowQuery): Promise<FollowResult | undefined> {
-  return queryEngine((api) => api.follow(of));
 }
 
 /** Validates a scenario text and returns its errors, or undefined if the engine did not respond. */

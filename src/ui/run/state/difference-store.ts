@@ -1,6 +1,6 @@
 import { create } from "zustand";
 import type { Divergence } from "../../../session/index.ts";
-import { playheadNow } from "./playhead-store.ts";
+import { playheadNow, type Playhead } from "./playhead-store.ts";
 import { useCompared } from "./run-store.ts";
 
 /** The difference between the main run and the compared run, within the part simulated for both. */
@@ -33,7 +33,7 @@ export function sharedEvents(): number {
  * runs diverge, this is the event with the same index. After that, it is the compared run's last event at or before
  * `timeUs`.
  */
-export function comparedEventAt(event: number, timeUs: number): number {
+function comparedEventAt(event: number, timeUs: number): number {
   const columns = useCompared.getState().data?.columns;
   if (columns === undefined || event < 0) return -1;
   return event < Math.min(sharedEvents(), columns.length) ? event : columns.lastAt(timeUs);
@@ -43,4 +43,11 @@ export function comparedEventAt(event: number, timeUs: number): number {
 export function comparedEvent(): number {
   const { event, timeUs } = playheadNow();
   return comparedEventAt(event, timeUs);
+}
+
+/** Returns the main playhead, mapped to the events of the compared run. */
+export function comparedPlayhead(): Playhead {
+  const now = playheadNow();
+  const seenEvent = comparedEventAt(now.seenEvent, now.seenUs);
+  return { ...now, event: comparedEvent(), seenEvent };
 }

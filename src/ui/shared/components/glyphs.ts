@@ -19,17 +19,10 @@ const shapes: Record<Family, { readonly path: (half: number) => string; readonly
   timer: { path: squarePath, half: 0.5 },
 };
 
-const paths = new Map<string, string>();
-
 /** Returns the SVG path of a glyph centered on the origin, with approximately the given radius. */
 export function glyphPath(family: Family, radius: number): string {
-  const key = `${family} ${radius}`;
-  const cached = paths.get(key);
-  if (cached !== undefined) return cached;
   const { path, half } = shapes[family];
-  const drawn = path(Math.round(half * radius * 1000) / 1000);
-  paths.set(key, drawn);
-  return drawn;
+  return path(Math.round(half * radius * 1000) / 1000);
 }
 
 function circlePath(half: number): string {

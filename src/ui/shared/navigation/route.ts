@@ -88,11 +88,11 @@ export interface RunUrlParams {
   /** The step of the lesson, such as `watch`. */
   readonly step?: string;
   /** The course that the user is following, such as `start-here`. */
-  readonly course?: string;
+  readonly course?: string | undefined;
   /** UI sections that a teacher has hidden from a class, such as `changes details`. */
-  readonly hide?: string;
+  readonly hide?: string | undefined;
   /** The class code for submitted answers. */
-  readonly class?: string;
+  readonly class?: string | undefined;
   /** The engine's version. */
   readonly v?: string;
 }

@@ -14,5 +14,5 @@ export function useStaleNote(subject: string): string | undefined {
 /** Warns that the values below it are from a different time than the playhead. */
 export function StaleNote(): ReactNode {
   const note = useStaleNote("The values below");
-  return note !== undefined && <p className="stale-note">{note}</p>;
+  return note !== undefined && <p className="stale-note strong">{note}</p>;
 }

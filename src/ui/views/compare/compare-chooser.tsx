@@ -21,11 +21,7 @@ export function CompareChooser(): ReactNode {
   if (info === undefined) return null;
   const name = info.branches.find(({ id }) => id === info.branch)?.name;
   return (
-    <Dialog
-      title={`Compare ${name} with`}
-      className="compare-chooser"
-      onClose={() => setCompareChooser(false)}
-    >
+    <Dialog title={`Compare ${name} with`} onClose={() => setCompareChooser(false)}>
       <Choice info={info} />
     </Dialog>
   );

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState, type ReactNode } from "react";
-import { compareWith, findDivergence, showBranch } from "../../run/engine/run-controller.ts";
+import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -20,6 +20,8 @@ import { branchNameOf } from "./compare-panels.tsx";
 import { ComparedRunProvider, syncComparedStores } from "./compared-run-provider.tsx";
 import { requestComparedFrame } from "../../run/engine/pump.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
+import { queryEngine } from "../../run/engine/connection.ts";
+import { isOver } from "../../run/engine/branch-runs.ts";
 import "./compare.css";
 
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
@@ -238,11 +240,12 @@ async function compare(): Promise<void> {
   }
   const [a, b] = [runNow(), useCompared.getState()];
   if (a.info === undefined || b.info === undefined) return;
-  const key = `${a.info.branch} ${b.info.branch}`;
+  const [first, second] = [a.info.branch, b.info.branch];
+  const key = `${first} ${second}`;
   if (key !== pair) resetDifference(key);
   if (useDifference.getState().divergence === undefined) {
     isBusy = true;
-    const firstDivergence = await findDivergence(a.info.branch, b.info.branch);
+    const firstDivergence = await queryEngine((api) => api.divergence(first, second));
     isBusy = false;
     if (key !== pair) return;
     useDifference.setState({
@@ -277,10 +280,6 @@ function sideOf(run: RunState): (LaneSide & { readonly nodes: number }) | undefi
   const { data, info, computedUs } = run;
   if (data === undefined || info === undefined) return undefined;
   return { data, tags: info.tags, knownUs: isOver(run) ? Infinity : computedUs, nodes: info.nodes.length };
-}
-
-function isOver({ done, budget }: RunState): boolean {
-  return done || budget !== undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { createStore, useStore, type StoreApi } from "zustand";
-import { comparedEventAt, sharedEvents, useDifference } from "../../run/state/difference-store.ts";
+import { comparedPlayhead, sharedEvents, useDifference } from "../../run/state/difference-store.ts";
 import { playheadNow, usePlayhead, type Playhead } from "../../run/state/playhead-store.ts";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import {
@@ -21,14 +21,7 @@ const run: StoreApi<RunState> = useCompared;
 const playhead = createStore<Playhead>(() => playheadNow());
 const selection = createStore<SelectionState>(() => ({ selection: { kind: "none" }, hovered: -1 }));
 
-function followPlayhead(): void {
-  const now = playheadNow();
-  playhead.setState({
-    ...now,
-    event: comparedEventAt(now.event, now.timeUs),
-    seenEvent: comparedEventAt(now.seenEvent, now.seenUs),
-  });
-}
+const followPlayhead = (): void => playhead.setState(comparedPlayhead());
 
 /** Returns whether both runs contain the selected item: a node, a link, or an event before the divergence. */
 function isShared(selected: Selection): boolean {

@@ -48,13 +48,7 @@ export function quizOf({ name, quiz }: Course): NextLessonLink | undefined {
 /** Returns a lesson's URL fragment. Carries over the class code and the UI sections that the teacher has hidden. */
 function lessonHash(name: string, course?: string): string {
   const { hide, group } = useView.getState();
-  return runHash({
-    name,
-    workspace: "lesson",
-    ...(course === undefined ? {} : { course }),
-    ...(hide === undefined ? {} : { hide }),
-    ...(group === undefined ? {} : { class: group }),
-  });
+  return runHash({ name, workspace: "lesson", course, hide, class: group });
 }
 
 /**

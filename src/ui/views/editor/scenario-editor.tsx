@@ -34,7 +34,7 @@ function Editor(): ReactNode {
     [frame],
   );
   return (
-    <div className="editor">
+    <div className="editor pane">
       <Conflict />
       <div ref={setFrame} className="editor-frame" />
       {isListed ? <ProblemList frame={frame} /> : <FirstProblem frame={frame} />}

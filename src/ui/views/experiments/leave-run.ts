@@ -1,10 +1,15 @@
 import { captureEditedState, shortestHashFor } from "../../run/link/capture-state.ts";
-import { currentScenarioRef } from "../../run/worker-pool/current-scenario.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { isUnsolvedExercise } from "../common/exercise-state.ts";
 import { experimentHash, remember, type ExperimentKind } from "./experiment-memory.ts";
 import { sweepHash } from "./experiment-urls.ts";
+import { saveRun } from "../../run/engine/run-controller.ts";
+import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
+import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
+import { linkHash } from "../../run/link/write-link.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 
 /** Implements `openExperiment`, and records the run so that the experiment's other tabs lead back to it. */
 export async function leaveRunFor(kind?: ExperimentKind, setting?: string): Promise<void> {
@@ -19,4 +24,20 @@ export async function leaveRunFor(kind?: ExperimentKind, setting?: string): Prom
       ? experimentHash(scenario, kind)
       : sweepHash({ ...scenario, vary: [[setting, ""]] }),
   );
+}
+
+/** Returns a reference to the open run's current scenario for use in an experiment, or undefined if no run is open. */
+async function currentScenarioRef(): Promise<ScenarioRef | undefined> {
+  const { info } = runNow();
+  const saved = await saveRun();
+  if (info === undefined || saved === undefined) return undefined;
+  const { seed, set, isEdited, text, fileName } = info;
+  const name = scenarioName(saved.file);
+  if (name !== undefined && !isEdited && saved.text === (await galleryText(saved.file)))
+    return { of: name, seed, set };
+  const run = { ...saved, file: fileName, text, seed, set: [], branches: [], shown: 0 };
+  delete run.fingerprint;
+  const position = { timeUs: 0, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
+  const packed = await linkHash({ run, position }, undefined);
+  return { of: packed.slice(2) };
 }

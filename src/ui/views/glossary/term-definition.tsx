@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { concepts } from "virtual:concepts";
-import { thumbnailUrl } from "../../shared/catalog/thumbnails.ts";
+import { thumbnails } from "virtual:thumbnails";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import type { Term } from "./terms.ts";
@@ -9,7 +9,7 @@ import type { Term } from "./terms.ts";
 export function TermDefinition({ term: { names, description, lesson } }: { readonly term: Term }): ReactNode {
   const entry = findScenario(lesson);
   const concept = concepts.find(({ terms }) => terms.includes(names[0]));
-  const thumbnail = entry && thumbnailUrl(entry.name);
+  const thumbnail = entry && thumbnails[entry.name];
   return (
     <>
       <h2>{names[0]}</h2>

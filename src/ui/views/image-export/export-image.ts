@@ -4,8 +4,7 @@ import { formatSeconds } from "../../shared/format/time.ts";
 import type { Side } from "../../run/state/sides.ts";
 import { arrange, type Drawing } from "./arrange.ts";
 import { element, escapeText, svgDocument, type SvgImage } from "../../../base/index.ts";
-import { comparedEventAt } from "../../run/state/difference-store.ts";
-import { playheadNow } from "../../run/state/playhead-store.ts";
+import { comparedPlayhead } from "../../run/state/difference-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
 import { copySvg } from "./copy-svg.ts";
 import { drawDiagram } from "../diagram/drawing/draw.ts";
@@ -99,16 +98,10 @@ function token(name: string): string {
  */
 function sidesToExport(page: Side): readonly Side[] {
   if (useCompared.getState().info === undefined) return [page];
-  const now = playheadNow();
-  const comparedPlayhead = {
-    ...now,
-    event: comparedEventAt(now.event, now.timeUs),
-    seenEvent: comparedEventAt(now.seenEvent, now.seenUs),
-  };
   const other: Side = {
     isMain: false,
     run: useCompared,
-    playhead: createStore(() => comparedPlayhead),
+    playhead: createStore(comparedPlayhead),
     selection: createStore(() => ({ selection: { kind: "none" } as const, hovered: -1 })),
   };
   return [page, other];

@@ -41,7 +41,7 @@ export function Inspector(): ReactNode {
   const [, Panel] = PANELS[tab];
   return (
     <Tabs.Root asChild value={tab} onValueChange={(next) => setView({ inspector: next as InspectorTab })}>
-      <aside className="inspector" aria-label="Inspector">
+      <aside className="inspector stack" aria-label="Inspector">
         <Tabs.List className="tablist" aria-label="Inspector">
           {INSPECTOR_TABS.map((id) => (
             <Tabs.Trigger key={id} value={id} onKeyDown={handlePageKeys}>

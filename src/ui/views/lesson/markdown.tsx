@@ -3,10 +3,8 @@ import { createElement, Fragment, type ReactNode } from "react";
 import { findScenarioByTitle } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
+import { GlossaryTerm } from "../glossary/glossary-term.tsx";
 import type { Term } from "../glossary/terms.ts";
-import { onDemand } from "../../shared/components/on-demand.tsx";
-import { Popover } from "../../shared/components/popover.tsx";
-import "../glossary/terms.css";
 
 interface Props {
   readonly text: string;
@@ -128,20 +126,4 @@ function renderText(source: string, { hasGlossary, explained, text: whole }: Con
     typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
   );
   return createElement(Fragment, null, ...pieces);
-}
-
-const TermDefinition = onDemand(async () => (await import("./term-definition.tsx")).TermDefinition);
-
-interface GlossaryTermProps {
-  readonly term: Term;
-  readonly children?: ReactNode;
-}
-
-/** An inline glossary term that opens its definition in a popover. */
-function GlossaryTerm({ term, children }: GlossaryTermProps): ReactNode {
-  return (
-    <Popover trigger={children} triggerClass="term" label="Definition" className="term-definition">
-      <TermDefinition term={term} />
-    </Popover>
-  );
 }

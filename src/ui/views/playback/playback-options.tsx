@@ -66,7 +66,7 @@ function SpeedSlider(): ReactNode {
   const speed = usePlayhead((state) => roundSpeed(state.speed));
   const isAuto = usePlayhead((state) => state.pace === "auto");
   return (
-    <label>
+    <label className="row">
       Speed
       <input
         type="range"

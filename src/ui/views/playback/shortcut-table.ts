@@ -1,54 +1,30 @@
-/**
- * A row in the keyboard shortcut table. If `needsFocus` is set, the shortcut works only while the timeline or diagram
- * has focus.
- */
-interface ShortcutRow {
-  readonly keys: string;
-  readonly description: string;
-  readonly needsFocus: boolean;
-}
+type Shortcut = readonly [keys: string, description: string];
 
-export const SHORTCUT_ROWS: readonly ShortcutRow[] = [
-  { keys: "Space", description: "Play or pause", needsFocus: false },
-  { keys: "Left Right", description: "Step back, step one event", needsFocus: false },
-  {
-    keys: "Shift+Left Shift+Right",
-    description: "Previous and next event of the selected node",
-    needsFocus: false,
-  },
-  {
-    keys: "PageUp PageDown",
-    description: "Previous and next key event: a fault, an election, a commit",
-    needsFocus: false,
-  },
-  { keys: "Home End", description: "To the start, to the end of what is computed", needsFocus: false },
-  { keys: "Ctrl+K", description: "Find a command, node, key event, operation or time", needsFocus: false },
-  {
-    keys: "Ctrl+Z Ctrl+Shift+Z",
-    description: "Undo, redo the last edit of the run; also Ctrl+Y",
-    needsFocus: false,
-  },
-  {
-    keys: "Esc",
-    description: "Clear the selection; from the map of models back to the run",
-    needsFocus: false,
-  },
-  {
-    keys: "Up Down",
-    description: "On the map of models: to a stronger one, to a weaker one",
-    needsFocus: false,
-  },
-  {
-    keys: "Up Down",
-    description: "In the diagram: to other lanes, if not all are visible",
-    needsFocus: true,
-  },
-  { keys: "J K L", description: "Play backwards, pause, play", needsFocus: true },
-  { keys: ", .", description: "Back and forward by a tenth of the shown time", needsFocus: true },
-  { keys: "M", description: "Bookmark this time", needsFocus: true },
-  { keys: "W S", description: "Zoom in and out; also + and −", needsFocus: true },
-  { keys: "A D", description: "Move the diagram to earlier and later times", needsFocus: true },
-  { keys: "F", description: "Fit: all that was played", needsFocus: true },
-  { keys: "0", description: "Follow the playhead again", needsFocus: true },
-  { keys: "?", description: "This list", needsFocus: true },
+const GLOBAL: readonly Shortcut[] = [
+  ["Space", "Play or pause"],
+  ["Left Right", "Step back, step one event"],
+  ["Shift+Left Shift+Right", "Previous and next event of the selected node"],
+  ["PageUp PageDown", "Previous and next key event: a fault, an election, a commit"],
+  ["Home End", "To the start, to the end of what is computed"],
+  ["Ctrl+K", "Find a command, node, key event, operation or time"],
+  ["Ctrl+Z Ctrl+Shift+Z", "Undo, redo the last edit of the run; also Ctrl+Y"],
+  ["Esc", "Clear the selection; from the map of models back to the run"],
+  ["Up Down", "On the map of models: to a stronger one, to a weaker one"],
 ];
+
+/** These work only while the timeline or the diagram has focus. */
+const FOCUSED: readonly Shortcut[] = [
+  ["Up Down", "In the diagram: to other lanes, if not all are visible"],
+  ["J K L", "Play backwards, pause, play"],
+  [", .", "Back and forward by a tenth of the shown time"],
+  ["M", "Bookmark this time"],
+  ["W S", "Zoom in and out; also + and −"],
+  ["A D", "Move the diagram to earlier and later times"],
+  ["F", "Fit: all that was played"],
+  ["0", "Follow the playhead again"],
+  ["?", "This list"],
+];
+
+export const SHORTCUT_ROWS = [GLOBAL, FOCUSED].flatMap((group) =>
+  group.map(([keys, description]) => ({ keys, description, needsFocus: group === FOCUSED })),
+);

@@ -1,18 +1,18 @@
 import { useCallback, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { outcomeAt, type AttemptInfo, type Operation } from "../../../session/index.ts";
-import { attemptsOf } from "../../run/engine/run-controller.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { Button } from "../../shared/components/controls.tsx";
 import { useAsync } from "../../shared/browser/use-async.ts";
+import { queryEngine } from "../../run/engine/connection.ts";
 import "./waterfall.css";
 
 /** Shows a request's attempts as bars on a shared time axis. Clicking an attempt seeks to its arrival. */
 export function Waterfall({ operation }: { readonly operation: Operation }): ReactNode {
   const { invokeEvent, process, node, completeUs: untilUs } = operation;
   const fetch = useCallback(
-    () => attemptsOf({ event: invokeEvent, process, node, untilUs }),
+    () => queryEngine((api) => api.attempts({ event: invokeEvent, process, node, untilUs })),
     [invokeEvent, process, node, untilUs],
   );
   const all = useAsync(operation, fetch) ?? [];

@@ -7,12 +7,13 @@ import { ClassSection } from "./class-section.tsx";
 import { DownloadRun, DownloadScenario } from "./downloads.tsx";
 import { ExportMenu } from "./export-menu.tsx";
 import { setShareOpen } from "./share-store.ts";
-import { useShared, type Shared } from "./use-shared.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
-import { historyEntryState, isFile } from "../../shared/navigation/url.ts";
+import { historyEntryState, isFile, linkTo } from "../../shared/navigation/url.ts";
 import { listStoredRuns, storeNamedRun, unusedRunName } from "../../run/saved-runs/stored-runs.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { Checkbox, Form, TextInput } from "../../shared/components/controls.tsx";
+import { captureLinkState, resetLinkPosition, shortestHashFor } from "../../run/link/capture-state.ts";
+import { pause } from "../../run/state/player.ts";
 import "./share-dialog.css";
 
 /** Dialog for sharing, saving, and exporting the run. */
@@ -232,4 +233,51 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
       </output>
     </Form>
   );
+}
+
+/** A snapshot of the paused run, taken when the dialog opens. */
+interface Shared {
+  readonly state: LinkState;
+  /** URL that opens at the playhead. */
+  readonly playheadUrl: string;
+  /** URL that opens at the start of the same run, with the same branches. */
+  readonly startUrl: string;
+}
+
+/** Time to wait for the engine to reach the playhead before the dialog reports a delay. */
+const SLOW_NOTICE_DELAY_MS = 10_000;
+const POLL_INTERVAL_MS = 100;
+
+/**
+ * Pauses playback and returns the data to share.
+ *
+ * The data is available only once the run has been simulated up to the current playback position. Until then, the
+ * result is undefined. It becomes the string "late" if the wait exceeds `SLOW_NOTICE_DELAY_MS`.
+ */
+function useShared(): Shared | "late" | undefined {
+  const [shared, setShared] = useState<Shared | "late">();
+  useEffect(() => {
+    let isClosed = false;
+    pause();
+    const endMs = performance.now() + SLOW_NOTICE_DELAY_MS;
+    const takeSnapshot = async (): Promise<void> => {
+      const state = await captureLinkState();
+      if (isClosed) return;
+      if (state !== undefined) {
+        const [playheadHash, startHash] = await Promise.all([
+          shortestHashFor(state),
+          shortestHashFor(resetLinkPosition(state)),
+        ]);
+        if (!isClosed) setShared({ state, playheadUrl: linkTo(playheadHash), startUrl: linkTo(startHash) });
+        return;
+      }
+      if (performance.now() > endMs) setShared("late");
+      setTimeout(() => void takeSnapshot(), POLL_INTERVAL_MS);
+    };
+    void takeSnapshot();
+    return () => {
+      isClosed = true;
+    };
+  }, []);
+  return shared;
 }

@@ -90,7 +90,7 @@ function Summary(): ReactNode {
   const historyChecks = report?.checks.filter((check) => !check.name.includes("/")) ?? [];
   if (withheld) return null;
   return historyChecks.map((check) => (
-    <span key={`${check.name} ${check.why}`} className="table-verdict">
+    <span key={`${check.name} ${check.why}`} className="table-verdict row">
       {check.label ?? check.name}: <CheckMark check={check} />
     </span>
   ));

@@ -47,15 +47,18 @@ const SLICE = 1_024;
 
 /** The ascending indexes of the items that match a predicate. The scan runs in slices and resumes as the list grows. */
 export class Matches {
-  length = 0;
-  #found = new Uint32Array(1_024);
+  readonly #found: number[] = [];
   #next = 0;
+
+  get length(): number {
+    return this.#found.length;
+  }
 
   /** Scans the items before `end`. Returns false if it ran out of time before finishing. */
   extend(end: number, isMatch: (index: number) => boolean, isOutOfTime: () => boolean): boolean {
     while (this.#next < end) {
       const stop = Math.min(end, this.#next + SLICE);
-      for (; this.#next < stop; this.#next++) if (isMatch(this.#next)) this.#add(this.#next);
+      for (; this.#next < stop; this.#next++) if (isMatch(this.#next)) this.#found.push(this.#next);
       if (this.#next < end && isOutOfTime()) return false;
     }
     return true;
@@ -63,15 +66,6 @@ export class Matches {
 
   /** Returns the index of the match at `row`, or -1 if there is none. */
   at(row: number): number {
-    return row < this.length ? this.#found[row]! : -1;
-  }
-
-  #add(index: number): void {
-    if (this.length === this.#found.length) {
-      const longer = new Uint32Array(this.length * 2);
-      longer.set(this.#found);
-      this.#found = longer;
-    }
-    this.#found[this.length++] = index;
+    return this.#found[row] ?? -1;
   }
 }

@@ -1,4 +1,4 @@
-import { useContext, useEffect, useMemo, useRef, useState, type ReactNode } from "react";
+import { useContext, useMemo, type ReactNode } from "react";
 import { groupBy } from "../../../base/index.ts";
 import { faultsAt, usualContactOf, type RunData, type RunInfo } from "../../../session/index.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
@@ -20,9 +20,8 @@ import {
 } from "./partition-sides.ts";
 import { LOG_HEIGHT, MAX_INSIDE_CHARS } from "./replica.tsx";
 import { LINE_HEIGHT, meshOf, NARROW_WIDTH, type Place, type Scene } from "./scene.ts";
+import { useAnimatedPoints } from "./use-animated-points.ts";
 import { usePress } from "./use-press.ts";
-import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import type { Point } from "../../shared/components/glyphs.ts";
 
 /** Draws every node of a run: a ring or a row for each side of the network partition, with the clients around it. */
 export function Cluster(props: DrawingProps & { readonly partitions: readonly Partition[] }): ReactNode {
@@ -145,49 +144,4 @@ function SideCaptions({ info: { nodes }, data, scene, sides, bridges, partitions
       </text>
     );
   });
-}
-
-const DURATION_MS = 320;
-
-/**
- * Animates points to a new layout when `layoutKey` changes. They move immediately on a resize or if the user prefers
- * reduced motion.
- */
-function useAnimatedPoints<T extends Point>(target: readonly T[], layoutKey: string): readonly T[] {
-  const [points, setPoints] = useState(target);
-  const shown = useRef(target);
-  const key = useRef(layoutKey);
-  const wanted = useRef(target);
-
-  useEffect(() => {
-    wanted.current = target;
-    const isSame = key.current === layoutKey;
-    key.current = layoutKey;
-    if (isSame || prefersReducedMotion() || shown.current.length !== target.length) {
-      shown.current = target;
-      setPoints(target);
-      return;
-    }
-    const from = shown.current;
-    const startMs = performance.now();
-    let request = requestAnimationFrame(function move(nowMs) {
-      const progress = Math.min(1, Math.max(0, (nowMs - startMs) / DURATION_MS));
-      shown.current = progress === 1 ? wanted.current : mix(from, wanted.current, ease(progress));
-      setPoints(shown.current);
-      if (progress < 1) request = requestAnimationFrame(move);
-    });
-    return () => cancelAnimationFrame(request);
-  }, [target, layoutKey]);
-  return points.length === target.length ? points : target;
-}
-
-function mix<T extends Point>(from: readonly T[], to: readonly T[], progress: number): T[] {
-  return to.map((end, index) => {
-    const start = from[index] ?? end;
-    return { ...end, x: start.x + (end.x - start.x) * progress, y: start.y + (end.y - start.y) * progress };
-  });
-}
-
-function ease(progress: number): number {
-  return 1 - (1 - progress) ** 3;
 }

@@ -57,7 +57,7 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
       )}
       {errors.length > 0 && <ValidationError id={`${id}-refused`} error={errors[0]!} />}
       {initialValue !== value && (
-        <p className="parameter-change">
+        <p className="parameter-change row quiet">
           was <b>{initialValue === "" ? "not set" : initialValue}</b>
           {initialValue !== "" && !isReadOnly && (
             <TextButton
@@ -203,7 +203,7 @@ function Slider({ label, slider, text, disabled, onSlide, onRelease }: SliderPro
 function ValidationError({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
   const { problem, nearest, accepted = [] } = error;
   return (
-    <p id={id} className="parameter-error" role="alert">
+    <p id={id} className="parameter-error xs" role="alert">
       {problem}
       {nearest === undefined ? "" : `; did you mean ${nearest}?`}
       {nearest === undefined && accepted.length > 0 && <span> {accepted.slice(0, 4).join(", ")}</span>}

@@ -2,12 +2,12 @@ import { useEffect, useMemo, useState, type ReactNode } from "react";
 import type { FollowQuery, FollowResult, HopInfo, Operation } from "../../../../session/index.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
-import { traceRequests } from "../../../run/engine/run-controller.ts";
 import { formatTime } from "../../../../base/index.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
 import { goToEvent } from "../../../run/state/player.ts";
 import type { Selection } from "../../../run/state/selection-store.ts";
 import { TimedList } from "../../common/timed-list.tsx";
+import { queryEngine } from "../../../run/engine/connection.ts";
 
 interface Props {
   readonly operation: Operation;
@@ -81,7 +81,8 @@ function useFollowed(query: FollowQuery): FollowResult | undefined {
   useEffect(() => {
     if (!isBehind) return;
     let isStale = false;
-    void traceRequests(before === undefined ? query : { ...query, before }).then((result) => {
+    const request = before === undefined ? query : { ...query, before };
+    void queryEngine((api) => api.follow(request)).then((result) => {
       if (!isStale && result !== undefined) setFound({ query, result });
     });
     return () => {

@@ -1,13 +1,13 @@
 import { useCallback, useState, type ReactNode } from "react";
 import { formatTime } from "../../../../base/index.ts";
 import type { Operation, StepInfo } from "../../../../session/index.ts";
-import { stepsOf } from "../../../run/engine/run-controller.ts";
 import { goToEvent } from "../../../run/state/player.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { Button } from "../../../shared/components/controls.tsx";
 import { useAsync } from "../../../shared/browser/use-async.ts";
+import { queryEngine } from "../../../run/engine/connection.ts";
 import "../waterfall.css";
 
 interface Props {
@@ -36,7 +36,7 @@ function StepList({ operation }: Props): ReactNode {
   const { index, invokeUs, invokeEvent, completeUs } = operation;
   const isDone = useRun((state) => state.done);
   const fetch = useCallback(
-    () => stepsOf({ index, invokeEvent, completeUs }),
+    () => queryEngine((api) => api.steps({ index, invokeEvent, completeUs })),
     // The steps are final only once the run is done, so they are fetched again then.
     // oxlint-disable-next-line react/exhaustive-deps
     [index, invokeEvent, completeUs, isDone],
