@@ -22,7 +22,11 @@ export function docs(): Plugin {
       if (id !== `\0${INDEX_MODULE}`) return undefined;
       const files = readdirSync("docs").filter((file) => file.endsWith(".md"));
       for (const file of files) this.addWatchFile(resolve("docs", file));
+      const text = files.map((file) => readFileSync(`docs/${file}`, "utf8")).join("\n");
+      const images = [...new Set(text.match(/(?<=!\[.*\]\()[\w-]+\.png(?=\))/g))];
       return `
+        ${images.map((file, index) => `import image${index} from "/docs/${file}";`).join("\n")}
+        export const images = { ${images.map((file, index) => `"${file}": image${index}`).join(", ")} };
         const pages = import.meta.glob("/docs/*.md", { query: "${PACKED_QUERY}", import: "default" });
         export const docs = ${JSON.stringify(files.sort().map(indexEntry))};
         export const readPackedDoc = (name) => pages["/docs/" + name + ".md"]?.();

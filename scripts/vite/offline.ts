@@ -30,7 +30,7 @@ export function offline(): PluginOption {
     },
     workbox: {
       // One pattern, because Workbox warns about one without a match, and a build may have no thumbnails.
-      globPatterns: ["{**/*.{js,css,html,json,woff2},assets/*.svg}"],
+      globPatterns: ["{**/*.{js,css,html,json,woff2},assets/*.{svg,png}}"],
       maximumFileSizeToCacheInBytes: 8_000_000,
       // Serve the app for any query string, but do not intercept navigation to other files in the same folder.
       navigateFallback: null,

@@ -99,7 +99,14 @@ export {
 export { loadOverTime, type LoadOverTime } from "./metrics/recovery/load-over-time.ts";
 export { isSystem, Topology } from "./warnings/topology.ts";
 export { type Param, type Scenario, type Verdict } from "./scenario.ts";
-export { declaredAt, dereference, knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
+export {
+  declaredAt,
+  dereference,
+  keysAt,
+  knownPaths,
+  schemasAt,
+  type JsonSchema,
+} from "./schema/schema-walk.ts";
 export { standaloneText } from "./edit/yaml-edit.ts";
 export { programServesClients } from "./validate/program.ts";
 export {

@@ -375,7 +375,7 @@ export interface NodeInfo {
   readonly slo?: number;
   /** For a client, the initial timeout of one attempt and the limit on attempts. Each is very large if it is unlimited. */
   readonly policy?: { readonly timeoutUs: number; readonly maxAttempts: number };
-  /** Whether the client sends hedged requests. */
+  /** Whether the node sends hedged requests. */
   readonly isHedging?: true;
   /** The CPU time that the node spends on each event, if any. */
   readonly cpuPerEventUs?: number;

@@ -173,13 +173,19 @@ function limitedSystems(
   return limited;
 }
 
-function limitsCalls({ program, spec }: Cluster["nodes"][number], options: object): boolean {
-  // Collect the settings of the node's outgoing calls. A service can make several calls, which its program lists. A
-  // client calls only one system, and its options already have the shape of a call's settings, with a top-level
-  // `policy`.
-  const calls: readonly Partial<SystemCall>[] =
-    spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
-  return calls.some(({ concurrency, policy }) => {
+/**
+ * Returns the settings of a node's outgoing calls. A service can make several calls, which its program lists. A client
+ * calls only one system, and its options already have the shape of a call's settings, with a top-level `policy`.
+ */
+function outgoingCalls(
+  { program, spec }: Cluster["nodes"][number],
+  options: object,
+): readonly Partial<SystemCall>[] {
+  return spec.kind === "client" ? [options] : programs[program.name]!.calls(options);
+}
+
+function limitsCalls(node: Cluster["nodes"][number], options: object): boolean {
+  return outgoingCalls(node, options).some(({ concurrency, policy }) => {
     const { bulkhead, rateLimit } = (policy ?? {}) as Partial<CallPolicy>;
     return (concurrency ?? bulkhead ?? rateLimit) !== undefined;
   });
@@ -213,6 +219,9 @@ function nodeInfo(
       ),
     );
   const { slo, policy } = (kind === "client" ? options : {}) as { slo?: number; policy?: CallPolicy };
+  const isHedging = outgoingCalls(node, options as object).some(
+    (call) => (call.policy as Partial<CallPolicy> | undefined)?.hedging !== undefined,
+  );
   return {
     name,
     kind,
@@ -233,7 +242,7 @@ function nodeInfo(
         maxAttempts: policy.retry?.maxAttempts ?? 1,
       },
     }),
-    ...(policy?.hedging === undefined ? {} : { isHedging: true }),
+    ...(isHedging ? { isHedging: true } : {}),
     ...(costUs > 0 && { cpuPerEventUs: costUs }),
     ...(program.replication?.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),

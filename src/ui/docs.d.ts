@@ -8,6 +8,8 @@ declare module "virtual:docs" {
     readonly sections: readonly string[];
   }
   export const docs: readonly DocPage[];
+  /** The URLs of the images that the pages show, by file name. */
+  export const images: Readonly<Record<string, string>>;
   /** Loads a page's Markdown in the format of `pack`. Returns undefined if there is no such page. */
   export function readPackedDoc(name: string): Promise<string> | undefined;
 }

@@ -178,3 +178,32 @@ browserTest("extends a gallery scenario in the builder", async ({ visit }) => {
   await page.getByRole("heading", { name: "Architectures" }).waitFor();
   expect(problems).toEqual([]);
 });
+
+browserTest(
+  "keeps a typed setting when a click adds a component, and removes it when cleared",
+  async ({ visit }) => {
+    const { page, problems } = await visit(await scenarioUrl("small.yaml", small.replace("30s", "5s")));
+    await openTab(page, "Edit");
+    const limit = settings(page).getByRole("textbox", { name: "maxInFlight" });
+    await limit.fill("77");
+    // Both edits start before the engine can respond to either.
+    await panel(page)
+      .getByRole("button", { name: "Stream" })
+      .evaluate((button: HTMLElement) => {
+        button.focus();
+        button.click();
+      });
+    await page.locator('.call-group.selected[data-group="events"]').waitFor();
+    await panel(page)
+      .getByText(/^Capacity [\d.]+ \(orders\), excluding consumers/)
+      .waitFor();
+    await mark(page, "orders").click();
+    await settings(page).getByText("No response: fails within 2 s").waitFor();
+    expect(await limit.inputValue()).toBe("77");
+    await limit.fill("");
+    await limit.press("Enter");
+    await page.getByRole("tab", { name: "YAML" }).click();
+    await page.locator(".cm-content", { hasNotText: "maxInFlight: 77" }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);

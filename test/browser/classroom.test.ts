@@ -253,7 +253,7 @@ browserTest("a read-only class link disables the load slider and the parameters"
   await page.locator(".load-dial input:disabled").waitFor();
   await openInspector(page, "Settings");
   await page.locator(".parameter input").first().waitFor();
-  expect(await page.locator(".parameter :is(input, select):enabled").count()).toBe(0);
+  expect(await page.locator(".parameter :is(input, select, button):enabled").count()).toBe(0);
   await page.getByRole("button", { name: "Show all" }).click();
   await openInspector(page, "Selection");
   await page.locator(".load-dial input:enabled").waitFor();

@@ -14,6 +14,7 @@ import {
   openYaml,
   openInspector,
 } from "./run-page-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
 
 async function openEditor(page: Page): Promise<Locator> {
   await waitForRun(page);
@@ -136,6 +137,65 @@ describe("the scenario editor", () => {
     await page.getByRole("button", { name: "Take the run’s" }).click();
     await until("it is the run's", async () => (await editor.textContent())!.includes("loss: 0.1"));
     expect(await editor.textContent()).not.toContain("heartbeatIntervals");
+  });
+});
+
+const SMALL = "lightcone: 2\ntitle: Small\ncluster: { nodes: 1, program: single-node }\nrun: { until: 1s }\n";
+const linesOf = async (page: Page): Promise<string> =>
+  (await page.locator(".cm-line").allTextContents()).join("\n");
+
+describe("typed text", () => {
+  test("is not altered by CRLF line endings, and can be restored after reverting all edits", async ({
+    visit,
+  }) => {
+    const { page, problems } = await visit(await scenarioUrl("crlf.yaml", SMALL.replaceAll("\n", "\r\n")));
+    const editor = await openEditor(page);
+    expect(await linesOf(page)).toBe(SMALL);
+    await editor.press("Control+End");
+    await page.keyboard.insertText("unfinished: thought");
+    await page.getByRole("button", { name: "Revert all edits" }).click();
+    expect(await linesOf(page)).toBe(SMALL);
+    await page.keyboard.press("ControlOrMeta+z");
+    expect(await linesOf(page)).toBe(`${SMALL}unfinished: thought`);
+    expect(problems).toEqual([]);
+  });
+
+  test("is not replaced by a late response to an earlier edit", async ({ openPage }) => {
+    const { page } = await openPage(await scenarioUrl("small.yaml", SMALL), { reducedMotion: "reduce" });
+    const editor = await openEditor(page);
+    await page.clock.install();
+    // Hold back edits, as a busy engine would.
+    await page.evaluate(() => {
+      const { postMessage } = Worker.prototype;
+      const held: (() => void)[] = [];
+      Object.assign(window, { held });
+      Worker.prototype.postMessage = function (this: Worker, message: { path?: string[] }) {
+        const send = (): void => postMessage.call(this, message);
+        if (message.path?.[0] === "edit") held.push(send);
+        else send();
+      };
+    });
+    await editor.press("Control+End");
+    for (const text of ["seed: 1", "2"]) {
+      await page.keyboard.insertText(text);
+      await page.clock.runFor(500);
+      await page.waitForFunction("held.length > 0");
+    }
+    await page.keyboard.insertText("3");
+    await until("the last text is applied", async () => {
+      await page.evaluate("held.shift()?.()");
+      return (await standing(page).textContent()) === "The run uses this text";
+    });
+    expect(await linesOf(page)).toBe(`${SMALL}seed: 123`);
+    expect(await page.locator(".editor-conflict").count()).toBe(0);
+  });
+
+  test("survives a reload if the scenario never opened", async ({ openPage }) => {
+    const { page } = await openPage(await scenarioUrl("broken.yaml", SMALL.replace("nodes", "nodez")));
+    await page.locator(".cm-content").press("Control+End");
+    await page.keyboard.insertText("# unfinished");
+    await page.reload();
+    await page.locator(".cm-content").getByText("# unfinished").waitFor();
   });
 });
 

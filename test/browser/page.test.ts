@@ -16,6 +16,7 @@ import {
   playedEvent,
   openInspector,
 } from "./run-page-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
 
 browserTest("the web app computes the same fingerprint as Node", async ({ visit }) => {
   const { page } = await visit("#/run/consensus/leader-partition?seed=7");
@@ -196,5 +197,39 @@ browserTest("leaving a run closes it before the next page has loaded", async ({ 
   await page.locator(".run-page").waitFor({ state: "detached" });
   release();
   await page.getByRole("heading", { name: "Your answers" }).waitFor();
+  expect(problems).toEqual([]);
+});
+
+browserTest("copies the fingerprint and the command that reproduces the run", async ({ visit }) => {
+  const { page } = await visit("#/run/consensus/first-election?seed=7");
+  await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+  const fingerprint = await waitForFingerprint(page);
+  await openInspector(page, "Results");
+  const copied = (): Promise<string> => page.evaluate(() => navigator.clipboard.readText());
+  await page.getByRole("button", { name: /^Copy.* fingerprint/ }).click();
+  await until("the fingerprint is copied", async () => (await copied()) === fingerprint);
+  await page.getByRole("button", { name: "Copy command" }).click();
+  await until("the command is copied", async () =>
+    /^npx lightcone\S* run \S*first-election\S* --seed 7$/.test(await copied()),
+  );
+});
+
+browserTest("a long run shows its time left, and can be stopped", async ({ openPage }) => {
+  const text = `lightcone: 2
+title: Long
+services: { api: { serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 100/s } }
+run: { until: 100h }`;
+  const { page, problems } = await openPage(await scenarioUrl("long.yaml", text), {
+    reducedMotion: "reduce",
+  });
+  const bar = page.locator(".workspace-bar");
+  await bar.getByText(/^Simulating: \d+%, \d+ s left/).waitFor();
+  await bar.getByRole("button", { name: "Stop" }).click();
+  await bar.getByText(/^Stopped at \d+%/).waitFor();
+  const computed = (): Promise<string | null> => page.locator("line.computed").getAttribute("x2");
+  const before = await computed();
+  await bar.getByRole("button", { name: "Proceed" }).click();
+  await until("it continues", async () => (await computed()) !== before);
   expect(problems).toEqual([]);
 });

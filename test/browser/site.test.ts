@@ -48,6 +48,9 @@ browserTest(
     await page.keyboard.press("Enter");
     await page.waitForURL(/#\/docs\/web-app\/host-it-or-use-it-offline$/);
     await page.waitForFunction(() => scrollY > 0);
+    await page
+      .getByRole("img", { name: /^The CAP lesson/ })
+      .evaluate((image: HTMLImageElement) => image.decode());
     await page.getByRole("article").getByRole("link", { name: "embed code" }).click();
     await page.waitForURL(/#\/docs\/embedding$/);
     expect(problems).toEqual([]);
@@ -89,3 +92,29 @@ browserTest("keeps a course draft across a reload, and reports full storage", as
   await page.getByRole("button", { name: "Open My work" }).click();
   await page.getByRole("link", { name: "Caching on Monday (draft)" }).waitFor();
 });
+
+browserTest(
+  "rejects an empty or binary file that is dropped on a page, and opens a scenario",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/teach");
+    const drop = (name: string, text: string): Promise<void> =>
+      page.evaluate(
+        (dropped) => {
+          const dataTransfer = new DataTransfer();
+          dataTransfer.items.add(new File([dropped.text], dropped.name));
+          dispatchEvent(new DragEvent("drop", { dataTransfer }));
+        },
+        { name, text },
+      );
+    for (const [name, text] of [
+      ["empty.txt", ""],
+      ["photo.png", "\u0089PNG\r\n\u001a\n\0\0\0\rIHDR"],
+    ] as const) {
+      await drop(name, text);
+      await page.getByText(new RegExp(`“${name}” is .* You can open a scenario`)).waitFor();
+    }
+    await drop("notes.txt", "lightcone: 2\ntitle: Dropped\ncluster: { program: raft }\nrun: { until: 1s }\n");
+    await page.getByRole("heading", { level: 1, name: "Dropped" }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);

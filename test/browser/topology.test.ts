@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import { browserTest } from "./browser.ts";
-import { waitForRun } from "./run-page-steps.ts";
+import { findLayoutProblems } from "./layout-rules.ts";
+import { openInspector, until, waitForRun } from "./run-page-steps.ts";
 import { scenarioUrl } from "./scenario-url.ts";
 
 browserTest("zooms the call graph, fits it again, and expands a group in place", async ({ visit }) => {
@@ -51,4 +52,57 @@ run: { until: 20s }
   await page.locator(".call > text").getByText(`${offered} req/s`, { exact: true }).waitFor();
   await page.locator(".call-drawing").getByText(`Goodput ${goodput}/s`, { exact: true }).waitFor();
   expect(problems).toEqual([]);
+});
+
+browserTest("twelve services are readable at 1280 × 720 without zooming", async ({ visit }) => {
+  const source = `lightcone: 2
+title: Twelve services
+clients: { users: { calls: gateway, rate: 20/s } }
+services:
+  gateway: { program: load-balancer, calls: frontend }
+  frontend: { replicas: 2, concurrency: 16, serviceTime: 1ms, calls: [auth, catalog, cart, checkout] }
+  auth: { serviceTime: 1ms }
+  catalog: { serviceTime: 1ms, calls: [search, postgres] }
+  cart: { serviceTime: 1ms, calls: sessions }
+  checkout: { serviceTime: 1ms, calls: [payments, inventory, notification] }
+  search: { serviceTime: 1ms }
+  sessions: { serviceTime: 1ms }
+  payments: { serviceTime: 1ms }
+  inventory: { serviceTime: 1ms, calls: postgres }
+  notification: { serviceTime: 1ms }
+  postgres: { serviceTime: 1ms }
+run: { until: 3s }
+`;
+  const { page, problems } = await visit(await scenarioUrl("twelve.yaml", source, 2_500_000));
+  await waitForRun(page);
+  await page.locator(".charts .plot").first().waitFor();
+  const sizes = (): Promise<number[]> =>
+    page
+      .locator(".group-name")
+      .evaluateAll((names: SVGTextElement[]) =>
+        names.map((name) => Number.parseFloat(getComputedStyle(name).fontSize) * name.getScreenCTM()!.a),
+      );
+  await until(
+    "13 names have at least 12 px",
+    async () => (await sizes()).filter((px) => px > 11.9).length === 13,
+  );
+  expect([...(await page.evaluate(findLayoutProblems)), ...problems]).toEqual([]);
+});
+
+browserTest("does not call hedged requests retries", async ({ visit }) => {
+  const source = `lightcone: 2
+title: Hedging
+services: { api: { replicas: 2, concurrency: 8, serviceTime: 50ms } }
+clients: { users: { calls: api, rate: 20/s, policy: { timeout: 1s, hedging: { delay: 10ms } } } }
+run: { until: 3s }
+`;
+  const { page } = await visit(await scenarioUrl("hedging.yaml", source, 2_500_000));
+  await openInspector(page, "Selection");
+  await page.locator(".inspector dt", { hasText: /^hedges$/ }).waitFor();
+  await page.getByRole("button", { name: "Retry loop" }).click();
+  await page
+    .locator(".retry-loop")
+    .getByText(/^Hedges \d+/)
+    .waitFor();
+  await page.getByRole("button", { name: "Retry loop" }).click();
 });

@@ -27,6 +27,7 @@ export {
 export { mostRelevantEvent, narratedKinds, recentKeyEvents } from "./key-events/select-key-events.ts";
 export {
   estimateThroughputLimit,
+  explainMissingLimit,
   limitApplies,
   type ThroughputLimit,
   clientsOf,

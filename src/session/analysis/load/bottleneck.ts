@@ -29,6 +29,7 @@ const MIN_COMPLETION_RATIO = 0.9;
  *
  * @param row - The index of a metrics sample. The estimate assumes the faults and concurrency limits in effect at that
  *   time.
+ * @param includesConsumers - Whether to include the systems behind a stream, which do not slow down its producers.
  * @returns Undefined if no reliable estimate is possible:
  *
  * - The capacity of one of the services could not be measured.
@@ -39,12 +40,10 @@ export function estimateThroughputLimit(
   load: RunLoad,
   system: string,
   row: number,
+  includesConsumers = true,
 ): ThroughputLimit | undefined {
-  const reached = reachableFrom(load, system);
-  const sources = reached
-    .flatMap(({ name }) => load.callersOf(name))
-    .filter((caller) => !reached.includes(caller));
-  if (sources.length > 1 || reached.some(({ nodes }) => load.hasOtherBottleneck(nodes))) return undefined;
+  const reached = reachableFrom(load, system, includesConsumers);
+  if (obstacleIn(load, reached) !== undefined) return undefined;
   const windows = comparableWindows(load, row);
   const limits: ThroughputLimit[] = [];
   for (const { name: service, kind } of reached) {
@@ -65,6 +64,24 @@ export function estimateThroughputLimit(
     limits.push({ service, perSecond: percentile(estimates, 0.5) });
   }
   return limits.toSorted((a, b) => a.perSecond - b.perSecond)[0];
+}
+
+/** Returns why `system` has no throughput limit at the sample with index `row`, as a phrase. */
+export function explainMissingLimit(load: RunLoad, system: string, row: number): string {
+  if (!limitApplies(load, system, row)) return "replicas are unevenly loaded";
+  const reached = reachableFrom(load, system, false);
+  const hasService = reached.some(({ kind }) => kind === "service");
+  return obstacleIn(load, reached) ?? (hasService ? "too few completed requests" : "no service is called");
+}
+
+/** Returns what rules out an estimate for these systems, whatever their measurements are. */
+function obstacleIn(load: RunLoad, reached: readonly CallGroup[]): string | undefined {
+  const sources = reached
+    .flatMap(({ name }) => load.callersOf(name))
+    .filter((caller) => !reached.includes(caller));
+  if (sources.length > 1) return "requests have several sources";
+  const limited = reached.find(({ nodes }) => load.hasOtherBottleneck(nodes));
+  return limited && `${limited.name} has limits besides concurrency`;
 }
 
 /**
@@ -150,12 +167,15 @@ function measurements(
   return withoutRetries.length > 0 ? withoutRetries : all;
 }
 
-/** Returns a system and its transitive dependencies. */
-function reachableFrom(load: RunLoad, system: string): readonly CallGroup[] {
+/** Returns a system and its transitive dependencies, optionally without streams and what is behind them. */
+function reachableFrom(load: RunLoad, system: string, includesConsumers = true): readonly CallGroup[] {
   const found = new Set([system]);
   // Set iteration also visits the elements added along the way.
-  for (const name of found) load.group(name)?.calls.forEach((to) => found.add(to));
-  return load.groups.filter(({ name }) => found.has(name));
+  for (const name of found) {
+    const group = load.group(name);
+    if (includesConsumers || group?.kind !== "stream") group?.calls.forEach((to) => found.add(to));
+  }
+  return load.groups.filter(({ name, kind }) => found.has(name) && (includesConsumers || kind !== "stream"));
 }
 
 /** Returns the client groups that call a service. The list is empty if only other services call it. */

@@ -228,6 +228,17 @@ export class RunLoad {
     return this.#callers.get(system) ?? [];
   }
 
+  /** Names the repeated requests that a client group sends or a system receives. The samples count both kinds together. */
+  repeatsOf(name: string): "retries" | "hedges" | "retries and hedges" {
+    const group = this.group(name)!;
+    const senders = (group.kind === "clients" ? [group] : this.callersOf(name)).map(
+      ({ nodes }) => this.#info.nodes[nodes[0]!]!,
+    );
+    if (!senders.some(({ isHedging }) => isHedging)) return "retries";
+    const origins = senders.filter(({ displayKind }) => displayKind !== "load-balancer");
+    return origins.every(({ policy }) => policy?.maxAttempts === 1) ? "hedges" : "retries and hedges";
+  }
+
   hasOtherBottleneck(nodes: readonly number[]): boolean {
     return nodes.some((node) => this.#info.nodes[node]!.hasOtherBottleneck);
   }

@@ -48,7 +48,7 @@ export function BuildPage(): ReactNode {
 
 function Templates({ kind }: Pick<Template, "kind">): ReactNode {
   return (
-    <ul className="site-cards">
+    <ul className={kind === "architecture" ? "site-cards one-row" : "site-cards"}>
       {TEMPLATES.filter((template) => template.kind === kind).map(({ name, title, summary }) => (
         <SiteCard key={name} title={title} description={summary} href={`#/new/${name}`} />
       ))}

@@ -1,4 +1,5 @@
 import { Marked, Renderer } from "marked";
+import { images } from "virtual:docs";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { slugOf } from "../../shared/format/slug.ts";
 import { docHash } from "../../shared/navigation/route.ts";
@@ -34,8 +35,9 @@ export function renderDoc(name: string, markdown: string): RenderedDoc {
           ? `${text} (<code>${href.replace(/^\.\.\/|#.*/g, "")}</code> in the repository)`
           : `<a href="${target}">${text}</a>`;
       },
-      // The images are screenshots of the app that the reader is using.
-      image: () => "",
+      image(token) {
+        return Renderer.prototype.image.call(this, { ...token, href: images[token.href] ?? token.href });
+      },
       // Wide blocks scroll, so they must be reachable by keyboard.
       code(token) {
         return Renderer.prototype.code.call(this, token).replace("<pre", '<pre tabindex="0"');

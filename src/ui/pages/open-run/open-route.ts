@@ -314,7 +314,7 @@ export function useOpenRoute(route: RunRoute, visit: number): void {
       if (!isCanceled) useLesson.setState({ isOpening: false });
       if (!isOpen || isEmbedded) return;
       // The home page keeps its URL.
-      if (isHome(route)) return offerUnsaved();
+      if (isHome(route)) return offerUnsaved(() => isCanceled);
       // If this module fails to load, the UI still works but the URL is not updated.
       const syncModule = await import("./sync-url.ts").catch(() => undefined);
       if (!isCanceled && syncModule !== undefined) stopSync = syncModule.syncUrl();
@@ -331,7 +331,7 @@ export function useOpenRoute(route: RunRoute, visit: number): void {
 }
 
 /** Offers to restore an autosaved run. A user who arrives without a run URL may have closed a tab by accident. */
-async function offerUnsaved(): Promise<void> {
+async function offerUnsaved(hasLeft: () => boolean): Promise<void> {
   const offer = await import("../../run/saved-runs/offer-unsaved.ts").catch(() => undefined);
-  await offer?.offerUnsaved();
+  await offer?.offerUnsaved(hasLeft);
 }

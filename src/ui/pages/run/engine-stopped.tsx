@@ -14,32 +14,23 @@ export function EngineStopped(): ReactNode {
   const source = useRun((state) => state.source);
   return (
     <section className="error-panel alone" role="alert" aria-label="The engine stopped">
-      <header>
-        <h2>The engine stopped. This is a bug in Lightcone, not in your scenario.</h2>
-      </header>
+      <h2>The engine stopped. This is a bug in Lightcone, not in your scenario.</h2>
       <p className="error-panel-message">
         <code>{bug?.message}</code>
       </p>
       {info !== undefined && (
-        <dl>
-          <dt>seed</dt>
-          <dd>
-            <code>{info.seed}</code>
-          </dd>
-          <dt>after event</dt>
-          <dd>{formatInteger(Math.max(0, bug?.event ?? 0))}</dd>
-          <dt>to reproduce</dt>
-          <dd>
-            <code>{info.command}</code> <CopyButton text={info.command} itemName="the command" />
-          </dd>
-        </dl>
+        <p>
+          It stopped after event {formatInteger(Math.max(0, bug?.event ?? 0))} with seed {info.seed}. To
+          reproduce it, run <code>{info.command}</code>{" "}
+          <CopyButton text={info.command} itemName="the command" />
+        </p>
       )}
       {source !== undefined && (
         <>
           <p>
             Your work is kept. If the engine stops again, download the scenario or restart without your edits.
           </p>
-          <p className="error-panel-actions actions">
+          <p className="actions">
             <PrimaryButton onClick={() => void restartEngine()}>Restart the engine</PrimaryButton>
             <DownloadButton text={info?.text ?? source.text} fileName={info?.fileName ?? "scenario.yaml"}>
               Download the scenario

@@ -10,12 +10,7 @@ export function ErrorLine({ error }: { readonly error: InputError }): ReactNode 
       <code>{line > 0 ? `${file}:${line}:${column}` : file}</code>
       <p>
         {problem}
-        {showsFound && (
-          <>
-            {" "}
-            (found <code>{found}</code>)
-          </>
-        )}
+        {showsFound && ` (found ${found})`}
       </p>
       {nearest !== undefined && (
         <p>

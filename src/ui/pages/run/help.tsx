@@ -7,17 +7,9 @@ import "./help.css";
 
 /** Shows the keyboard shortcuts. */
 export function Help(): ReactNode {
-  return (
-    <Dialog title="Keyboard shortcuts" className="help" onClose={() => setView({ isHelpOpen: false })}>
-      <Keys />
-    </Dialog>
-  );
-}
-
-function Keys(): ReactNode {
   const singleKeys = useView((state) => state.singleKeys);
   return (
-    <section>
+    <Dialog title="Keyboard shortcuts" className="help" onClose={() => setView({ isHelpOpen: false })}>
       <dl>
         {SHORTCUT_ROWS.map(({ keys, description, needsFocus }) => (
           <div key={keys} className={needsFocus && !singleKeys ? "off" : ""}>
@@ -35,12 +27,11 @@ function Keys(): ReactNode {
       </dl>
       <Checkbox
         className="help-switch"
-
         checked={singleKeys}
         onChange={(isOn) => setView({ singleKeys: isOn })}
       >
         Enable single-key shortcuts while the timeline or the diagram has focus
       </Checkbox>
-    </section>
+    </Dialog>
   );
 }

@@ -1,19 +1,11 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { useRun } from "../../run/state/run-store.ts";
 import { narratePlayback } from "./narrate-playback.ts";
 
 const MAX_LINES = 20;
 
 /** Narrates the run during playback in a live region, so that screen readers announce each new line. */
-export function Story(): ReactNode {
+export function Narration(): ReactNode {
   const [lines, setLines] = useState<readonly { readonly id: number; readonly text: string }[]>([]);
-  useEffect(
-    () =>
-      useRun.subscribe(({ source }, before) => {
-        if (source !== before.source) setLines([]);
-      }),
-    [],
-  );
   useEffect(
     () =>
       narratePlayback((text) =>

@@ -1,10 +1,11 @@
-import type { ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
+import { pump, useStoppedRun } from "../../run/engine/pump.ts";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
-import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { OutlineButton } from "../../shared/components/controls.tsx";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { isBuiltIn } from "../../views/common/exercise-state.ts";
 import { closeMap } from "../../views/consistency-map/open-map.ts";
 import { openExperiment } from "../../views/experiments/open-experiment.ts";
@@ -68,14 +69,43 @@ function selectTab(tab: BarTab): void {
 /** Shows the run's main result in words, or the progress toward it. */
 function Result({ isInLesson }: { readonly isInLesson: boolean }): ReactNode {
   const hasReport = useRun((state) => state.report !== undefined);
-  const progress = useRun(({ info, phase, done, budget, computedUs }) => {
-    if (info === undefined || phase !== "ready") return "";
-    if (budget !== undefined) return `Stopped: limit of ${budget}`;
-    return done ? "Checking…" : `Simulating: ${Math.floor((computedUs / info.untilUs) * 100)}%`;
-  });
+  const branch = useRun(({ info, phase }) => (phase === "ready" ? info?.branch : undefined));
   const isCompared = useCompared((state) => state.info !== undefined);
   const isProjector = useTheme((state) => state.isProjector);
   if (useIsHidden("details")) return null;
-  if (!hasReport) return <span className="quiet">{progress}</span>;
+  if (!hasReport) return branch !== undefined && <Progress key={branch} />;
   return <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isInLesson} />;
+}
+
+/** The time over which the simulation's speed is measured. A shorter run shows no time left and cannot be stopped. */
+const MEASURE_MS = 2_000;
+
+function Progress(): ReactNode {
+  const { info, done, budget, computedUs } = useRun((state) => state);
+  const isStopped = useStoppedRun() === info;
+  const [usPerMs, setSpeed] = useState(0);
+  useEffect(() => {
+    const [startMs, startUs] = [performance.now(), runNow().computedUs];
+    const measure = (): void => setSpeed((runNow().computedUs - startUs) / (performance.now() - startMs));
+    const timer = isStopped ? undefined : setInterval(measure, MEASURE_MS);
+    return () => clearInterval(timer);
+  }, [isStopped]);
+  if (info === undefined) return null;
+  if (done || budget !== undefined)
+    return (
+      <span className="quiet">{budget === undefined ? "Checking…" : `Stopped: limit of ${budget}`}</span>
+    );
+  const percent = Math.floor((computedUs / info.untilUs) * 100);
+  if (usPerMs === 0) return <span className="quiet">Simulating: {percent}%</span>;
+  const leftS = Math.ceil((info.untilUs - computedUs) / usPerMs / 1_000);
+  const toggle = (): void => {
+    useStoppedRun.setState(isStopped ? undefined : info, true);
+    void pump();
+  };
+  return (
+    <span className="quiet">
+      {isStopped ? `Stopped at ${percent}%` : `Simulating: ${percent}%, ${leftS} s left`}{" "}
+      <TextButton onClick={toggle}>{isStopped ? "Proceed" : "Stop"}</TextButton>
+    </span>
+  );
 }

@@ -68,7 +68,7 @@ export function RunPage({ route, visit }: Props): ReactNode {
       <div className="workspace-body">
         <Content />
       </div>
-      <Narration />
+      <Narration key={visit} />
       <LazyDialogs />
     </div>
   );
@@ -101,7 +101,7 @@ const TABS = {
   edit: onDemand(async () => (await import("./edit-tab.tsx")).EditTab, loading),
   compare: onDemand(async () => (await import("../../views/compare/compare-tab.tsx")).CompareTab, loading),
 };
-const Narration = onDemand(async () => (await import("./narration.tsx")).Story);
+const Narration = onDemand(async () => (await import("./narration.tsx")).Narration);
 const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
 const MapPage = onDemand(
   async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage,

@@ -1,4 +1,5 @@
-import type { Frame, Progress, RunReport, SavedRun } from "../../../session/index.ts";
+import { create } from "zustand";
+import type { Frame, Progress, RunInfo, RunReport, SavedRun } from "../../../session/index.ts";
 import { comparedEvent } from "../state/difference-store.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { settle } from "../state/player.ts";
@@ -114,6 +115,9 @@ let activeGeneration = -1;
  */
 let pendingChanges = 0;
 
+/** The run whose simulation the user has stopped. Any edit replaces `info`, and thus resumes the simulation. */
+export const useStoppedRun = create<RunInfo | undefined>(() => undefined);
+
 export const requestFrame = frameLoop(useRun, () => {
   // Keep the current frame until the engine reaches the playhead. Intermediate frames are not worth fetching.
   const { info, frame } = useRun.getState();
@@ -169,12 +173,13 @@ async function compute(branch: number, generation: number): Promise<void> {
 /** Returns whether the playhead is waiting for this branch to be simulated further. */
 function isAwaited(branch: number): boolean {
   const run = runOf(branch);
+  if (useStoppedRun.getState() === runNow().info) return false;
   return playheadNow().isProvisional && branch === runNow().info?.branch && run !== undefined && !isOver(run);
 }
 
 /** Returns the next branch to simulate or evaluate. The displayed branch has priority. */
 function nextUnfinishedBranch(): number | undefined {
-  if (pendingChanges > 0) return undefined;
+  if (pendingChanges > 0 || useStoppedRun.getState() === runNow().info) return undefined;
   return inUse().find((branch) => {
     const run = runOf(branch);
     return run !== undefined && run.report === undefined && !evaluators.has(run);

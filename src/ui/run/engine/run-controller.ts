@@ -126,7 +126,16 @@ export function inject(faultYaml: string): Promise<readonly InputError[]> {
  * Edits the scenario of the displayed run without moving the playhead. Resolves to the errors if the engine rejects the
  * edit. They are also displayed unless `showsErrors` is false.
  */
-export async function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
+export function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
+  return (lastEdit = applyEdit(change, showsErrors));
+}
+
+let lastEdit: Promise<readonly InputError[]> | undefined;
+
+/** Resolves when the edits so far are displayed. An edit that rewrites the text must wait, or it would undo them. */
+export const whenEdited = async (): Promise<void> => void (await lastEdit);
+
+async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly InputError[]> {
   if (isHidden("changes")) {
     notify({ subject: "class", text: "This run was prepared for a class and is read-only." });
     return [];

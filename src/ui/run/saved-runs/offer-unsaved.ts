@@ -1,5 +1,5 @@
 import { formatSeconds } from "../../shared/format/time.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
+import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { historyEntryState, goTo } from "../../shared/navigation/url.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { listStoredRuns } from "./stored-runs.ts";
@@ -7,18 +7,19 @@ import { listStoredRuns } from "./stored-runs.ts";
 /** Maximum age of an autosave that is offered. Older ones appear only in My work. */
 const RECENT_MS = 7 * 24 * 3_600_000;
 
-/** Offers once to restore the latest autosave. After that, it is available from My work. */
-export async function offerUnsaved(): Promise<void> {
+/** Offers to restore the latest autosave, once and until the user navigates. After that, it is available from My work. */
+export async function offerUnsaved(hasLeft: () => boolean): Promise<void> {
   const stored = await listStoredRuns();
   const last = stored.ok ? stored.value.find((run) => run.name === undefined) : undefined;
   if (last === undefined || last.id === historyEntryState().unsaved || Date.now() - last.savedMs > RECENT_MS)
     return;
-  if (wasOffered(`${last.id} ${last.savedMs}`)) return;
+  if (hasLeft() || wasOffered(`${last.id} ${last.savedMs}`)) return;
   notify({
     subject: "unsaved",
     text: `You were at ${formatSeconds(last.timeUs)} s of “${last.title}”${last.branches > 1 ? `, with ${last.branches} branches` : ""}.`,
     action: { label: "Continue", run: () => goTo(storedRunHash(last.id)) },
   });
+  addEventListener("hashchange", () => dismiss("unsaved"), { once: true });
 }
 
 const KEY = "lightcone-offered";

@@ -27,12 +27,8 @@ export function BuildPanel(): ReactNode {
   return (
     <section className="build" aria-label="Build">
       <div>
-        <h2 className="label">
-          {previewed === undefined ? (
-            "Add a component, or drag between two to connect"
-          ) : (
-            <Preview kind={previewed} />
-          )}
+        <h2 className="label truncate">
+          {previewed ? <Preview kind={previewed} /> : "Add a component, or drag between two to connect"}
         </h2>
         <ul className="pieces">
           {COMPONENT_TYPES.map(([kind, title, description]) => (
@@ -172,15 +168,13 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
     const { from, to } = done;
     void applyBuilderEdit("add", (data) => connect(data, from, to), `${from} calls ${to}`);
   };
-  const preventSelection = (event: Event): void => {
-    if (wire !== undefined) event.preventDefault();
-  };
   const controller = new AbortController();
   const { signal } = controller;
   addEventListener("pointerdown", down, { signal });
   addEventListener("pointermove", drag, { signal });
   addEventListener("pointerup", up, { signal });
-  addEventListener("selectstart", preventSelection, { signal });
+  addEventListener("pointercancel", () => show((wire = undefined)), { signal });
+  addEventListener("selectstart", (event) => wire && event.preventDefault(), { signal });
   return () => controller.abort();
 }
 

@@ -4,13 +4,13 @@ import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
-import { Select, ToolButton } from "../../shared/components/controls.tsx";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
 import { SettingsTree } from "./settings-tree.tsx";
-import { componentsOf, endpointsOf, hasEditableCalls, type Component } from "./systems.ts";
+import { componentsOf, endpointsOf, hasEditableCalls, type Change, type Component } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { addEndpoint, connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
+import { Select, ToolButton } from "../../shared/components/controls.tsx";
 import "./build.css";
 
 /** Edits the selected component's settings, name, dependencies, and call policy. */
@@ -36,12 +36,10 @@ export function ComponentPanel(): ReactNode {
         className="build-selected"
         aria-label="Component"
         value={component.name}
-        onChange={(name) => select({ kind: "group", name })}
         options={all.map(({ name }) => name)}
+        onChange={(name) => select({ kind: "group", name })}
       />
-      <Wiring key={component.name} component={component} all={all}>
-        <ParameterSettings component={component.name} />
-      </Wiring>
+      <Wiring key={component.name} component={component} all={all} />
       <SettingsTree key={`settings of ${component.name}`} data={data} component={component} />
       {caller !== undefined && <PolicyPanel key={`policy of ${caller.name}`} caller={caller} />}
     </>
@@ -50,8 +48,9 @@ export function ComponentPanel(): ReactNode {
 
 /** Returns the component whose call policy matters to a component: itself if it makes calls, or else its caller. */
 function callerOf(component: Component, all: readonly Component[]): Component | undefined {
-  // A stream has a policy for each consumer group instead.
-  if (component.kind === "stream") return undefined;
+  // A stream has a policy for each consumer group instead, and the `preset` of a load balancer brings its own.
+  if (component.kind === "stream" || (component.kind === "load-balancer" && "preset" in component.settings))
+    return undefined;
   if (component.calls.length > 0) return component;
   const find = (name: string): Component | undefined => {
     const caller = all.find(({ kind, calls }) => kind !== "stream" && calls.includes(name));
@@ -60,36 +59,24 @@ function callerOf(component: Component, all: readonly Component[]): Component | 
   return find(component.name);
 }
 
-interface Props {
-  readonly component: Component;
-  readonly all: readonly Component[];
-  readonly children: ReactNode;
-}
+const apply = (change: Change, announcement: string): Promise<boolean> =>
+  applyBuilderEdit("component", change, announcement);
 
-function Wiring({ component, all, children }: Props): ReactNode {
+function Wiring({ component, all }: { component: Component; all: readonly Component[] }): ReactNode {
   const { name, kind, calls } = component;
   const others = all.filter((one) => one.kind !== "clients" && one.name !== name);
   const endpoints = endpointsOf(component);
   const rename = async (next: string): Promise<void> => {
     if (next === "") return;
-    const isDone = await applyBuilderEdit(
-      "component",
-      (data) => renameComponent(data, name, next),
-      `${name} is now ${next}`,
-    );
-    if (isDone) select({ kind: "group", name: next });
+    if (await apply((data) => renameComponent(data, name, next), `${name} is now ${next}`))
+      select({ kind: "group", name: next });
   };
   const remove = async (): Promise<void> => {
-    if (await applyBuilderEdit("component", (data) => removeComponent(data, name), `${name} removed`))
-      select({ kind: "none" });
+    if (await apply((data) => removeComponent(data, name), `${name} removed`)) select({ kind: "none" });
   };
   const wire = (to: string): void => {
-    const isWired = calls.includes(to);
-    void applyBuilderEdit(
-      "component",
-      (data) => (isWired ? disconnect(data, name, to) : connect(data, name, to)),
-      `${name} ${isWired ? "no longer calls" : "calls"} ${to}`,
-    );
+    if (calls.includes(to)) void apply((data) => disconnect(data, name, to), `${name} no longer calls ${to}`);
+    else void apply((data) => connect(data, name, to), `${name} calls ${to}`);
   };
   return (
     <section className="build-component" aria-label={`${name} in the scenario`}>
@@ -98,7 +85,7 @@ function Wiring({ component, all, children }: Props): ReactNode {
           <Trash2Icon />
         </ToolButton>
       </ValueField>
-      {children}
+      <ParameterSettings component={name} />
       {hasEditableCalls(kind) && endpoints.length === 0 && others.length > 0 && (
         <fieldset className="build-calls actions">
           <legend>{name} calls</legend>
@@ -121,9 +108,7 @@ function Wiring({ component, all, children }: Props): ReactNode {
           label="new endpoint"
           value=""
           defaultValue="name"
-          commit={(next) =>
-            void applyBuilderEdit("component", (data) => addEndpoint(data, component, next), `${next} added`)
-          }
+          commit={(next) => void apply((data) => addEndpoint(data, name, next), `${next} added`)}
         />
       )}
       <EditError at="component" />

@@ -5,30 +5,30 @@ import {
   defaultPolicyValue,
   explicitPolicyValue,
   POLICY_FIELDS,
+  policyOf,
   presetNames,
   presetOf,
   retriesOfBudget,
-  withPolicy,
   withPreset,
   withValue,
 } from "./policy.ts";
-import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
+import { componentNamed, withChanges, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { formatTime, pluralize } from "../../../base/index.ts";
 import { Select } from "../../shared/components/controls.tsx";
 
 /** Edits a caller's call policy as a library preset with optional overrides. */
 export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNode {
-  const { name, settings } = caller;
-  const policy = mapAt(settings, "policy");
+  const { name } = caller;
+  const policy = policyOf(caller);
   const preset = presetOf(policy);
   const retries = retriesOfBudget(policy);
   const change = (next: (before: Data) => Data, announcement: string): void =>
     void applyBuilderEdit(
       "policy",
       (data) => {
-        const current = componentsOf(data).find((one) => one.name === name) ?? caller;
-        return withPolicy(data, current, next(mapAt(current.settings, "policy")));
+        const current = componentNamed(data, name) ?? caller;
+        return withChanges(data, current, { policy: next(policyOf(current)) });
       },
       announcement,
     );
@@ -41,17 +41,11 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         Policy preset
         <Select
           value={preset}
-          options={presetNames}
+          options={[["", "custom"], ...new Set([...presetNames, preset].filter(Boolean))]}
           onChange={(value) =>
-            change(
-              (before) => withPreset(before, value),
-              value === "" ? `${name} uses a custom policy` : `${name} uses the ${value} preset`,
-            )
+            change((before) => withPreset(before, value), `${name} uses the ${value || "custom"} policy`)
           }
-        >
-          <option value="">custom</option>
-          {preset !== "" && !presetNames.includes(preset) && <option value={preset}>{preset}</option>}
-        </Select>
+        />
       </label>
       <AttemptsBar policy={policy} />
       {POLICY_FIELDS.map((field) => (
@@ -86,18 +80,20 @@ const WIDTH = 240;
 function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
   const attempts = attemptsOf(policy);
   if (attempts === undefined) return <p className="attempts second">Waits indefinitely for a response.</p>;
-  const { timeoutsUs, backoffsUs, isBounded, maxAttempts } = attempts;
+  const { timeoutsUs, backoffsUs, isBounded, maxAttempts, deadlineUs = Infinity } = attempts;
   const starts = [0];
   for (const [index, waitUs] of backoffsUs.entries())
     starts.push(starts[index]! + timeoutsUs[index]! + waitUs);
-  const endUs = starts.at(-1)! + timeoutsUs.at(-1)!;
+  const endUs = Math.min(starts.at(-1)! + timeoutsUs.at(-1)!, deadlineUs);
   const scale = WIDTH / endUs;
-  const showsAllAttempts = maxAttempts === starts.length;
+  const showsAllAttempts = maxAttempts === starts.length || endUs === deadlineUs;
+  const limitUs = showsAllAttempts && isBounded ? endUs : deadlineUs;
   return (
     <figure className="attempts">
       <svg viewBox={`0 0 ${WIDTH + 14} 16`} aria-hidden="true">
         {starts.map((startUs, index) => {
-          const [from, to] = [startUs * scale, (startUs + timeoutsUs[index]!) * scale];
+          if (startUs >= endUs) return null;
+          const [from, to] = [startUs * scale, Math.min(startUs + timeoutsUs[index]!, endUs) * scale];
           return (
             <g key={startUs}>
               <path className={index === 0 ? "attempt" : "attempt retry"} d={`M${from} 8H${to}`} />
@@ -108,8 +104,8 @@ function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
         {showsAllAttempts && <path className="attempt-end" d={`M${WIDTH + 5} 5l6 6m0 -6l-6 6`} />}
       </svg>
       <figcaption className="xs second">
-        {showsAllAttempts && isBounded
-          ? `No response: fails within ${formatTime(endUs)}`
+        {limitUs < Infinity
+          ? `No response: fails within ${formatTime(limitUs)}`
           : maxAttempts === Infinity
             ? "No response: retries indefinitely"
             : `No response: fails after ${pluralize(maxAttempts, "attempt")}`}

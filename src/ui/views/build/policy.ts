@@ -1,8 +1,8 @@
-import { callPolicy, policyPresets, retryBackoffUs } from "../../../session/index.ts";
-import { mapAt, withKey, withSettings, type Component, type Data } from "./systems.ts";
+import { callPolicy, policyPresets, retryBackoffUs, valueAtPath } from "../../../session/index.ts";
+import { mapAt, withKey, type Component, type Data } from "./systems.ts";
 
 /** One setting in a call policy. */
-export interface PolicyField {
+interface PolicyField {
   readonly label: string;
   /**
    * Path of the setting within the policy: a top-level key such as `timeout`, or a section and a key such as
@@ -52,7 +52,7 @@ export function presetOf(policy: Data): string {
 
 /** Returns the value set in the scenario, or an empty string if it is unset. */
 export function explicitPolicyValue(policy: Data, { path }: PolicyField): string {
-  return textOf(valueAt(policy, path) ?? valueAt(policy, [path[0], "consecutiveFailures"]));
+  return textOf(valueAtPath(policy, path) ?? valueAtPath(policy, [path[0], "consecutiveFailures"]));
 }
 
 /** Returns the value that applies if the scenario sets none: the preset's value or the default. */
@@ -61,16 +61,16 @@ export function defaultPolicyValue(policy: Data, { path, defaults }: PolicyField
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
   const [layer] = path;
   const hasLayer = policy[layer] !== undefined || preset[layer] !== undefined;
-  const failures = valueAt(preset, [layer, "consecutiveFailures"]);
+  const failures = valueAtPath(preset, [layer, "consecutiveFailures"]);
   if (failures !== undefined) return `${textOf(failures)} failures`;
-  return textOf(valueAt(preset, path)) || defaults[hasLayer ? 1 : 0];
+  return textOf(valueAtPath(preset, path)) || defaults[hasLayer ? 1 : 0];
 }
 
 /**
  * The timing of a call's attempts if none gets a response, for display in the policy panel. `timeoutsUs` and
  * `backoffsUs` cover only the first `MAX_DRAWN_ATTEMPTS` attempts.
  */
-export interface Attempts {
+interface Attempts {
   readonly timeoutsUs: readonly number[];
   /**
    * The longest possible backoff before each retry. Exponential jitter has no upper bound, so in that case this is the
@@ -81,6 +81,8 @@ export interface Attempts {
   readonly isBounded: boolean;
   /** Total number of attempts, or Infinity if the policy retries forever. */
   readonly maxAttempts: number;
+  /** The time after which the call fails, whatever attempts are left. */
+  readonly deadlineUs: number | undefined;
 }
 
 const MAX_DRAWN_ATTEMPTS = 5;
@@ -88,8 +90,10 @@ const MAX_DRAWN_ATTEMPTS = 5;
 /** Returns the attempt schedule of a policy, or undefined if it is invalid or has no timeout. */
 export function attemptsOf(policy: Data): Attempts | undefined {
   const parsed = callPolicy.safeParse(policy);
-  if (!parsed.success || parsed.data.timeoutUs === Infinity) return undefined;
-  const { timeoutUs, timeoutMultipliers, retry } = parsed.data;
+  if (!parsed.success) return undefined;
+  const { timeoutMultipliers, retry, deadlineUs } = parsed.data;
+  const timeoutUs = Math.min(parsed.data.timeoutUs, deadlineUs);
+  if (timeoutUs === Infinity) return undefined;
   const maxAttempts = retry?.maxAttempts ?? 1;
   const timeoutsUs = Array.from(
     { length: Math.min(MAX_DRAWN_ATTEMPTS, maxAttempts) },
@@ -106,14 +110,12 @@ export function attemptsOf(policy: Data): Attempts | undefined {
     timeoutsUs,
     backoffsUs,
     isBounded,
+    deadlineUs: deadlineUs < Infinity ? deadlineUs : undefined,
     maxAttempts: maxAttempts < Number.MAX_SAFE_INTEGER ? maxAttempts : Infinity,
   };
 }
 
-/**
- * Returns how many retries a client sends before exhausting its retry budget if every call fails. Returns undefined if
- * there is no budget.
- */
+/** Returns how many retries exhaust the retry budget if every call fails, or undefined if there is no budget. */
 export function retriesOfBudget(policy: Data): number | undefined {
   const { maxTokens = 0, retryCost = 0 } =
     callPolicy.safeParse({ retry: {}, ...policy }).data?.retryBudget ?? {};
@@ -131,7 +133,8 @@ export function withValue(policy: Data, { path }: PolicyField, text: string): Da
   // A circuit breaker has one threshold: a whole number is a count of failures, and anything else is a failure rate.
   const { failureRateThreshold: _rate, consecutiveFailures: _count, ...layer } = mapAt(policy, first);
   const isCount = second === "failureRateThreshold" && typeof value === "number";
-  return withLayer(policy, first, withKey(layer, isCount ? "consecutiveFailures" : second, value));
+  const next = withKey(layer, isCount ? "consecutiveFailures" : second, value);
+  return withKey(policy, first, Object.keys(next).length === 0 ? undefined : next);
 }
 
 /**
@@ -146,17 +149,17 @@ export function withPreset(policy: Data, name: string): Data {
   return { preset: name, ...Object.fromEntries(remaining) };
 }
 
-export function withPolicy(data: Data, caller: Component, policy: Data): Data {
-  return withSettings(data, caller, withLayer(caller.settings, "policy", policy));
-}
+/** The preset that each kind of caller uses if the scenario gives it no `policy`. */
+const DEFAULT_PRESETS: Data = {
+  clients: "failover",
+  service: "failover",
+  cache: "failover",
+  "load-balancer": "proxy",
+};
 
-/** Sets a nested map, or removes it if it is empty. */
-function withLayer(map: Data, key: string, layer: Data): Data {
-  return withKey(map, key, Object.keys(layer).length === 0 ? undefined : layer);
-}
-
-function valueAt(policy: Data, [first, second]: PolicyField["path"]): unknown {
-  return second === undefined ? policy[first] : mapAt(policy, first)[second];
+/** Returns the policy in effect. Writing any `policy` replaces the default one, so an edit must start from this. */
+export function policyOf({ kind, settings }: Component): Data {
+  return "policy" in settings ? mapAt(settings, "policy") : withKey({}, "preset", DEFAULT_PRESETS[kind]);
 }
 
 function textOf(value: unknown): string {

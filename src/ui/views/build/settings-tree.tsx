@@ -1,13 +1,13 @@
 import { ArrowUpIcon } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { hashValue, isRecord } from "../../../base/index.ts";
-import { declaredAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
-import { useScenarioSchema } from "../editor/scenario-schema.ts";
-import { CloseButton, Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
+import { isDeepEqual, isRecord } from "../../../base/index.ts";
+import { declaredAt, keysAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { literalsOf, useScenarioSchema } from "../editor/scenario-schema.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import {
   sectionOf,
   targetsOf,
+  withChanges,
   withKey,
   withoutBlanks,
   withSettings,
@@ -15,6 +15,7 @@ import {
   type Data,
 } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
+import { CloseButton, Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
 
 type Path = readonly (string | number)[];
 
@@ -27,35 +28,43 @@ const ELSEWHERE = ["endpoints", "replicas", "nodes", "count"];
  * Form for the maps and lists in a component's settings, generated from the schema. Some changes are valid only
  * together, such as a pool and the step that uses it, so a rejected change stays in the form until it is completed.
  */
-export function SettingsTree({
-  data,
-  component,
-}: {
-  readonly data: Data;
-  readonly component: Component;
-}): ReactNode {
+export function SettingsTree({ data, component }: { data: Data; component: Component }): ReactNode {
   const root = useScenarioSchema();
   const { name, kind, settings } = component;
-  const [draft, setDraft] = useState({ base: hashValue(settings), settings });
-  const isApplied =
-    hashValue(withoutBlanks(draft.settings) ?? {}) === hashValue(withoutBlanks(settings) ?? {});
-  if (draft.base !== hashValue(settings))
-    setDraft({ base: hashValue(settings), settings: isApplied ? draft.settings : settings });
+  // The settings that the user changed, each with the scenario's value at that time.
+  const [drafts, setDrafts] = useState<Readonly<Record<string, { base: unknown; value: unknown }>>>({});
   if (root === undefined) return null;
-  const apply = (next: Data): void => {
-    setDraft({ ...draft, settings: next });
-    const complete = (withoutBlanks(next) ?? {}) as Data;
-    void applyBuilderEdit("settings", (now) => withSettings(now, component, complete), `${name} changed`);
+  const isApplied = (key: string): boolean => isDeepEqual(withoutBlanks(drafts[key]!.value), settings[key]);
+  // Any other change to a setting, such as an undo, ends its draft.
+  const edited = Object.keys(drafts).filter(
+    (key) => isApplied(key) || isDeepEqual(drafts[key]!.base, settings[key]),
+  );
+  if (edited.length < Object.keys(drafts).length || edited.some((key) => drafts[key]!.base !== settings[key]))
+    setDrafts(Object.fromEntries(edited.map((key) => [key, { ...drafts[key]!, base: settings[key] }])));
+  const shown = edited.reduce((all, key) => withKey(all, key, drafts[key]!.value), settings);
+  const change = (key: string, value: unknown): void => {
+    setDrafts({ ...drafts, [key]: { base: settings[key], value } });
+    const complete = [...edited, key].map(
+      (one) => [one, withoutBlanks(one === key ? value : shown[one])] as const,
+    );
+    void applyBuilderEdit(
+      "settings",
+      (now) => withChanges(now, component, Object.fromEntries(complete)),
+      `${name} changed`,
+    );
   };
-  const change = (key: string, value: unknown): void => apply(withKey(draft.settings, key, value));
+  const discard = (): void => {
+    setDrafts({});
+    void applyBuilderEdit("settings", (now) => now, "");
+  };
   const path = [sectionOf(kind), name];
-  const keys = keysOf(schemasAt(root, path, data)).filter(
+  const keys = keysAt(root, path, data).filter(
     (key) =>
-      (!ELSEWHERE.includes(key) || typeof draft.settings[key] === "object") &&
+      (!ELSEWHERE.includes(key) || typeof shown[key] === "object") &&
       (/^(calls|consumer)$/.test(key) || schemasAt(root, [...path, key], data).some(isNested)),
   );
-  const present = keys.filter((key) => key in draft.settings);
-  const form = { root, data: withSettings(data, component, draft.settings) };
+  const present = keys.filter((key) => key in shown);
+  const form = { root, data: withSettings(data, component, shown) };
   const nodes = (isMain: boolean): ReactNode[] =>
     present
       .filter((key) => MAIN_KEYS.includes(key) === isMain)
@@ -64,7 +73,7 @@ export function SettingsTree({
           {...form}
           key={key}
           path={[...path, key]}
-          value={draft.settings[key]}
+          value={shown[key]}
           onChange={(value) => change(key, value)}
         />
       ));
@@ -81,14 +90,11 @@ export function SettingsTree({
         />
       </details>
       <EditError at="settings" />
-      {!isApplied && <TextButton onClick={() => apply(settings)}>Discard this change</TextButton>}
+      {!edited.every(isApplied) && <TextButton onClick={discard}>Discard this change</TextButton>}
     </>
   );
 }
 
-const keysOf = (forms: readonly JsonSchema[]): string[] => [
-  ...new Set(forms.flatMap(({ properties = {} }) => Object.keys(properties))),
-];
 const isNested = ({ type }: JsonSchema): boolean => type === "object" || type === "array";
 const isStep = ({ properties }: JsonSchema): boolean => properties?.["parallel"] !== undefined;
 
@@ -144,13 +150,7 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
   );
   const description = declaredAt(root, path, data)[0]?.description;
   if (typeof value !== "object" || value === null) {
-    const choices = forms.flatMap(({ title, type, enum: values, examples = [] }) =>
-      title === TARGET
-        ? targetsOf(data)
-        : type === "boolean"
-          ? [true, false]
-          : (values ?? (title === "a name" ? [] : examples)),
-    );
+    const choices = forms.flatMap((one) => (one.title === TARGET ? targetsOf(data) : literalsOf(one)));
     return (
       <ValueField
         {...{ label, description }}
@@ -176,7 +176,7 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
         {isRecord(value) && (
           <AddSelect
             label={`Add a setting to ${label}`}
-            keys={keysOf(forms).filter((one) => !(one in value))}
+            keys={keysAt(root, path, data).filter((one) => !(one in value))}
             onAdd={(one) => update({ ...value, [one]: blankOf(schemasAt(root, [...path, one], data)) })}
           />
         )}
@@ -233,13 +233,15 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
   );
 }
 
-interface AddProps {
-  readonly label: string;
-  readonly keys: readonly string[];
-  readonly onAdd: (key: string) => void;
-}
-
-function AddSelect({ label, keys, onAdd }: AddProps): ReactNode {
+function AddSelect({
+  label,
+  keys,
+  onAdd,
+}: {
+  label: string;
+  keys: string[];
+  onAdd: (key: string) => void;
+}): ReactNode {
   if (keys.length === 0) return null;
   return (
     <Select className="settings-add" aria-label={label} value="" options={keys} onChange={onAdd}>

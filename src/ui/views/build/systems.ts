@@ -1,4 +1,4 @@
-import { isRecord } from "../../../base/index.ts";
+import { isRecord, pluralize } from "../../../base/index.ts";
 
 /** Untyped scenario data, as edited by the builder. */
 export type Data = Readonly<Record<string, unknown>>;
@@ -43,6 +43,9 @@ export function componentsOf(data: Data): readonly Component[] {
   });
   return [...clients, ...systems];
 }
+
+export const componentNamed = (data: Data, name: string): Component | undefined =>
+  componentsOf(data).find((one) => one.name === name);
 
 function programOf({ program = DEFAULT_PROGRAM }: Data): unknown {
   return program;
@@ -107,7 +110,7 @@ export function withTargets(settings: Data, replace: (target: string) => string 
 }
 
 /** Changes each value of a map, and removes those that become undefined. */
-function mapValues(map: unknown, change: (value: unknown, key: string) => unknown): Data {
+export function mapValues(map: unknown, change: (value: unknown, key: string) => unknown): Data {
   const entries = Object.entries(entryOf(map)).map(([key, value]) => [key, change(value, key)] as const);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
@@ -158,38 +161,24 @@ interface Trial {
 }
 
 const SECOND = 1_000_000;
-/**
- * Timing limits for the pause fault that the builder injects to test whether the system recovers:
- *
- * - `EARLIEST_START_US` is the earliest start of the pause. All components are running by then.
- * - `RECOVERY_WINDOW_US` is the time reserved at the end of the run to observe recovery.
- */
+/** The earliest start of a trial. All components are running by then. */
 const EARLIEST_START_US = 3 * SECOND;
+/** The time that a trial reserves at the end of the run to observe recovery. */
 const RECOVERY_WINDOW_US = 20 * SECOND;
 
-/**
- * Returns the fault that the builder injects to test recovery, if the scenario has one. It is recognized as the last
- * pause fault that lasts `TRIAL_DURATION`.
- */
+/** Returns the trial of a scenario, which is recognized as the last pause that lasts `TRIAL_DURATION`. */
 export function trialOf({ faults }: Data): Trial | undefined {
   return Array.isArray(faults) ? faults.findLast(isTrial) : undefined;
 }
 
-/**
- * Describes the faults in a recovery test, such as `orders paused for 3 s, with 1 other fault`. The scenario must
- * contain the pause fault that `withTrial` adds.
- */
+/** Describes the faults of a scenario that has a trial, such as `orders paused for 3 s, with 1 other fault`. */
 export function describeTrial(data: Data): string {
   const others = (data["faults"] as readonly unknown[]).length - 1;
-  const suffix = others === 0 ? "" : `, with ${others} other ${others === 1 ? "fault" : "faults"}`;
+  const suffix = others === 0 ? "" : `, with ${pluralize(others, "other fault")}`;
   return `${trialOf(data)!.pause} paused for 3 s${suffix}`;
 }
 
-/**
- * Returns the scenario with a recovery test (a "trial"): a fault that pauses the system named `pause` for
- * `TRIAL_DURATION`. It replaces any previous such fault. The pause starts at `nowUs` if that leaves enough time to
- * observe recovery.
- */
+/** Adds a trial, or replaces the previous one. It starts at `nowUs` if that leaves enough time to observe recovery. */
 export function withTrial(data: Data, pause: string, nowUs: number, untilUs: number): Data {
   const faults: readonly unknown[] = Array.isArray(data["faults"]) ? data["faults"] : [];
   const isLate = nowUs > untilUs - RECOVERY_WINDOW_US;
@@ -209,7 +198,18 @@ export function withoutFaults(data: Data, isRemoved: (fault: unknown) => boolean
   return withKey(data, "faults", others.length === 0 ? undefined : others);
 }
 
+/** A fault with any other key, such as `every`, is the user's own. */
 function isTrial(fault: unknown): fault is Trial {
-  const { pause, for: length } = (fault ?? {}) as Data;
-  return typeof pause === "string" && length === TRIAL_DURATION;
+  const { at: _, pause, for: length, ...others } = entryOf(fault);
+  return typeof pause === "string" && length === TRIAL_DURATION && Object.keys(others).length === 0;
+}
+
+/** Replaces the given settings of a component as it is now, and leaves its other settings alone. */
+export function withChanges(data: Data, component: Component, changes: Data): Data {
+  const now = mapAt(mapAt(data, sectionOf(component.kind)), component.name);
+  return withSettings(
+    data,
+    component,
+    mapValues({ ...now, ...changes }, (part) => part),
+  );
 }

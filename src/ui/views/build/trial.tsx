@@ -1,8 +1,9 @@
 import { useMemo, useState, type ReactNode } from "react";
-import { formatRecovery, type Recovery } from "../../../metrics/index.ts";
+import { formatRecovery } from "../../../metrics/index.ts";
 import { dataOf } from "../../../session/index.ts";
+import { US_PER_UNIT } from "../../shared/format/quantity.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { compareWith, edit } from "../../run/engine/run-controller.ts";
 import { setView } from "../../run/state/view-store.ts";
@@ -13,15 +14,7 @@ import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
-import {
-  componentsOf,
-  describeTrial,
-  trialOf,
-  withKey,
-  withoutTrial,
-  withSettings,
-  withTrial,
-} from "./systems.ts";
+import { componentsOf, describeTrial, trialOf, withChanges, withoutTrial, withTrial } from "./systems.ts";
 
 /** Sets the request rate of the selected client group, or of the first one, for the whole run. */
 export function BaseLoad(): ReactNode {
@@ -34,12 +27,11 @@ export function BaseLoad(): ReactNode {
     const clients = all.find((one) => one.name === selected) ?? all[0];
     if (clients === undefined) return { name: "", rate: NaN };
     // The safe load holds for as long as nothing but the rate changes.
-    const withoutRate = (source: string): string => {
-      const { settings } = componentsOf(dataOf(source))[0] ?? clients;
-      return JSON.stringify(withSettings(dataOf(source), clients, withKey(settings, "rate", undefined)));
-    };
+    const withoutRate = (source: string): string =>
+      JSON.stringify(withChanges(dataOf(source), clients, { rate: undefined }));
     const isCurrent = all.length === 1 && found.text !== "" && withoutRate(found.text) === withoutRate(text);
-    const perSecond = Number(/^([\d.]+)\/s$/.exec(String(clients.settings["rate"]))?.[1]);
+    const [, count, unit = ""] = /^([\d.]+)\/(\w+)$/.exec(String(clients.settings["rate"])) ?? [];
+    const perSecond = (Number(count) * 1e6) / (US_PER_UNIT[unit] ?? NaN);
     return { name: clients.name, rate: perSecond, safe: isCurrent ? found.perSecond : undefined };
   }, [text, selected, found]);
   const clients = load?.group(name);
@@ -110,17 +102,12 @@ interface TrialSummary {
  * Shows whether the system recovers from the injected pause. The verdict covers the whole run, wherever the playhead
  * is. If the user's last edit changed the result, also shows the previous result.
  */
-function Result({
-  text,
-  faultDescription,
-}: {
-  readonly text: string;
-  readonly faultDescription: string;
-}): ReactNode {
+function Result({ text, faultDescription }: Record<"text" | "faultDescription", string>): ReactNode {
   const report = useRun((state) => state.report);
   const computedUs = useRun((state) => state.computedUs);
   const [summary, setSummary] = useState<TrialSummary>();
-  const recoveryText = report === undefined ? undefined : recoveryLabel(report.recovery);
+  const recoveryText =
+    report && (report.recovery ? formatRecovery(report.recovery).title : "No load to recover");
   if (recoveryText !== undefined && summary?.text !== text)
     setSummary({ text, label: `${faultDescription}: ${recoveryText}`, previousLabel: summary?.label });
   const verdict = VERDICTS[report?.recovery?.kind ?? "inconclusive"];
@@ -130,10 +117,7 @@ function Result({
       {recoveryText === undefined ? (
         <span className="second">computed to {formatSeconds(computedUs, 0)} s</span>
       ) : (
-        <b className={verdict}>
-          <VerdictShape verdict={verdict} />
-          {recoveryText}
-        </b>
+        <VerdictMark verdict={verdict} label={recoveryText} />
       )}
       {verdict === "invalid" && <span className="xs">{report?.diagnosis?.headline}</span>}
       {recoveryText !== undefined &&
@@ -143,8 +127,4 @@ function Result({
         )}
     </output>
   );
-}
-
-function recoveryLabel(recovery: Recovery | undefined): string {
-  return recovery === undefined ? "No load to recover" : formatRecovery(recovery).title;
 }

@@ -1,4 +1,5 @@
-import { useId, useState, type ReactNode } from "react";
+import { useId, type ReactNode } from "react";
+import { MAX_INLINE_CHARS, useTextField } from "../inspector/parameters/use-text-field.ts";
 import { TextInput } from "../../shared/components/controls.tsx";
 
 interface Props {
@@ -14,48 +15,17 @@ interface Props {
   readonly children?: ReactNode;
 }
 
-/** A longer value gets a line of its own. */
-const MAX_INLINE_CHARS = 13;
-
 /** Text field for a scenario value. Commits on blur or Enter. */
-export function ValueField({
-  label,
-  value,
-  defaultValue,
-  choices,
-  description,
-  commit,
-  children,
-}: Props): ReactNode {
+export function ValueField(props: Props): ReactNode {
+  const { label, value, defaultValue = "", choices, description, commit, children } = props;
   const id = useId();
-  const [typed, setTyped] = useState({ value, text: value });
-  // Discard the draft when the scenario's value changes.
-  if (typed.value !== value) setTyped({ value, text: value });
-  const send = (): void => {
-    const text = typed.text.trim();
-    if (text !== value) commit(text);
-  };
+  const { input } = useTextField(value, (text) => text !== value && commit(text));
   return (
-    <div
-      className={
-        (value || (defaultValue ?? "")).length > MAX_INLINE_CHARS ? "build-field long" : "build-field"
-      }
-    >
+    <div className={(value || defaultValue).length > MAX_INLINE_CHARS ? "build-field long" : "build-field"}>
       <label htmlFor={id} title={description}>
         {label}
       </label>
-      <TextInput
-        id={id}
-        value={typed.text}
-        placeholder={defaultValue}
-        suggestions={choices}
-        onChange={(text) => setTyped({ value, text })}
-        onBlur={send}
-        onKeyDown={(event) => {
-          if (event.key === "Enter") send();
-          if (event.key === "Escape") setTyped({ value, text: value });
-        }}
-      />
+      <TextInput {...input} id={id} placeholder={defaultValue} suggestions={choices} />
       {children}
     </div>
   );

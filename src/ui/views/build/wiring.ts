@@ -1,9 +1,11 @@
 import { isRecord } from "../../../base/index.ts";
 import {
+  componentNamed,
   componentsOf,
   endpointsOf,
   hasEditableCalls,
   mapAt,
+  mapValues,
   PALETTE,
   systemOf,
   withKey,
@@ -25,7 +27,7 @@ import {
  * Any other component has its call replaced.
  */
 export function connect(data: Data, from: string, to: string): Data {
-  const [caller, callee] = [from, to].map((name) => componentsOf(data).find((one) => one.name === name));
+  const [caller, callee] = [from, to].map((name) => componentNamed(data, name));
   if (caller === undefined || callee === undefined || caller.calls.includes(to)) return data;
   const { kind, settings } = caller;
   const [[own], called] = [endpointsOf(caller), endpointsOf(callee)];
@@ -52,7 +54,9 @@ export function connect(data: Data, from: string, to: string): Data {
  * Adds an endpoint to a service. The first one takes over the service's `calls`. With a second one, callers must name
  * their endpoint, so they keep to the first.
  */
-export function addEndpoint(data: Data, service: Component, name: string): Data | string {
+export function addEndpoint(data: Data, serviceName: string, name: string): Data | string {
+  const service = componentNamed(data, serviceName);
+  if (service === undefined) return data;
   const existing = endpointsOf(service);
   if (existing.includes(name)) return `the name "${name}" is already in use`;
   const { calls, ...settings } = service.settings;
@@ -71,7 +75,7 @@ export function addEndpoint(data: Data, service: Component, name: string): Data 
 /** Returns the target for a step, which must say whether it reads or writes if the request reaches a store. */
 function stepTarget(data: Data, target: string, operation = "read"): string {
   const reachesStore = (name: string): boolean => {
-    const system = componentsOf(data).find((one) => one.name === name);
+    const system = componentNamed(data, name);
     if (system === undefined || system.kind === "queue" || system.kind === "stream") return false;
     return (
       !hasEditableCalls(system.kind) || (endpointsOf(system).length === 0 && system.calls.some(reachesStore))
@@ -103,7 +107,7 @@ function redirect(data: Data, from: string, to: string | undefined): Data {
 
 /** Removes the call from `from` to `to`. */
 export function disconnect(data: Data, from: string, to: string): Data {
-  const caller = componentsOf(data).find(({ name }) => name === from);
+  const caller = componentNamed(data, from);
   return caller === undefined ? data : rewire(data, caller, to, undefined);
 }
 
@@ -112,7 +116,7 @@ export function disconnect(data: Data, from: string, to: string): Data {
  * component called. Returns an error message if a caller other than a service would be left with nothing to call.
  */
 export function removeComponent(data: Data, name: string): Data | string {
-  const removed = componentsOf(data).find((one) => one.name === name);
+  const removed = componentNamed(data, name);
   if (removed === undefined) return data;
   const callers = callersOf(data, name);
   const stranded = callers.find(
@@ -124,7 +128,7 @@ export function removeComponent(data: Data, name: string): Data | string {
   );
   if (dependent !== undefined) return `${dependent.name} calls ${name}; remove those calls first`;
   const refersToIt = (value: unknown): boolean =>
-    JSON.stringify(replaceName(value, name, "")) !== JSON.stringify(value);
+    JSON.stringify(replaceName(data, value, name, "")) !== JSON.stringify(value);
   const rest = withoutFaults(
     withSettings(redirect(data, name, removed.calls[0]), removed, undefined),
     refersToIt,
@@ -135,18 +139,24 @@ export function removeComponent(data: Data, name: string): Data | string {
 }
 
 /** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */
-const REFERENCING_SECTIONS = ["faults", "metrics", "claims", "params", "view"];
+const REFERENCING_SECTIONS = "faults nemesis network metrics checks claims params pair view".split(" ");
+/** Settings of a component, other than its calls, that can refer to a component or its nodes. */
+const REFERENCING_SETTINGS = "options nodeOptions initiallyDown clocks discovery target script".split(" ");
 
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
-  if (componentsOf(data).some((one) => one.name === next)) return `the name "${next}" is already in use`;
-  const renameKeys = (map: unknown): Data =>
-    Object.fromEntries(Object.entries(map as Data).map(([key, value]) => [key === name ? next : key, value]));
-  return Object.fromEntries(
-    Object.entries(redirect(data, name, next)).map(([key, value]) => {
-      if (key === "clients" || key === "services") return [key, renameKeys(value)];
-      return [key, REFERENCING_SECTIONS.includes(key) ? replaceName(value, name, next) : value];
-    }),
+  if (componentNamed(data, next) !== undefined) return `the name "${next}" is already in use`;
+  const renameIn = (map: Data, keys: readonly string[]): Data =>
+    mapValues(map, (value, key) => (keys.includes(key) ? replaceName(data, value, name, next) : value));
+  const renameComponents = (map: unknown): Data =>
+    Object.fromEntries(
+      Object.entries(map as Data).map(([key, value]) => [
+        key === name ? next : key,
+        renameIn(value as Data, REFERENCING_SETTINGS),
+      ]),
+    );
+  return mapValues(renameIn(redirect(data, name, next), REFERENCING_SECTIONS), (value, key) =>
+    key === "clients" || key === "services" ? renameComponents(value) : value,
   );
 }
 
@@ -167,19 +177,33 @@ function rewire(data: Data, caller: Component, from: string, to: string | undefi
   );
 }
 
-/** Keys that hold free text, which a rename must not change. */
-const FREE_TEXT_KEYS = ["description", "label"];
+/** Keys that hold free text or a keyword, which a rename must not change. */
+const UNRENAMED_KEYS = ["description", "label", "title", "kind", "program"];
 
-/** Replaces a component name in all nested strings, including in forms such as `orders2` and `store.leader`. */
-function replaceName(value: unknown, name: string, next: string): unknown {
-  if (typeof value === "string")
-    return value.replaceAll(new RegExp(`(?<![\\w-])${name}(?=\\d*(?![\\w-]))`, "g"), next);
-  if (Array.isArray(value)) return value.map((item) => replaceName(item, name, next));
-  if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value as Data);
-  return Object.fromEntries(
-    entries.map(([key, part]) => [key, FREE_TEXT_KEYS.includes(key) ? part : replaceName(part, name, next)]),
-  );
+/** A word that may be a name. Within a dotted path, only the keys of these maps are names. */
+const WORD = /(?<![\w-]|(?<!services|clients|policies|nodeOptions)\.)\w+(?:-\w+)*/g;
+
+/** Replaces a component's name in nested values and keys, including in forms such as `orders2` and `store.leader`. */
+function replaceName(data: Data, root: unknown, name: string, next: string): unknown {
+  // `api2` is a node of `api`, unless it is a component itself.
+  const longer = componentsOf(data).filter((one) => one.name.length > name.length);
+  const isOwn = (word: string): boolean =>
+    word.startsWith(name) &&
+    /^\d*$/.test(word.slice(name.length)) &&
+    !longer.some((one) => word.startsWith(one.name));
+  const inText = (text: string): string =>
+    text.replaceAll(WORD, (word) => (isOwn(word) ? next + word.slice(name.length) : word));
+  const visit = (value: unknown): unknown => {
+    if (typeof value === "string") return inText(value);
+    if (!isRecord(value)) return Array.isArray(value) ? value.map(visit) : value;
+    // A key that is just the name belongs to the format, like `cache` or `store`. Others are nodes or paths.
+    const entries = Object.entries(value).map(([key, part]) => [
+      key === name ? key : inText(key),
+      UNRENAMED_KEYS.includes(key) ? part : visit(part),
+    ]);
+    return Object.fromEntries(entries);
+  };
+  return visit(root);
 }
 
 /** Default component names, in order of assignment. */
@@ -193,9 +217,7 @@ const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   store: ["store", "ledger", "archive"],
 };
 
-/**
- * Default number of replicas for a service that gets a new load balancer, which would be pointless with one replica.
- */
+/** The replicas of a service that gets a new load balancer, which would be pointless with one. */
 const DEFAULT_BALANCED_REPLICAS = 3;
 
 interface Added {

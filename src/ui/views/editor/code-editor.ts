@@ -3,13 +3,12 @@ import { indentWithTab } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
 import {
-  EditorState,
+  type EditorState,
   Prec,
   StateEffect,
   StateField,
   Transaction,
   type Extension,
-  type Text,
 } from "@codemirror/state";
 import { Decoration, EditorView, keymap, type DecorationSet } from "@codemirror/view";
 import { basicSetup } from "codemirror";
@@ -26,7 +25,6 @@ import { toDiagnostics } from "./problems.ts";
  */
 const highlightStyle = HighlightStyle.define([
   { tag: tags.propertyName, color: "var(--ink)", fontWeight: "var(--weight-strong)" },
-  { tag: tags.definition(tags.propertyName), color: "var(--ink)", fontWeight: "var(--weight-strong)" },
   { tag: tags.content, color: "var(--ink)" },
   { tag: [tags.string, tags.special(tags.string)], color: "var(--ink-2)" },
   { tag: [tags.lineComment, tags.meta], color: "var(--ink-3)", fontStyle: "italic" },
@@ -98,28 +96,22 @@ const baseTheme = EditorView.theme({
   ".cm-panels.cm-panels-bottom": { borderTop: "var(--line-hair) solid var(--rule)" },
   ".cm-panel.cm-search": { fontFamily: "var(--sans)", padding: "var(--s-2)" },
   ".cm-panel.cm-search label": { fontSize: "var(--text-xs)" },
-  ".cm-textfield": {
+  ".cm-textfield, .cm-button": {
     background: "none",
     color: "inherit",
     border: "1px solid var(--edge)",
     fontSize: "inherit",
   },
-  ".cm-button": {
-    background: "none",
-    color: "inherit",
-    border: "1px solid var(--edge)",
-    fontSize: "inherit",
-  },
+  ".cm-moved": { backgroundColor: "var(--accent-wash)", boxShadow: "inset 2.5px 0 var(--accent)" },
   ".cm-searchMatch": { backgroundColor: "var(--candidate-wash)", outline: "1px solid var(--candidate)" },
 });
-
-const editorTheme: Extension = [baseTheme, syntaxHighlighting(highlightStyle)];
 
 /** Offsets of the lines written by an external change. */
 const changedLines = StateEffect.define<readonly number[]>();
 const line = Decoration.line({ class: "cm-moved" });
 
-const marks = StateField.define<DecorationSet>({
+/** Highlights the lines written by the last external change, such as a new fault, a new component, or an undo. */
+const lastChangeHighlight = StateField.define<DecorationSet>({
   create: () => Decoration.none,
   update: (before, { changes, docChanged, effects }) => {
     const found = effects.find((effect) => effect.is(changedLines));
@@ -129,54 +121,26 @@ const marks = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-/**
- * Highlights the lines written by the last external change, such as a fault added in the topology view, a new
- * component, or an undo.
- */
-const lastChangeHighlight: Extension = [
-  marks,
-  EditorView.theme({
-    ".cm-moved": {
-      backgroundColor: "var(--accent-wash)",
-      boxShadow: "inset 2.5px 0 var(--accent)",
-    },
-  }),
-];
-
-/**
- * Highlights the lines of `after` between `from` and `to` that are not in `before`, and scrolls the first into view.
- */
-function highlightChangedLines(
-  before: string,
-  after: Text,
-  from: number,
-  to: number,
-): readonly StateEffect<unknown>[] {
-  const lineCounts = new Map<string, number>();
-  for (const text of before.split("\n")) lineCounts.set(text, (lineCounts.get(text) ?? 0) + 1);
-  const written: number[] = [];
-  for (const text of after.iterLines()) lineCounts.set(text, (lineCounts.get(text) ?? 0) - 1);
-  for (let number = after.lineAt(from).number; number <= after.lineAt(to).number; number++) {
-    const { text, from: at } = after.line(number);
-    if ((lineCounts.get(text) ?? 0) < 0) written.push(at);
-  }
-  const [first] = written;
-  return [
-    changedLines.of(written),
-    ...(first === undefined ? [] : [EditorView.scrollIntoView(first, { y: "center" })]),
-  ];
+/** Highlights the lines of `after` that are not in `before`, and scrolls the first into view. */
+function highlightChangedLines(before: string, after: string): readonly StateEffect<unknown>[] {
+  const known = new Set(before.split("\n"));
+  const written = Array.from(after.matchAll(/^.+/gm)).flatMap((match) =>
+    known.has(match[0]) ? [] : [match.index],
+  );
+  const scroll = written.slice(0, 1).map((at) => EditorView.scrollIntoView(at, { y: "center" }));
+  return [changedLines.of(written), ...scroll];
 }
 
 /** CodeMirror extensions. Edits are written to the draft store, and draft changes are applied to the editor. */
-
 const extensions: readonly Extension[] = [
   basicSetup,
   yaml(),
-  autocompletion({ override: [completeScenario], icons: false, tooltipClass: () => "editor-completions" }),
+  autocompletion({ override: [completeScenario], icons: false }),
   hoverHelp,
   lintGutter(),
   lastChangeHighlight,
-  editorTheme,
+  baseTheme,
+  syntaxHighlighting(highlightStyle),
   keymap.of([indentWithTab]),
   EditorView.lineWrapping,
   EditorView.contentAttributes.of({
@@ -194,7 +158,7 @@ const extensions: readonly Extension[] = [
 let savedState: Pick<EditorState, "doc" | "selection"> | undefined;
 
 /**
- * Mounts an editor in `parent` and returns a function that unmounts it.
+ * Mounts an editor in `parent`. Returns it with a function that unmounts it.
  *
  * @param onCursor - Called with the cursor offset when it changes.
  * @param onList - Called when the user requests the list of problems.
@@ -203,32 +167,30 @@ export function openEditor(
   parent: HTMLElement,
   onCursor: (offset: number) => void,
   onList: () => void,
-): () => void {
+): readonly [EditorView, close: () => void] {
   const draft = useDraft.getState();
   const listen = EditorView.updateListener.of(({ selectionSet, docChanged, state }) => {
     if (selectionSet || docChanged) onCursor(state.selection.main.head);
   });
   const list = Prec.high(keymap.of([{ key: "Mod-Shift-m", run: () => (onList(), true) }]));
   const doc = draft.text;
-  const selection = savedState?.doc.toString() === doc ? savedState.selection : undefined;
-  const state = EditorState.create({
-    doc,
-    extensions: [list, ...extensions, listen],
-    ...(selection === undefined ? {} : { selection }),
-  });
-  const view = new EditorView({ parent, state });
+  const selection = savedState?.doc.toString() === doc ? savedState.selection : { anchor: 0 };
+  const view = new EditorView({ parent, doc, selection, extensions: [list, ...extensions, listen] });
+  onCursor(view.state.selection.main.head);
   show(view, draft);
   const stop = useDraft.subscribe((now) => show(view, now));
-  return () => {
+  const close = (): void => {
     stop();
-    const { doc: left, selection: at } = view.state;
-    savedState = { doc: left, selection: at };
+    savedState = view.state;
     view.destroy();
   };
+  return [view, close];
 }
 
 function show(view: EditorView, { text, errors, checked }: Draft): void {
-  if (view.state.doc.toString() !== text) replace(view, text);
+  // CodeMirror counts a line ending as one character.
+  const shown = text.replaceAll(/\r\n?/g, "\n");
+  if (view.state.doc.toString() !== shown) replace(view, shown);
   if (checked === text) view.dispatch(setDiagnostics(view.state, toDiagnostics(view.state.doc, errors)));
 }
 
@@ -243,12 +205,7 @@ function replace(view: EditorView, text: string): void {
   const changes = { from, to: before.length - tail, insert: text.slice(from, text.length - tail) };
   view.dispatch({
     changes,
-    effects: highlightChangedLines(
-      before,
-      view.state.changes(changes).apply(view.state.doc),
-      from,
-      text.length - tail,
-    ),
+    effects: highlightChangedLines(before, text),
     annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(false)],
   });
 }

@@ -5,10 +5,9 @@ import {
   type CompletionContext,
   type CompletionResult,
 } from "@codemirror/autocomplete";
-import type { EditorView } from "@codemirror/view";
-import { currentScenarioSchema } from "./scenario-schema.ts";
+import { currentScenarioSchema, formatScenarioValue, literalsOf } from "./scenario-schema.ts";
 import { completionLocations, type YamlLocation } from "../common/yaml-location.ts";
-import { declaredAt, dereference, schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { declaredAt, dereference, schemasAt, valueAtPath, type JsonSchema } from "../../../session/index.ts";
 import { keyNamesFor, namesFor } from "./names.ts";
 
 /** Returns completions at the cursor, from the schema and the names defined in the scenario. */
@@ -45,34 +44,33 @@ function option(
   const { text: label, kind, detail, description } = suggestion;
   // Also replace the text after the cursor if it is the rest of the completed word.
   const rest = label.endsWith(text.slice(cursor, location.to)) ? location.to - cursor : 0;
-  const insert = textOf(suggestion, { ...location, to: cursor + rest }, text);
+  const insert = snippetOf(suggestion, { ...location, to: cursor + rest }, text);
   return {
     label,
     type: kind,
     boost: Math.max(-MAX_BOOST, MAX_BOOST - index),
-    apply: (view, completion, from, to) => apply(view, completion, { from, to: to + rest }, insert),
-    ...(detail === "" ? {} : { detail: detail }),
+    apply(view, completion, from, to) {
+      snippet(insert)(view, completion, from, to + rest);
+      // A key leaves the cursor at its value, which is completed next.
+      if (insert.includes("${}")) startCompletion(view);
+    },
+    ...(detail === "" ? {} : { detail }),
     ...(description === "" ? {} : { info: description }),
   };
 }
 
-interface Insert {
-  readonly snippet: string;
-  /** Whether to start another completion immediately after the insertion. */
-  readonly continuesCompletion: boolean;
-}
-
-function textOf({ text, kind, valueKind }: Suggestion, location: YamlLocation, document: string): Insert {
-  if (location.part === "value")
-    return { snippet: escape(quoteIfNeeded(text, kind, location, document)), continuesCompletion: false };
-  if (/^[ \t]*:/.test(document.slice(location.to)))
-    return { snippet: escape(text), continuesCompletion: false };
-  if (location.isFlow) {
-    const braces = { map: "{ ${} }", list: "[${}]", value: "${}" }[valueKind ?? "value"];
-    return { snippet: `${escape(text)}: ${braces}`, continuesCompletion: true };
-  }
-  const body = { map: "\n\t${}", list: "\n\t- ${}", value: " ${}" }[valueKind ?? "value"];
-  return { snippet: `${escape(text)}:${body}`, continuesCompletion: true };
+/** Returns the CodeMirror snippet that inserts a suggestion. `${}` marks the cursor. */
+function snippetOf(
+  { text, kind, valueKind = "value" }: Suggestion,
+  location: YamlLocation,
+  document: string,
+): string {
+  if (location.part === "value") return escape(quoteIfNeeded(text, kind, location, document));
+  if (/^[ \t]*:/.test(document.slice(location.to))) return escape(text);
+  const bodies = location.isFlow
+    ? { map: " { ${} }", list: " [${}]", value: " ${}" }
+    : { map: "\n\t${}", list: "\n\t- ${}", value: " ${}" };
+  return `${escape(text)}:${bodies[valueKind]}`;
 }
 
 /** Quotes a value if it contains a character, such as a comma, that is unsafe in YAML flow style. */
@@ -87,16 +85,6 @@ function quoteIfNeeded(
 }
 
 const escape = (text: string): string => text.replace(/[\\${}]/g, "\\$&");
-
-function apply(
-  view: EditorView,
-  completion: Completion,
-  { from, to }: { readonly from: number; readonly to: number },
-  insert: Insert,
-): void {
-  snippet(insert.snippet)(view, completion, from, to);
-  if (insert.continuesCompletion) startCompletion(view);
-}
 
 /** A completion suggestion. */
 interface Suggestion {
@@ -116,14 +104,11 @@ export function suggestionsAt(root: JsonSchema, location: YamlLocation): readonl
   const found = location.part === "key" ? keys(root, location) : values(root, location);
   const seen = new Set<string>();
   const unique = found.filter(({ text }) => !seen.has(text) && seen.add(text));
-  return [
-    ...unique.filter(({ isRequired }) => isRequired),
-    ...unique.filter(({ isRequired }) => !isRequired),
-  ];
+  return unique.toSorted((a, b) => Number(b.isRequired) - Number(a.isRequired));
 }
 
 function keys(root: JsonSchema, location: YamlLocation): Suggestion[] {
-  const present = presentKeys(location);
+  const present = Object.keys(valueAtPath(location.data, location.path) ?? {});
   const maps = schemasAt(root, location.path, location.data);
   // In a union, a key is required only if every variant requires it.
   const isRequired = (key: string): boolean => maps.every(({ required = [] }) => required.includes(key));
@@ -132,29 +117,16 @@ function keys(root: JsonSchema, location: YamlLocation): Suggestion[] {
   );
   const isOpen = maps.some(({ additionalProperties }) => typeof additionalProperties === "object");
   const names = isOpen
-    ? keyNamesFor(location).map(({ name, description }) => toName(name, description, "key" as const))
+    ? keyNamesFor(root, location).map(({ name, description }) => toName(name, description, "key"))
     : [];
-  return [...known, ...names].filter(({ text }) => !present.has(text));
-}
-
-function presentKeys({ path, data }: YamlLocation): Set<string> {
-  const map = path.reduce<unknown>(
-    (value, part) => (value as Record<string, unknown> | undefined)?.[part],
-    data,
-  );
-  return new Set(typeof map === "object" && map !== null ? Object.keys(map) : []);
+  return [...known, ...names].filter(({ text }) => !present.includes(text));
 }
 
 function toKey(key: string, schema: JsonSchema, isRequired: boolean): Suggestion {
-  const detail = isRequired
-    ? "needed"
-    : schema.default === undefined
-      ? ""
-      : formatScenarioValue(schema.default);
   return {
     text: key,
     kind: "key",
-    detail,
+    detail: isRequired ? "required" : formatScenarioValue(schema.default),
     description: schema.description ?? "",
     isRequired,
     valueKind: valueKindOf(schema),
@@ -174,7 +146,7 @@ function values(root: JsonSchema, location: YamlLocation): Suggestion[] {
   const defaultValue = declared.find((schema) => schema.default !== undefined)?.default;
   return schemasAt(root, location.path, location.data).flatMap((schema) => [
     ...namesFor(root, location, schema).map(({ name, description }) => toName(name, description, "name")),
-    ...literals(schema).map((value): Suggestion => ({
+    ...literalsOf(schema).map((value): Suggestion => ({
       text: formatScenarioValue(value),
       kind: "value",
       detail: value === defaultValue ? "default" : "",
@@ -185,20 +157,6 @@ function values(root: JsonSchema, location: YamlLocation): Suggestion[] {
   ]);
 }
 
-function literals(schema: JsonSchema): readonly unknown[] {
-  if (schema.const !== undefined) return [schema.const];
-  if (schema.enum !== undefined) return schema.enum;
-  if (schema.type === "boolean") return [true, false];
-  // If the field takes a name, such as a node's, skip the schema's example values. The valid names depend on the
-  // scenario, and `namesFor` suggests those.
-  return schema.title === "a name" ? [] : (schema.examples ?? []);
-}
-
 function toName(name: string, detail: string, kind: "key" | "name"): Suggestion {
-  return { text: name, kind, detail: detail, description: "", isRequired: false, valueKind: "map" };
-}
-
-/** Formats a value as it is written in a scenario. */
-export function formatScenarioValue(value: unknown): string {
-  return typeof value === "string" ? value : JSON.stringify(value);
+  return { text: name, kind, detail, description: "", isRequired: false, valueKind: "map" };
 }

@@ -65,25 +65,27 @@ const storedDrafts = createPersistedStore<{
 /** Whether the draft is being replaced because another scenario has opened. The stored draft then stays as it is. */
 let isSwitching = false;
 
-useDraft.subscribe(({ text, base }, before) => {
-  if (isSwitching || base === "" || (text === before.text && base === before.base)) return;
-  const keys = [hashValue(base), hashValue(before.base)];
+/** A reload opens the run's current text, so that text identifies the stored draft. */
+const runTextOf = ({ base, theirs }: Draft): string => theirs ?? base;
+
+useDraft.subscribe((draft, before) => {
+  if (isSwitching || (draft.text === before.text && runTextOf(draft) === runTextOf(before))) return;
+  const keys = [hashValue(runTextOf(draft)), hashValue(runTextOf(before))];
   const others = storedDrafts.getState().drafts.filter(([key]) => !keys.includes(key));
-  const own = text === base ? [] : [[keys[0]!, text] as const];
+  const own = draft.text === runTextOf(draft) ? [] : [[keys[0]!, draft.text] as const];
   storedDrafts.setState({ drafts: [...own, ...others].slice(0, MAX_STORED_DRAFTS) });
 });
 
-if (runNow().rejectedSource === undefined) switchTo(runNow().info?.text);
-else loadRejectedScenario(runNow());
+load(runNow());
 // Validate once now and ignore the result. The first validation is slow because the engine has to load modules, and the
 // user should not have to wait for that to see an error.
 if (currentDraft().text !== "") void checkText(currentDraft().text);
 useRun.subscribe((run, before) => {
   const { info, rejectedSource } = run;
-  if (rejectedSource !== undefined) {
-    if (rejectedSource !== before.rejectedSource) loadRejectedScenario(run);
-  } else if (before.rejectedSource !== undefined || before.info === undefined) switchTo(info?.text);
-  else if (info?.text !== before.info?.text) follow(info?.text);
+  if (rejectedSource !== before.rejectedSource) load(run);
+  else if (rejectedSource !== undefined || info === undefined) return;
+  else if (before.info === undefined) load(run);
+  else if (info.text !== before.info.text) follow(info.text);
 });
 
 export function isSaved({ text, base }: Draft): boolean {
@@ -102,8 +104,7 @@ export function write(text: string): void {
 
 /** Discards the unsaved edits and loads the open run's current scenario YAML into the editor. */
 export function takeTheirs(): void {
-  const { theirs, base } = currentDraft();
-  adopt(theirs ?? base);
+  adopt(runTextOf(currentDraft()));
 }
 
 /**
@@ -111,24 +112,26 @@ export function takeTheirs(): void {
  * editor. The text is applied to the run if it is valid.
  */
 export function keepMine(): void {
-  const { theirs, base } = currentDraft();
-  useDraft.setState({ base: theirs ?? base, theirs: undefined });
+  useDraft.setState({ base: runTextOf(currentDraft()), theirs: undefined });
   void apply();
 }
 
-/** Loads the text of a newly opened scenario, or the user's unfinished edit of it. */
-function switchTo(text: string | undefined): void {
+/** Loads the text of a scenario that has opened or failed to open, or the user's unfinished edit of it. */
+function load({ info, rejectedSource, errors }: RunState): void {
+  const text = (rejectedSource ?? info)?.text;
   if (text === undefined) return;
   const key = hashValue(text);
   const [, unfinished = text] = storedDrafts.getState().drafts.find(([base]) => base === key) ?? [];
   isSwitching = true;
   adopt(text);
   isSwitching = false;
+  if (rejectedSource !== undefined) useDraft.setState({ errors });
+  // The error list may have been dismissed before the editor loaded.
+  if (rejectedSource !== undefined && errors.length === 0) void check();
   write(unfinished);
 }
 
-function follow(text: string | undefined): void {
-  if (text === undefined) return;
+function follow(text: string): void {
   const draft = currentDraft();
   if (text === draft.text || text === sent) useDraft.setState({ base: text, theirs: undefined });
   // The engine converts a scenario in format version 1 to version 2, so the run's text can differ from the text that
@@ -137,19 +140,11 @@ function follow(text: string | undefined): void {
   else useDraft.setState(text === draft.base ? { theirs: undefined } : { theirs: text });
 }
 
-/** Replaces the draft with a run's text, which is known to be valid. */
+/** Replaces the draft with a scenario's text. */
 function adopt(text: string): void {
   clearTimeout(checkTimer);
   clearTimeout(applyTimer);
   useDraft.setState({ text, base: text, errors: [], checked: text, theirs: undefined });
-}
-
-/** Loads the text and errors of a scenario that failed to open. */
-function loadRejectedScenario({ rejectedSource, errors }: RunState): void {
-  const text = rejectedSource?.text ?? "";
-  useDraft.setState({ text, base: "", errors, checked: text, theirs: undefined });
-  // The error list may have been dismissed before the editor loaded.
-  if (errors.length === 0) void check();
 }
 
 async function check(): Promise<readonly InputError[] | undefined> {
@@ -172,14 +167,19 @@ function syncErrorList(errors: readonly InputError[]): void {
 }
 
 async function apply(): Promise<void> {
+  // Send one text at a time. Otherwise, the response to the first would be taken for an external change.
+  if (sent !== undefined) {
+    applyTimer = setTimeout(() => void apply(), CHECK_AFTER_MS);
+    return;
+  }
   const { text, base, theirs } = currentDraft();
   if (text === base || theirs !== undefined) return;
   const errors = currentDraft().checked === text ? currentDraft().errors : await check();
   if (errors === undefined || errors.length > 0 || text !== currentDraft().text) return;
   const { rejectedSource: corrected } = runNow();
   if (corrected !== undefined) {
-    openCorrected(corrected.file, text);
-    return;
+    useDraft.setState({ base: text });
+    return openCorrected(corrected.file, text);
   }
   sent = text;
   const editErrors = await edit({ do: "text", text, usesFileSeed: true }, false);

@@ -1,8 +1,7 @@
 import { hoverTooltip } from "@codemirror/view";
-import { currentScenarioSchema } from "./scenario-schema.ts";
+import { currentScenarioSchema, formatScenarioValue } from "./scenario-schema.ts";
 import { yamlLocationAt, type YamlLocation } from "../common/yaml-location.ts";
-import { declaredAt, schemasAt, type JsonSchema } from "../../../session/index.ts";
-import { formatScenarioValue } from "./completions.ts";
+import { declaredAt, formatPath, schemasAt, type JsonSchema } from "../../../session/index.ts";
 
 /** Schema documentation for a key or value. */
 interface Explanation {
@@ -29,10 +28,9 @@ export function explain(root: JsonSchema, location: YamlLocation, text: string):
   const value = location.part === "value" ? text.slice(location.from, location.to) : undefined;
   const forms = schemasAt(root, path, location.data);
   const named = forms.find((form) => form.const !== undefined && formatScenarioValue(form.const) === value);
-  const choices = forms.flatMap(choicesOf);
-  const examples = forms.flatMap((form) =>
-    (form.title === "a name" ? [] : (form.examples ?? [])).map(formatScenarioValue),
-  );
+  const choices = forms.flatMap((form) => (form.const === undefined ? (form.enum ?? []) : [form.const]));
+  const examples = forms.flatMap((form) => (form.title === "a name" ? [] : (form.examples ?? [])));
+  const accepted = [...new Set((choices.length > 0 ? choices : examples).map(formatScenarioValue))];
   return {
     path: formatPath(path),
     description: named?.description ?? first.description ?? "",
@@ -40,14 +38,9 @@ export function explain(root: JsonSchema, location: YamlLocation, text: string):
       .filter(Boolean)
       .join(", or "),
     defaultValue: first.default === undefined ? undefined : formatScenarioValue(first.default),
-    accepted: Array.from(new Set(choices.length > 0 ? choices : examples)).slice(0, MAX_ACCEPTED),
+    accepted: accepted.slice(0, MAX_ACCEPTED),
     isExhaustive: choices.length > 0 && choices.length <= MAX_ACCEPTED,
   };
-}
-
-function choicesOf(form: JsonSchema): readonly string[] {
-  if (form.const !== undefined) return [formatScenarioValue(form.const)];
-  return (form.enum ?? []).map(formatScenarioValue);
 }
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -65,38 +58,28 @@ function kindOf({ title, type, enum: values, const: only }: JsonSchema): string 
   return typeof type === "string" ? (KINDS[type] ?? "") : "";
 }
 
-function formatPath(path: YamlLocation["path"]): string {
-  return path.reduce<string>(
-    (text, part) => (typeof part === "number" ? `${text}[${part}]` : text === "" ? part : `${text}.${part}`),
-    "",
-  );
-}
-
 /** Tooltip with the schema description of the key or value under the pointer. */
 export const hoverHelp = hoverTooltip((view, offset) => {
-  const schema = currentScenarioSchema();
-  const text = view.state.doc.toString();
-  const location = schema === undefined ? undefined : yamlLocationAt(text, offset);
-  const explanation =
-    schema === undefined || location === undefined ? undefined : explain(schema, location, text);
-  if (location === undefined || explanation === undefined) return null;
-  return { pos: location.from, end: location.to, above: true, create: () => ({ dom: render(explanation) }) };
+  const found = explanationAt(view.state.doc.toString(), offset);
+  if (found === undefined) return null;
+  return { pos: found.from, end: found.to, above: true, create: () => ({ dom: render(found.explanation) }) };
 });
 
-/**
- * Returns the help for the key or value at `offset`. The status line below the editor shows it, so that keyboard users
- * get the same help as the hover tooltip provides.
- */
-export function explanationAt(text: string, offset: number): Explanation | undefined {
+/** Returns the help for the key or value at `offset`. The status line shows it too, for keyboard users. */
+export function explanationAt(
+  text: string,
+  offset: number,
+): (YamlLocation & { explanation: Explanation }) | undefined {
   const schema = currentScenarioSchema();
-  const location = schema === undefined ? undefined : yamlLocationAt(text, offset);
-  return schema === undefined || location === undefined ? undefined : explain(schema, location, text);
+  const location = schema && yamlLocationAt(text, offset);
+  const explanation = location && explain(schema!, location, text);
+  return explanation && { ...location!, explanation };
 }
 
 function render({ path, description, kind, defaultValue, accepted, isExhaustive }: Explanation): HTMLElement {
   const box = document.createElement("div");
   box.className = "editor-help";
-  box.append(line("editor-help-path", path), line("", description));
+  box.append(line("strong", path), line("", description));
   const facts = [kind, defaultValue === undefined ? "" : `default: ${defaultValue}`]
     .filter(Boolean)
     .join("; ");
@@ -107,8 +90,5 @@ function render({ path, description, kind, defaultValue, accepted, isExhaustive 
 }
 
 function line(className: string, text: string): HTMLElement {
-  const paragraph = document.createElement("p");
-  paragraph.className = className;
-  paragraph.textContent = text;
-  return paragraph;
+  return Object.assign(document.createElement("p"), { className, textContent: text });
 }

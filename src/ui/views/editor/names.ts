@@ -1,4 +1,4 @@
-import { knownPaths, type JsonSchema } from "../../../session/index.ts";
+import { declaredAt, knownPaths, valueAtPath, type JsonSchema } from "../../../session/index.ts";
 import { isRecord } from "../../../base/index.ts";
 import type { YamlLocation } from "../common/yaml-location.ts";
 
@@ -32,9 +32,9 @@ export function namesFor(
   const key = path.findLast((part) => typeof part === "string");
   if (section === "params" && key === "path")
     return knownPaths(root, data).map((name) => ({ name, description: "a setting" }));
-  const nodes = [...replicasOf(data), ...clientsOf(data)];
+  const nodes = [...replicasOf(root, data), ...clientsOf(data)];
   if (schema.title === "a system or endpoint") return targetNames(data);
-  if (schema.title !== "a name") return describesNode(schema) ? replicasOf(data, path) : [];
+  if (schema.title !== "a name") return describesNode(schema) ? replicasOf(root, data, path) : [];
   if (section === "faults")
     return [
       ...nodes,
@@ -50,19 +50,20 @@ export function namesFor(
   if (section === "services" && (key === "update" || key === "store")) return systemNames(data);
   if (section === "clients" && key === "call") return calledEndpoints(data, second!);
   if (section === "workload" || section === "clients") return key === "client" ? clientsOf(data, path) : [];
-  if (section === "cluster" || section === "services") return key === "nodes" ? [] : replicasOf(data, path);
+  if (section === "cluster" || section === "services")
+    return key === "nodes" ? [] : replicasOf(root, data, path);
   return section === "network" || section === "view" ? nodes : [];
 }
 
 /** Returns the names that are valid map keys at a location. */
-export function keyNamesFor({ path, data }: YamlLocation): readonly Name[] {
+export function keyNamesFor(root: JsonSchema, { path, data }: YamlLocation): readonly Name[] {
   const [section] = path;
   const isNamed = section === "services" || section === "clients";
   if (path.length !== (isNamed ? 3 : 2)) return [];
   if (path.at(-1) === "mix") return section === "clients" ? calledEndpoints(data, path[1]!) : [];
   if (section === "workload" || section === "clients") return clientsOf(data, path);
   if (section !== "cluster" && section !== "services") return [];
-  const replicas = replicasOf(data, path);
+  const replicas = replicasOf(root, data, path);
   if (path.at(-1) === "nodeOptions") return replicas;
   const callers = Object.entries(mapIn(data, "clients")).filter(
     ([, group]) => field(group, "calls") === path[1],
@@ -77,14 +78,19 @@ function describesNode({ description = "", type, enum: values }: JsonSchema): bo
 }
 
 /** Returns the replicas of all systems, or of one system if the path points into it. */
-export function replicasOf(data: unknown, path: YamlLocation["path"] = []): Name[] {
+export function replicasOf(root: JsonSchema, data: unknown, path: YamlLocation["path"] = []): Name[] {
   const services = Object.entries(mapIn(data, "services"));
   if (services.length === 0)
     return expandNames(field(field(data, "cluster"), "nodes") ?? 3, "n", "a replica");
   const wanted = path[0] === "services" ? path[1] : undefined;
   return services
     .filter(([name]) => wanted === undefined || name === wanted)
-    .flatMap(([name, system]) => expandNames(field(system, "nodes") ?? 3, name, `a replica of ${name}`));
+    .flatMap(([name]) => {
+      // A store has `nodes`, and any other system has `replicas`.
+      const isStore = declaredAt(root, ["services", name, "replicas"], data).length === 0;
+      const count = valueAtPath(data, ["services", name, isStore ? "nodes" : "replicas"]);
+      return expandNames(count ?? (isStore ? 3 : 1), name, `a replica of ${name}`);
+    });
 }
 
 function clientsOf(data: unknown, path: YamlLocation["path"] = []): Name[] {
@@ -161,6 +167,4 @@ function mapIn(value: unknown, key: string): Record<string, unknown> {
   return isRecord(found) ? found : {};
 }
 
-function field(value: unknown, key: string): unknown {
-  return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
-}
+const field = (value: unknown, key: string): unknown => valueAtPath(value, [key]);

@@ -1,43 +1,55 @@
-import { EditorView } from "@codemirror/view";
+import type { EditorView } from "@codemirror/view";
 import type { ReactNode } from "react";
 import type { InputError } from "../../../base/index.ts";
 import { useDraft } from "./draft.ts";
-import { rangeOf, toDiagnostics } from "./problems.ts";
+import { toDiagnostics } from "./problems.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 
-/** Lists all validation errors, one per line. */
-export function ProblemList({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
+/** Lists all validation errors, or shows only the first. */
+export function Problems({
+  view,
+  isListed,
+}: {
+  readonly view: EditorView;
+  readonly isListed: boolean;
+}): ReactNode {
   const errors = useDraft((state) => state.errors);
-  if (errors.length === 0) return null;
   const uniqueKey = createUniqueKeys();
+  if (!isListed || errors.length === 0)
+    return (
+      <output className="editor-first" aria-label="First problem">
+        {errors[0] !== undefined && <Problem view={view} error={errors[0]} />}
+      </output>
+    );
   return (
     <ol className="editor-problems" aria-label="Problems">
       {errors.map((error) => (
         <li key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)}>
-          <Problem frame={frame} error={error} />
+          <Problem view={view} error={error} />
         </li>
       ))}
     </ol>
   );
 }
 
-interface ProblemProps {
-  readonly frame: HTMLElement | null;
-  readonly error: InputError;
-}
-
 /** Shows one error: a link to its location, the value found, a suggested fix, and the accepted values. */
-export function Problem({ frame, error }: ProblemProps): ReactNode {
+function Problem({ view, error }: { readonly view: EditorView; readonly error: InputError }): ReactNode {
   const { line, column, problem, found, nearest, accepted = [] } = error;
   const isNew = found !== undefined && !problem.includes(found);
+  const goTo = (shouldFix: boolean): void => {
+    const { from, to, actions } = toDiagnostics(view.state.doc, [error])[0]!;
+    view.dispatch({ selection: { anchor: from }, scrollIntoView: true });
+    if (shouldFix) actions?.[0]?.apply(view, from, to);
+    view.focus();
+  };
   return (
     <>
-      <TextButton onClick={() => goTo(frame, error)}>
+      <TextButton onClick={() => goTo(false)}>
         {line}:{column} {isNew ? `${problem}: found ${found}` : problem}
       </TextButton>
       {nearest !== undefined && (
-        <ToolButton className="outline" onClick={() => fix(frame, error)}>
+        <ToolButton className="outline" onClick={() => goTo(true)}>
           Change to {nearest}
         </ToolButton>
       )}
@@ -48,22 +60,4 @@ export function Problem({ frame, error }: ProblemProps): ReactNode {
       )}
     </>
   );
-}
-
-const viewIn = (frame: HTMLElement | null): EditorView | null =>
-  frame === null ? null : EditorView.findFromDOM(frame);
-
-function goTo(frame: HTMLElement | null, error: InputError): void {
-  const view = viewIn(frame);
-  if (view === null) return;
-  const { from } = rangeOf(view.state.doc, error);
-  view.dispatch({ selection: { anchor: from }, scrollIntoView: true });
-  view.focus();
-}
-
-function fix(frame: HTMLElement | null, error: InputError): void {
-  const view = viewIn(frame);
-  if (view === null) return;
-  const [diagnostic] = toDiagnostics(view.state.doc, [error]);
-  diagnostic?.actions?.[0]?.apply(view, diagnostic.from, diagnostic.to);
 }

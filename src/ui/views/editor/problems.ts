@@ -1,7 +1,8 @@
-import type { Diagnostic } from "@codemirror/lint";
+import type { Action, Diagnostic } from "@codemirror/lint";
 import type { Text } from "@codemirror/state";
 import type { EditorView } from "@codemirror/view";
 import type { InputError } from "../../../base/index.ts";
+import { formatProblem } from "./format-problem.ts";
 
 /** Converts the engine's errors to CodeMirror diagnostics. */
 export function toDiagnostics(document: Text, errors: readonly InputError[]): Diagnostic[] {
@@ -12,19 +13,14 @@ export function toDiagnostics(document: Text, errors: readonly InputError[]): Di
       from,
       to,
       severity: "error",
-      message: messageOf(error),
-      ...(fix === undefined ? {} : { actions: [fix] }),
+      message: formatProblem(error, Infinity),
+      ...(fix && { actions: [fix] }),
     };
   });
 }
 
-interface Range {
-  readonly from: number;
-  readonly to: number;
-}
-
 /** Returns the range from an error's position to the end of the word, quoted string or bracket that starts there. */
-export function rangeOf(document: Text, { line, column }: InputError): Range {
+export function rangeOf(document: Text, { line, column }: InputError): { from: number; to: number } {
   if (line < 1 || line > document.lines) return { from: 0, to: Math.min(1, document.length) };
   const { from: start, to: end, text } = document.line(line);
   const from = Math.min(start + Math.max(0, column - 1), end);
@@ -36,15 +32,9 @@ export function rangeOf(document: Text, { line, column }: InputError): Range {
 }
 
 /** Returns a quick fix that replaces a misspelled name with the closest known one. */
-function fixOf(
-  document: Text,
-  error: InputError,
-  from: number,
-): NonNullable<Diagnostic["actions"]>[number] | undefined {
-  const { nearest, found } = error;
+function fixOf(document: Text, { nearest, found }: InputError, from: number): Action | undefined {
   if (nearest === undefined || found === undefined) return undefined;
-  const at = document.sliceString(from, from + found.length + 1).indexOf(found);
-  if (at < 0) return undefined;
+  if (!document.sliceString(from, from + found.length + 1).includes(found)) return undefined;
   const apply = (view: EditorView, start: number): void => {
     // The diagnostic moves with edits, so search for the text again at its current position.
     const now = view.state.doc.sliceString(start, start + found.length + 1).indexOf(found);
@@ -56,13 +46,4 @@ function fixOf(
     view.focus();
   };
   return { name: `Change to ${nearest}`, apply };
-}
-
-/** Returns the message for the tooltip and for screen readers. */
-function messageOf({ problem, found, nearest, accepted = [] }: InputError): string {
-  const parts = [problem];
-  if (found !== undefined && !problem.includes(found)) parts.push(`found ${found}`);
-  if (nearest !== undefined) parts.push(`did you mean ${nearest}?`);
-  if (accepted.length > 0) parts.push(`expected: ${accepted.join(", ")}`);
-  return parts.join("; ");
 }

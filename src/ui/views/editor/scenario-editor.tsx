@@ -1,13 +1,15 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { isolateHistory } from "@codemirror/commands";
+import type { EditorView } from "@codemirror/view";
+import { useCallback, useEffect, useState, type ReactNode } from "react";
 import { hasLesson, startWriting, useLesson } from "../../run/state/lesson-store.ts";
 import { useIsUnsolvedExercise } from "../common/exercise-state.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { openEditor } from "./code-editor.ts";
-import { isSaved, keepMine, takeTheirs, useDraft, write } from "./draft.ts";
+import { isSaved, keepMine, takeTheirs, useDraft } from "./draft.ts";
 import { loadScenarioSchema } from "./scenario-schema.ts";
-import { Problem, ProblemList } from "./problem-list.tsx";
+import { Problems } from "./problem-list.tsx";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import { seek } from "../../run/state/player.ts";
@@ -25,22 +27,23 @@ export function ScenarioEditor(): ReactNode {
 
 /** YAML editor for the scenario. Valid edits run automatically, and errors are shown inline. */
 function Editor(): ReactNode {
-  const [frame, setFrame] = useState<HTMLDivElement | null>(null);
+  const [view, setEditorView] = useState<EditorView>();
   const [cursor, setCursor] = useState(0);
   const [isListed, setListed] = useState(false);
   useEffect(loadScenarioSchema, []);
-  useEffect(
-    () => (frame === null ? undefined : openEditor(frame, setCursor, () => setListed((was) => !was))),
-    [frame],
-  );
+  const mount = useCallback((frame: HTMLDivElement) => {
+    const [opened, close] = openEditor(frame, setCursor, () => setListed((was) => !was));
+    setEditorView(opened);
+    return close;
+  }, []);
   return (
     <div className="editor pane">
       <Conflict />
-      <div ref={setFrame} className="editor-frame" />
-      {isListed ? <ProblemList frame={frame} /> : <FirstProblem frame={frame} />}
+      <div ref={mount} className="editor-frame" />
+      {view !== undefined && <Problems view={view} isListed={isListed} />}
       <div className="editor-foot">
         <DraftStatus isListed={isListed} onList={() => setListed(!isListed)} />
-        <Tools />
+        <Tools view={view} />
       </div>
       <div className="editor-foot editor-hints">
         <AtCursor cursor={cursor} />
@@ -53,28 +56,11 @@ function Editor(): ReactNode {
   );
 }
 
-/** Shows the first error while the full list is closed. */
-function FirstProblem({ frame }: { readonly frame: HTMLElement | null }): ReactNode {
-  const first = useDraft((state) => state.errors[0]);
-  return (
-    <output className="editor-first" aria-label="First problem">
-      {first !== undefined && <Problem frame={frame} error={first} />}
-    </output>
-  );
-}
-
 /** Shows whether the current run reflects the editor's text. */
-function DraftStatus({
-  isListed,
-  onList,
-}: {
-  readonly isListed: boolean;
-  readonly onList: () => void;
-}): ReactNode {
+function DraftStatus({ isListed, onList }: { isListed: boolean; onList: () => void }): ReactNode {
   const count = useDraft((state) => state.errors.length);
   const saved = useDraft(isSaved);
   const isRejected = useRun((state) => state.rejectedSource !== undefined);
-  const isChecked = useDraft((state) => state.checked === state.text);
   return (
     <output className={`editor-standing ${count > 0 ? "wrong" : ""}`}>
       {count > 0 ? (
@@ -86,18 +72,14 @@ function DraftStatus({
         </>
       ) : saved ? (
         "The run uses this text"
-      ) : isChecked ? (
-        "Valid; runs when you pause"
       ) : (
-        "Reading…"
+        "Runs when you stop typing"
       )}
     </output>
   );
 }
 
-/**
- * Asks which version to keep if the scenario YAML was changed outside the editor while the editor had unsaved edits.
- */
+/** Asks which version to keep if the scenario changed elsewhere while the editor had unsaved edits. */
 function Conflict(): ReactNode {
   const theirs = useDraft((state) => state.theirs);
   if (theirs === undefined) return null;
@@ -120,15 +102,23 @@ function writeLesson(): void {
   setView({ workspace: "lesson" });
 }
 
-function Tools(): ReactNode {
+function Tools({ view }: { readonly view: EditorView | undefined }): ReactNode {
   const text = useDraft((state) => state.text);
   const fileName = useRun((state) => state.info?.fileName ?? "scenario.yaml");
   const opened = useRun((state) => state.source?.text);
   const hasLessonText = useLesson(hasLesson);
+  // Going through the editor makes this a step of its undo history.
+  const revert = (insert: string): void => {
+    view?.dispatch({
+      changes: { from: 0, to: view.state.doc.length, insert },
+      annotations: isolateHistory.of("full"),
+    });
+    view?.focus();
+  };
   return (
     <p className="editor-tools">
       {opened !== undefined && opened !== text && (
-        <TextButton onClick={() => write(opened)}>Revert all edits</TextButton>
+        <TextButton onClick={() => revert(opened)}>Revert all edits</TextButton>
       )}
       {!hasLessonText && <TextButton onClick={writeLesson}>Write a lesson</TextButton>}
       <DownloadButton text={text} fileName={fileName}>
@@ -154,7 +144,7 @@ function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
   if (at === undefined) return null;
   return (
     <p className="editor-at">
-      <span>{at.text}</span>
+      <span className="truncate">{at.text}</span>
       {saved && atUs !== undefined && (
         <TextButton onClick={() => seek(atUs)}>Go to {formatSeconds(atUs)} s</TextButton>
       )}
@@ -163,7 +153,7 @@ function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
 }
 
 function describeCursor(text: string, cursor: number): { text: string; fault: number } {
-  const found = explanationAt(text, cursor);
+  const found = explanationAt(text, cursor)?.explanation;
   return {
     text: found === undefined ? "" : `${found.path}: ${found.description || found.kind}`,
     fault: entryOnLine(text, cursor, "faults"),

@@ -3,7 +3,6 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { Form, OutlineButton, TextInput } from "../../shared/components/controls.tsx";
 import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
-import "./seed.css";
 
 /** Shows the seed as a button that opens a form to change it. */
 export function Seed({ seed }: { readonly seed: string }): ReactNode {
@@ -18,21 +17,22 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
   return (
     <Popover
       label="Seed"
-      className="seed-form"
       trigger={<b>{seed}</b>}
       triggerLabel={`Seed ${seed}: change`}
       triggerClass="textual"
     >
       {/* Using the seed as the React `key` remounts the form when the run's seed changes, which resets the text field. */}
-      <Form key={seed} onSubmit={onSubmit}>
-        <label htmlFor="seed-text">Seed: decides every random choice of the run</label>
-        <TextInput id="seed-text" name="seed" defaultValue={seed} maxLength={200} />
+      <Form key={seed} className="field" onSubmit={onSubmit}>
+        <label className="field">
+          Seed: decides every random choice of the run
+          <TextInput name="seed" defaultValue={seed} maxLength={200} />
+        </label>
         {error !== "" && (
           <p className="has-error" role="alert">
             {error}
           </p>
         )}
-        <p className="seed-buttons actions">
+        <p className="panel-actions">
           <button type="submit" className="outline">
             Run with it
           </button>

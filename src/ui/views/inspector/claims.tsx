@@ -26,20 +26,12 @@ export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
             )}
             <span>
               {description}
-              {isForOtherSettings && (
-                <span className="quiet">
-                  {" "}
-                  Written for other settings. With yours, its condition is {CONDITION_LABELS[verdict]}.
-                </span>
-              )}
-              {failed !== undefined && <span className="quiet"> Failed: {failed}.</span>}
-              {verdict === "unknown" && (
-                <span className="quiet">
-                  {" "}
-                  expected {expect}
-                  {found && `; ${found}`}
-                </span>
-              )}
+              <span className="quiet">
+                {isForOtherSettings &&
+                  ` Written for other settings. With yours, its condition is ${CONDITION_LABELS[verdict]}.`}
+                {failed !== undefined && ` Failed: ${failed}.`}
+                {verdict === "unknown" && ` Expected ${expect}${found ? `; ${found}` : ""}`}
+              </span>
             </span>
           </li>
         ))}

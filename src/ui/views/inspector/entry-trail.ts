@@ -10,16 +10,9 @@ import { runNow } from "../../run/state/run-store.ts";
 interface Trail {
   readonly entry: LogEntry;
   readonly state: EntryState;
-  /**
-   * Index of the event at which the node appended the log entry (if `state` is `held`) or learned of its commit (if
-   * `state` is `committed`). When the user selects that event, the inspector adds a note such as "n1 appends entry 7 of
-   * term 2 here."
-   */
+  /** The event at which the node appended the entry (`held`) or learned of its commit (`committed`). */
   readonly event: number;
-  /**
-   * Index of the event at the playhead when the user clicked the log entry. The trace is searched only up to this event
-   * for the entry's append or commit.
-   */
+  /** The event at the playhead when the user clicked the entry. The trace is searched only up to this event. */
   readonly seenAt: number;
 }
 
@@ -35,10 +28,7 @@ export async function goToEntry(
   if (data === undefined) return;
   const event = await findEntryTransition(data, entry, state, seenAt, frameAt);
   if (data !== runNow().data) return;
-  if (event < 0) {
-    announce(`Entry ${entry.index} is not ${state} yet`);
-    return;
-  }
+  if (event < 0) return announce(`Entry ${entry.index} is not ${state} yet`);
   useEntryTrail.setState({ trail: { entry, state, event, seenAt } });
   goToEvent(event);
   announce(`Entry ${entry.index} is ${state === "held" ? "appended" : "committed"} here`);

@@ -18,6 +18,7 @@ import { useRetry } from "../../shared/browser/use-retry.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
 import { NodeSteps } from "./node-steps.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { goToEntry, useEntryTrail } from "./entry-trail.ts";
@@ -45,8 +46,8 @@ export function EventPanel({ event }: { readonly event: number }): ReactNode {
     return isMessage(data.columns.kind[event]!) && (cause === NO_CAUSE || cause <= state.event);
   });
   // The key makes the panel fetch the event's details again after an edit.
-  const text = useRun((state) => state.info?.text);
-  return isInFlight ? <FlightPanel record={event} /> : <EventDetails key={text} event={event} />;
+  const branch = useRun((state) => state.info?.branch);
+  return isInFlight ? <FlightPanel record={event} /> : <EventDetails key={branch} event={event} />;
 }
 
 /** Shows an event with its effects, its causes, and the size of its causal cone. */
@@ -171,27 +172,19 @@ function Cone({ event }: { readonly event: number }): ReactNode {
  */
 function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
   const trail = useEntryTrail((state) => state.trail);
-  const name = useRun((state) => (trail === undefined ? "" : state.info?.nodes[trail.entry.node]?.name));
-  const termLabel = useRun((state) =>
-    trail === undefined ? undefined : state.info?.nodes[trail.entry.node]?.termLabel,
-  );
+  const node = useRun((state) => trail && state.info?.nodes[trail.entry.node]);
   if (trail?.event !== event) return null;
   const { entry, state, seenAt } = trail;
   const other = state === "held" ? "committed" : "held";
   return (
     <p className="entry-trail">
-      {name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
-      {termLabel ?? "term"} {entry.term} here.{" "}
+      {node?.name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
+      {node?.termLabel ?? "term"} {entry.term} here.{" "}
       <TextButton onClick={() => void goToEntry(entry, other, seenAt)}>
         {other === "committed" ? "Go to commit" : "Go to append"}
       </TextButton>
     </p>
   );
-}
-
-interface Effect {
-  readonly nodes: readonly NodeChanges[];
-  readonly sent: readonly InFlight[];
 }
 
 /** Effects of an event: its node's state before and after, and the messages it sent. */
@@ -227,7 +220,9 @@ function EventChange({ event }: { readonly event: number }): ReactNode {
   );
 }
 
-async function effectOf(event: number): Promise<Effect | undefined> {
+async function effectOf(
+  event: number,
+): Promise<{ nodes: readonly NodeChanges[]; sent: readonly InFlight[] } | undefined> {
   const before = await frameAt(event - 1);
   const after = await frameAt(event);
   if (before === undefined || after === undefined) return undefined;
@@ -240,12 +235,14 @@ async function effectOf(event: number): Promise<Effect | undefined> {
 function FlightPanel({ record }: { readonly record: number }): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
-  const text = useRun(
-    (state) => state.frame?.messages.find((message) => matchesRecord(message, data?.columns, record))?.text,
-  );
+  const messages = useRun((state) => state.frame?.messages);
+  const isReadOnly = useIsHidden("changes");
   if (info === undefined || data === undefined) return null;
   const { from, to, tag, sentUs, arrivalUs, endUs, endKind } = flightOf(data.columns, record);
   const cause = data.columns.cause[record]!;
+  const text = messages?.find(
+    (one) => one.cause === cause && one.from === from && one.to === to && one.arrivesUs === arrivalUs,
+  )?.text;
   const names = info.nodes;
   const isLost = isDrop(endKind);
   return (
@@ -272,6 +269,7 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
           Go to {isLost ? "drop" : arrivalUs < endUs ? "processing" : "delivery"}
         </TextButton>
         <TextButton
+          disabled={isReadOnly}
           aria-haspopup="menu"
           onClick={({ currentTarget }) =>
             openFaultMenu({ kind: "message", from, to, tag, sentUs }, currentTarget)
@@ -281,19 +279,5 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
         </TextButton>
       </p>
     </>
-  );
-}
-
-function matchesRecord(
-  message: { readonly from: number; readonly to: number; readonly cause: number; readonly arrivesUs: number },
-  columns: Parameters<typeof flightOf>[0] | undefined,
-  record: number,
-): boolean {
-  return (
-    columns !== undefined &&
-    message.cause === columns.cause[record] &&
-    message.to === columns.node[record] &&
-    message.from === columns.peer[record] &&
-    message.arrivesUs === flightOf(columns, record).arrivalUs
   );
 }

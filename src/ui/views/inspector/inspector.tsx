@@ -1,5 +1,5 @@
 import { Tabs } from "radix-ui";
-import { useEffect, useRef, type ReactNode } from "react";
+import { useCallback, type ReactNode } from "react";
 import { BookmarkList } from "../bookmarks/bookmark-list.tsx";
 import { CompareVerdicts, NodeDifference } from "../compare/compare-panels.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
@@ -61,15 +61,15 @@ function SelectionPanel(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const hasBookmarks = useBookmarks((state) => state.marks.length > 0);
-  const panel = useRef<HTMLElement>(null);
   // Scroll to the top when the selection changes.
   const selectionKey = JSON.stringify(selection);
-  useEffect(() => {
-    if (selectionKey !== "") panel.current?.closest(".inspector-body")?.scrollTo({ top: 0 });
-  }, [selectionKey]);
+  const scrollUp = useCallback(
+    (panel: HTMLElement | null) => void (selectionKey && panel?.parentElement?.scrollTo({ top: 0 })),
+    [selectionKey],
+  );
   return (
     <>
-      <section ref={panel} className="panel">
+      <section ref={scrollUp} className="panel">
         <ClusterList />
         {selection.kind === "none" && !hasServices && (
           <p className="quiet">Select a node, link, message, or operation to see its state.</p>
@@ -120,7 +120,6 @@ function ClusterList(): ReactNode {
   if (info === undefined || data === undefined) return null;
   const { event } = playheadNow();
   const groups = groupsOf(info.nodes);
-  const isListed = (node: number): boolean => node < MAX_NODES;
   const button = (node: number): ReactNode => {
     const { name } = info.nodes[node]!;
     const shown = groups.length === 0 ? name : nameInGroup(info.nodes[node]!);
@@ -141,17 +140,14 @@ function ClusterList(): ReactNode {
   return (
     <fieldset className="cluster-list" aria-label="Nodes">
       {groups.length === 0 ? (
-        info.nodes
-          .map((_, node) => node)
-          .filter(isListed)
-          .map(button)
+        info.nodes.slice(0, MAX_NODES).map((_, node) => button(node))
       ) : data.samples !== undefined ? (
         <ServiceGroups groups={groups} button={button} />
       ) : (
         groups.map((group) => (
           <div key={group.name} className="cluster-group actions">
             <span className="quiet">{group.name}</span>
-            {group.nodes.filter(isListed).map(button)}
+            {group.nodes.filter((node) => node < MAX_NODES).map(button)}
           </div>
         ))
       )}

@@ -1,6 +1,5 @@
 import { useMemo, type ReactNode } from "react";
-import { useShallow } from "zustand/react/shallow";
-import { pluralize, formatTime, percentile } from "../../../base/index.ts";
+import { formatTime, percentile } from "../../../base/index.ts";
 import { LinkRecords, type LinkFrame } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
@@ -20,14 +19,17 @@ interface Endpoints {
 
 /** Shows the link between two nodes. Each direction has its own messages, delays, and faults. */
 export function LinkPanel({ from, to }: Endpoints): ReactNode {
-  const names = useRun(useShallow((state) => [from, to].map((id) => state.info?.nodes[id]?.name ?? "")));
+  const names = useRun((state) => state.info?.nodes);
+  const [first, second] = [from, to].map((node) => (
+    <TextButton key={node} onClick={() => select({ kind: "node", node })}>
+      {names?.[node]?.name}
+    </TextButton>
+  ));
   return (
     <>
       <h2>
         <span>
-          <TextButton onClick={() => select({ kind: "node", node: from })}>{names[0]}</TextButton>
-          {" – "}
-          <TextButton onClick={() => select({ kind: "node", node: to })}>{names[1]}</TextButton>
+          {first} – {second}
         </span>
         <small className="quiet">link</small>
       </h2>
@@ -41,8 +43,7 @@ export function LinkPanel({ from, to }: Endpoints): ReactNode {
 /** Shows the link settings that are exposed as parameters. The others are edited in the scenario. */
 function Settings(): ReactNode {
   const params = useRun((state) => state.info?.params);
-  const settings =
-    params?.filter(({ path }) => path.startsWith("network.") || path.startsWith("links.")) ?? [];
+  const settings = params?.filter(({ path }) => path.startsWith("network.")) ?? [];
   if (settings.length === 0) return null;
   return <Facts facts={settings.map(({ name, value }) => ({ label: `set: ${name}`, value }))} />;
 }
@@ -58,18 +59,10 @@ const CONDITION_LABELS: Readonly<Record<LinkFrame["kind"], string>> = {
 
 function Direction({ from, to }: Endpoints): ReactNode {
   const names = useRun((state) => state.info?.nodes);
-  const conditions = useRun(
-    useShallow(
-      (state) =>
-        state.frame?.links.filter((link) => link.from === from && link.to === to).map(({ kind }) => kind) ??
-        [],
-    ),
-  );
-  const messages = useRun(
-    useShallow(
-      (state) => state.frame?.messages.filter((message) => message.from === from && message.to === to) ?? [],
-    ),
-  );
+  const frame = useRun((state) => state.frame);
+  const isOnLink = (one: Endpoints): boolean => one.from === from && one.to === to;
+  const conditions = [...new Set(frame?.links.filter(isOnLink).map(({ kind }) => CONDITION_LABELS[kind]))];
+  const messages = frame?.messages.filter(isOnLink) ?? [];
   return (
     <section>
       <StaleNote />
@@ -78,9 +71,7 @@ function Direction({ from, to }: Endpoints): ReactNode {
           {names?.[from]?.name} to {names?.[to]?.name}
         </span>
         <span className={conditions.length > 0 ? "look-fault" : ""}>
-          {conditions.length === 0
-            ? "healthy"
-            : [...new Set(conditions)].map((kind) => CONDITION_LABELS[kind]).join("; ")}
+          {conditions.join("; ") || "healthy"}
         </span>
       </h3>
       <Traffic from={from} to={to} inFlight={messages.length} />
@@ -109,10 +100,10 @@ function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number
     { label: "in flight", value: formatInteger(inFlight) },
   ];
   if (queued > 0) facts.push({ label: "queued at the receiver", value: formatInteger(queued) });
-  if (delays.length > 0)
+  for (const rank of delays.length > 0 ? [50, 99] : [])
     facts.push({
-      label: `latency of the last ${pluralize(delays.length, "delivery", "deliveries")}, of ${formatInteger(sent)} sent`,
-      value: formatDelays(delays),
+      label: `p${rank} latency, last ${delays.length}`,
+      value: formatTime(percentile(delays, rank / 100)),
     });
   return (
     <>
@@ -125,11 +116,4 @@ function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number
       )}
     </>
   );
-}
-
-function formatDelays(delays: readonly number[]): string {
-  const [median, high] = [0.5, 0.99].map((fraction) =>
-    formatTime(delays.length === 0 ? 0 : percentile(delays, fraction)),
-  );
-  return `p50 ${median}, p99 ${high}`;
 }

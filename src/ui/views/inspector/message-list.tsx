@@ -27,13 +27,9 @@ export function MessageList({ title, messages, endpoint }: Props): ReactNode {
         <span>{title}</span>
         <span>{messages.length}</span>
       </h3>
-      <ul className="lines">
+      <ul>
         {soonest.slice(0, MAX_MESSAGES).map((message) => (
-          <li
-            key={uniqueKey(
-              `${message.cause} ${message.from} ${message.to} ${message.tag} ${message.arrivesUs}`,
-            )}
-          >
+          <li key={uniqueKey(`${message.cause} ${message.to} ${message.arrivesUs}`)}>
             <Line message={message} endpoint={endpoint} />
           </li>
         ))}
@@ -43,13 +39,7 @@ export function MessageList({ title, messages, endpoint }: Props): ReactNode {
   );
 }
 
-function Line({
-  message,
-  endpoint,
-}: {
-  readonly message: InFlight;
-  readonly endpoint: "from" | "to";
-}): ReactNode {
+function Line({ message, endpoint }: { message: InFlight; endpoint: Props["endpoint"] }): ReactNode {
   const tag = useRun((state) => state.info?.tags[message.tag]?.name);
   const peer = useRun((state) => state.info?.nodes[message[endpoint]]?.name);
   // Rerender only when the message has advanced by another 1% of its flight time, rather than on every animation frame.

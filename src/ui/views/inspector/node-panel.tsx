@@ -1,5 +1,4 @@
 import type { ReactNode } from "react";
-import { useShallow } from "zustand/react/shallow";
 import { formatPhase, styleOfRole } from "../common/role-style.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
@@ -17,7 +16,7 @@ import { termColor } from "../../shared/components/term-color.ts";
 import { goToEntry } from "./entry-trail.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { Button, ToolButton } from "../../shared/components/controls.tsx";
-import { goToEvent, pause, seek } from "../../run/state/player.ts";
+import { goToEvent, pauseAt } from "../../run/state/player.ts";
 
 /**
  * Shows a node's state, log, disk, clock, timers, and messages in flight, as of the latest state snapshot from the
@@ -32,54 +31,45 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
   usePlayhead((state) => data?.nodes.indexAt(node, state.event));
   const phase = data?.nodes.at(node, side.playhead.getState().event);
   if (phase === undefined) return null;
-  const head = (
-    <h2>
-      {name}{" "}
-      <small className={`look-${phase.status === "up" ? styleOfRole(phase.role) : "fault"}`}>
-        {formatPhase(phase) || program}
-      </small>
-    </h2>
-  );
-  // The name and role come from the trace, so they show immediately. The rest needs a state snapshot (a frame) from the
-  // engine.
-  if (frame === undefined)
-    return (
-      <>
-        {head}
-        <p className="quiet">Loading…</p>
-      </>
-    );
+  // The name and role come from the trace, so they show immediately. The rest needs a frame from the engine.
   return (
     <>
-      {head}
+      <h2>
+        {name}{" "}
+        <small className={`look-${phase.status === "up" ? styleOfRole(phase.role) : "fault"}`}>
+          {formatPhase(phase) || program}
+        </small>
+      </h2>
+      {frame === undefined ? <p className="quiet">Loading…</p> : <NodeState node={node} frame={frame} />}
+    </>
+  );
+}
+
+function NodeState({ node, frame }: { readonly node: number; readonly frame: NodeFrame }): ReactNode {
+  const messages = useRun((state) => state.frame?.messages) ?? [];
+  return (
+    <>
       <StaleNote />
-      {frame.rows.length > 0 && <Facts facts={frame.rows.map(([label, value]) => ({ label, value }))} />}
+      <Facts facts={frame.rows.map(([label, value]) => ({ label, value }))} />
       {frame.log !== undefined && frame.log.length > 0 && <NodeLog node={node} log={frame.log} />}
       <NodeDisk disk={frame.disk} />
       <NodeClock node={node} frame={frame} />
-      <InFlightMessages node={node} />
+      <MessageList
+        title="Inbound messages"
+        messages={messages.filter(({ to }) => to === node)}
+        endpoint="from"
+      />
+      <MessageList
+        title="Outbound messages"
+        messages={messages.filter(({ from }) => from === node)}
+        endpoint="to"
+      />
       <NodeSteps node={node} />
       <Links node={node} />
     </>
   );
 }
 
-function InFlightMessages({ node }: { readonly node: number }): ReactNode {
-  const inbound = useRun(
-    useShallow((state) => state.frame?.messages.filter(({ to }) => to === node) ?? NONE),
-  );
-  const outbound = useRun(
-    useShallow((state) => state.frame?.messages.filter(({ from }) => from === node) ?? NONE),
-  );
-  return (
-    <>
-      <MessageList title="Inbound messages" messages={inbound} endpoint="from" />
-      <MessageList title="Outbound messages" messages={outbound} endpoint="to" />
-    </>
-  );
-}
-
-const NONE: readonly never[] = [];
 /**
  * Maximum number of peers for which link buttons are listed. With more peers, the user selects a link in the topology
  * view or by the peer's name.
@@ -87,7 +77,7 @@ const NONE: readonly never[] = [];
 const MAX_LINKS = 24;
 
 function Links({ node }: { readonly node: number }): ReactNode {
-  const nodes = useRun((state) => state.info?.nodes ?? NONE);
+  const nodes = useRun((state) => state.info?.nodes) ?? [];
   const name = nodes[node]?.name ?? "";
   const others = nodes.flatMap((other, id) => (id === node ? [] : [{ name: other.name, id }]));
   if (others.length === 0 || others.length > MAX_LINKS) return null;
@@ -126,7 +116,7 @@ function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
 }
 
 function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): string {
-  const writes = pendingWrites === 1 ? "1 write not synced" : `${pendingWrites} writes not synced`;
+  const writes = `${pluralize(pendingWrites, "write")} not synced`;
   if (pendingWrites === 0) return pendingSyncs === 0 ? "all synced" : "sync in progress";
   return pendingSyncs === 0 ? writes : `${writes}, sync in progress`;
 }
@@ -190,6 +180,15 @@ const MAX_TIMERS = 8;
 /** Shows a node's pending timers and its local clock. */
 function NodeClock({ node, frame }: { readonly node: number; readonly frame: NodeFrame }): ReactNode {
   const { driftPpm } = frame.clock;
+  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  // During playback, the frame lags behind and its timers may already have fired, so count from the frame's time. While
+  // paused, nothing has happened between the frame and the playhead.
+  const nowUs = usePlayhead((state) =>
+    state.isPlaying ? frameUs : Math.max(frameUs, Math.round(state.timeUs)),
+  );
+  const localUs = frame.clock.localUs + (nowUs - frameUs) * (1 + driftPpm / 1e6);
+  const offsetUs = Math.abs(localUs - nowUs);
+  const offset = offsetUs < 1 ? "" : `, ${formatTime(offsetUs)} ${localUs > nowUs ? "ahead" : "behind"}`;
   const timers = frame.timers.toSorted((a, b) => a.dueUs - b.dueUs);
   const uniqueKey = createUniqueKeys();
   return (
@@ -202,37 +201,27 @@ function NodeClock({ node, frame }: { readonly node: number; readonly frame: Nod
             : `${formatInteger(Math.abs(driftPpm))} ppm ${driftPpm > 0 ? "fast" : "slow"}`}
         </span>
       </h3>
-      <ul className="lines">
-        {timers.slice(0, MAX_TIMERS).map(({ name, dueUs }) => (
-          <li key={uniqueKey(`${name} ${dueUs}`)}>
-            <Timer node={node} name={name} dueUs={dueUs} />
-          </li>
-        ))}
+      <ul>
+        {timers.slice(0, MAX_TIMERS).map(({ name, dueUs }) => {
+          const remainingUs = Math.round((dueUs - nowUs) / 100) * 100;
+          return (
+            <li key={uniqueKey(`${name} ${dueUs}`)}>
+              <Button className="line" onClick={() => goToTimer(node, name, dueUs)}>
+                <span>{name}</span>
+                <span>
+                  {remainingUs < 0 ? "was due" : "fires"} at {formatSeconds(dueUs)}
+                  {remainingUs > 0 && `, in ${formatTime(remainingUs)}`}
+                </span>
+              </Button>
+            </li>
+          );
+        })}
       </ul>
       {timers.length > MAX_TIMERS && (
         <p className="quiet">and {pluralize(timers.length - MAX_TIMERS, "more timer")}</p>
       )}
-      <LocalTime clock={frame.clock} />
+      <Facts facts={[{ label: "local clock", value: `${formatClock(localUs)} s${offset}` }]} />
     </>
-  );
-}
-
-interface TimerProps {
-  readonly node: number;
-  readonly name: string;
-  readonly dueUs: number;
-}
-
-function Timer({ node, name, dueUs }: TimerProps): ReactNode {
-  const remainingUs = Math.round((dueUs - useShownTimeUs()) / 100) * 100;
-  return (
-    <Button className="line" onClick={() => goToTimer(node, name, dueUs)}>
-      <span>{name}</span>
-      <span>
-        {remainingUs < 0 ? "was due" : "fires"} at {formatSeconds(dueUs)}
-        {remainingUs > 0 && `, in ${formatTime(remainingUs)}`}
-      </span>
-    </Button>
   );
 }
 
@@ -242,34 +231,7 @@ function goToTimer(node: number, name: string, dueUs: number): void {
   if (info === undefined || data === undefined) return;
   const tag = info.tags.findIndex((one) => one.name === name);
   const record = recordOfTimer(data.columns, node, tag, dueUs);
-  if (record >= 0) {
-    goToEvent(record);
-    return;
-  }
-  pause();
-  seek(dueUs);
+  if (record >= 0) return goToEvent(record);
+  pauseAt(dueUs);
   announce(`The ${name} timer did not fire: it was reset or canceled first`);
-}
-
-/**
- * Returns the virtual time to use for the panel's clock and timer countdowns, in microseconds. The panel's data comes
- * from a snapshot of the node's state (`frame`), which the engine sends asynchronously.
- *
- * - While paused, nothing has happened between the snapshot and the playhead, so this returns the playhead's time.
- * - During playback, the snapshot lags behind and its timers may already have fired, so this returns the snapshot's
- *   time.
- */
-function useShownTimeUs(): number {
-  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
-  return usePlayhead((state) => (state.isPlaying ? frameUs : Math.max(frameUs, Math.round(state.timeUs))));
-}
-
-function LocalTime({ clock }: { readonly clock: NodeFrame["clock"] }): ReactNode {
-  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
-  const sinceUs = useShownTimeUs() - frameUs;
-  const localUs = clock.localUs + sinceUs * (1 + clock.driftPpm / 1e6);
-  const offsetUs = localUs - frameUs - sinceUs;
-  const offset =
-    Math.abs(offsetUs) < 1 ? "" : `, ${formatTime(Math.abs(offsetUs))} ${offsetUs > 0 ? "ahead" : "behind"}`;
-  return <Facts facts={[{ label: "local clock", value: `${formatClock(localUs)} s${offset}` }]} />;
 }

@@ -5,7 +5,6 @@ import {
   formatClientOperation,
   formatMetric,
   type CheckView,
-  type Conclusion,
   type Operation,
   type RunReport,
 } from "../../../session/index.ts";
@@ -66,15 +65,6 @@ function Operations({ operations }: { readonly operations: RunReport["operations
   );
 }
 
-function Finding({ conclusion }: { readonly conclusion: Conclusion }): ReactNode {
-  return (
-    <p className="run-summary">
-      <ResultMark conclusion={conclusion} />
-      {conclusion.detail !== "" && <span className="quiet">{conclusion.detail}</span>}
-    </p>
-  );
-}
-
 function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
   const { summary } = report;
@@ -82,7 +72,10 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
   return (
     <>
       {[summary, ...summary.others].map((conclusion) => (
-        <Finding key={uniqueKey(conclusion.title)} conclusion={conclusion} />
+        <p key={uniqueKey(conclusion.title)} className="run-summary">
+          <ResultMark conclusion={conclusion} />
+          {conclusion.detail !== "" && <span className="quiet">{conclusion.detail}</span>}
+        </p>
       ))}
       {first !== undefined && (
         <p className="first-violation">
@@ -94,7 +87,9 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
           <Check key={`${check.name} ${check.why}`} check={check} />
         ))}
       </ul>
-      {report.checks.length > 0 && <SearchButton />}
+      {useOffersSearch("fuzz") && report.checks.length > 0 && (
+        <TextButton onClick={() => openExperiment("fuzz")}>Fuzz for failures</TextButton>
+      )}
       <StrongestLine />
       <Claims claims={report.claims} />
       <KeyEvents />
@@ -105,10 +100,7 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
   );
 }
 
-/**
- * The report lists the settings that never came into play during the run. If the list has more entries than this, it is
- * initially collapsed.
- */
+/** A longer list of settings that had no effect is initially collapsed. */
 const MAX_EXPANDED_SETTINGS = 5;
 
 function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["untriggered"]> }): ReactNode {
@@ -124,12 +116,6 @@ function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["u
       </ul>
     </details>
   );
-}
-
-/** Opens the fuzzer to search for faults that violate a check. */
-function SearchButton(): ReactNode {
-  if (!useOffersSearch("fuzz")) return null;
-  return <TextButton onClick={() => openExperiment("fuzz")}>Fuzz for failures</TextButton>;
 }
 
 function Check({ check }: { readonly check: CheckView }): ReactNode {

@@ -62,7 +62,7 @@ function clientFacts(load: RunLoad, name: string, row: number, window?: RateWind
   const { started, ok, failed, repeated } = load.clients(name, row, window);
   return [
     { label: "request rate", value: formatRate(started) },
-    { label: "retries", value: formatRate(repeated) },
+    { label: load.repeatsOf(name), value: formatRate(repeated) },
     { label: "goodput", value: formatRate(ok) },
     { label: "errors", value: formatRate(failed) },
     ...nonzeroRate("degraded responses", load.rate(name, "degraded", row, window)),
@@ -115,7 +115,7 @@ function serviceFacts(load: RunLoad, name: string, row: number, window?: RateWin
       isGauge: true,
       value: capacity === undefined ? "–" : formatRate(capacity),
     },
-    { label: "retries", value: formatRate(repeated) },
+    { label: load.repeatsOf(name), value: formatRate(repeated) },
     { label: "rejected", value: formatRate(rejected) },
     ...nonzeroRate("degraded responses", load.rate(name, "degraded", row, window)),
   ];

@@ -95,7 +95,7 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
     ...eventAt(saturation, (at) => `concurrency limit of ${formatInteger(gauge("concurrency", at))} reached`),
-    ...eventAt(retries, () => "retries begin"),
+    ...eventAt(retries, () => `${load.repeatsOf(service)} begin`),
     ...eventAt(
       rejections,
       (at) => `${formatInteger(gauge("queue-length", at))} queued: queue full, rejecting requests`,

@@ -1,5 +1,6 @@
 import { useMemo, useRef, useState, type CSSProperties, type ReactNode } from "react";
 import {
+  explainMissingLimit,
   limitApplies,
   estimateThroughputLimit,
   type FaultInfo,
@@ -81,7 +82,7 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
   const limitAt = (at: number): ThroughputLimit | undefined => {
     const key = `${load.periodAt(load.timeAt(at))[0]} ${load.configurationAt(at)}`;
     if (!limits.has(key) && clients.calls[0] !== undefined)
-      limits.set(key, estimateThroughputLimit(load, clients.calls[0], at));
+      limits.set(key, estimateThroughputLimit(load, clients.calls[0], at, false));
     return limits.get(key);
   };
   const peakLoad = Math.max(rate, load.maxLoad(clients.name));
@@ -134,8 +135,11 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
         <span>{safe === undefined ? 0 : `Safe load ${formatMean(safe)}`}</span>
         <span>
           {capacity === undefined
-            ? "No capacity estimate"
+            ? `No capacity estimate: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}`
             : `Capacity ${formatMean(capacity.perSecond)} (${capacity.service})`}
+          {capacity !== undefined &&
+            load.groups.some(({ kind }) => kind === "stream") &&
+            ", excluding consumers"}
         </span>
         <span>{formatInteger(top)}</span>
       </p>

@@ -1,4 +1,6 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { listYamlFiles } from "../../../../scripts/vite/gallery.ts";
 import type { InputError, Result } from "../../../../src/base/index.ts";
 import { dataOf, editData, parseScenario } from "../../../../src/scenario/index.ts";
 import {
@@ -9,6 +11,7 @@ import {
   removeComponent,
   renameComponent,
 } from "../../../../src/ui/views/build/wiring.ts";
+import { sample } from "../../../thorough.ts";
 import { TEMPLATES } from "../../../../src/ui/views/build/templates.ts";
 import { componentsOf, type Change, type Data, type Kind } from "../../../../src/ui/views/build/systems.ts";
 
@@ -146,12 +149,7 @@ it("gives a stream one consumer group per connection", () => {
 });
 
 describe("a new endpoint", () => {
-  const endpoint = (service: string, name: string) => (data: Data) =>
-    addEndpoint(
-      data,
-      componentsOf(data).find((one) => one.name === service)!,
-      name,
-    );
+  const endpoint = (service: string, name: string) => (data: Data) => addEndpoint(data, service, name);
 
   it("takes over the calls of its service, and leaves the clients with the first endpoint", () => {
     const text = after(
@@ -232,4 +230,32 @@ run: { until: 1s }
 
   it("refuses to remove a system that a step calls", () =>
     expect(removeComponent(dataOf(text), "db")).toContain("shop calls db"));
+});
+
+it("does not take a component for a node of another one", () => {
+  const data = {
+    clients: { users: { calls: "api" } },
+    services: { api: { calls: "api2" }, api2: {} },
+    faults: [{ pause: "api1" }, { pause: "api2" }],
+  };
+  expect(removeComponent(data, "api")).toMatchObject({ faults: [{ pause: "api2" }] });
+  expect(renameComponent(data, "api", "web")).toMatchObject({
+    faults: [{ pause: "web1" }, { pause: "api2" }],
+  });
+});
+
+it("renames every component of the gallery's scenarios, and back", () => {
+  const problems = sample(listYamlFiles("scenarios")).flatMap((file) => {
+    const text = readFileSync(file, "utf8");
+    return componentsOf(dataOf(text)).flatMap(({ name }) => {
+      try {
+        const renamed = dataOf(after(text, (data) => renameComponent(data, name, "renamed")));
+        expect(renameComponent(renamed, "renamed", name)).toEqual(dataOf(text));
+        return [];
+      } catch (error) {
+        return [`${file}, ${name}: ${String(error)}`];
+      }
+    });
+  });
+  expect(problems).toEqual([]);
 });

@@ -3,6 +3,7 @@ import {
   attemptsOf,
   explicitPolicyValue,
   POLICY_FIELDS,
+  policyOf,
   retriesOfBudget,
   defaultPolicyValue,
   withPreset,
@@ -82,4 +83,11 @@ it("computes the mean backoffs for exponential jitter", () => {
 
 it("applies the timeout multipliers", () => {
   expect(attemptsOf({ ...written, timeoutMultipliers: [1, 2] })?.timeoutsUs).toEqual([1e6, 2e6, 2e6]);
+});
+
+it("starts from the default policy, which has a timeout of 500 ms and a deadline of 2 s", () => {
+  const policy = policyOf({ name: "api", kind: "service", calls: ["db"], settings: {} });
+  expect(withValue(policy, budget!, "10")).toEqual({ preset: "failover", retryBudget: { maxTokens: 10 } });
+  expect(attemptsOf(policy)).toMatchObject({ deadlineUs: 2e6, timeoutsUs: expect.arrayContaining([5e5]) });
+  expect(policyOf({ name: "api", kind: "service", calls: ["db"], settings: { policy: {} } })).toEqual({});
 });

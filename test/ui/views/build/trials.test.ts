@@ -17,3 +17,8 @@ it("schedules a trial early enough to observe the recovery", () => {
   expect(trialOf(withTrial({}, "orders", 55 * SECOND, 60 * SECOND))).toMatchObject({ at: "3s" });
   expect(withoutTrial(withTrial({}, "orders", 0, 60 * SECOND))).toEqual({});
 });
+
+it("does not replace a repeated pause", () => {
+  const own = { at: "1s", every: "10s", pause: "orders", for: "3s" };
+  expect(withoutTrial(withTrial({ faults: [own] }, "orders", 0, 60 * SECOND))).toEqual({ faults: [own] });
+});

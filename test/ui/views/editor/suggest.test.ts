@@ -193,3 +193,8 @@ describe("completion with several systems", () => {
     ]);
   });
 });
+
+test("offers the replicas that a service has", () => {
+  const names = offered("services: { api: { replicas: 4 }, db: {} }\nfaults:\n  - { at: 1s, crash: | }\n");
+  expect(names.filter((name) => /\d$/.test(name))).toEqual(["api1", "api2", "api3", "api4", "db1"]);
+});

@@ -11,7 +11,7 @@ import { goToVerdicts } from "../../../views/common/run-result.tsx";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
-import { isHidden, setView } from "../../../run/state/view-store.ts";
+import { isHidden, setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
 import {
   playOrFocusQuestion,
@@ -43,7 +43,9 @@ export const runCommands: PageCommands = {
     ...branchItems(),
     ...runItems(),
     ...faultItems(),
-    ...viewItems(),
+    ...VIEWS.map(({ id, title }) =>
+      createItem("view", title, "", () => setView({ workspace: "run", tab: id }), id),
+    ),
   ],
   parse: positionItems,
 };
@@ -51,6 +53,7 @@ export const runCommands: PageCommands = {
 /** Returns the app's commands with their keyboard shortcuts. */
 export function commandItems(isPhone: boolean): SearchItem[] {
   const { info } = runNow();
+  const isClassMode = useView.getState().hide !== undefined;
   type Line = readonly [title: string, run: () => void, keys?: string];
   const only = (applies: boolean | undefined, line: Line): Line[] => (applies === true ? [line] : []);
   const lines: readonly Line[] = [
@@ -79,12 +82,18 @@ export function commandItems(isPhone: boolean): SearchItem[] {
     ["Edit the scenario as YAML", () => setView({ workspace: "edit", editor: "yaml" })],
     ["Show the settings", () => setView({ workspace: "run", inspector: "settings" })],
     ["Share and save this run", () => setShareOpen(true)],
-    ...only(info?.historyModel !== undefined, [
+    ...only(info?.historyModel !== undefined && !isHidden("details"), [
       "Models: which consistency models this run satisfies",
       () => openMap(),
     ]),
-    ...only(info !== undefined, ["Sweep: vary settings over many runs", () => openExperiment("sweep")]),
-    ...only(info?.searches?.includes("fuzz"), ["Fuzz: search for failures", () => openExperiment("fuzz")]),
+    ...only(info !== undefined && !isClassMode, [
+      "Sweep: vary settings over many runs",
+      () => openExperiment("sweep"),
+    ]),
+    ...only(!isClassMode && info?.searches?.includes("fuzz"), [
+      "Fuzz: search for failures",
+      () => openExperiment("fuzz"),
+    ]),
     ["Show the verdicts", goToVerdicts],
     ["Light or dark", toggleDark],
     ["Projector mode on or off", toggleProjector],
@@ -141,9 +150,7 @@ async function downloadRun(info: RunInfo): Promise<void> {
   else saveText(runFileName(info), serializeRunFile(state));
 }
 
-/**
- * Returns items that switch to each other branch at the current time, or compare it with the current branch.
- */
+/** Returns items that switch to each other branch at the current time, or compare it with the current branch. */
 function branchItems(): SearchItem[] {
   if (isHidden("branches")) return [];
   const { info } = runNow();
@@ -155,10 +162,4 @@ function branchItems(): SearchItem[] {
       createItem("branch", `Compare with ${name}`, from, () => compareWith(id), `compare ${id}`),
     ];
   });
-}
-
-function viewItems(): SearchItem[] {
-  return VIEWS.map(({ id, title }) =>
-    createItem("view", title, "", () => setView({ workspace: "run", tab: id }), id),
-  );
 }

@@ -17,6 +17,7 @@ import { useBookmarks } from "../../../run/state/bookmarks-store.ts";
 import { goToEvent, pauseAt } from "../../../run/state/player.ts";
 import { playheadNow } from "../../../run/state/playhead-store.ts";
 import { runNow } from "../../../run/state/run-store.ts";
+import { isHidden } from "../../../run/state/view-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import type { SearchItem } from "../../../views/search/search-store.ts";
 import { parseDuration } from "../../../../base/index.ts";
@@ -74,14 +75,8 @@ export function runItems(): SearchItem[] {
   const keyEvents = KEY_EVENT_KINDS.filter((kind) => kind !== "operation")
     .flatMap((kind) => newest(data.keyEvents, kind, seenEvent))
     .sort((a, b) => b.event - a.event)
-    .map((keyEvent) =>
-      createItem(
-        "key event",
-        keyEvent.text,
-        formatSeconds(keyEvent.timeUs),
-        () => goToEvent(keyEvent.event),
-        keyEvent.event,
-      ),
+    .map(({ text, timeUs, event: at }) =>
+      createItem("key event", text, formatSeconds(timeUs), () => goToEvent(at), at),
     );
   return [
     ...nodes,
@@ -161,17 +156,17 @@ export function parseTypedPosition(text: string): TypedPosition | undefined {
 /** Returns every fault that can be injected at the playhead, as listed in the node, link, and message menus. */
 export function faultItems(): SearchItem[] {
   const { info } = runNow();
-  if (info === undefined) return [];
+  if (info === undefined || isHidden("changes")) return [];
   const names = info.nodes.map(({ name }) => name);
-  const replicas = names.map((_, node) => node).filter((node) => info.nodes[node]!.kind === "replica");
-  const clients = names.map((_, node) => node).filter((node) => info.nodes[node]!.kind === "client");
+  const nodesOf = (kind: string): FaultTarget[] =>
+    info.nodes
+      .flatMap((one, node) => (one.kind === kind ? [{ kind: "node" as const, node }] : []))
+      .slice(0, MAX_LISTED_TARGETS);
   const systems = groupsOf(info.nodes).filter(isSystem);
   const targets: FaultTarget[] = [
     ...systems.map(({ name }) => ({ kind: "system" as const, name })),
-    ...[...replicas.slice(0, MAX_LISTED_TARGETS), ...clients.slice(0, MAX_LISTED_TARGETS)].map((node) => ({
-      kind: "node" as const,
-      node,
-    })),
+    ...nodesOf("replica"),
+    ...nodesOf("client"),
     ...linkTargets(info.nodes),
     ...inFlightTargets().map((flight) => ({ kind: "message" as const, ...flight })),
   ];

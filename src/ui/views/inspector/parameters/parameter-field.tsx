@@ -1,13 +1,15 @@
 import { useId, useState, type ReactNode } from "react";
 import type { InputError } from "../../../../base/index.ts";
+import { formatProblem } from "../../editor/format-problem.ts";
 import { edit } from "../../../run/engine/run-controller.ts";
 import { openExperiment } from "../../experiments/open-experiment.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
-import { useIsHidden } from "../../../run/state/view-store.ts";
-import { listChoices } from "./parameter-choices.ts";
-import { sliderOf, type ParameterSlider } from "./parameter-scale.ts";
-import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
 import { Select, TextButton, TextInput, ToolButton } from "../../../shared/components/controls.tsx";
+import { useIsHidden, useView } from "../../../run/state/view-store.ts";
+import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
+import { listChoices } from "./parameter-choices.ts";
+import { sliderOf } from "./parameter-scale.ts";
+import { MAX_INLINE_CHARS, useTextField } from "./use-text-field.ts";
 
 /** An adjustable value: a declared parameter or any other scenario setting. */
 export interface Setting {
@@ -17,35 +19,44 @@ export interface Setting {
   readonly value: string;
   /** The value when the scenario was opened. */
   readonly initialValue: string;
-  readonly range?: readonly [low: string, high: string];
-  readonly choices?: readonly string[];
+  readonly range?: readonly [low: string, high: string] | undefined;
+  readonly choices?: readonly string[] | undefined;
   /** Description from the schema. */
-  readonly description?: string;
+  readonly description?: string | undefined;
   /** Example value, shown while the setting is unset. */
-  readonly example?: string;
+  readonly example?: string | undefined;
+}
+
+interface Props {
+  readonly setting: Setting;
+  /** Removes a setting from the scenario when its field is cleared. */
+  readonly unset?: (path: string) => Promise<readonly InputError[]>;
 }
 
 /**
  * Edits a setting. A slider previews the value while dragged and applies it on release, which reruns the simulation to
  * the same time.
  */
-export function ParameterField({ setting }: { readonly setting: Setting }): ReactNode {
+export function ParameterField({ setting, unset }: Props): ReactNode {
   const { label, path, value, initialValue } = setting;
   const [errors, setErrors] = useState<readonly InputError[]>([]);
   const id = useId();
+  const isClassMode = useView((state) => state.hide !== undefined);
   const isReadOnly = useIsHidden("changes");
   const commit = async (next: string): Promise<void> => {
     if (next === value) return setErrors([]);
-    const validationErrors = await edit({ do: "set", path, value: next }, false);
+    const validationErrors = await (next === "" && unset !== undefined
+      ? unset(path)
+      : edit({ do: "set", path, value: next }, false));
     setErrors(validationErrors);
     if (validationErrors.length === 0)
-      announce(`${label} changed from ${value} to ${next}: new run, same playhead time`);
+      announce(`${label} changed from ${value} to ${next || "its default"}: new run, same playhead time`);
   };
   const props = { id, setting, disabled: isReadOnly, commit: (next: string) => void commit(next) };
   return (
     <div className="parameter">
       <Control {...props} />
-      {!isEmbedded && (
+      {!isEmbedded && !isClassMode && (
         <ToolButton
           className="parameter-vary"
           aria-label={`Vary ${label}`}
@@ -55,13 +66,17 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
           vary
         </ToolButton>
       )}
-      {errors.length > 0 && <ValidationError id={`${id}-refused`} error={errors[0]!} />}
+      {errors[0] !== undefined && (
+        <p id={`${id}-refused`} className="parameter-error has-error xs" role="alert">
+          {formatProblem(errors[0])}
+        </p>
+      )}
       {initialValue !== value && (
         <p className="parameter-change row quiet">
           was <b>{initialValue === "" ? "not set" : initialValue}</b>
-          {initialValue !== "" && !isReadOnly && (
+          {(initialValue !== "" || unset !== undefined) && !isReadOnly && (
             <TextButton
-              aria-label={`Back to ${initialValue}: ${label}`}
+              aria-label={`Back to ${initialValue || "not set"}: ${label}`}
               onClick={() => void commit(initialValue)}
             >
               Back
@@ -86,127 +101,66 @@ const MAX_RADIO_CHARS = 12;
 
 function Control(props: ControlProps): ReactNode {
   const { id, setting, disabled, commit } = props;
-  const { choices, label, description } = setting;
-  if (choices === undefined) return <QuantityControl {...props} />;
-  const isShort = choices.length <= MAX_RADIOS && choices.join("").length <= MAX_RADIO_CHARS;
-  if (isShort) return <Radios {...props} />;
+  const { choices, label, description, value } = setting;
+  const options = listChoices(choices ?? [], value);
+  if (choices !== undefined && choices.length <= MAX_RADIOS && choices.join("").length <= MAX_RADIO_CHARS)
+    return (
+      <fieldset className="parameter-radios" disabled={disabled}>
+        <legend title={description}>{label}</legend>
+        <div>
+          {options.map(({ value: choice, text }) => (
+            <label key={choice}>
+              <input type="radio" name={id} checked={choice === value} onChange={() => commit(choice)} />
+              {text}
+            </label>
+          ))}
+        </div>
+      </fieldset>
+    );
   return (
     <>
       <label htmlFor={id} title={description}>
         {label}
       </label>
-      <Select
-        {...{ id, disabled }}
-        value={setting.value}
-        options={listChoices(choices, setting.value).map(({ value, text }) => [value, text])}
-        onChange={commit}
-      />
+      {choices === undefined ? (
+        <QuantityControl {...props} />
+      ) : (
+        <Select
+          {...{ id, disabled, value }}
+          options={options.map((one) => [one.value, one.text])}
+          onChange={commit}
+        />
+      )}
     </>
   );
 }
 
-function Radios({
-  id,
-  setting: { label, description, value, choices },
-  disabled,
-  commit,
-}: ControlProps): ReactNode {
-  return (
-    <fieldset className="parameter-radios" disabled={disabled}>
-      <legend title={description}>{label}</legend>
-      <div>
-        {listChoices(choices ?? [], value).map(({ value: choice, text }) => (
-          <label key={choice}>
-            <input type="radio" name={id} checked={choice === value} onChange={() => commit(choice)} />
-            {text}
-          </label>
-        ))}
-      </div>
-    </fieldset>
-  );
-}
-
-/** A longer value gets a line of its own. */
-const MAX_INLINE_CHARS = 13;
-
 function QuantityControl({ id, setting, disabled, commit }: ControlProps): ReactNode {
-  const { label, value, description, example } = setting;
-  const [text, setText] = useDraftText(value);
+  const { label, value, example } = setting;
+  const { text, setText, flush, input } = useTextField(value, commit);
   const slider = sliderOf(setting);
   return (
     <>
-      <label htmlFor={id} title={description}>
-        {label}
-      </label>
       {slider !== undefined && (
-        <Slider
+        <input
+          type="range"
           disabled={disabled}
-          label={label}
-          slider={slider}
-          text={text}
-          onSlide={setText}
-          onRelease={() => commit(text)}
+          aria-label={`${label}: slide`}
+          aria-valuetext={text}
+          max={slider.steps}
+          value={slider.toStep(text)}
+          onChange={(event) => setText(slider.fromStep(event.currentTarget.valueAsNumber))}
+          onPointerUp={flush}
+          onKeyUp={flush}
+          onBlur={flush}
         />
       )}
       <TextInput
-        id={id}
-        disabled={disabled}
+        {...{ ...input, id, disabled }}
         className={slider !== undefined ? "" : value.length > MAX_INLINE_CHARS ? "long" : "wide"}
-        value={text}
-        placeholder={example === undefined ? undefined : `such as ${example}`}
+        placeholder={example && `such as ${example}`}
         aria-describedby={`${id}-refused`}
-        onChange={setText}
-        onBlur={() => commit(text)}
-        onKeyDown={(event) => {
-          if (event.key === "Enter") commit(text);
-          if (event.key === "Escape") setText(value);
-        }}
       />
     </>
-  );
-}
-
-/** Holds the text being typed, and resets it when `value` changes. */
-function useDraftText(value: string): [string, (text: string) => void] {
-  const [state, setState] = useState({ value, text: value });
-  if (state.value !== value) setState({ value, text: value });
-  return [state.value === value ? state.text : value, (text) => setState({ value, text })];
-}
-
-interface SliderProps {
-  readonly label: string;
-  readonly slider: ParameterSlider;
-  readonly text: string;
-  readonly disabled: boolean;
-  readonly onSlide: (text: string) => void;
-  readonly onRelease: () => void;
-}
-
-function Slider({ label, slider, text, disabled, onSlide, onRelease }: SliderProps): ReactNode {
-  return (
-    <input
-      type="range"
-      disabled={disabled}
-      aria-label={`${label}: slide`}
-      aria-valuetext={text}
-      min={0}
-      max={slider.steps}
-      value={slider.toStep(text)}
-      onChange={(event) => onSlide(slider.fromStep(event.currentTarget.valueAsNumber))}
-      onPointerUp={onRelease}
-      onKeyUp={onRelease}
-    />
-  );
-}
-
-/** Explains why a value was rejected. The run is left unchanged. */
-function ValidationError({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
-  const { problem, nearest, accepted = [] } = error;
-  return (
-    <p id={id} className="parameter-error xs" role="alert">
-      {problem}
-      {nearest === undefined ? "" : `; did you mean ${nearest}?`}
-      {nearest === undefined && accepted.length > 0 && <span> {accepted.slice(0, 4).join(", ")}</span>}
-    </p>
   );
 }

@@ -1,5 +1,6 @@
 import { replicasOf } from "../../editor/names.ts";
-import { declaredAt, schemasAt, type JsonSchema } from "../../../../session/index.ts";
+import { formatScenarioValue } from "../../editor/scenario-schema.ts";
+import { declaredAt, keysAt, valueAtPath, type JsonSchema } from "../../../../session/index.ts";
 import { parseSliderQuantity } from "../../../shared/format/quantity.ts";
 import type { Setting } from "./parameter-field.tsx";
 
@@ -21,14 +22,15 @@ const MAX_GROUPS = 24;
 
 /** Returns the number of systems and client groups that the form omits. */
 export function countOmittedGroups(data: unknown): number {
-  const omitted = (key: string): number => Object.keys(valueAt(data, [key]) ?? {}).slice(MAX_GROUPS).length;
+  const omitted = (key: string): number =>
+    Object.keys(valueAtPath(data, [key]) ?? {}).slice(MAX_GROUPS).length;
   return omitted("services") + omitted("clients");
 }
 
 /** Returns the form's sections in display order. Each named system and client group gets its own. */
 function listSections(data: unknown, component: string | undefined): readonly FormSection[] {
   const keysOf = (path: Path): string[] =>
-    Object.keys(valueAt(data, path) ?? {}).filter((name, index) =>
+    Object.keys(valueAtPath(data, path) ?? {}).filter((name, index) =>
       component === undefined ? index < MAX_GROUPS : name === component,
     );
   const systems = keysOf(["services"]).flatMap((name): FormSection[] => [
@@ -44,7 +46,7 @@ function listSections(data: unknown, component: string | undefined): readonly Fo
   return [
     ...(systems.length === 0 ? one : systems),
     { title: "Network", path: ["network"] },
-    ...(valueAt(data, ["workload"]) === undefined ? clients : [{ title: "Clients", path: ["workload"] }]),
+    ...(valueAtPath(data, ["workload"]) === undefined ? clients : [{ title: "Clients", path: ["workload"] }]),
     { title: "Run", path: ["run"] },
   ];
 }
@@ -68,12 +70,10 @@ export function settingGroups(
   component?: string,
 ): readonly SettingGroup[] {
   return listSections(data, component).flatMap(({ title, path }) => {
-    const keys = schemasAt(root, path, data).flatMap(({ properties = {} }) => Object.keys(properties));
-    const settings = Array.from(new Set(keys)).flatMap((key): Setting[] => {
+    const settings = keysAt(root, path, data).flatMap((key) => {
       const full = [...path, key];
       if (EXCLUDED_KEYS.has(key) || shown.has(full.join("."))) return [];
-      const setting = settingAt(root, full, data, opened);
-      return setting === undefined ? [] : [setting];
+      return settingAt(root, full, data, opened) ?? [];
     });
     return settings.length === 0 ? [] : [{ title, settings }];
   });
@@ -82,49 +82,41 @@ export function settingGroups(
 function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown): Setting | undefined {
   const [declared] = declaredAt(root, path, data);
   if (declared === undefined) return undefined;
-  const forms = formsOf(declared);
-  const scalar = forms.find(isScalarForm);
-  const now = valueAt(data, path);
+  const scalar = (declared.anyOf ?? declared.oneOf ?? [declared]).find(isScalarForm);
+  const now = valueAtPath(data, path);
   if (scalar === undefined || (typeof now === "object" && now !== null)) return undefined;
-  const value = formatValue(now ?? defaultAt(declared, path, data));
-  const range = rangeOf(scalar, value);
-  const choices = choicesOf(scalar, path, data);
+  const value = formatScenarioValue(now ?? defaultAt(declared, path, data));
   // A component that was added later has no earlier settings.
-  const isNew = /^(services|clients)$/.test(path[0]!) && valueAt(opened, path.slice(0, 2)) === undefined;
+  const isNew = /^(services|clients)$/.test(path[0]!) && valueAtPath(opened, path.slice(0, 2)) === undefined;
   return {
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    initialValue: isNew ? value : formatValue(valueAt(opened, path) ?? defaultAt(declared, path, opened)),
-    ...(declared.description === undefined ? {} : { description: declared.description }),
-    ...(range === undefined ? {} : { range }),
-    ...(choices === undefined ? {} : { choices }),
-    ...(scalar.examples?.[0] === undefined ? {} : { example: formatValue(scalar.examples[0]) }),
+    initialValue: isNew
+      ? value
+      : formatScenarioValue(valueAtPath(opened, path) ?? defaultAt(declared, path, opened)),
+    description: declared.description,
+    range: rangeOf(scalar, value),
+    choices: choicesOf(scalar, () => replicasOf(root, data, path).map(({ name }) => name)),
+    example: formatScenarioValue(scalar.examples?.[0]),
   };
 }
 
 /** Returns the default of a setting. With `endpoints`, `serviceTime` defaults to 0, which the schema cannot express. */
 function defaultAt(declared: JsonSchema, path: Path, data: unknown): unknown {
-  const hasEndpoints = valueAt(data, [...path.slice(0, -1), "endpoints"]) !== undefined;
+  const hasEndpoints = valueAtPath(data, [...path.slice(0, -1), "endpoints"]) !== undefined;
   return hasEndpoints && path.at(-1) === "serviceTime" ? "0ms" : declared.default;
-}
-
-function formsOf(schema: JsonSchema): readonly JsonSchema[] {
-  return schema.anyOf ?? schema.oneOf ?? [schema];
 }
 
 function isScalarForm({ type }: JsonSchema): boolean {
   return type !== undefined && type !== "object" && type !== "array";
 }
 
-function choicesOf(
-  { enum: values, type, description = "" }: JsonSchema,
-  path: Path,
-  data: unknown,
-): readonly string[] | undefined {
-  if (values !== undefined) return values.map(formatValue);
+function choicesOf(schema: JsonSchema, replicas: () => string[]): readonly string[] | undefined {
+  const { enum: values, type, description = "" } = schema;
+  if (values !== undefined) return values.map(formatScenarioValue);
   if (type === "boolean") return ["false", "true"];
-  return /\bthe replica\b/i.test(description) ? replicasOf(data, path).map(({ name }) => name) : undefined;
+  return /\bthe replica\b/i.test(description) ? replicas() : undefined;
 }
 
 /**
@@ -135,37 +127,15 @@ function choicesOf(
  * - A quantity with a unit spans three orders of magnitude around its current value.
  */
 function rangeOf(schema: JsonSchema, value: string): readonly [string, string] | undefined {
-  const { title = "", type } = schema;
+  const { title, type, minimum = 0, maximum = Infinity } = schema;
   if (title === "a probability") return ["0", Number(value) > 0.5 ? "1" : "0.5"];
   const now = parseSliderQuantity(value);
   if (now === undefined || now.unit === "%") return undefined;
-  if (type === "integer") return countRange(schema, now.value);
+  if (type === "integer") return [String(minimum), String(Math.min(maximum, Math.max(9, now.value * 4)))];
   if (type === "number" || now.value <= 0) return undefined;
   const amount = Number(/[\d.]+/.exec(value)![0]);
   const decade = 10 ** Math.floor(Math.log10(amount));
   return [`${tidy(decade / 10)}${now.unit}`, `${tidy(decade * 100)}${now.unit}`];
 }
 
-function countRange(
-  { minimum = 0, maximum = Infinity }: JsonSchema,
-  value: number,
-): readonly [string, string] {
-  return [String(minimum), String(Math.min(maximum, Math.max(9, value * 4)))];
-}
-
 const tidy = (value: number): number => Number(value.toPrecision(3));
-
-function formatValue(value: unknown): string {
-  if (value === undefined || value === null) return "";
-  return typeof value === "string" ? value : JSON.stringify(value);
-}
-
-function valueAt(data: unknown, path: Path): unknown {
-  return path.reduce<unknown>(
-    (value, part) =>
-      typeof value === "object" && value !== null && Object.hasOwn(value, part)
-        ? (value as Record<string, unknown>)[part]
-        : undefined,
-    data,
-  );
-}

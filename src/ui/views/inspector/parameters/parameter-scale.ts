@@ -1,4 +1,3 @@
-import type { ParamInfo } from "../../../../session/index.ts";
 import { clamp } from "../../../../base/index.ts";
 import { parseSliderQuantity, US_PER_UNIT, type Quantity } from "../../../shared/format/quantity.ts";
 
@@ -9,12 +8,18 @@ export interface ParameterSlider {
   fromStep(step: number): string;
 }
 
+const nearestStep = (step: number, steps: number): number => clamp(Math.round(step), 0, steps);
+
 const STEPS = 100;
 /** A slider is logarithmic if the ratio of its bounds exceeds this value. */
 const LOG_SCALE_THRESHOLD = 100;
 
 /** Returns a slider for a range, or undefined unless the bounds are ascending quantities of the same kind. */
-export function sliderOf({ range }: Pick<ParamInfo, "range">): ParameterSlider | undefined {
+export function sliderOf({
+  range,
+}: {
+  readonly range?: readonly [string, string] | undefined;
+}): ParameterSlider | undefined {
   const low = parseSliderQuantity(range?.[0]);
   const high = parseSliderQuantity(range?.[1]);
   if (low === undefined || high === undefined || high.value <= low.value) return undefined;
@@ -56,10 +61,6 @@ function logarithmic(low: Quantity, high: Quantity): ParameterSlider {
     },
     fromStep: (at) => formatQuantity(valueAt(at), high),
   };
-}
-
-function nearestStep(step: number, steps: number): number {
-  return clamp(Math.round(step), 0, steps);
 }
 
 /**

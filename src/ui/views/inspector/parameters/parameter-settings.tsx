@@ -1,6 +1,7 @@
 import { useEffect, useMemo, type ReactNode } from "react";
-import { parse } from "yaml";
-import { pluralize } from "../../../../base/index.ts";
+import { isRecord, pluralize, withoutKeys, type InputError } from "../../../../base/index.ts";
+import { dataOf, valueAtPath, withValueAt } from "../../../../session/index.ts";
+import { editScenarioData } from "../../editor/edit-data.ts";
 import { loadScenarioSchema, useScenarioSchema } from "../../editor/scenario-schema.ts";
 import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../../common/exercise-state.ts";
 import { useRun } from "../../../run/state/run-store.ts";
@@ -20,23 +21,12 @@ export function ParameterSettings({ component }: { readonly component?: string }
   useEffect(loadScenarioSchema, []);
   // Skip parsing while the schema (`root`) is still loading, which keeps the component's first render fast. React
   // restarts an unfinished render on every playback update, so a slow first render might never finish.
-  const data = useMemo(() => root && parseScenarioText(text), [root, text]);
-  const groups = useMemo(
-    () =>
-      root === undefined
-        ? []
-        : settingGroups(
-            root,
-            data,
-            source === text ? data : parseScenarioText(source),
-            new Set([
-              ...(component === undefined ? (params ?? []).map(({ path }) => path) : []),
-              ...(isUnsolved ? REVEALING_SETTINGS : []),
-            ]),
-            component,
-          ),
-    [root, data, text, source, params, isUnsolved, component],
-  );
+  const data = useMemo(() => root && dataOf(text), [root, text]);
+  const groups = useMemo(() => {
+    const shown = component === undefined ? (params ?? []).map(({ path }) => path) : [];
+    const skipped = new Set([...shown, ...(isUnsolved ? REVEALING_SETTINGS : [])]);
+    return root ? settingGroups(root, data, source === text ? data : dataOf(source), skipped, component) : [];
+  }, [root, data, text, source, params, isUnsolved, component]);
   if (root === undefined) return <p className="quiet">Loading the schema…</p>;
   if (component !== undefined)
     return <ComponentSettings settings={groups.flatMap(({ settings }) => settings)} />;
@@ -44,9 +34,7 @@ export function ParameterSettings({ component }: { readonly component?: string }
   const sections = groups.map(({ title, settings }) => (
     <section key={title} aria-label={title}>
       <h3>{title}</h3>
-      {settings.map((setting) => (
-        <ParameterField key={setting.path} setting={setting} />
-      ))}
+      {settings.map(fieldOf)}
     </section>
   ));
   return (
@@ -61,6 +49,10 @@ export function ParameterSettings({ component }: { readonly component?: string }
   );
 }
 
+const fieldOf = (setting: Setting): ReactNode => (
+  <ParameterField key={setting.path} {...{ setting, unset }} />
+);
+
 /** The settings that size a component. The others are collapsed. */
 const MAIN_SETTINGS = new Set(
   "replicas nodes count rate keys concurrency serviceTime maxInFlight queueSize algorithm ttl capacity prefetch partitions".split(
@@ -70,9 +62,7 @@ const MAIN_SETTINGS = new Set(
 
 function ComponentSettings({ settings }: { readonly settings: readonly Setting[] }): ReactNode {
   const fields = (isMain: boolean): ReactNode[] =>
-    settings
-      .filter(({ label }) => MAIN_SETTINGS.has(label) === isMain)
-      .map((setting) => <ParameterField key={setting.path} setting={setting} />);
+    settings.filter(({ label }) => MAIN_SETTINGS.has(label) === isMain).map(fieldOf);
   const others = fields(false);
   return (
     <>
@@ -87,7 +77,11 @@ function ComponentSettings({ settings }: { readonly settings: readonly Setting[]
   );
 }
 
-/** Parses the scenario text. The engine has already accepted it, so it is valid YAML. */
-function parseScenarioText(text: string): unknown {
-  return parse(text, { logLevel: "silent", uniqueKeys: false, maxAliasCount: 1_000 }) as unknown;
+function unset(dottedPath: string): Promise<readonly InputError[]> {
+  const path = dottedPath.split(".");
+  const key = path.pop()!;
+  return editScenarioData((data) => {
+    const map = valueAtPath(data, path);
+    return isRecord(map) ? (withValueAt(data, path, withoutKeys(map, [key])) as typeof data) : data;
+  });
 }

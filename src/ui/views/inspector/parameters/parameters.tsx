@@ -16,19 +16,12 @@ export function Parameters(): ReactNode {
       <h2 className="panel-label">
         Parameters <span>{isReadOnly ? "read-only in this link" : "a change starts a new run"}</span>
       </h2>
-      {params.map(({ name, label, value, range, choices }) => (
-        <ParameterField
-          key={name}
-          setting={{
-            label: label ?? name,
-            path: name,
-            value,
-            initialValue: opened?.find((other) => other.name === name)?.value ?? value,
-            ...(range === undefined ? {} : { range }),
-            ...(choices === undefined ? {} : { choices }),
-          }}
-        />
-      ))}
+      {params.map(({ name, label = name, value, range, choices }) => {
+        const initialValue = opened?.find((other) => other.name === name)?.value ?? value;
+        return (
+          <ParameterField key={name} setting={{ label, path: name, value, initialValue, range, choices }} />
+        );
+      })}
       <AllSettings isInitiallyOpen={params.length === 0} />
     </>
   );

@@ -109,9 +109,8 @@ function captionsOf(
   if (data.samples === undefined) return [];
   if (kind === "clients") {
     const { retries, sent, inTime, errors } = exchangeOf(load, group, row, window);
-    const { isHedging, policy } = info.nodes[nodes[0]!]!;
-    // The samples count retries and hedges together.
-    const repeats = isHedging !== true ? "retries" : policy!.maxAttempts > 1 ? "resent" : "hedges";
+    // There is space for only one word.
+    const repeats = load.repeatsOf(group.name).replace("retries and hedges", "resent");
     return [
       ...when(retries, `${formatWholePercent(retries / sent)} ${repeats}`, "tc tb"),
       [`Goodput ${formatRate(inTime)}`, inTime > 0 || errors === 0 ? "t2" : "tf tb"],

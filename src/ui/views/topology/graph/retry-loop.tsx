@@ -84,7 +84,8 @@ export function RetryLoopFigure({
       systemAt(data, store.nodes, info.nodes, timeUs).status,
     ].findLast((text) => text !== "" && text !== "up");
   const name = info.nodes[server.nodes[0]!]!.group ?? "Server";
-  const summary = `${name}: ${formatMean(loop.first)} new requests and ${formatMean(loop.retries)} retries per second, ${formatInteger(loop.queued)} queued, goodput ${formatMean(loop.inTime)} per second`;
+  const repeats = load.repeatsOf(clients.name);
+  const summary = `${name}: ${formatMean(loop.first)} new requests and ${formatMean(loop.retries)} ${repeats} per second, ${formatInteger(loop.queued)} queued, goodput ${formatMean(loop.inTime)} per second`;
   const serverX = (serverLeft + width) / 2;
   const middle = (top + boxBottom) / 2;
   const offset = `${((view.width - width * fit) / 2) * unit} ${((view.height - height * fit) / 2) * unit}`;
@@ -108,7 +109,7 @@ export function RetryLoopFigure({
             </tspan>
           </text>
         )}
-        <Flows frame={frame} loop={loop} scale={scale} />
+        <Flows {...{ frame, loop, scale, repeats }} />
         <Queue frame={frame} loop={loop} longest={load.maxQueueLength(server.name, row)} />
         <g className={loop.utilization >= 0.95 || stopped !== "" ? "loop-server saturated" : "loop-server"}>
           <text className="tb loop-title" x={serverLeft} y={top - 10}>
@@ -168,7 +169,8 @@ interface PartProps {
 }
 
 /** Draws the bands. Requests run to the right along the top, and their outcomes return along the bottom. */
-function Flows({ frame, loop, scale }: PartProps & { readonly scale: number }): ReactNode {
+function Flows({ frame, loop, scale, repeats }: PartProps & { scale: number; repeats: string }): ReactNode {
+  const title = { retries: "Retries", hedges: "Hedges" }[repeats] ?? "Resent";
   const { width, isNarrow, top, boxBottom, bottom, clientsRight, queueLeft, queueRight, serverLeft } = frame;
   const widthOf = (rate: number): number => (rate > 0 ? Math.max(1.5, rate * scale) : 0);
   const [first, retries, failed, good] = [
@@ -240,11 +242,11 @@ function Flows({ frame, loop, scale }: PartProps & { readonly scale: number }): 
         {isNarrow ? "New" : "New requests"} <tspan className="tb">{perSecond(loop.first)}</tspan>
       </text>
       {loop.retries === 0 ? (
-        <Lines lines={[["No retries", "t3"]]} x={center.x} y={center.y + 4} />
+        <Lines lines={[[`No ${repeats.replace("and", "or")}`, "t3"]]} x={center.x} y={center.y + 4} />
       ) : isNarrow ? (
         <Lines
           lines={[
-            ["Retries", "tc tb"],
+            [title, "tc tb"],
             [perSecond(loop.retries), "tc tb"],
           ]}
           x={center.x}
@@ -253,7 +255,7 @@ function Flows({ frame, loop, scale }: PartProps & { readonly scale: number }): 
       ) : (
         <>
           <text className="mid tc tb loop-large" x={center.x} y={center.y - 1}>
-            Retries {perSecond(loop.retries)}
+            {title} {perSecond(loop.retries)}
           </text>
           {loop.first > 0 && (
             <Lines
