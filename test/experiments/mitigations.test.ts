@@ -103,6 +103,34 @@ test("changes a setting in the reconfigure fault that replaces it", () => {
   });
 });
 
+test("changes the retries of a client that overrides its group's policy", () => {
+  const plan = planOf(
+    system(
+      "db: { concurrency: 1, serviceTime: constant(100ms) }",
+      "calls: db, count: 2, rate: 6/s, policy: { timeout: 1s }, overrides: { u1: { policy: { retry: { maxAttempts: 6 } } } }",
+      "{ at: 5s, pause: db, for: 5s }",
+    ),
+  );
+  expect(settingsOf(plan)["Fewer attempts"]).toEqual({
+    "clients.u.overrides.u1.policy.retry.maxAttempts": "1",
+  });
+  expect(settingsOf(plan)["Deadline propagation"]).toEqual({ "clients.u.policy.propagateDeadline": "true" });
+});
+
+test("sizes the limits of a replica by the saturated replicas", () => {
+  const plan = planOf(
+    system(
+      "lb: { program: load-balancer, calls: db, weights: { db1: 8 } }, db: { replicas: 3, concurrency: 1, serviceTime: constant(200ms) }",
+      "calls: lb, rate: 9/s, policy: { timeout: 2s }",
+    ),
+  );
+  // A replica serves 5 requests per second, and 5 requests in half of the timeout.
+  expect(settingsOf(plan)).toMatchObject({
+    "Rate limit": { "services.db.rateLimit": "4.5/s" },
+    "Bounded queue": { "services.db.queueSize": "5" },
+  });
+});
+
 test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
   const bulkhead = planOf(
     system(

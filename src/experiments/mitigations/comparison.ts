@@ -27,7 +27,7 @@ export interface MitigationOutcome extends Mitigation {
   readonly runs: number;
   /**
    * The number of runs that recovered, and of those that were too short to tell, with the confidence interval of the
-   * recovered fraction. Absent if the scenario has no fault.
+   * recovered fraction. Its upper bound allows for the inconclusive runs to recover. Absent if the scenario has no fault.
    */
   readonly recovered?: {
     readonly count: number;
@@ -170,7 +170,7 @@ function summarize(
   const verdicts = runs.flatMap(({ recovery }) => recovery ?? []);
   const timesUs = runs.flatMap((run) => recoveryTimeOf(run) ?? []);
   const withinUs = verdicts.flatMap((one) => (one.kind === "not-recovered" ? one.withinUs : []));
-  const fraction = proportionInterval(timesUs.length, runs.length, confidence);
+  const intervalOf = (count: number) => proportionInterval(count, runs.length, confidence)!;
   const recoveryTimeUs = meanOf(timesUs);
   const availability = meanOf(
     runs.flatMap((run) => run.availability ?? []),
@@ -183,8 +183,8 @@ function summarize(
       recovered: {
         count: timesUs.length,
         inconclusive: runs.length - timesUs.length - withinUs.length,
-        low: fraction!.low,
-        high: fraction!.high,
+        low: intervalOf(timesUs.length).low,
+        high: intervalOf(runs.length - withinUs.length).high,
       },
     }),
     ...(recoveryTimeUs !== undefined && { recoveryTimeUs }),

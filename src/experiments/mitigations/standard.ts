@@ -59,7 +59,7 @@ interface Site {
 
 interface Guarded {
   readonly system: System;
-  /** The requests per second that it was measured to get through. */
+  /** The requests per second that it gets through if all of its replicas are as busy as the saturated ones. */
   readonly throughput: number;
 }
 
@@ -113,10 +113,9 @@ export function describeBaseline(scenario: Scenario): string {
 function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const { systems, edges } = new Topology(scenario);
   const path = (diagnosis?.path ?? []).map((name) => systems.find((one) => (one.name ?? name) === name)!);
-  // A client's own policy overrides its group's key by key, so a change to the group reaches it too.
   const all = edges.flatMap((edge): Call[] => {
     const policy = edge.policy ?? (edge.retriesByDefault === true ? DEFAULT_POLICY : undefined);
-    return policy === undefined || edge.basePolicyAt !== undefined ? [] : [{ ...edge, policy }];
+    return policy === undefined ? [] : [{ ...edge, policy }];
   });
   const callsTo = (target: System | undefined): Call[] => {
     const reaching = new Set<Edge["from"]>(target === undefined ? systems : [target]);
@@ -156,12 +155,22 @@ function guardedOf(
   const sources = new Set<Edge["from"]>([bottleneck]);
   for (const callee of sources)
     for (const { from, to } of edges) if (to === callee && to !== queue) sources.add(from);
-  const { capacity } = diagnosis?.bottleneck ?? {};
+  const { capacity: saturated, nodes = [] } = diagnosis?.bottleneck ?? {};
+  // Limits apply to each replica, so idle replicas must not lower those of the saturated ones.
+  const isUneven = kindOf(bottleneck) === "service" && nodes.length < bottleneck.replicas.length;
+  const capacity =
+    saturated !== undefined && isUneven ? (saturated * bottleneck.replicas.length) / nodes.length : saturated;
   const isBypassed = kindOf(bottleneck) === "service" && Array.from(sources).some((one) => !isSystem(one));
   // Redeliveries lower a queue's throughput. Without them, it would equal the capacity of its consumer.
   const isConsumer = diagnosis?.loop === "redeliveries" && kindOf(queue) === "queue" && path.length === 2;
   return [
-    { system: queue, throughput: (isConsumer ? capacity : undefined) ?? diagnosis?.admitted ?? 0 },
+    {
+      system: queue,
+      throughput:
+        (isConsumer ? saturated : isUneven && queue === bottleneck ? capacity : undefined) ??
+        diagnosis?.admitted ??
+        0,
+    },
     ...(isBypassed && capacity !== undefined ? [{ system: bottleneck, throughput: capacity }] : []),
   ];
 }
@@ -318,9 +327,8 @@ function rateLimit(site: Site): Proposal {
   }
   if (clientCalls.length === 0 || clientCalls.some(({ to }) => to !== queue))
     return "the system with the queue has no rate limit";
-  const rate = rateOf(
-    clientCalls.reduce((count, { from }) => count + (isSystem(from) ? 0 : from.clients.length), 0),
-  );
+  const groups = new Set(clientCalls.map(({ from }) => from));
+  const rate = rateOf(Array.from(groups).flatMap((from) => (isSystem(from) ? [] : from.clients)).length);
   const calls = clientCalls.filter(({ policy }) => policy.rateLimit === undefined);
   return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));
 }
@@ -443,13 +451,19 @@ function changePolicies(
   keysOf: (policy: CallPolicy) => Readonly<Record<string, unknown>>,
 ): Proposal {
   if (calls.length === 0) return PRESENT;
-  const set = calls.flatMap(({ from, policy, policyAt }) => {
+  const changedGroups = new Set(calls.flatMap(({ from, basePolicyAt }) => (basePolicyAt ? [] : from)));
+  const set = calls.flatMap(({ from, policy, policyAt, basePolicyAt }) => {
+    // A client's own policy overrides its group's key by key, so a change to the group reaches it in the other keys.
+    const isInherited = (key: string): boolean =>
+      basePolicyAt !== undefined &&
+      changedGroups.has(from) &&
+      valueAtPath(scenario.written, [...policyAt, key.split(".")[0]!]) === undefined;
     const isOmitted = valueAtPath(scenario.written, policyAt) === undefined;
     // A load balancer takes its defaults from its own `preset`, which its policy overrides key by key.
     const preset = !isSystem(from) || kindOf(from) !== "load-balancer" ? "failover" : undefined;
-    return Object.entries({ ...(isOmitted && preset !== undefined && { preset }), ...keysOf(policy) }).map(
-      ([key, value]) => setting([...policyAt, ...key.split(".")], value),
-    );
+    return Object.entries({ ...(isOmitted && preset !== undefined && { preset }), ...keysOf(policy) })
+      .filter(([key]) => !isInherited(key))
+      .map(([key, value]) => setting([...policyAt, ...key.split(".")], value));
   });
   return { change: change + at(calls.map(({ from }) => from)), set: Array.from(new Map(set)) };
 }

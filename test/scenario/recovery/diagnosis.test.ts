@@ -227,6 +227,15 @@ it("describes a backlog that has drained in the past tense", () => {
   });
 });
 
+it("does not blame retries that fit the capacity for a backlog", () => {
+  const pause = "{ at: 4s, pause: db, for: 4s }";
+  expect(diagnosisOf(DB, `calls: db, rate: 25/s, ${RETRIES}`, pause, 40)).toMatchObject({
+    headline: "A backlog kept db saturated",
+    bottleneck: { offered: near(75), firstAttempts: near(25) },
+    loop: "none",
+  });
+});
+
 it("finds no bottleneck in a system with spare capacity", () => {
   const diagnosis = diagnosisOf(DB, "calls: db, rate: 60/s, policy: {}", "", 6);
   expect(diagnosis).toMatchObject({ headline: "No bottleneck at this load", path: [], loop: "none" });

@@ -32,7 +32,8 @@ export function findFeedback(
   const { offered, firstAttempts, maxFirstAttempts, throughput, capacity = throughput, repeaters } = demand;
   const upstream = Array.from(reachable([bottleneck], ({ callers }) => callers)).slice(1);
   const fits = (load: number): boolean => load < (1 - MARGIN) * throughput;
-  if (offered < (1 - MARGIN) * capacity && repeaters.length === 0) return { loop: "none" };
+  // Retries that fit the capacity slow down the draining of a backlog, but do not sustain it.
+  if (offered < (1 - MARGIN) * capacity) return { loop: "none" };
   const [cache, ...others] = bottleneck.callers;
   if (cache?.kind === "cache" && others.length === 0 && before !== undefined) {
     const [was, is] = [missRatio(cache, before), missRatio(cache, window)];
