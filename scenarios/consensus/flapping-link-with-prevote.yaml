@@ -23,7 +23,7 @@ predict:
   at: 1100ms
   choices: ["None", "Seven, one per outage", "Still about 20"]
   answer: 1
-  revealAt: 8s
+  revealAt: 7.5s
   explanation: n5 never learns that it could win, so it never starts an election.
 claims:
   - { description: "n5's pre-votes fail, so the term does not change.", expect: "metric(max-term) == 1" }

@@ -49,4 +49,4 @@ claims:
   - { description: "Replicas hold effects without their causes, although no client notices in this run.", with: { dependencies: false }, expect: "violated(causal/causal-order) and check(causal-convergence) == valid" }
 lesson: ./causal-availability.md
 next: clocks/clock-skew
-view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors], to: 21s } }
+view: { figure: { kind: time-series, title: Outcomes, series: [goodput, stale-reads, errors], to: 21s } }

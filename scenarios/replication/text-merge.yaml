@@ -52,4 +52,4 @@ claims:
   - { description: "The merged text is the same.", with: { replication: state }, expect: "result(c1, 5) == \"Hello my dear old friend!\" and check(convergence) == valid" }
 lesson: ./text-merge.md
 next: consistency/cp-partition
-view: { figure: { kind: history } }
+view: { figure: { kind: history, lanes: [c1, c2], from: 1s, to: 3.15s } }

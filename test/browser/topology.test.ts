@@ -23,6 +23,20 @@ browserTest("zooms the call graph, fits it again, and expands a group in place",
   expect(problems).toEqual([]);
 });
 
+browserTest("draws the edge of a service that calls itself, with its rate", async ({ visit }) => {
+  const source = `lightcone: 2
+title: Loop
+services: { api: { endpoints: { page: [api.item, api.item], item: { serviceTime: 5ms } } } }
+clients: { users: { calls: api.page, rate: 40/s } }
+run: { until: 8s }
+`;
+  const { page, problems } = await visit(await scenarioUrl("loop.yaml", source, 7_300_000));
+  const rateOf = async (call: string): Promise<number> =>
+    Number.parseFloat((await page.locator(`[data-call="${call}"] > text`).textContent())!);
+  await expect.poll(async () => (await rateOf("api api")) / (await rateOf("users api"))).toBeCloseTo(2, 0);
+  expect(problems).toEqual([]);
+});
+
 browserTest("previews where a new component goes", async ({ visit }) => {
   const { page, problems } = await visit("#/new/microservices");
   await page

@@ -20,12 +20,17 @@ const MAX_WRITES = 3;
 export function describe(state: CausalState, names: NodeNames): NodeDescription {
   const origins: OriginNames = (origin) => names(state.replicas[origin]!);
   const received = state.logs.map(({ length }) => length);
+  const held = heldWrites(state);
+  const blocked = held.find((write) => awaitedBy(state, write) !== undefined);
+  const [waiting] = state.waiting;
   return {
+    ...(waiting !== undefined && { brief: `delays ${names(waiting.client)}` }),
+    ...(blocked !== undefined && { brief: `holds back ${blocked.key}` }),
     rows: [
       ["visible", formatCounts(state.visible, origins)],
       ["received", formatCounts(received, origins)],
       ["Lamport clock", String(state.clock)],
-      ...heldWrites(state).map((write) => heldRow(state, write, origins)),
+      ...held.map((write) => heldRow(state, write, origins)),
       ...waitingRows(state, names, origins),
       ...keyRows(state),
     ],

@@ -192,7 +192,7 @@ function describe(state: ClocksState, names: NodeNames): NodeDescription {
   const lastEvent =
     received === null ? "local" : `received from ${names(from)}, sent at ${clock.format(received)}`;
   return {
-    brief: clock.format(stamp),
+    brief: `clock ${clock.format(stamp)}`,
     rows: [
       ["clock", state.options.clock],
       ["timestamp", clock.format(stamp)],

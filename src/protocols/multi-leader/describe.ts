@@ -15,7 +15,6 @@ import type { AnyMessage, Summary, Update } from "./messages.ts";
 import type { SessionResult, MultiLeaderState } from "./state.ts";
 
 const MAX_KEYS = 8;
-const MAX_BRIEF_LENGTH = 30;
 
 export function describe(state: MultiLeaderState, names: NodeNames): NodeDescription {
   const { options, stateBased, operationBased } = state;
@@ -32,9 +31,6 @@ export function describe(state: MultiLeaderState, names: NodeNames): NodeDescrip
           ["acknowledged", formatCounts(stateBased.acknowledged, names)],
         ];
   return {
-    ...(options.crdt === "text" && keys.length > 0
-      ? { brief: truncateBrief(toCanonicalJson(valueOf(state, keys[0]!))) }
-      : {}),
     rows: [
       ["data", options.crdt],
       ...keys.map((key) => [key, formatContent(state, key, names)] as const),
@@ -43,11 +39,6 @@ export function describe(state: MultiLeaderState, names: NodeNames): NodeDescrip
       ...progress,
     ],
   };
-}
-
-/** Truncates a text to fit next to a node. */
-function truncateBrief(text: string): string {
-  return text.length > MAX_BRIEF_LENGTH ? `${text.slice(0, MAX_BRIEF_LENGTH - 1)}…` : text;
 }
 
 /** Formats a key's value, such as `7, stamped 1.605s by n2`, or `bread, milk` for a set. */

@@ -289,10 +289,7 @@ export interface Role {
 export interface NodeDescription extends Partial<Role> {
   /** Label and value pairs, in display order. */
   readonly rows: readonly (readonly [label: string, value: string])[];
-  /**
-   * A short label shown next to a node without a role, such as `→ store2` or the text of a collaboratively edited
-   * document.
-   */
+  /** A short label shown next to a node without a role, such as `→ store2` or `holds back x`. */
   readonly brief?: string;
   /** The newest entries of a replicated log. */
   readonly log?: readonly LogCell[];

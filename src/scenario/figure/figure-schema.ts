@@ -19,6 +19,11 @@ export const figureSchema = z.strictObject({
     .describe(
       "For `history`: the nodes, systems or client groups to show, or `clients` and `replicas` for all of them. A client's lane shows its operations, and a replica's lane its roles. Default: the clients, if there are any.",
     ),
+  relativeTo: duration
+    .optional()
+    .describe(
+      "For a `history` of the `clocks` program: selects the last event up to this time, and labels every other event as before it, after it or concurrent with it.",
+    ),
   series: z
     .array(z.string())
     .min(1)

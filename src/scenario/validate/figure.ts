@@ -9,7 +9,7 @@ import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 type Key = keyof Figure;
 
 const KEYS: Readonly<Record<Figure["kind"], readonly Key[]>> = {
-  history: ["lanes", "from", "to"],
+  history: ["lanes", "relativeTo", "from", "to"],
   "time-series": ["series", "cumulative", "interval", "limits", "from", "to"],
   curve: ["vary", "metrics", "seeds", "limits"],
   "heat-map": ["vary", "metrics", "seeds"],
@@ -37,6 +37,9 @@ export function checkFigure(sections: Sections, nodes: Nodes, names: MetricNames
   if (from >= to) return [{ path: [...PATH, "to"], problem: "`to` must be later than `from`" }];
   if (interval % SAMPLE_INTERVAL_US !== 0)
     return [{ path: [...PATH, "interval"], problem: "`interval` must be a multiple of 100ms" }];
+  const hasTimestamps = nodes.systems.some(({ program }) => program.display.notes?.includes("stamp"));
+  if (figure.relativeTo !== undefined && !hasTimestamps)
+    return [{ path: [...PATH, "relativeTo"], problem: "`relativeTo` requires a program that timestamps events" }];
   return kind === "history" ? checkLanes(figure, nodes) : checkSeries(figure, nodes);
 }
 

@@ -57,7 +57,8 @@ describe("dependencies", () => {
       workload: { ...overtaken.workload, script },
     });
     const n3 = run.nodes[2]!;
-    const { rows } = n3.program.display.describe(n3.state, (id) => run.nameOf(id), run.nowUs);
+    const { rows, brief } = n3.program.display.describe(n3.state, (id) => run.nameOf(id), run.nowUs);
+    expect(brief).toBe("holds back y");
     expect(rows).toContainEqual(["visible", "nothing"]);
     expect(rows).toContainEqual(["received", "n2 1"]);
     expect(rows).toContainEqual(['held y "reply"', "waits for write 1 of n1"]);

@@ -35,14 +35,6 @@ describe("a replica's description shows", () => {
     expect(rowsOf({ crdt: "text" }, "text", { insert: ["x", 0, "hi"] })).toMatchObject({ x: '"hi"' });
   });
 
-  it("a truncated text for the topology view", () => {
-    const briefOf = (text: string): string | undefined =>
-      shownOf({ crdt: "text" }, "text", { insert: ["x", 0, text] }).brief;
-    expect(briefOf("hi")).toBe('"hi"');
-    expect(briefOf("a".repeat(99))).toBe(`"${"a".repeat(28)}…`);
-    expect(shownOf({ crdt: "or-set" }, "set", { add: ["x", "b"] }).brief).toBeUndefined();
-  });
-
   it("version and acknowledgment progress under state-based replication", () => {
     const options = { crdt: "g-counter", replication: "state" };
     const rows = rowsOf(options, "counter", { add: ["x", 2] });

@@ -1,6 +1,7 @@
 import { isLeadingRole } from "../../../base/index.ts";
 import type { Figure } from "../../../scenario/index.ts";
 import type { CheckView } from "../../api.ts";
+import { coneOf, extendCone, isInFuture, isInPast, type LightCone } from "../causality/light-cone.ts";
 import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
 import { isStaleRead } from "../trace/staleness.ts";
 import type { History, HistoryBar, HistoryMessage } from "./figure-data.ts";
@@ -35,13 +36,14 @@ export function historyOf(
       .filter(({ completeUs }) => completeUs >= from)
       .slice(0, MAX_BARS_PER_LANE + 1),
   );
+  const cone = checks && referenceCone(run, figure);
   const hasOneKey = new Set(operations.flat().map(({ key }) => key)).size === 1;
   const barsUntil = (untilUs: number): HistoryBar[][] =>
     shown.map((node, lane) =>
       [
         ...operations[lane]!.map((one) => operationBar(run, hasOneKey, one, untilUs, violations)),
         ...roleBars(run, node, untilUs),
-        ...timestampBars(run, node, checks !== undefined),
+        ...timestampBars(run, node, checks !== undefined, cone),
       ].filter(({ fromUs, toUs }) => fromUs <= untilUs && toUs >= from),
     );
   // The axis is that of the whole run, so that it does not change during playback.
@@ -130,7 +132,22 @@ function roleBars({ info, data }: RunSoFar, node: number, seenUs: number): Histo
   return bars;
 }
 
-function timestampBars({ data }: RunSoFar, node: number, marksViolations: boolean): HistoryBar[] {
+/** Returns the causal past and future of the event that `relativeTo` selects, if any. */
+function referenceCone({ info, data }: RunSoFar, { relativeTo = -1 }: Figure): LightCone | undefined {
+  const { columns, stamps } = data;
+  const event = Array.from(stamps.keys()).findLast((one) => columns.timeUs[one]! <= relativeTo);
+  if (event === undefined) return undefined;
+  const cone = coneOf(columns, event, info.nodes.length);
+  extendCone(cone, columns, columns.length - 1);
+  return cone;
+}
+
+function timestampBars(
+  { data }: RunSoFar,
+  node: number,
+  marksViolations: boolean,
+  cone: LightCone | undefined,
+): HistoryBar[] {
   const bars: HistoryBar[] = [];
   for (const [event, stamp] of data.stamps) {
     if (data.columns.node[event] !== node) continue;
@@ -139,7 +156,13 @@ function timestampBars({ data }: RunSoFar, node: number, marksViolations: boolea
     const label = stamp.replace(/\d+\.\d+/, (ms) => String(Math.round(Number(ms))));
     if (marksViolations && data.backwardReceipts.has(event))
       bars.push({ ...span, label: `${label}: before it was sent`, kind: "violation" });
-    else bars.push({ ...span, label, kind: "event" });
+    else if (cone === undefined) bars.push({ ...span, label, kind: "event" });
+    else if (event === cone.event) bars.push({ ...span, label: `${label}: this event`, kind: "leader" });
+    else if (isInPast(cone, data.columns, event))
+      bars.push({ ...span, label: `${label}: before`, kind: "ok" });
+    else if (isInFuture(cone, data.columns, event))
+      bars.push({ ...span, label: `${label}: after`, kind: "ok" });
+    else bars.push({ ...span, label: `${label}: concurrent`, kind: "candidate" });
   }
   return bars;
 }

@@ -21,6 +21,17 @@ export const terms: readonly Term[] = [
     lesson: "replication/synchronous-replication",
   },
   {
+    names: ["Raft"],
+    description:
+      "A consensus protocol. The replicas elect a leader, which commits a write once a majority has stored it.",
+    lesson: "consensus/leader-partition",
+  },
+  {
+    names: ["stale read"],
+    description: "A read that misses a write that was acknowledged before the read began.",
+    lesson: "consistency/follower-reads",
+  },
+  {
     names: ["failover"],
     description:
       "Promoting another server to replace one that has failed. It relies on failure detection, which can be wrong.",

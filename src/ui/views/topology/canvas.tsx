@@ -1,4 +1,4 @@
-import { useContext, useMemo, useState, type PointerEvent, type ReactNode } from "react";
+import { useContext, useMemo, useState, type ComponentProps, type PointerEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import type { LinkFrame, RunData, RunInfo } from "../../../session/index.ts";
 import { groupsOf } from "../../run/data/groups.ts";
@@ -37,26 +37,17 @@ interface Props extends DrawingProps {
   readonly isGraph?: boolean;
   readonly hasMessages?: boolean;
   readonly isFaultShown?: (link: LinkFrame) => boolean;
+  readonly loadLines?: ComponentProps<typeof Replica>["loadLines"];
   /** Drawn behind the nodes. */
   readonly children?: ReactNode;
 }
 
-const NOTE_HEIGHT_PX = 16;
+const NOTE_HEIGHT = 16;
 
 /** Draws a scene's nodes, links and messages, fitted to the view, with the tools for editing and partitioning. */
 export function Canvas(props: Props): ReactNode {
-  const {
-    info,
-    data,
-    width,
-    height,
-    unit,
-    zoom,
-    isGraph = false,
-    hasMessages = true,
-    isFaultShown,
-    children,
-  } = props;
+  const { info, data, width, height, unit, zoom } = props;
+  const { isGraph = false, hasMessages = true, isFaultShown, loadLines, children } = props;
   const { isMain } = useSide();
   const isFigure = useContext(IsFigure);
   const isEditable = isMain && !isFigure;
@@ -79,7 +70,7 @@ export function Canvas(props: Props): ReactNode {
   const isPlaying = usePlayhead((state) => state.isPlaying);
   const [hasSpace, setHasSpace] = useState(false);
   if (hasSpace !== hasNote && (hasNote || !isPlaying)) setHasSpace(hasNote);
-  const free = height - (hasSpace ? NOTE_HEIGHT_PX / unit : 0);
+  const free = height - (hasSpace ? NOTE_HEIGHT : 0);
   const fit = Math.min(1, width / scene.width, free / scene.height);
   const k = fit * unit * zoom.k;
   const x = zoom.x + ((width - scene.width * fit) / 2) * unit * zoom.k;
@@ -111,7 +102,7 @@ export function Canvas(props: Props): ReactNode {
                 isReplica(node) && (
                   <Replica
                     key={node}
-                    {...{ info, data, node }}
+                    {...{ info, data, node, loadLines }}
                     place={scene.places[node]!}
                     isInGroup={isGraph}
                   />
@@ -122,7 +113,7 @@ export function Canvas(props: Props): ReactNode {
         {isEditing && <EditNodes info={info} nodes={shown} scene={scene} scale={k} />}
       </g>
       {hasNote && (
-        <text className="tb halo" x="8" y={height * unit - 3}>
+        <text className="tb halo" x="8" y={height - 3} transform={`scale(${unit})`}>
           {staleNote}
         </text>
       )}

@@ -31,7 +31,7 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
   const isQuestionPending = useLesson(isWithheld);
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
   const place = scene.places[node]!;
-  const { x, y, r, labelWidth } = place;
+  const { x, y, r, labelWidth, lines = 3 } = place;
   const { name } = info.nodes[node]!;
   const mark = name.length > 12 ? shortName(nameInGroup(info.nodes[node]!), 12) : name;
   const half = Math.max(r, textWidth(mark) / 2 + 5);
@@ -41,10 +41,18 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
   const detailChars = Math.floor(labelWidth / textWidth("x"));
   const isLong = detail.length > detailChars;
   // A large headline leaves space for only one more line.
-  const size = clamp(labelWidth / textWidth(headline, 1), 13, tone === "pending" || isLong ? 14 : 20);
-  const headlines = wrapWords(headline, Math.floor(labelWidth / textWidth("x", size) + 0.01), 2);
+  const size = clamp(
+    labelWidth / textWidth(headline, 1),
+    13,
+    tone === "pending" || isLong || lines < 3 ? 14 : 20,
+  );
+  const headlines = wrapWords(
+    headline,
+    Math.floor(labelWidth / textWidth("x", size) + 0.01),
+    Math.min(2, lines),
+  );
   // Success is the only outcome that is clear without its caption.
-  const details = tone === "ok" && isLong ? [] : wrapWords(detail, detailChars, 3 - headlines.length);
+  const details = tone === "ok" && isLong ? [] : wrapWords(detail, detailChars, lines - headlines.length);
   // Keep the result inside the scene, and on the client's side of a wall.
   const extent =
     Math.max(...headlines.map((text) => textWidth(text, size)), ...details.map((text) => textWidth(text))) /

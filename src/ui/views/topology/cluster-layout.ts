@@ -26,9 +26,12 @@ const CLIENT_HEIGHT = 88;
 const MAX_CLIENTS = 8;
 const MAX_RADIUS = 38;
 const MIN_LABELED_RADIUS = 16;
-/** The shortest line between a client and its replica. A scene that needs more height is scaled down, text included. */
-const MIN_ARROW = 18;
-const MIN_PITCH = 58;
+/** The shortest line between a client and its replica. */
+const MIN_ARROW = 14;
+/** In a low view, clients get smaller and lose lines of their result, so that the text keeps its size. */
+const SMALL_CLIENT_RADIUS = 11;
+/** The space per replica in a row. Below the first value, a replica is too small to contain its value. */
+const PITCH = { withValue: 58, min: 42 };
 const LABEL_WIDTH = 104;
 /** Width of the gap that a wall stands in. */
 const WALL_GAP = 44;
@@ -39,23 +42,30 @@ const CAPTION = 18;
 export function layoutCluster(input: ClusterInput): ClusterLayout {
   const { sides, bridges, width, height, prefersRow } = input;
   const count = sides.flat().length;
+  const minPitch = prefersRow ? PITCH.min : PITCH.withValue;
   const fitsRow =
-    bridges.length === 0 && count <= 7 && count * MIN_PITCH + (sides.length - 1) * WALL_GAP <= width;
+    bridges.length === 0 && count <= 7 && count * minPitch + (sides.length - 1) * WALL_GAP <= width;
   return fitsRow && (prefersRow || height < 200 || width < 480) ? layoutRow(input) : layoutRings(input);
 }
 
 /** Puts the replicas in a row, and each client below its replica. */
-function layoutRow({ sides, clients, width, labelHeight, ...input }: ClusterInput): ClusterLayout {
+function layoutRow({ sides, clients, width, ...input }: ClusterInput): ClusterLayout {
   const count = sides.flat().length;
   const gaps = (sides.length - 1) * WALL_GAP;
   const pitch = Math.min(210, (width - gaps) / count);
+  const head = input.labelHeight + 8 + (pitch < PITCH.withValue ? LINE_HEIGHT : 0);
   const foot = sides.length > 1 ? CAPTION - 6 : 0;
-  const fixed = labelHeight + 8 + (clients.length > 0 ? CLIENT_HEIGHT : 0) + foot;
-  const r = Math.min(pitch / 2 - 5, clamp((input.height - fixed - 24) / 2, 26, MAX_RADIUS));
-  const height = Math.max(input.height, fixed + 2 * r + MIN_ARROW);
-  const arrow = Math.min(72, height - fixed - 2 * r);
-  const top = (height - fixed - 2 * r - arrow) / 2;
-  const y = top + labelHeight + 8 + r;
+  const free = input.height - head - foot;
+  const fullHeight = clients.length > 0 ? CLIENT_HEIGHT : 0;
+  const r = Math.min(pitch / 2 - 5, clamp((free - fullHeight - 24) / 2, 26, MAX_RADIUS));
+  const rest = free - 2 * r - MIN_ARROW;
+  const clientRadius = rest < fullHeight ? SMALL_CLIENT_RADIUS : CLIENT_RADIUS;
+  const lines = clamp(Math.floor((rest - 2 * clientRadius - 7) / LINE_HEIGHT), 1, 3);
+  const fixed = head + 2 * r + foot + Math.min(fullHeight, 2 * clientRadius + 7 + lines * LINE_HEIGHT);
+  const height = Math.max(input.height, fixed + MIN_ARROW);
+  const arrow = Math.min(72, height - fixed);
+  const top = (height - fixed - arrow) / 2;
+  const y = top + head + r;
   const places: Place[] = [];
   const walls: Wall[] = [];
   const stacks: number[][] = [];
@@ -82,7 +92,11 @@ function layoutRow({ sides, clients, width, labelHeight, ...input }: ClusterInpu
       isStacked || own.length > 1 ? labelWidth / 2 : CLIENT_RADIUS + 4,
     );
     for (const [at, { node }] of own.entries())
-      places[node] = clientAt(xs[isStacked ? 0 : at]!, y + r + arrow + CLIENT_RADIUS, labelWidth, isStacked);
+      places[node] = {
+        ...clientAt(xs[isStacked ? 0 : at]!, y + r + arrow + clientRadius, labelWidth, isStacked),
+        r: clientRadius,
+        lines,
+      };
     if (isStacked) stacks.push(own.map(({ node }) => node));
   }
   return { width, height, places, walls, stacks, isRow: true };

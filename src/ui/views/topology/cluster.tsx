@@ -11,7 +11,6 @@ import { layoutCluster } from "./cluster-layout.ts";
 import { IsFigure, Pressable } from "./pressable.tsx";
 import {
   bridgesOf,
-  fitCaption,
   formatSideCaption,
   homeOf,
   partitionSides,
@@ -122,7 +121,7 @@ function SideCaptions({ info: { nodes }, data, scene, sides, bridges, partitions
   const isUp = (node: number): boolean => up.split(",").includes(String(node));
   if (isDrawing || replicas.some((node) => nodes[node]!.group !== nodes[0]!.group)) return null;
   return sides.map((side, index) => {
-    const caption = formatSideCaption({
+    const count = {
       own: side.length,
       ownUp: side.filter(isUp).length,
       bridges: bridgesOf(side, bridges, partitions)
@@ -130,7 +129,7 @@ function SideCaptions({ info: { nodes }, data, scene, sides, bridges, partitions
         .map((node) => nodes[node]!.name),
       total: replicas.length,
       needsMajority: nodes[0]!.needsMajority === true && !isQuestionPending,
-    });
+    };
     const [left, right] = [scene.walls[index - 1], scene.walls[index]];
     const space = (right?.x ?? scene.width) - (left?.x ?? 0) - 20;
     return (
@@ -140,7 +139,7 @@ function SideCaptions({ info: { nodes }, data, scene, sides, bridges, partitions
         x={left === undefined ? right!.x - 14 : left.x + 14}
         y={(left ?? right)!.y1 - 3}
       >
-        {fitCaption(caption, space)}
+        {formatSideCaption(count, space)}
       </text>
     );
   });

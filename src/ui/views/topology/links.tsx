@@ -2,7 +2,15 @@ import { memo, type ReactNode } from "react";
 import type { LinkFrame } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { crossPath, type Point } from "../../shared/components/glyphs.ts";
-import { fractionAtWall, LINE_HEIGHT, pointBetween, textWidth, WALL_WIDTH, type Scene } from "./scene.ts";
+import {
+  fractionAtWall,
+  LINE_HEIGHT,
+  pointBetween,
+  textWidth,
+  WALL_WIDTH,
+  wayBetween,
+  type Scene,
+} from "./scene.ts";
 import { usePress } from "./use-press.ts";
 
 /** Draws the links between replicas, and the walls of a partition across them. */
@@ -47,15 +55,13 @@ export function BusyLinks({
   return [...distinct].slice(0, MAX_LINKS).map(([key, pair]) => <Link key={key} {...pair} scene={scene} />);
 }
 
-function Link({
-  from,
-  to,
-  scene,
-}: {
+interface LinkProps {
   readonly from: number;
   readonly to: number;
   readonly scene: Scene;
-}): ReactNode {
+}
+
+function Link({ from, to, scene }: LinkProps): ReactNode {
   const { isSelected, onPress } = usePress({ kind: "link", from, to }, { kind: "link", from, to });
   const [a, b] = [scene.places[from]!, scene.places[to]!];
   const line = { x1: a.x, y1: a.y, x2: b.x, y2: b.y };
@@ -87,6 +93,7 @@ function Link({
 
 /** Only this many busy or faulty links are drawn. */
 const MAX_LINKS = 200;
+const CURVE_STEPS = 32;
 
 /** Returns the faults that no wall shows. Those between the same two places, such as two groups, count once. */
 export function visibleFaults({ places, walls }: Scene, links: readonly LinkFrame[]): LinkFrame[] {
@@ -129,12 +136,15 @@ export function LinkFaults({
     ({ from, to, kind }) => {
       const [a, b] = [scene.places[from]!, scene.places[to]!];
       const isCut = kind === "cut" || kind === "partition";
-      const [start, end] = [pointBetween(a, b, 0), pointBetween(a, b, isCut ? 0.78 : 0.66)];
-      // In a row, a link passes behind other nodes, so its label may have to go below them.
+      const way = wayBetween(a, b, scene.places);
+      // The cross is near the receiver, however long the link is.
+      const reach = isCut ? Math.max(0.78, 1 - 16 / Math.hypot(b.x - a.x, b.y - a.y)) : 0.66;
+      const points = Array.from({ length: CURVE_STEPS + 1 }, (_, step) => way((reach * step) / CURVE_STEPS));
+      const end = points.at(-1)!;
       const label = isCut ? undefined : claim(kind, end.x, [end.y + (from < to ? -7 : 7), end.y + a.r + 10]);
       return (
         <g key={`${from} ${to} ${kind}`} className="link-fault">
-          <line x1={start.x} y1={start.y} x2={end.x} y2={end.y} />
+          <polyline points={points.map(({ x, y }) => `${x},${y}`).join(" ")} />
           {isCut && <Cross at={end} />}
           {label !== undefined && (
             <text className="mid tf halo" x={label.x} y={label.y + 4}>

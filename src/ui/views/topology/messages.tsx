@@ -17,7 +17,7 @@ import { glyphPath, type Point } from "../../shared/components/glyphs.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { Cross } from "./links.tsx";
-import { fractionAtWall, pointBetween, type Scene } from "./scene.ts";
+import { fractionAtWall, wayBetween, type Scene } from "./scene.ts";
 
 /** Whether background traffic, such as heartbeats, is drawn. */
 export const useBackgroundTraffic = create<{ readonly isShown: boolean }>(() => ({ isShown: false }));
@@ -98,12 +98,10 @@ function positionOf(
 ): { head: Point; tail: Point; isDropped: boolean } {
   const [a, b] = [places[flight.from]!, places[flight.to]!];
   const length = Math.hypot(b.x - a.x, b.y - a.y) || 1;
-  // In a row, a message passes below the nodes between its ends.
-  const isDetour = a.y === b.y && places.some(({ x, y }) => y === a.y && (x - a.x) * (x - b.x) < 0);
+  const way = wayBetween(a, b, places);
   const pointAt = (fraction: number): Point => {
-    const { x, y } = pointBetween(a, b, fraction);
-    const dip = isDetour ? (a.r + 12) * Math.sqrt(Math.max(0, Math.sin(fraction * Math.PI))) : 0;
-    return { x: x - ((b.y - a.y) / length) * LANE_OFFSET, y: y + dip + ((b.x - a.x) / length) * LANE_OFFSET };
+    const { x, y } = way(fraction);
+    return { x: x - ((b.y - a.y) / length) * LANE_OFFSET, y: y + ((b.x - a.x) / length) * LANE_OFFSET };
   };
   // A dropped message stops just before a wall, or partway along a lossy link.
   const isLost = isDrop(flight.endKind) && flight.endKind !== EventKind.dropDown;

@@ -78,18 +78,6 @@ export function homeOf(
 }
 
 /**
- * Caption for one side of a partition: how many replicas are available and, if relevant, whether they form a majority.
- */
-export interface SideCaption {
-  readonly count: string;
-  /**
-   * Either `a majority` or `no majority`, depending on how many of the cluster's replicas this side of the partition
-   * can reach. Empty if the protocol does not need a majority.
-   */
-  readonly verdict: string;
-}
-
-/**
  * Counts of the replicas that are available to one side of a network partition. Down and paused replicas are
  * unavailable.
  */
@@ -107,19 +95,14 @@ export interface SideCount {
 /** Maximum number of bridges that a caption names. Any more are shown as a count. */
 const MAX_NAMED_BRIDGES = 2;
 
-export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }: SideCount): SideCaption {
+/** Returns as much of a caption, such as `2 of 5, no majority`, as fits in `width`. */
+export function formatSideCaption(
+  { own, ownUp, bridges, total, needsMajority }: SideCount,
+  width: number,
+): string {
   const reached = ownUp + bridges.length;
   const named = bridges.length > MAX_NAMED_BRIDGES ? `${bridges.length} bridge nodes` : bridges.join(" ");
-  return {
-    count: `${reached} of ${total}${ownUp < own ? " up" : ""}${named === "" ? "" : ` with ${named}`}`,
-    verdict: !needsMajority ? "" : reached * 2 > total ? "a majority" : "no majority",
-  };
-}
-
-/** Returns as much of a caption, such as `2 of 5, no majority`, as fits in `width`. */
-export function fitCaption({ count, verdict }: SideCaption, width: number): string {
-  return (
-    [...(verdict === "" ? [] : [`${count}, ${verdict}`]), count].find((text) => textWidth(text) <= width) ??
-    ""
-  );
+  const count = `${reached} of ${total}${ownUp < own ? " up" : ""}${named === "" ? "" : ` with ${named}`}`;
+  const full = needsMajority ? `${count}, ${reached * 2 > total ? "a" : "no"} majority` : count;
+  return [full, count].find((text) => textWidth(text) <= width) ?? "";
 }

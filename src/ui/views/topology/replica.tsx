@@ -1,5 +1,4 @@
-import { memo, useContext, useEffect, type ReactNode } from "react";
-import { create } from "zustand";
+import { memo, useContext, type ReactNode } from "react";
 import { clamp, sum } from "../../../base/index.ts";
 import {
   isStaleReplica,
@@ -16,7 +15,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { shortName, wrapWords } from "../../shared/components/fit-text.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
 import { termColor } from "../../shared/components/term-color.ts";
-import { formatInteger, formatMean } from "../../shared/format/time.ts";
+import { formatInteger } from "../../shared/format/time.ts";
 import { formatPhase, phaseTextClass, styleOfRole } from "../common/role-style.ts";
 import { Lines, type Line } from "./label.tsx";
 import { IsFigure, Pressable } from "./pressable.tsx";
@@ -31,6 +30,8 @@ interface Props {
   readonly place: Place;
   /** Whether the node is drawn under the name of its group, so that its number identifies it. */
   readonly isInGroup: boolean;
+  /** Returns labels that describe a node's load. The call graph provides it, so the first page need not load that code. */
+  readonly loadLines?: ((node: number, timeUs: number) => readonly Line[]) | undefined;
 }
 
 /** Height of the row of log entries in a label. */
@@ -40,34 +41,23 @@ export const MAX_INSIDE_CHARS = 8;
 /** A running node shows its queue only from this length, so that the label does not flicker under normal load. */
 const MIN_BUSY_QUEUE = 10;
 
-type LoadAnalysis = typeof import("./node-load.ts");
-
-const useLoaded = create<{ readonly analysis?: LoadAnalysis }>(() => ({}));
-
-/** Loads the analysis of load on demand, because it is large and the first page does not need it. */
-function useLoadAnalysis(isNeeded: boolean): LoadAnalysis | undefined {
-  useEffect(() => {
-    // If it cannot be loaded, the replicas are drawn without their rates.
-    if (isNeeded)
-      import("./node-load.ts").then(
-        (analysis) => useLoaded.setState({ analysis }),
-        () => undefined,
-      );
-  }, [isNeeded]);
-  return useLoaded(({ analysis }) => (isNeeded ? analysis : undefined));
-}
-
 /**
  * Draws a replica with its values. A leader is a disc in a ring, a candidate is dashed, a stale replica is dashed and
  * tinted, and a crashed node is crossed out.
  */
-export const Replica = memo(function Replica({ info, data, node, place, isInGroup }: Props): ReactNode {
+export const Replica = memo(function Replica({
+  info,
+  data,
+  node,
+  place,
+  isInGroup,
+  loadLines,
+}: Props): ReactNode {
   const isFigure = useContext(IsFigure);
   const phase = usePlayhead(({ event }) => data.nodes.at(node, event));
   const frame = useRun((state) => state.frame?.nodes[node]);
   const frameEvent = useRun((state) => state.frame?.event ?? -1);
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
-  const load = useLoadAnalysis(data.samples !== undefined)?.nodeLoadAt(info, data, node, frameUs, isFigure);
   const isQuestionPending = useLesson(isWithheld);
   const isDifferent = useDifference((state) => state.nodes.includes(node)) && !isFigure;
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
@@ -80,22 +70,30 @@ export const Replica = memo(function Replica({ info, data, node, place, isInGrou
 
   const mark = isInGroup && textWidth(name) > r * 1.5 ? nameInGroup(info.nodes[node]!) : name;
   const hasName = textWidth(mark, mark.length <= 3 ? 9 : 12) <= r * 1.75;
-  const all = values === undefined ? [] : formatValues(values, 40, 3);
+  // A node without values, such as a clock, shows its brief description in their place.
+  const brief = values === undefined && phase.role === "" && phase.status === "up" ? frame?.brief : undefined;
+  const all =
+    values === undefined ? (isInGroup || brief === undefined ? [] : [brief]) : formatValues(values, 40, 3);
   const fits = all.every((text) => textWidth(text) <= r * 1.85 && text.length <= MAX_INSIDE_CHARS);
   const inside = fits && r >= (all.length > 1 ? 30 : 21) && all.length <= 2 ? all : [];
   // Bold digits are wider than letters, but a text of 12 characters is shortened only if it must be.
   const maxChars = clamp(12, labelWidth / 7.2, labelWidth / 6.6);
   const outside =
-    values === undefined || inside.length > 0 ? [] : formatValues(values, maxChars, isInGroup ? 1 : 2);
+    inside.length > 0
+      ? []
+      : values === undefined
+        ? wrapWords(brief ?? "", maxChars, 2).filter(Boolean)
+        : formatValues(values, maxChars, isInGroup ? 1 : 2);
   const valueSize = inside.length > 1 ? 12 : Math.min(20, (r * 1.5) / textWidth(inside[0] ?? "", 0.95));
 
-  const offered = load?.offered;
   const lines: Line[] = [
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
-    ...(offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"] as const]),
+    ...(loadLines?.(node, frameUs) ?? []),
     ...statusLines(phase, frame, isStale, isFigure, labelWidth),
-    ...(load?.isEjected === true ? [["ejected", "tf tb"] as const] : []),
-    ...outside.map((text): Line => [text, isStale ? "tf tb" : "tb"]),
+    ...outside.map((text): Line => [
+      text,
+      isStale ? "tf tb" : isInGroup && values === undefined ? "t2" : "tb",
+    ]),
   ];
   const log =
     isFigure || isInGroup ? [] : (frame?.log?.slice(-Math.min(9, Math.floor(labelWidth / 10))) ?? []);
@@ -169,26 +167,23 @@ function statusLines(
     isFigure &&
     phase.status === "up" &&
     (phase.role === "follower" || (isStale && styleOfRole(phase.role) === "follower"));
-  const variants = isPlain
+  const roles = isPlain
     ? [""]
     : [
         formatPhase(phase),
         ...(isFigure ? [] : [formatPhase(phase, true)]),
         formatPhase({ ...phase, term: 0 }, true),
       ];
+  // A replica without a role can say what it is waiting for.
+  const variants = roles[0] === "" && frame?.values !== undefined ? [frame.brief, ""] : roles;
   const texts = variants.map((role) => [role, isStale && "stale"].filter(Boolean).join(", "));
   const text = texts.find((one) => textWidth(one) <= width) ?? (isStale ? "stale" : texts.at(-1)!);
   const queued = sum(Object.values(frame?.queuedFrom ?? {}));
   const isQueued = phase.status !== "down" && queued >= (phase.status === "paused" ? 1 : MIN_BUSY_QUEUE);
-  const brief =
-    text === "" && frame?.values === undefined
-      ? wrapWords(frame?.brief ?? "", Math.max(12, width / 6.6), 2)
-      : [];
   return [
     ...(text === ""
       ? []
       : [[text.charAt(0).toUpperCase() + text.slice(1), isStale ? "tf tb" : phaseTextClass(phase)] as const]),
-    ...brief.filter(Boolean).map((line): Line => [line, "t2"]),
     ...(isQueued ? [[`${formatInteger(queued)} queued`, "tf"] as const] : []),
   ];
 }

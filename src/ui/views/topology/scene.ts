@@ -8,6 +8,8 @@ export interface Place extends Point {
   /** Where the node's label goes. Undefined if there is no space for it. */
   readonly label?: "above" | "below" | undefined;
   readonly labelWidth: number;
+  /** The number of lines of a client's result. Default: 3. */
+  readonly lines?: number;
   /** Whether a group's mark or a stack of clients stands in for the node at this place. */
   readonly isHidden?: boolean;
 }
@@ -52,6 +54,15 @@ export function pointBetween(a: Place, b: Place, fraction: number): Point {
   const [from, to] = [(a.r + 3) / length, 1 - (b.r + 3) / length];
   const at = from + (to - from) * fraction;
   return { x: a.x + (b.x - a.x) * at, y: a.y + (b.y - a.y) * at };
+}
+
+/** Returns the points of the way between two nodes, by fraction. In a row, it passes below the nodes between them. */
+export function wayBetween(a: Place, b: Place, places: readonly Place[]): (fraction: number) => Point {
+  const isDetour = a.y === b.y && places.some(({ x, y }) => y === a.y && (x - a.x) * (x - b.x) < 0);
+  return (fraction) => {
+    const { x, y } = pointBetween(a, b, fraction);
+    return { x, y: y + (isDetour ? (a.r + 12) * Math.sqrt(Math.max(0, Math.sin(fraction * Math.PI))) : 0) };
+  };
 }
 
 /** Returns the fraction of the way between two nodes that ends just before the first wall, if there is one. */

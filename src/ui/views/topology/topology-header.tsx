@@ -61,7 +61,7 @@ function LatestKeyEvent(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
   usePlayhead((state) => data?.keyEvents.countUntil(state.event, NARRATED_KINDS));
-  const { run, playhead } = useSide();
+  const { isMain, playhead } = useSide();
   const keyEvent = data?.keyEvents.last(playhead.getState().event, NARRATED_KINDS);
   if (keyEvent === undefined) return null;
   const content = (
@@ -69,13 +69,11 @@ function LatestKeyEvent(): ReactNode {
       <span className="quiet">{formatSeconds(keyEvent.timeUs)}</span> {withoutLongList(keyEvent.text)}
     </>
   );
-  // During a comparison, this component is rendered for both runs. Clicking the text seeks to the event, but only for
-  // the main run. The playhead uses the main run's event numbers, so it cannot seek to an event of the other run.
-  const isPage = run.getState === useRun.getState;
+  // The playhead uses the main run's event numbers, so it cannot seek to an event of a compared run.
   return (
     <p className={`last-key-event second ${keyEvent.kind === "violation" ? "broken" : ""}`}>
       <RivalLeaders />
-      {isPage ? (
+      {isMain ? (
         <Button title="Go to this event" onClick={() => goToEvent(keyEvent.event)}>
           {content}
         </Button>
@@ -95,14 +93,9 @@ function ActiveFaults(): ReactNode {
   const letterWidth = useTheme((state) => (state.isProjector ? 10 : 6.4));
   const { playhead } = useSide();
   // Faults rarely change, so rerender only when this key does.
-  usePlayhead((state) =>
-    data === undefined
-      ? ""
-      : faultsAt(data.faults, state.event)
-          .map(({ id }) => id)
-          .join(),
-  );
-  const spans = data === undefined ? [] : faultsAt(data.faults, playhead.getState().event).toReversed();
+  const spansAt = (event: number) => (data === undefined ? [] : faultsAt(data.faults, event).toReversed());
+  usePlayhead(({ event }) => String(spansAt(event).map(({ id }) => id)));
+  const spans = spansAt(playhead.getState().event);
   const names = spans.map(({ text, groups }) =>
     groups === undefined ? formatFaultLabel(text) : "partition",
   );

@@ -12,10 +12,8 @@ export function useAnimatedPoints<T extends Point>(target: readonly T[], layoutK
   const [points, setPoints] = useState(target);
   const shown = useRef(target);
   const key = useRef(layoutKey);
-  const wanted = useRef(target);
 
   useEffect(() => {
-    wanted.current = target;
     const isSame = key.current === layoutKey;
     key.current = layoutKey;
     if (isSame || prefersReducedMotion() || shown.current.length !== target.length) {
@@ -27,7 +25,7 @@ export function useAnimatedPoints<T extends Point>(target: readonly T[], layoutK
     const startMs = performance.now();
     let request = requestAnimationFrame(function move(nowMs) {
       const progress = Math.min(1, Math.max(0, (nowMs - startMs) / DURATION_MS));
-      shown.current = progress === 1 ? wanted.current : mix(from, wanted.current, ease(progress));
+      shown.current = progress === 1 ? target : mix(from, target, 1 - (1 - progress) ** 3);
       setPoints(shown.current);
       if (progress < 1) request = requestAnimationFrame(move);
     });
@@ -38,11 +36,7 @@ export function useAnimatedPoints<T extends Point>(target: readonly T[], layoutK
 
 function mix<T extends Point>(from: readonly T[], to: readonly T[], progress: number): T[] {
   return to.map((end, index) => {
-    const start = from[index] ?? end;
+    const start = from[index]!;
     return { ...end, x: start.x + (end.x - start.x) * progress, y: start.y + (end.y - start.y) * progress };
   });
-}
-
-function ease(progress: number): number {
-  return 1 - (1 - progress) ** 3;
 }

@@ -1,7 +1,7 @@
 import { useContext } from "react";
 import { useSelection, type Selection } from "../../run/state/selection-store.ts";
 import { selectOn, useSide } from "../../run/state/sides.ts";
-import { isHidden } from "../../run/state/view-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
 import { openFaultMenu, type FaultTarget } from "../inject/fault-menu-store.ts";
 import { IsFigure } from "./pressable.tsx";
 
@@ -21,9 +21,10 @@ export function usePress(selection: Selection, faults: FaultTarget | undefined):
   const isFigure = useContext(IsFigure);
   const key = JSON.stringify(selection);
   const isSelected = useSelection((state) => !isFigure && JSON.stringify(state.selection) === key);
-  const hasMenu = side.isMain && faults !== undefined && (isSelected || isFigure);
+  const isReadOnly = useIsHidden("changes");
+  const hasMenu = side.isMain && !isReadOnly && faults !== undefined && (isSelected || isFigure);
   const onPress = (target: Element): void => {
-    if (hasMenu && !isHidden("changes")) openFaultMenu(faults, target);
+    if (hasMenu) openFaultMenu(faults, target);
     else selectOn(side, selection);
   };
   return { isSelected, hasMenu, onPress };

@@ -13,6 +13,9 @@ export function formatValues(
   maxChars: number,
   maxLines: number,
 ): string[] {
+  const [only] = shown.length + otherKeys === 1 ? shown : [];
+  if (maxLines > 1 && typeof only?.value === "string" && `${only.key} = ${only.value}`.length > maxChars)
+    return [`${only.key} =`, only.value].map((text) => shortName(text, maxChars));
   const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
   const lines = visible.map(({ key, value }) => {
     const text = formatValue(value, maxChars - key.length - 3);

@@ -163,6 +163,22 @@ run: { until: 150ms }`);
   expect(historyOf(skewed, figure, 100_500, []).messages).toEqual([]);
 });
 
+test("labels timestamps relative to one event if verdicts may be shown", async () => {
+  // Both nodes send at 100 ms and 200 ms, and receive 1 ms later. The selected event is the last receipt at 101 ms.
+  const counted =
+    await run(`cluster: { nodes: 2, program: clocks, options: { interval: 100ms, sendProbability: 1 } }
+run: { until: 250ms }`);
+  const figure = { kind: "history", relativeTo: 150_000 } as const;
+  const labels = historyOf(counted, figure, Infinity, []).lanes.map(({ bars }) =>
+    bars.map(({ label }) => label).join(", "),
+  );
+  expect(labels.toSorted()).toEqual([
+    "1: before, 2: concurrent, 3: concurrent, 4: after",
+    "1: before, 2: this event, 3: after, 4: after",
+  ]);
+  expect(JSON.stringify(historyOf(counted, figure, Infinity))).not.toContain("concurrent");
+});
+
 test("assigns a latency to the bucket whose range contains it", () => {
   for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
     expect(bucketLowerBoundUs(bucketOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
@@ -172,6 +188,7 @@ test("assigns a latency to the bucket whose range contains it", () => {
 
 test.each([
   ["kind: history, series: [goodput]", "a history figure has no `series`"],
+  ["kind: history, relativeTo: 1s", "`relativeTo` requires a program that timestamps events"],
   ["kind: history, lanes: [q]", 'unknown node, system or client group "q"'],
   ["kind: history, from: 2s, to: 1s", "`to` must be later than `from`"],
   ["kind: time-series, series: [godput]", 'unknown series "godput"'],

@@ -66,6 +66,16 @@ describe.each([
   });
 });
 
+// The sizes of a lesson's topology and of one side of a pair on a projector of 1280 × 720, at 20 px per 12 units.
+test.each([
+  [[5], 3, 530, 140],
+  [[2, 3], 2, 530, 150],
+  [[1, 4], 2, 260, 190],
+])("fits sides of %j and %d clients into %d × %d without scaling", (sizes, clients, width, height) => {
+  const more = { width, height, labelHeight: 17, prefersRow: true };
+  expect(layout(sizes, clients, more)).toMatchObject({ width, height, isRow: true });
+});
+
 test("draws 40 clients as one stack", () => {
   expect(layout([3], 40).stacks).toEqual([range(3, 40)]);
 });

@@ -48,6 +48,20 @@ test("lays out 100 services, a cycle and any name", () => {
   expect(routes.flatMap(({ points }) => points).every(({ x, y }) => Number.isFinite(x + y))).toBe(true);
 });
 
+test.each([
+  [980, 300],
+  [200, 700],
+])("attaches the loop of a service that calls itself to its mark at %d × %d", (width, height) => {
+  const scene = layout("users>api, api>api db", [], width, height);
+  const { source, target, points, label } = scene.routes.find(({ from, to }) => from === to)!;
+  expect([source.group.name, target.group.name, scene.isVertical]).toEqual(["api", "api", width < height]);
+  for (const { x, y } of [points[0]!, points.at(-1)!])
+    expect(Math.abs(Math.hypot(x - source.x, y - source.y) - source.r)).toBeLessThan(6);
+  for (const { x, y } of points)
+    expect(Math.min(x, y, scene.width - x, scene.height - y)).toBeGreaterThanOrEqual(0);
+  expect(label).toBeDefined();
+});
+
 test("expands a store to a ring inside its frame", () => {
   const { groups, places, links } = layout("orders>store", ["store"]);
   const { x, y, width, height } = groups[1]!;

@@ -16,3 +16,9 @@ test("abbreviates sets and many keys", () => {
   expect(format({ x: 1, y: 2, z: 3 }, 12)).toEqual(["x = 1", "+2 keys"]);
   expect(format({ k7: 1 }, 12, 99)).toEqual(["k7 = 1", "+99 keys"]);
 });
+
+test("gives a long text its own line, and truncates it only if that is not enough", () => {
+  expect(format({ note: "hi" }, 12)).toEqual(["note = hi"]);
+  expect(format({ note: "Hello world!" }, 12)).toEqual(["note =", "Hello world!"]);
+  expect(format({ note: "a".repeat(99) }, 12)).toEqual(["note =", "aaaaa…aaaaaa"]);
+});

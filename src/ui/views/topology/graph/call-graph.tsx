@@ -1,7 +1,10 @@
-import { memo, useContext, useMemo, useState, type ReactNode } from "react";
+import { memo, useCallback, useContext, useMemo, useState, type ReactNode } from "react";
 import {
   callGraphOf,
   callRate,
+  chartedWindow,
+  loadOf,
+  nodeRate,
   type CallGroup,
   type LinkFrame,
   type RunData,
@@ -12,9 +15,11 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { useSelection } from "../../../run/state/selection-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import { useTheme } from "../../../shared/theme/theme-store.ts";
 import { useLoad } from "../../services/data/use-load.ts";
 import { Canvas, type DrawingProps } from "../canvas.tsx";
 import { useTopologyEdit } from "../editing/edit-store.ts";
+import type { Line } from "../label.tsx";
 import { Arrowhead, Cross } from "../links.tsx";
 import type { Partition } from "../partition-sides.ts";
 import { IsFigure } from "../pressable.tsx";
@@ -27,7 +32,7 @@ import {
   type GraphGroup,
   type GraphLayout,
 } from "./graph-layout.ts";
-import { controlsOf, type Route } from "./graph-routes.ts";
+import { pathOf, type Route } from "./graph-routes.ts";
 import { GroupMark } from "./group-mark.tsx";
 import { groupState, type GroupState } from "./group-state.ts";
 import { abridgeGroups } from "./shown-groups.ts";
@@ -40,6 +45,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const { isMain } = useSide();
   const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
   const preview = useTopologyEdit((state) => (isMain ? state.preview : undefined));
+  const isProjector = useTheme((state) => state.isProjector);
   const [toggled, setToggled] = useState<readonly string[]>([]);
   const everyGroup = useMemo(() => callGraphOf(info), [info]);
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
@@ -65,7 +71,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
         ? info.calls
         : all.flatMap(({ name, calls: to }) => to.map((one) => ({ from: name, to: one }))));
     const names = new Set([...groups, ...added].map(({ name }) => name));
-    const edges = direct.filter(({ from, to }) => from !== to && names.has(from) && names.has(to));
+    const edges = direct.filter(({ from, to }) => names.has(from) && names.has(to));
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
     return graphLayouts([...groups, ...added], distinct);
   }, [info, all, preview, toggled, isFigure, isEditing]);
@@ -81,6 +87,16 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   // A fault between two groups is marked on their edge. Without one, no message is affected.
   const isFaultShown = ({ from, to }: LinkFrame): boolean =>
     all.some(({ nodes }) => nodes.includes(from) && nodes.includes(to));
+  const loadLines = useCallback(
+    (node: number, timeUs: number): Line[] => {
+      if (data.samples === undefined) return [];
+      const load = loadOf(info, data);
+      const offered = nodeRate(load, node, "offered", chartedWindow(info, load, timeUs, isFigure));
+      const rate: Line[] = offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"]];
+      return load.isEjected(node, load.rowAt(timeUs)) ? [...rate, ["ejected", "tf tb"]] : rate;
+    },
+    [info, data, isFigure],
+  );
   const hasMessages = data.samples === undefined || layout.groups.some(({ group }) => group.isExpanded);
   return (
     <>
@@ -89,8 +105,12 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
           {all.length} of {formatInteger(everyGroup.length)} groups shown. Find the others by name.
         </p>
       )}
-      <div style={{ height: layouts.heightFor(width) * props.unit }} />
-      <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown }}>
+      <div
+        style={{
+          height: (isProjector ? layouts.minHeightFor(width) : layouts.heightFor(width)) * props.unit,
+        }}
+      />
+      <Canvas {...props} scene={layout} isGraph {...{ hasMessages, isFaultShown, loadLines }}>
         {groups}
         {data.samples !== undefined && !isScripted(info) && <Legend {...{ info, layout }} />}
       </Canvas>
@@ -209,21 +229,11 @@ const MAX_EDGE_WIDTH = 7;
 /** Draws a call. Its width shows its rate, and its amber part the retries. */
 function Edge({ route, rate, peak, target, isVertical, className, fault }: EdgeProps): ReactNode {
   const { label } = route;
-  const axis = isVertical ? "y" : "x";
-  const direction = Math.sign(route.target[axis] - route.source[axis]);
-  const last = route.points.at(-1)!;
-  const hasQueue = target.queued > 0 && direction > 0 && !isVertical && !route.target.group.isExpanded;
-  const tip = { x: last.x - (hasQueue ? QUEUE_WIDTH + 2 : 0), y: last.y };
   const width =
     rate === undefined ? 1.5 : 1.25 + (MAX_EDGE_WIDTH - 1.25) * Math.min(1, rate.sent / (peak || 1));
   const head = 3.5 + width / 2;
-  const end = tip[axis] - direction * head * 1.4;
-  const points = route.points.map((point) => ({
-    ...point,
-    [axis]: direction > 0 ? Math.min(point[axis], end) : Math.max(point[axis], end),
-  }));
-  const curves = points.slice(1).flatMap((to, index) => [...controlsOf(points[index]!, to, isVertical), to]);
-  const d = `M${points[0]!.x} ${points[0]!.y}C${curves.map(({ x, y }) => `${x} ${y}`).join(" ")}`;
+  const hasQueue = target.queued > 0 && !isVertical && !route.target.group.isExpanded;
+  const { d, base, tip } = pathOf(route, isVertical, head * 1.4, hasQueue ? QUEUE_WIDTH + 2 : 0);
   const retryWidth =
     rate === undefined || rate.sent === 0 ? 0 : width * Math.min(1, rate.retries / rate.sent);
   return (
@@ -234,7 +244,7 @@ function Edge({ route, rate, peak, target, isVertical, className, fault }: EdgeP
       <title>{`${route.from} → ${route.to}${rate ? `: ${formatMean(rate.sent)} req/s` : ""}`}</title>
       <path className="call-line" d={d} strokeWidth={width} />
       {retryWidth > 0.3 && <path className="call-retries" d={d} strokeWidth={retryWidth} />}
-      <Arrowhead from={points.at(-1)!} to={tip} size={head} />
+      <Arrowhead from={base} to={tip} size={head} />
       {(fault === "cut" || fault === "partition") && <Cross at={route.middle} />}
       {label !== undefined && (
         <text className={fault === undefined ? "mid halo" : "mid tf halo"} x={label.x} y={label.y + 4}>

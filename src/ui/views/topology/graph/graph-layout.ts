@@ -61,7 +61,12 @@ const STYLES: readonly Style[] = [
 ].flatMap((style) => [
   { ...style, isVertical: false },
   // Side by side, captions cannot extend into the gap between ranks.
-  { ...style, isVertical: true, gap: 46, minWidth: Math.max(style.minWidth, style.captions > 0 ? 112 : 0) },
+  {
+    ...style,
+    isVertical: true,
+    gap: style.captions > 0 ? 46 : 32,
+    minWidth: Math.max(style.minWidth, style.captions > 0 ? 112 : 0),
+  },
 ]);
 /** Height of a group's name. */
 export const TITLE_HEIGHT = 18;
@@ -71,6 +76,8 @@ export const LEGEND = { width: 250, height: 38 };
 const MARGIN = 3;
 /** Width of the lane in which an edge passes a rank. */
 const LANE = 6;
+/** How far the loop of a group that calls itself extends from its mark. */
+const LOOP = 24;
 /** A small graph is spread over the view, up to this multiple of its size. */
 const MAX_STRETCH = { along: 1.9, across: 1.35 };
 /** A narrower view prefers a vertical graph to smaller marks, and grows up to this height for it. */
@@ -81,6 +88,8 @@ interface Slot {
   readonly content: GraphGroup | Call;
   /** The position across the rank that dagre chose. */
   readonly wanted: number;
+  /** Whether the group calls itself. Its loop is above it, or to its right in a vertical graph. */
+  readonly hasLoop: boolean;
 }
 
 /** How far a slot extends before and after the point at which its edges attach. */
@@ -90,11 +99,16 @@ interface GraphLayouts {
   fit(width: number, height: number, partitions: readonly Partition[]): GraphLayout;
   /** Returns the height that a narrow view needs to show the graph without scaling it, or 0 for a wide view. */
   heightFor(width: number): number;
+  /** Returns the least height at which the graph is not scaled, or 0 if it is too wide in any case. */
+  minHeightFor(width: number): number;
 }
 
 /** Lays out a call graph for any view. Dagre ranks and orders the groups once, so resizing is cheap. */
-export function graphLayouts(groups: readonly GraphGroup[], calls: readonly Call[]): GraphLayouts {
-  const ranks = rankWithDagre(groups, calls);
+export function graphLayouts(groups: readonly GraphGroup[], all: readonly Call[]): GraphLayouts {
+  // Dagre detaches a self-loop from its node (findings/dagre-self-loop-detached.sh), so loops are routed separately.
+  const calls = all.filter(({ from, to }) => from !== to);
+  const loops = all.filter(({ from, to }) => from === to);
+  const ranks = rankWithDagre(groups, calls, loops);
   const options = STYLES.map((style) => ({ style, size: measure(ranks, style) }));
   const choose = (width: number, height: number) => {
     const scaled = options.map((one) => ({
@@ -111,17 +125,25 @@ export function graphLayouts(groups: readonly GraphGroup[], calls: readonly Call
     fit(width, height, partitions) {
       const { style, scale } = choose(width, height);
       const size = { width: width / Math.min(1, scale), height: height / Math.min(1, scale) };
-      return place(ranks, calls, style, size, partitions);
+      return place(ranks, calls, loops, style, size, partitions);
     },
     heightFor(width) {
       const { size, scale } = choose(width, NARROW.height);
       return width < NARROW.width ? Math.ceil(size.height * Math.min(1, scale)) + 1 : 0;
     },
+    minHeightFor(width) {
+      const fitting = options.filter(({ size }) => size.width <= width);
+      return fitting.length === 0 ? 0 : Math.min(...fitting.map(({ size }) => size.height)) + 1;
+    },
   };
 }
 
 /** Returns the slots of each rank, in order. */
-function rankWithDagre(groups: readonly GraphGroup[], calls: readonly Call[]): Slot[][] {
+function rankWithDagre(
+  groups: readonly GraphGroup[],
+  calls: readonly Call[],
+  loops: readonly Call[],
+): Slot[][] {
   // Dagre keeps nodes in plain objects, where a name such as `constructor` is taken.
   const idOf = (name: string): string => `group ${name}`;
   const graph = new Graph();
@@ -143,18 +165,23 @@ function rankWithDagre(groups: readonly GraphGroup[], calls: readonly Call[]): S
     ),
   ].sort((a, b) => Math.round(a.at.x) - Math.round(b.at.x) || a.at.y - b.at.y);
   return Array.from(groupBy(slots, ({ at }) => Math.round(at.x)).values(), (rank) =>
-    rank.map(({ content, at }) => ({ content, wanted: at.y })),
+    rank.map(({ content, at }) => ({
+      content,
+      wanted: at.y,
+      hasLoop: "name" in content && loops.some(({ from }) => from === content.name),
+    })),
   );
 }
 
 /** Returns the extents of a slot in the direction of the calls and across it. */
-function extentsOf({ content }: Slot, style: Style): Record<"along" | "across", Extent> {
+function extentsOf({ content, hasLoop }: Slot, style: Style): Record<"along" | "across", Extent> {
   if (!("name" in content)) return { along: [0, 0], across: [LANE / 2, LANE / 2] };
   const { width, height } = sizeOf(content, style);
   const above = content.isExpanded ? height / 2 : style.r;
-  const horizontal: Extent = [width / 2, width / 2];
-  const vertical: Extent = [above, height - above];
-  return style.isVertical ? { along: vertical, across: horizontal } : { along: horizontal, across: vertical };
+  const loop = hasLoop ? LOOP : 0;
+  return style.isVertical
+    ? { along: [above, height - above], across: [width / 2, width / 2 + loop] }
+    : { along: [width / 2, width / 2], across: [above + loop, height - above] };
 }
 
 function depthOf(rank: readonly Slot[], style: Style): Extent {
@@ -254,6 +281,7 @@ function positionsOf(ranks: readonly Slot[][], style: Style, view: Size): Map<Sl
 function place(
   ranks: readonly Slot[][],
   calls: readonly Call[],
+  loops: readonly Call[],
   style: Style,
   size: Size,
   partitions: readonly Partition[],
@@ -324,6 +352,19 @@ function place(
     ];
     return { ...call, source, target, points };
   });
+  for (const call of loops) {
+    const source = byName.get(call.from)!;
+    const { u, v, r, group, width, height } = source;
+    const border = group.isExpanded ? (isVertical ? width : height) / 2 : r;
+    const at = (along: number, away: number): Point =>
+      toPoint(u + along, v + (isVertical ? 1 : -1) * (border + away));
+    unlabeled.push({
+      ...call,
+      source,
+      target: source,
+      points: [at(-8, 1), at(-22, LOOP), at(22, LOOP), at(9, 3)],
+    });
+  }
   const label = coverRoutes(unlabeled, space, isVertical);
   const hasLegend = space.claim({ x: 0, y: size.height - LEGEND.height - 1, ...LEGEND });
   const groups = [...byName.values()];

@@ -5,7 +5,10 @@ import type { LabelSpace } from "./label-space.ts";
 export interface Route extends Call {
   readonly source: GroupPlace;
   readonly target: GroupPlace;
-  /** Points at which the edge is parallel to the direction of the calls. It bends between each pair. */
+  /**
+   * Points at which the edge is parallel to the direction of the calls. It bends between each pair. For a group that
+   * calls itself, these are the four control points of a loop.
+   */
   readonly points: readonly Point[];
   /** The point halfway along the edge. */
   readonly middle: Point;
@@ -13,8 +16,36 @@ export interface Route extends Call {
   readonly label: (Point & { readonly hasUnit: boolean }) | undefined;
 }
 
+/**
+ * Returns the SVG path of an edge, and the two ends of its arrowhead.
+ *
+ * @param queueWidth - Space for a queue in front of the target. Only an edge that leads forward meets it.
+ */
+export function pathOf(
+  { source, target, points }: Route,
+  isVertical: boolean,
+  arrowLength: number,
+  queueWidth: number,
+): { readonly d: string; readonly base: Point; readonly tip: Point } {
+  const format = (all: readonly Point[]): string =>
+    all.map(({ x, y }, index) => `${["M", "C"][index] ?? " "}${x} ${y}`).join("");
+  const last = points.at(-1)!;
+  if (source === target) return { d: format(points), base: points[2]!, tip: last };
+  const axis = isVertical ? "y" : "x";
+  const isForward = target[axis] > source[axis];
+  const tip = { x: last.x - (isForward ? queueWidth : 0), y: last.y };
+  const shortened = points.map((point) => ({
+    ...point,
+    [axis]: isForward
+      ? Math.min(point[axis], tip[axis] - arrowLength)
+      : Math.max(point[axis], tip[axis] + arrowLength),
+  }));
+  const curves = shortened.slice(1).flatMap((to, at) => [...controlsOf(shortened[at]!, to, isVertical), to]);
+  return { d: format([shortened[0]!, ...curves]), base: shortened.at(-1)!, tip };
+}
+
 /** Returns the control points of the curve between two points of a route. */
-export function controlsOf(from: Point, to: Point, isVertical: boolean): [Point, Point] {
+function controlsOf(from: Point, to: Point, isVertical: boolean): [Point, Point] {
   const axis = isVertical ? "y" : "x";
   const middle = { [axis]: (from[axis] + to[axis]) / 2 };
   return [
