@@ -29,4 +29,6 @@ claims:
   - { description: "The vectors identify concurrent events and put none of them in order.", with: { clock: vector }, expect: "count(concurrent) > 0 and count(ordered) == 0" }
 lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock
-view: { selected: n1, figure: { kind: history, title: Timestamps, from: 400ms, to: 580ms, relativeTo: 492ms } }
+view:
+  selected: n1
+  figure: { kind: history, title: "Timestamps, compared with one event of n2", from: 400ms, to: 590ms, relativeTo: 492ms }

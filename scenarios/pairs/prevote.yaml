@@ -39,4 +39,4 @@ claims:
   - { description: "Each failure is shorter than the election timeout, so there is no election.", with: { outage: 50ms }, expect: "metric(elections) == 0" }
 lesson: ./prevote.md
 next: pairs/commit-wait
-view: { figure: { kind: history, title: Roles, lanes: [replicas], from: 0s, to: 12s } }
+view: { figure: { kind: history, title: Roles, lanes: [replicas], from: 0s, to: 8s } }

@@ -132,6 +132,13 @@ browserTest("a teacher projects the CAP pair with text of 20 px", async ({ openP
   expect(problems).toEqual([]);
 });
 
+browserTest("Explain shows the key moment, and the history of the whole run", async ({ visit }) => {
+  const { page } = await visit("#/lesson/consensus/leader-partition?step=explain");
+  await page.locator(".key-figure text", { hasText: "read 11" }).waitFor();
+  await page.locator(".wall").waitFor();
+  expect(await playedTime(page)).toBe("5.500 s");
+});
+
 browserTest("a pair shows both histories on a phone", async ({ visit }) => {
   const { page } = await visit(`${CAP}?step=explain`, { viewport: { width: 390, height: 844 } });
   for (const hasText of ["read: timeout", "read 1: stale"])

@@ -39,7 +39,9 @@ export function checkFigure(sections: Sections, nodes: Nodes, names: MetricNames
     return [{ path: [...PATH, "interval"], problem: "`interval` must be a multiple of 100ms" }];
   const hasTimestamps = nodes.systems.some(({ program }) => program.display.notes?.includes("stamp"));
   if (figure.relativeTo !== undefined && !hasTimestamps)
-    return [{ path: [...PATH, "relativeTo"], problem: "`relativeTo` requires a program that timestamps events" }];
+    return [
+      { path: [...PATH, "relativeTo"], problem: "`relativeTo` requires a program that timestamps events" },
+    ];
   return kind === "history" ? checkLanes(figure, nodes) : checkSeries(figure, nodes);
 }
 

@@ -122,7 +122,10 @@ function CallLine({ from, to, scene, isResponse }: CallLineProps): ReactNode {
   const blockedAt = fractionAtWall(from, to, scene.walls);
   // The response arrived before the partition began.
   if (isResponse && blockedAt !== undefined) return null;
-  const [start, end] = [pointBetween(from, to, 0), pointBetween(from, to, blockedAt ?? 1)];
+  // The line begins at the border of the client's square, which is farther away toward a corner.
+  const [dx, dy] = [Math.abs(to.x - from.x), Math.abs(to.y - from.y)];
+  const square = { ...from, r: (from.r * Math.hypot(dx, dy)) / (Math.max(dx, dy) || 1) };
+  const [start, end] = [pointBetween(square, to, 0), pointBetween(from, to, blockedAt ?? 1)];
   return (
     <g className="client-line">
       <line x1={start.x} y1={start.y} x2={end.x} y2={end.y} />

@@ -104,5 +104,6 @@ export function formatSideCaption(
   const named = bridges.length > MAX_NAMED_BRIDGES ? `${bridges.length} bridge nodes` : bridges.join(" ");
   const count = `${reached} of ${total}${ownUp < own ? " up" : ""}${named === "" ? "" : ` with ${named}`}`;
   const full = needsMajority ? `${count}, ${reached * 2 > total ? "a" : "no"} majority` : count;
-  return [full, count].find((text) => textWidth(text) <= width) ?? "";
+  // Digits, spaces and punctuation make this text narrower than average.
+  return [full, count].find((text) => textWidth(text, 11) <= width) ?? "";
 }

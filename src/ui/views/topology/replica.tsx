@@ -58,6 +58,10 @@ export const Replica = memo(function Replica({
   const frame = useRun((state) => state.frame?.nodes[node]);
   const frameEvent = useRun((state) => state.frame?.event ?? -1);
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
+  // Until there is a second term, its number tells a learner nothing.
+  const hasTerm = useRun(
+    (state) => !isFigure || state.frame?.nodes.some(({ term = 0 }) => term > 1) === true,
+  );
   const isQuestionPending = useLesson(isWithheld);
   const isDifferent = useDifference((state) => state.nodes.includes(node)) && !isFigure;
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
@@ -89,7 +93,7 @@ export const Replica = memo(function Replica({
   const lines: Line[] = [
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
     ...(loadLines?.(node, frameUs) ?? []),
-    ...statusLines(phase, frame, isStale, isFigure, labelWidth),
+    ...statusLines(hasTerm ? phase : { ...phase, term: 0 }, frame, isStale, isFigure, labelWidth),
     ...outside.map((text): Line => [
       text,
       isStale ? "tf tb" : isInGroup && values === undefined ? "t2" : "tb",
@@ -177,6 +181,7 @@ function statusLines(
   // A replica without a role can say what it is waiting for.
   const variants = roles[0] === "" && frame?.values !== undefined ? [frame.brief, ""] : roles;
   const texts = variants.map((role) => [role, isStale && "stale"].filter(Boolean).join(", "));
+  if (styleOfRole(phase.role) === "candidate") texts.push(roles.at(-1)!);
   const text = texts.find((one) => textWidth(one) <= width) ?? (isStale ? "stale" : texts.at(-1)!);
   const queued = sum(Object.values(frame?.queuedFrom ?? {}));
   const isQueued = phase.status !== "down" && queued >= (phase.status === "paused" ? 1 : MIN_BUSY_QUEUE);
