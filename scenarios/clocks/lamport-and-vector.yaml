@@ -31,4 +31,4 @@ lesson: ./lamport-and-vector.md
 next: clocks/hybrid-logical-clock
 view:
   selected: n1
-  figure: { kind: history, title: "Timestamps, compared with one event of n2", from: 400ms, to: 590ms, relativeTo: 492ms }
+  figure: { kind: history, title: "Timestamps, compared with one event of n2", from: 400ms, to: 580ms, relativeTo: 492ms }

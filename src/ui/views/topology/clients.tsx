@@ -52,7 +52,10 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
     Math.min(2, lines),
   );
   // Success is the only outcome that is clear without its caption.
-  const details = tone === "ok" && isLong ? [] : wrapWords(detail, detailChars, lines - headlines.length);
+  const details =
+    tone === "ok" && isLong
+      ? []
+      : wrapWords(tone === "stale" && isLong ? "stale" : detail, detailChars, lines - headlines.length);
   // Keep the result inside the scene, and on the client's side of a wall.
   const extent =
     Math.max(...headlines.map((text) => textWidth(text, size)), ...details.map((text) => textWidth(text))) /

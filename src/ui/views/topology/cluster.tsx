@@ -131,7 +131,7 @@ function SideCaptions({ info: { nodes }, data, scene, sides, bridges, partitions
       needsMajority: nodes[0]!.needsMajority === true && !isQuestionPending,
     };
     const [left, right] = [scene.walls[index - 1], scene.walls[index]];
-    const space = (right?.x ?? scene.width) - (left?.x ?? 0) - 20;
+    const space = (right?.x ?? scene.width) - (left?.x ?? 0) - (left && right ? 20 : 14);
     return (
       <text
         key={side[0]}
