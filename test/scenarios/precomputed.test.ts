@@ -118,7 +118,7 @@ interface Sample extends ResultTable {
   readonly used: Set<string>;
 }
 
-const SAMPLING_INTERVAL = 16;
+const SAMPLING_INTERVAL = 32;
 
 /** Returns the stored results. The first that is requested is missing, because it can be a plan, and so are some others. */
 async function openSample(name: string): Promise<Sample> {

@@ -73,7 +73,7 @@ export function useExperiment<Found>(
       setLatest(state);
       if (state.phase === "running") return;
       clearTimeout(timer);
-      pool?.stop();
+      pool?.stop(state.phase === "done");
       if (isKept && state.results !== initial) keep(state);
     };
     const timer = setTimeout(() => {

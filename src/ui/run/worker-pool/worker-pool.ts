@@ -25,13 +25,16 @@ type WorkerApi = {
   ) => Promise<ReturnType<ExperimentWorker[Name]>>;
 };
 
+/** At most one worker that has loaded the engine, which takes longer than showing a cached result. */
+const spares = new Set<Remote<ExperimentWorker>>();
+
 /** A fixed number of Web Workers that plan experiments and run their jobs. */
 export class WorkerPool {
   readonly size: number;
   /** The number of jobs whose results came from the cache. */
   cachedJobs = 0;
   readonly #openTable: typeof openResultTable;
-  readonly #workers: readonly Remote<ExperimentWorker>[];
+  readonly #workers: Remote<ExperimentWorker>[];
   readonly #idle: Remote<ExperimentWorker>[];
   /** Requests that are waiting for an idle worker, oldest first. */
   readonly #waiting: ((worker: Remote<ExperimentWorker>) => void)[] = [];
@@ -40,7 +43,7 @@ export class WorkerPool {
   constructor(workers: readonly Remote<ExperimentWorker>[], openTable = openResultTable) {
     this.#openTable = openTable;
     this.size = workers.length;
-    this.#workers = workers;
+    this.#workers = [...workers];
     this.#idle = [...workers];
   }
 
@@ -90,10 +93,17 @@ export class WorkerPool {
     return { concurrency: this.size, run };
   }
 
-  /** Terminates the workers immediately. Pending requests never settle. */
-  stop(): void {
+  /**
+   * Terminates the workers immediately. Pending requests never settle.
+   *
+   * @param keepsSpare - Whether to leave an idle worker running for the next pool.
+   */
+  stop(keepsSpare = false): void {
     this.#controller.abort();
-    for (const worker of this.#workers) worker.stop();
+    const kept = keepsSpare && spares.size === 0 ? this.#idle.at(-1) : undefined;
+    if (kept !== undefined) spares.add(kept);
+    kept?.crashed.catch(() => spares.delete(kept));
+    for (const worker of this.#workers.splice(0)) if (worker !== kept) worker.stop();
   }
 }
 
@@ -103,9 +113,8 @@ export function workerPoolSize(maxJobs = MAX_WORKERS): number {
 }
 
 export function startWorkerPool(maxJobs?: number): WorkerPool {
-  return new WorkerPool(
-    Array.from({ length: workerPoolSize(maxJobs) }, () =>
-      startRemote<ExperimentWorker>(workerUrl, "experiment"),
-    ),
-  );
+  const workers = [...spares];
+  spares.clear();
+  while (workers.length < workerPoolSize(maxJobs)) workers.push(startRemote(workerUrl, "experiment"));
+  return new WorkerPool(workers);
 }

@@ -1,7 +1,7 @@
 import { useEffect, type ReactNode } from "react";
 import type { Result } from "../../../base/index.ts";
 import type { Conclusion } from "../../../session/index.ts";
-import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
+import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { copyText } from "../../shared/browser/copy-text.ts";
@@ -136,7 +136,8 @@ function Verdict(props: { readonly scenario: SweepScenario; readonly seed: strin
     {},
     async (pool, onProgress) =>
       onProgress({ conclusion: await pool.call((api) => api.summarize(source, props.seed)) }),
-    { maxWorkers: 1 },
+    // The delay leaves the spare worker to the experiment.
+    DEBOUNCED,
   ).results;
   if (conclusion === undefined) return null;
   return (
