@@ -1,13 +1,22 @@
 import { useEffect, useLayoutEffect, useState, type ReactNode } from "react";
-import { concepts, readConcept, type Concept, type ConceptText } from "virtual:concepts";
+import { concepts, readConcept, type Addition, type Concept, type ConceptText } from "virtual:concepts";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { slugOf } from "../../shared/format/slug.ts";
-import { Button } from "../../shared/components/controls.tsx";
+import { Button, Select } from "../../shared/components/controls.tsx";
 import { renderMarkdownSections } from "../../views/lesson/markdown.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { NotFoundPage } from "../not-found/not-found-page.tsx";
-import { AddToSystem } from "./add-to-system.tsx";
 import { ConceptFigure } from "./concept-figure.tsx";
+import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
+import { compareWith } from "../../run/engine/run-controller.ts";
+import { listStoredRuns, type StoredRun } from "../../run/saved-runs/stored-runs.ts";
+import { useLesson } from "../../run/state/lesson-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { setView } from "../../run/state/view-store.ts";
+import { storedRunHash } from "../../shared/navigation/route.ts";
+import { goTo } from "../../shared/navigation/url.ts";
+import { notify } from "../../shared/notice/notice-store.ts";
+import { TEMPLATES } from "../../views/build/templates.ts";
 import "./concept.css";
 
 /** The section that has reached this distance from the top of the window is the current one. */
@@ -66,19 +75,15 @@ function Sections(props: { readonly concept: string; readonly text: ConceptText 
 /** The entries are buttons because the URL fragment already holds the route. */
 function Contents({ sections }: Pick<ConceptText, "sections">): ReactNode {
   const [current, setCurrent] = useState(sections[0]?.title);
-  useEffect(() => {
-    const topOf = (title: string): number => sectionOf(title)?.getBoundingClientRect().top ?? Infinity;
-    const onScroll = (): void => {
-      const focused = sections.find(({ title }) => sectionOf(title) === document.activeElement)?.title;
-      const passed = sections.filter(({ title }) => topOf(title) <= READING_LINE_PX);
-      // A section that shares a row, or is too close to the end to reach the top, is current only by choice.
-      const isChosen = focused !== undefined && topOf(focused) >= 0 && topOf(focused) < innerHeight;
-      const first = passed.find(({ title }) => topOf(title) === topOf(passed.at(-1)!.title));
-      setCurrent(isChosen ? focused : (first ?? sections[0])?.title);
-    };
-    addEventListener("scroll", onScroll, { passive: true });
-    return () => removeEventListener("scroll", onScroll);
-  }, [sections]);
+  const topOf = (title: string): number => sectionOf(title)?.getBoundingClientRect().top ?? Infinity;
+  useWindowEvent("scroll", () => {
+    const focused = sections.find(({ title }) => sectionOf(title) === document.activeElement)?.title;
+    const passed = sections.filter(({ title }) => topOf(title) <= READING_LINE_PX);
+    // A section that shares a row, or is too close to the end to reach the top, is current only by choice.
+    const isChosen = focused !== undefined && topOf(focused) >= 0 && topOf(focused) < innerHeight;
+    const first = passed.find(({ title }) => topOf(title) === topOf(passed.at(-1)!.title));
+    setCurrent(isChosen ? focused : (first ?? sections[0])?.title);
+  });
   const show = (title: string): void => {
     setCurrent(title);
     sectionOf(title)?.focus({ preventScroll: true });
@@ -124,4 +129,53 @@ function SideColumn({ lessons, related, synonyms, adds }: Concept): ReactNode {
       <p>{synonyms.join(", ")}</p>
     </aside>
   );
+}
+
+/** Offers the architectures in My work and the templates, and adds the concept to the chosen one. */
+function AddToSystem({ adds }: { readonly adds: Addition }): ReactNode {
+  const [runs, setRuns] = useState<readonly StoredRun[]>([]);
+  useEffect(() => void listStoredRuns().then((stored) => stored.ok && setRuns(stored.value)), []);
+  const own = runs.filter(({ state }) => /^services:/m.test(state.run.text ?? ""));
+  return (
+    <Select aria-label="Add to my system" value="" onChange={(hash) => openWith(hash, adds)}>
+      <option value="">Add to my system…</option>
+      {own.map(({ id, title, name = `${title} (draft)` }) => (
+        <option key={id} value={storedRunHash(id)}>
+          {name}
+        </option>
+      ))}
+      <optgroup label="New, from a template">
+        {TEMPLATES.filter(({ kind }) => kind === "architecture").map(({ name, title }) => (
+          <option key={name} value={`#/new/${name}`}>
+            {title}
+          </option>
+        ))}
+      </optgroup>
+    </Select>
+  );
+}
+
+/** Opens a run, and makes the addition when it is open, unless the user has left it by then. */
+function openWith(hash: string, addition: Addition): void {
+  const stop = useLesson.subscribe(({ isOpening }, before) => {
+    if (isOpening || !before.isOpening) return;
+    stop();
+    if (runNow().info !== undefined) void add(addition);
+  });
+  addEventListener("hashchange", () => addEventListener("hashchange", stop, { once: true }), { once: true });
+  goTo(hash);
+}
+
+async function add(addition: Addition): Promise<void> {
+  compareWith(undefined);
+  if ("component" in addition) {
+    setView({ workspace: "edit", editor: "diagram" });
+    return (await import("../../views/build/build-panel.tsx")).addAndSelect(addition.component);
+  }
+  // A mitigation is sized from the system's diagnosis, and may do harm, so the user sees its effect first.
+  setView({ workspace: "compare" });
+  notify({
+    subject: "link",
+    text: `Choose Apply next to “${addition.mitigation}”. If it does not fit this system, the note under the table says why.`,
+  });
 }

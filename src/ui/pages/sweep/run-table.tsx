@@ -25,6 +25,7 @@ import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
+import { TableHead } from "../../shared/components/table-head.tsx";
 
 interface Props {
   readonly document: SweepScenario;
@@ -87,32 +88,16 @@ export function RunTable(props: Props): ReactNode {
       </p>
       <div className="experiment-table">
         <table>
-          <thead>
-            <tr>
-              <th scope="col" className="number">
-                seed
-              </th>
-              <th scope="col" className="wide-only">
-                fingerprint
-              </th>
-              <th scope="col" className={isBoolean ? "" : "number"}>
-                {measure.kind === "claim" ? "condition" : measure.name}
-              </th>
-              {!isBoolean && (
-                <th scope="col">
-                  <span className="visually-hidden">relative size and coverage</span>
-                </th>
-              )}
-              {checks.map(({ name }) => (
-                <th key={name} scope="col" className="wide-only">
-                  {name.slice(name.indexOf("/") + 1)}
-                </th>
-              ))}
-              <th scope="col">
-                <span className="visually-hidden">the run itself</span>
-              </th>
-            </tr>
-          </thead>
+          <TableHead
+            columns={[
+              ["seed", "number"],
+              ["fingerprint", "wide-only"],
+              [measure.kind === "claim" ? "condition" : measure.name, isBoolean ? "" : "number"],
+              !isBoolean && ["relative size and coverage", "visually-hidden"],
+              ...checks.map(({ name }) => [name.slice(name.indexOf("/") + 1), "wide-only"] as const),
+              ["the run itself", "visually-hidden"],
+            ]}
+          />
           <tbody>
             {shown.map((row) => (
               <tr key={row.seed}>

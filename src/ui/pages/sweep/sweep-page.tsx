@@ -8,20 +8,29 @@ import { useVariations } from "./sample/use-variations.ts";
 import { parseSweepUrl, sweepHash, type SweepUrl } from "../../views/experiments/experiment-urls.ts";
 import { metricsOf, SweepForm } from "./form/sweep-form.tsx";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
-import { useSweep } from "./use-sweep.ts";
+import { useSweep, type SweepResults } from "./use-sweep.ts";
 import { initialParamValues, toFactorTexts } from "./form/values-form.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import type { Settings } from "../../shared/navigation/route.ts";
-import { OutlineButton } from "../../shared/components/controls.tsx";
-import { Downloads } from "./downloads.tsx";
+import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { RunLength } from "./form/run-length.tsx";
 import { SAMPLE_METHOD_LABELS } from "./sample/choose-sample.tsx";
 import { sweepCommand, sweepRecord } from "./sweep-command.ts";
 import "./sweep.css";
 import { findParam } from "../../../scenario/migrate/v1-params.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
-import { Command, SettingList } from "../../views/experiments/experiment-parts.tsx";
+import { Command, resultFileName, SettingList } from "../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
+import { csvFormatRow } from "d3-dsv";
+import {
+  csvHeader,
+  csvRows,
+  parquetTable,
+  rowObject,
+  unitsOf,
+  type ResultRecord,
+} from "../../../experiments/index.ts";
+import { saveFile } from "../../shared/browser/save-file.ts";
 
 /** Runs a sweep (every combination of values, each with many seeds), a sensitivity analysis, or an optimization. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
@@ -244,6 +253,50 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
         record={sweepRecord(from.source, urlParams, params)}
       />
       <Command {...{ from, command }} />
+    </>
+  );
+}
+
+interface DownloadsProps {
+  readonly document: SweepScenario;
+  readonly sweep: SweepResults;
+  /** The command line that produces the same rows. */
+  readonly command: string;
+  readonly record: ResultRecord;
+}
+
+/** Offers the results for download, with one row per completed run. */
+function Downloads({ document, sweep, command, record }: DownloadsProps): ReactNode {
+  const { runs, prepared } = sweep;
+  if (runs === undefined || prepared === undefined) return null;
+  const { columns } = runs;
+  const save = (extension: string, content: BlobPart): void =>
+    saveFile(resultFileName(document.from, `sweep.${extension}`), new Blob([content]));
+  const csv = (): void => {
+    const { engine, scenario } = record;
+    const from = csvFormatRow([engine, scenario]);
+    const lines = csvRows(columns, runs.rows).map((line) => `${line},${from}\n`);
+    save("csv", `${csvHeader(columns)},engine,scenario\n${lines.join("")}`);
+  };
+  const json = (): void => {
+    const rows = runs.rows.map((row) => rowObject(columns, row));
+    save(
+      "json",
+      `${JSON.stringify({ title: document.title, ...record, command, units: unitsOf(columns), rows }, undefined, 1)}\n`,
+    );
+  };
+  const parquet = async (): Promise<void> =>
+    save("parquet", await parquetTable(columns, [runs.rows], record));
+  return (
+    <>
+      <h3>Download, with provenance</h3>
+      <p className="actions">
+        {Object.entries({ CSV: csv, Parquet: parquet, JSON: json }).map(([label, download]) => (
+          <TextButton key={label} onClick={() => void download()}>
+            {label}
+          </TextButton>
+        ))}
+      </p>
     </>
   );
 }

@@ -13,7 +13,6 @@ import { OwnCourses } from "../courses/own-courses.tsx";
 /** Lists the tools for preparing, giving and assessing a class. */
 export function TeachPage(): ReactNode {
   const savedCourses = useSavedCourses((state) => state.courses);
-  const lessons = <ScenarioOptions />;
   return (
     <SitePage
       place="teach"
@@ -33,31 +32,20 @@ export function TeachPage(): ReactNode {
           >
             <ScenarioChooser
               tool="Class link"
-              prompt="Choose a lesson"
               onChoose={(name) => openLesson(name, () => setShareOpen(true))}
-            >
-              {lessons}
-            </ScenarioChooser>
+            />
           </SiteCard>
           <SiteCard
             title="Present a lesson"
             description="Projector mode has large type and works with a presentation remote."
           >
-            <ScenarioChooser tool="Present" prompt="Choose a lesson" onChoose={present}>
-              {lessons}
-            </ScenarioChooser>
+            <ScenarioChooser tool="Present" onChoose={present} />
           </SiteCard>
           <SiteCard
             title="Write a lesson"
             description="Start from a built-in lesson, and write your own text and question."
           >
-            <ScenarioChooser
-              tool="Write"
-              prompt="Choose a lesson"
-              onChoose={(name) => openLesson(name, startWriting)}
-            >
-              <ScenarioOptions />
-            </ScenarioChooser>
+            <ScenarioChooser tool="Write" onChoose={(name) => openLesson(name, startWriting)} />
           </SiteCard>
           <SiteCard
             title="Create a course"

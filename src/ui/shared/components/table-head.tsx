@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 
 /** A title, or a title with the class of its cell. The title of a `visually-hidden` column is for screen readers. */
-type Column = string | readonly [title: string, className: string];
+export type Column = string | readonly [title: string, className: string];
 
 /** The header row of a table. Skips columns that are false. */
 export function TableHead({ columns }: { readonly columns: readonly (Column | false)[] }): ReactNode {

@@ -1,4 +1,4 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import {
   estimateFigure,
@@ -11,12 +11,12 @@ import {
   type SweepRow,
 } from "../../../experiments/index.ts";
 import type { Figure, RunInfo } from "../../../session/index.ts";
-import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { CurveChart } from "./kit/curve-chart.tsx";
 import { HeatMap } from "./kit/heat-map.tsx";
 import { heatScale } from "./kit/heat-scale.ts";
 import { formatValue } from "./kit/labels.ts";
 import { axisPositions, isNumericAxis, needsLogScale } from "./kit/parameter-axis.ts";
+import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 
 interface Props {
   readonly figure: Figure;
@@ -105,47 +105,30 @@ function capitalize(text: string): string {
 interface Results {
   readonly rows: readonly SweepRow[];
   readonly units?: PreparedSweep["units"];
-  readonly error?: string;
+  readonly error?: string | undefined;
 }
-
-/** The last finished sweep, which outlives a change of tabs or lesson steps. */
-let finished: { readonly key: string; readonly results: Results } | undefined;
 
 /** Runs a figure's jobs in workers. Changing a parameter that the figure varies does not run them again. */
 function useRows({ file, text, params, set, isEdited, seed }: RunInfo, sweep: FigureSweep): Results {
   const isVaried = (name: string): boolean =>
     sweep.vary.some(([path]) => path === (params.find((param) => param.name === name)?.path ?? name));
-  const key = JSON.stringify([
-    file,
-    sweep.vary,
-    isEdited ? text : [seed, set.filter(([name]) => !isVaried(name))],
-  ]);
-  const [state, setState] = useState(finished);
-  useEffect(() => {
-    if (finished?.key === key) return;
-    const pool = startWorkerPool();
-    const show = (results: Results): void => setState({ key, results });
-    const work = async (): Promise<void> => {
+  const settings = isEdited ? text : [seed, set.filter(([name]) => !isVaried(name))];
+  const { results, error } = useExperiment<Results>(
+    ["figure", file, sweep.vary, sweep.metrics, settings],
+    { rows: [] },
+    async (pool, onProgress) => {
       const prepared = await pool.call((api) =>
         api.prepareSweep({ file, text, set: [] }, sweep.vary, sweep.metrics),
       );
-      if (!prepared.ok) return show({ rows: [], error: prepared.error.errors[0]!.problem });
-      let results: Results = { rows: [], units: prepared.value.units };
-      show(results);
+      if (!prepared.ok) return prepared.error.errors[0]!.problem;
+      let rows: readonly SweepRow[] = [];
+      onProgress({ rows, units: prepared.value.units });
       await runExperiment(fixedExperiment([sweep.jobs]), pool.executor(scenarioJobs(prepared.value.source)), {
         signal: pool.signal,
-        onProgress: (_, rows) => show((results = { ...results, rows: [...results.rows, ...rows] })),
+        onProgress: (_, added) => onProgress({ rows: (rows = [...rows, ...added]) }),
       });
-      if (!pool.signal.aborted) finished = { key, results };
-    };
-    work()
-      .catch((error: unknown) =>
-        show({ rows: [], error: error instanceof Error ? error.message : String(error) }),
-      )
-      .finally(() => pool.stop());
-    return () => pool.stop();
-    // `key` stands for everything that the results depend on.
-    // oxlint-disable-next-line react/exhaustive-deps
-  }, [key]);
-  return [state, finished].find((one) => one?.key === key)?.results ?? { rows: [] };
+      return undefined;
+    },
+  );
+  return { ...results, error };
 }

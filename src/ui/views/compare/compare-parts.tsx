@@ -1,10 +1,10 @@
 /** The parts that a comparison of mitigations and a comparison of two branches have in common. */
 import type { ReactNode } from "react";
 import { faultMarksOf, type Series } from "../../../session/index.ts";
-import { useRun } from "../../run/state/run-store.ts";
 import { TimeSeriesChart } from "../charts/kit/time-series-chart.tsx";
 import { OutlineButton } from "../../shared/components/controls.tsx";
 import { setCompareChooser } from "./compare-store.ts";
+import { useRunSoFar } from "../charts/use-run-so-far.ts";
 
 interface HeadProps {
   readonly headline: string;
@@ -34,9 +34,8 @@ const CHART_HEIGHT = 232;
 
 /** Plots the goodput and the offered load of several variants, with the faults of the open run. */
 export function Overlay({ timesUs, goodput, offered }: OverlayProps): ReactNode {
-  const { info, data, computedUs, done } = useRun((state) => state);
-  const faults =
-    info === undefined || data === undefined ? [] : faultMarksOf({ info, data, computedUs, done });
+  const run = useRunSoFar();
+  const faults = run === undefined ? [] : faultMarksOf(run);
   const common = { unit: "req/s", timesUs, faults, height: CHART_HEIGHT };
   return (
     <div className="compare-overlay">

@@ -15,6 +15,7 @@ import type { FaultMark } from "./fault-mark-list.ts";
 import { roundedTimeAt, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { Button } from "../../shared/components/controls.tsx";
+import { CLICK_PX } from "../../shared/browser/use-wheel.ts";
 import "./fault-handles.css";
 
 interface Props {
@@ -35,8 +36,6 @@ type Handle = FaultMark & { readonly entry: number };
 const MIN_TARGET_PX = 24;
 /** Handles end this far above the line of the timeline, so that a click on the line always seeks. */
 const LINE_CLEARANCE_PX = 6;
-/** Maximum pointer movement that still counts as a click. */
-const CLICK_PX = 4;
 const STEP_US = 1_000;
 
 /** Renders a timeline handle for each scheduled fault, used to move, edit, disable, or delete it. */

@@ -114,17 +114,11 @@ function labelOf({ first, count }: KeyEventGroup): string {
 /** Size of the touch target, in pixels. */
 const HIT_SIZE = 24;
 
-interface BookmarkFlagsProps {
-  readonly x: TimeScale;
-  readonly rows: TimelineRows;
-  readonly onPress: (jump: () => void) => void;
-}
-
 /**
  * Draws bookmarks as flags below the timeline, since the fault handles are above it. The list in the inspector provides
  * keyboard access.
  */
-function BookmarkFlags({ x, rows, onPress }: BookmarkFlagsProps): ReactNode {
+function BookmarkFlags({ x, rows, onPress }: Omit<Props, "isPhone">): ReactNode {
   const marks = useBookmarks((state) => state.marks);
   return marks.map((mark) => {
     const { event, timeUs, name } = mark;

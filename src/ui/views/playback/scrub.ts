@@ -1,5 +1,4 @@
-/** Maximum pointer movement that still counts as a click. */
-const CLICK_PX = 4;
+import { CLICK_PX } from "../../shared/browser/use-wheel.ts";
 
 /**
  * Tracks one press on the timeline. Dragging moves the playhead. Clicking a marker without dragging jumps to that

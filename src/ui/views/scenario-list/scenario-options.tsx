@@ -24,18 +24,23 @@ export function ScenarioOptions({ without, entries = shownEntries }: OptionsProp
 interface ChooserProps {
   /** The name of the tool that the choice opens. */
   readonly tool: string;
-  readonly prompt: string;
+  readonly prompt?: string;
   readonly onChoose: (name: string) => void;
-  /** The options. */
-  readonly children: ReactNode;
+  /** The options. The default is every built-in scenario. */
+  readonly children?: ReactNode;
 }
 
 /** A list that opens a tool for the chosen entry. */
-export function ScenarioChooser({ tool, prompt, onChoose, children }: ChooserProps): ReactNode {
+export function ScenarioChooser({
+  tool,
+  prompt = "Choose a lesson",
+  onChoose,
+  children,
+}: ChooserProps): ReactNode {
   return (
     <Select aria-label={`${tool}: ${prompt}`} value="" onChange={onChoose}>
       <option value="">{prompt}…</option>
-      {children}
+      {children ?? <ScenarioOptions />}
     </Select>
   );
 }

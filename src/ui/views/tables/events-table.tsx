@@ -70,13 +70,12 @@ export function EventsTable(): ReactNode {
       <div className="table-tools actions">
         <TableSearch noun="event" example="n4 RequestVote dropped" found={found} onSearch={setSearch} />
       </div>
-      <VirtualTable label="Events" count={found.count} {...{ shown, renderRow, onKeyDown }}>
-        <th className="number">event</th>
-        <th className="number">s</th>
-        <th>node</th>
-        <th className="wide">kind</th>
-        <th>what happened</th>
-      </VirtualTable>
+      <VirtualTable
+        label="Events"
+        count={found.count}
+        columns={[["event", "number"], ["s", "number"], "node", ["kind", "wide"], "what happened"]}
+        {...{ shown, renderRow, onKeyDown }}
+      />
     </div>
   );
 }

@@ -68,13 +68,12 @@ export function HistoryTable(): ReactNode {
       {played === 0 ? (
         <p className="table-empty">No client has invoked an operation yet.</p>
       ) : (
-        <VirtualTable label="History" count={found.count} {...{ shown, renderRow }}>
-          <th>client</th>
-          <th className="number">time (s)</th>
-          <th>operation</th>
-          <th>outcome</th>
-          <th className="number wide">latency</th>
-        </VirtualTable>
+        <VirtualTable
+          label="History"
+          count={found.count}
+          columns={["client", ["time (s)", "number"], "operation", "outcome", ["latency", "number wide"]]}
+          {...{ shown, renderRow }}
+        />
       )}
     </div>
   );

@@ -4,6 +4,7 @@ import { TextInput } from "../../shared/components/controls.tsx";
 import type { MatchResults } from "./use-matches.ts";
 import { scrollTopFor, visibleRowRange } from "./virtual-rows.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
+import { TableHead, type Column } from "../../shared/components/table-head.tsx";
 import "./tables.css";
 
 const ROW_HEIGHT = 28;
@@ -34,12 +35,11 @@ interface Props {
   readonly shown: number;
   readonly renderRow: (row: number) => ReactNode;
   readonly onKeyDown?: KeyboardEventHandler;
-  /** The header cells. */
-  readonly children: ReactNode;
+  readonly columns: readonly Column[];
 }
 
 /** A table that renders only the rows in view. */
-export function VirtualTable({ label, count, shown, renderRow, onKeyDown, children }: Props): ReactNode {
+export function VirtualTable({ label, count, shown, renderRow, onKeyDown, columns }: Props): ReactNode {
   const scroller = useRef<HTMLDivElement>(null);
   const [scrollTop, setScrollTop] = useState(0);
   const { height } = useSize(scroller);
@@ -55,9 +55,7 @@ export function VirtualTable({ label, count, shown, renderRow, onKeyDown, childr
     // oxlint-disable-next-line jsx-a11y/no-static-element-interactions
     <div ref={scroller} className="table-scroll" onKeyDown={onKeyDown} onScroll={onScroll}>
       <table aria-label={label} aria-rowcount={count + 1}>
-        <thead>
-          <tr>{children}</tr>
-        </thead>
+        <TableHead columns={columns} />
         <tbody>
           {above > 0 && <tr aria-hidden="true" style={{ height: above }} />}
           {Array.from({ length: last - first }, (_, index) => renderRow(first + index))}

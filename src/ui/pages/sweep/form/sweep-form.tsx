@@ -139,15 +139,13 @@ export function SweepForm({
       {form === undefined && (
         <label className="sweep-seeds">
           Seeds per combination
-          <input
+          <TextInput
             type="number"
             min={1}
             max={MAX_SWEEP_RUNS}
             required
             value={seeds === 0 ? "" : seeds}
-            onChange={(event) =>
-              onChange({ ...draft, seeds: Math.floor(event.currentTarget.valueAsNumber) || 0 })
-            }
+            onChange={(text) => onChange({ ...draft, seeds: Math.floor(Number(text)) })}
           />
         </label>
       )}

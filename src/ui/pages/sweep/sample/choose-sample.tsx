@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import type { SampleMethod } from "../../../../experiments/index.ts";
 import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "../form/parse-plan.ts";
-import { Select } from "../../../shared/components/controls.tsx";
+import { Select, TextInput } from "../../../shared/components/controls.tsx";
 
 interface Props {
   readonly sample: string | undefined;
@@ -36,15 +36,12 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
       {plan !== undefined && (
         <label className="sweep-seeds">
           Sample size
-          <input
+          <TextInput
             type="number"
             min={2}
             required
             value={plan.points === 0 ? "" : plan.points}
-            onChange={(event) => {
-              const points = Math.floor(event.currentTarget.valueAsNumber) || 0;
-              onChange(formatSamplePlan({ method: plan.method, points }));
-            }}
+            onChange={(text) => onChange(formatSamplePlan({ ...plan, points: Math.floor(Number(text)) }))}
           />
         </label>
       )}

@@ -1,3 +1,6 @@
+import { scaleLinear, scaleLog } from "d3";
+import { clamp } from "../../../../base/index.ts";
+
 /** A discrete color scale for a heat map. */
 export interface HeatScale {
   /** Step boundaries in ascending order. There is one more boundary than there are steps. */
@@ -14,20 +17,12 @@ export function heatScale(values: readonly number[], isProportion: boolean): Hea
   const low = isProportion ? 0 : Math.min(...values);
   const high = isProportion ? 1 : Math.max(...values);
   const isLogarithmic = !isProportion && low > 0;
-  const transform = isLogarithmic ? Math.log : (value: number): number => value;
-  const invert = isLogarithmic ? Math.exp : (position: number): number => position;
-  const [from, to] = [transform(low), transform(high)];
+  const scale = (isLogarithmic ? scaleLog() : scaleLinear()).domain([low, high]).range([0, HEAT_STEPS]);
   return {
     isLogarithmic,
     bounds: Array.from({ length: HEAT_STEPS + 1 }, (_, step) =>
-      step === 0 ? low : step === HEAT_STEPS ? high : invert(from + ((to - from) * step) / HEAT_STEPS),
+      step === 0 ? low : step === HEAT_STEPS ? high : scale.invert(step),
     ),
-    stepOf: (value) =>
-      to === from
-        ? HEAT_STEPS / 2
-        : Math.min(
-            HEAT_STEPS - 1,
-            Math.max(0, Math.floor(((transform(value) - from) / (to - from)) * HEAT_STEPS)),
-          ),
+    stepOf: (value) => clamp(Math.floor(scale(value)), 0, HEAT_STEPS - 1),
   };
 }
