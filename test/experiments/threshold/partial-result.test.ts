@@ -53,7 +53,7 @@ test.each([30, 66.7, 80, 150])(
     const updates: ThresholdSearchState[] = [];
     const question = { vary: ["load", plan.range], untilUs: 60e6, load: 120 } as unknown as LoadSearchPlan;
     const source = { text: "", file: "step.yaml", set: [] };
-    await searchThreshold(pool, source, question, new Map(), (one) => updates.push(one));
+    await searchThreshold(pool, source, question, (one) => updates.push(one));
     const found = updates.filter(({ result }) => result?.kind === "found");
     expect(found.length).toBeGreaterThan(50);
     for (const { runs, result } of found)
