@@ -30,6 +30,7 @@ claims:
 lesson: ./hot-key.md
 next: caches/stale-set
 view:
+  result: "p99 latency {latency p99 from 5s}"
   selected: gateway1
   figure:
     kind: time-series

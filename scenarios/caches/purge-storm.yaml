@@ -20,7 +20,7 @@ faults:
   - { at: 15s, admin: edge, command: purge }
   - { at: 22s, admin: [edge, shield1], command: purge }
 run: { until: 30s }
-metrics: [latency p50 from 12s to 15s, latency p99 from 15s to 17s, latency p99 from 22s to 24s, cache-fetches of edge from 15s to 17s, cache-fetches of shield from 15s to 22s, cache-fetches of shield from 22s to 24s]
+metrics: [latency p50 from 12s to 15s, latency p99 from 15s to 17s, latency p99 from 22s to 24s, cache-fetches of edge from 15s to 17s, cache-fetches of shield from 15s to 22s, cache-fetches of shield from 22s to 24s, requests of origin from 15s to 17s, requests of origin from 22s to 24s]
 predict:
   question: "After the purge, the edges will refetch more than 500 pages within two seconds. How many of these fetches reach the origin?"
   at: 14900ms
@@ -38,6 +38,7 @@ claims:
 lesson: ./purge-storm.md
 next: caches/scan-resistance
 view:
+  result: "Origin requests per purge: {requests of origin from 15s to 17s}, then {requests of origin from 22s to 24s}"
   figure:
     kind: time-series
     title: Edge fetches and origin load

@@ -30,4 +30,11 @@ claims:
 lesson: ./scan-resistance.md
 next: caches/hot-key
 view:
-  figure: { kind: time-series, title: Mean latency, series: [latency-mean of people as Other clients] }
+  result: "Latency {latency mean of people from 5s to 10s}, then {latency mean of people from 11s to 20s} during the scan"
+  figure:
+    kind: time-series
+    title: Mean latency of the other clients
+    series: [latency-mean of people]
+    variants:
+      - { name: LRU }
+      - { name: Scan-resistant (SIEVE), with: { eviction: sieve } }

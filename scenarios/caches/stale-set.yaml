@@ -27,4 +27,6 @@ claims:
   - { description: "With leases, the history is linearizable.", with: { leases: true }, expect: "check(linearizable) == valid" }
 lesson: ./stale-set.md
 next: caches/write-behind
-view: { figure: { kind: time-series, title: Stale reads, series: [stale-reads], cumulative: true } }
+view:
+  result: "{stale-reads} stale reads"
+  figure: { kind: time-series, title: Stale reads, series: [stale-reads], cumulative: true }

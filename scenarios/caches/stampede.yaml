@@ -29,4 +29,5 @@ claims:
 lesson: ./stampede.md
 next: caches/cold-cache
 view:
+  result: "{cache-fetches} renders of one page in a minute"
   figure: { kind: time-series, series: [cache-fetches of cache], interval: 500ms }

@@ -29,4 +29,5 @@ claims:
 lesson: ./synchronized-expiry.md
 next: caches/purge-storm
 view:
+  result: "Checkout p99 {latency p99 of checkout from 10s to 20s}, then {latency p99 of checkout from 20s to 25s}"
   figure: { kind: time-series, title: Checkout latency, series: [latency-p99 of checkout], from: 10s }

@@ -32,4 +32,6 @@ claims:
   - { description: "With write-through, a write takes twice as long.", with: { writePolicy: write-through }, expect: "metric(write-latency p50) >= 20ms" }
 lesson: ./write-behind.md
 next: messages/unbounded-queue
-view: { figure: { kind: time-series, series: [unflushed-writes of cache], interval: 100ms } }
+view:
+  result: "{lost-updates} acknowledged writes lost"
+  figure: { kind: time-series, series: [unflushed-writes of cache], interval: 100ms }

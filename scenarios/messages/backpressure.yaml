@@ -38,4 +38,6 @@ claims:
   - { description: "If the second queue drops its oldest messages, the sensors keep their rate, but more than 400 measurements are lost.", with: { services.parsed.overflow: drop-oldest }, expect: "metric(goodput, from=10s, to=14s) > 90/s and metric(updates-undelivered) > 400" }
 lesson: ./backpressure.md
 next: messages/poison-message
-view: { figure: { kind: time-series, series: [queue-length of parsed, queue-length of incoming] } }
+view:
+  result: "Sensors send {goodput from 4s to 8s}, then {goodput from 10s to 14s}"
+  figure: { kind: time-series, series: [queue-length of parsed, queue-length of incoming] }

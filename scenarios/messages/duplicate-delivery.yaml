@@ -33,8 +33,12 @@ claims:
 lesson: ./duplicate-delivery.md
 next: messages/consumer-lag
 view:
+  result: "Payments executed twice: {updates-duplicated}"
   figure:
     kind: time-series
-    title: Payments delivered twice
-    series: [redeliveries of payments]
-    cumulative: true
+    title: Wait for an acknowledgment
+    series: [message-age of payments as Oldest payment]
+    limits: { Visibility timeout: 2000 }
+    interval: 100ms
+    from: 3s
+    to: 10s

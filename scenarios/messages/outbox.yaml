@@ -36,6 +36,7 @@ claims:
 lesson: ./outbox.md
 next: messages/projection-lag
 view:
+  result: "{updates-undelivered} orders lost, {updates-duplicated of warehouse} processed twice"
   figure:
     kind: time-series
     title: Orders and events

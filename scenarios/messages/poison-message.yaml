@@ -31,4 +31,6 @@ claims:
   - { description: "But it is still in the queue at the end, 12 s after it arrived.", with: { requeue: tail }, expect: "metric(queue-age max) > 11.9s" }
 lesson: ./poison-message.md
 next: messages/retry-reordering
-view: { figure: { kind: time-series, series: [queue-length of orders] } }
+view:
+  result: "Queued orders: up to {queue-length max}"
+  figure: { kind: time-series, series: [queue-length of orders as Waiting orders] }

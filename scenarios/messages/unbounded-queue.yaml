@@ -27,4 +27,6 @@ claims:
   - { description: "Instead, about 1,100 jobs are rejected, and their producers receive an error.", with: { maxLength: 50 }, expect: "metric(requests-rejected) > 1000" }
 lesson: ./unbounded-queue.md
 next: messages/backpressure
-view: { figure: { kind: time-series, title: Queueing delay, series: [message-age of jobs as Oldest job] } }
+view:
+  result: "Jobs wait up to {queue-age max}"
+  figure: { kind: time-series, title: Queueing delay, series: [message-age of jobs as Oldest job] }

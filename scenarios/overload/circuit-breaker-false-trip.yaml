@@ -38,5 +38,5 @@ view:
   figure:
     kind: time-series
     title: Requests so far
-    series: [goodput, rejected as Rejected by the client]
+    series: [goodput as Succeeded, rejected as Rejected by the client]
     cumulative: true

@@ -42,3 +42,4 @@ view:
     title: Load on the shop
     series: [offered-load of shop as Sent to the shop, goodput]
     interval: 1s
+    to: 60s

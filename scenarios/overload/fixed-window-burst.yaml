@@ -28,6 +28,7 @@ claims:
 lesson: ./fixed-window-burst.md
 next: overload/health-check-cascade
 view:
+  result: "{requests-served from 1800ms to 2500ms} admitted within 700 ms"
   from: 1.5s
   speed: 0.25
   figure:
@@ -35,5 +36,6 @@ view:
     title: Requests admitted
     series: [goodput as Admitted]
     cumulative: true
+    limits: { Limit per second: 100 }
     from: 1s
     to: 3s

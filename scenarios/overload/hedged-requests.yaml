@@ -8,7 +8,7 @@ services:
 clients:
   people: { calls: index, count: 10, rate: 300/s, target: random, mix: { read: 100 }, policy: { timeout: 5s } }
 network: { latency: 500us }
-run: { until: 15s, record: metrics }
+run: { until: 15s }
 params:
   hedging: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging delay }
   load: { path: clients.people.rate, choices: [300/s, 2000/s], label: request rate }
@@ -29,8 +29,12 @@ claims:
 lesson: ./hedged-requests.md
 next: overload/power-of-two-choices
 view:
+  result: "p99 latency {latency p99}, median {latency p50}"
   figure:
-    kind: curve
-    title: Latency by hedging delay
-    vary: { hedging: ["{ delay: 5ms }", "{ delay: 50ms }", "{ delay: 200ms }", "{ delay: 1s }"] }
-    metrics: [latency p99, latency p50]
+    kind: time-series
+    title: p99 latency
+    series: [latency-p99]
+    interval: 3s
+    variants:
+      - { name: No hedging }
+      - { name: Hedge after 50 ms, with: { hedging: { delay: 50ms } } }

@@ -25,4 +25,11 @@ claims:
   - { description: "With CoDel load shedding, about three in four requests are served in time.", with: { loadShedding: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
 lesson: ./lifo-under-overload.md
 next: overload/deadline-propagation
-view: { figure: { kind: time-series } }
+view:
+  figure:
+    kind: time-series
+    title: Goodput by queue order
+    series: [goodput, capacity]
+    variants:
+      - { name: Oldest first (FIFO) }
+      - { name: Newest first (LIFO), with: { queueDiscipline: lifo } }

@@ -34,4 +34,12 @@ claims:
   - { description: "A rate limit equal to the capacity does not help: the first burst fills the queue, which does not drain.", with: { rateLimit: 400/s }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
 lesson: ./load-shedding.md
 next: caches/stampede
-view: { figure: { kind: time-series } }
+view:
+  figure:
+    kind: time-series
+    title: Goodput by policy
+    series: [goodput, capacity]
+    variants:
+      - { name: Accept everything }
+      - { name: At most 20 in flight, with: { maxInFlight: 20 } }
+      - { name: At most 400 per second, with: { rateLimit: 400/s } }

@@ -29,6 +29,7 @@ claims:
 lesson: ./power-of-two-choices.md
 next: overload/black-hole-server
 view:
+  result: "Mean latency {latency mean from 30s to 145s}"
   figure:
     kind: curve
     title: Latency by algorithm

@@ -38,4 +38,15 @@ claims:
   - { description: "Raising concurrency by 25% does not help, because retries triple the load.", with: { mitigation: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } }, expect: "metric(recovered) == 0" }
 lesson: ./retry-storm-mitigations.md
 next: overload/aggressive-timeouts
-view: { figure: { kind: time-series } }
+view:
+  figure:
+    kind: time-series
+    title: Goodput after a change at 14 s
+    series: [goodput]
+    interval: 1s
+    from: 5s
+    variants:
+      - { name: No change }
+      - { name: Shorter queue, with: { mitigation: { at: 14s, reconfigure: orders, to: { maxInFlight: 40 } } } }
+      - { name: Longer backoff, with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3, initialBackoff: 2s } } } } } }
+      - { name: More concurrency, with: { mitigation: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } } }

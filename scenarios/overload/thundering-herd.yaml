@@ -35,6 +35,7 @@ claims:
 lesson: ./thundering-herd.md
 next: overload/hedged-requests
 view:
+  result: "The last fan waits {latency max}"
   figure:
     kind: time-series
     title: Offered load and goodput

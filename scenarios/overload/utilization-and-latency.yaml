@@ -27,6 +27,7 @@ claims:
 lesson: ./utilization-and-latency.md
 next: overload/retry-storm
 view:
+  result: "Mean latency {latency mean} at {utilization} utilization"
   figure:
     kind: curve
     title: Mean latency

@@ -28,4 +28,13 @@ claims:
   - { description: "With a latency threshold and a target of 99%, the alert fires after almost nine minutes.", with: { latency: 300ms, target: 99% }, expect: "metric(time-to-detect 1h) > 510s and metric(time-to-detect 1h) < 540s" }
 lesson: ./burn-rate-alerts.md
 next: services/trace-sampling
-view: { figure: { kind: time-series, series: [latency-mean] } }
+view:
+  result: "Latency {latency p50 from 30s}, time to alert: {time-to-detect 1h}"
+  figure:
+    kind: time-series
+    title: Error budget burn rate
+    series: [burn-rate]
+    limits: { Alert threshold: 14.4 }
+    variants:
+      - { name: Only errors count }
+      - { name: Slow responses count, with: { latency: 300ms } }

@@ -27,6 +27,7 @@ claims:
 lesson: ./capacity-estimation.md
 next: services/availability-chain
 view:
+  result: "{requests-queued} of {requests} requests wait"
   figure:
     kind: curve
     title: Mean queueing delay

@@ -40,6 +40,7 @@ claims:
 lesson: ./choreographed-saga.md
 next: services/snapshots-and-replay
 view:
+  result: "{requests of bank} charges for {operations} orders"
   figure:
     kind: time-series
     title: Orders and charges

@@ -35,4 +35,11 @@ claims:
   - { description: "At two views per post, fan-out on write also keeps the workers about 80% busy.", with: { sources: 1, copies: 201, views: 2 }, expect: "metric(utilization) > 0.75 and metric(utilization) < 0.88" }
 lesson: ./join-or-fan-out.md
 next: services/capacity-estimation
-view: { figure: { kind: time-series } }
+view:
+  figure:
+    kind: time-series
+    title: Goodput by design
+    series: [goodput]
+    variants:
+      - { name: Join on read }
+      - { name: Fan-out on write, with: { sources: 1, copies: 201 } }

@@ -35,9 +35,10 @@ claims:
 lesson: ./lock-contention.md
 next: services/lock-order-deadlock
 view:
+  result: "Throughput {goodput}, latency {latency mean}"
   figure:
     kind: curve
     title: Throughput
     vary: { threads: [1, 2, 4, 8, 12, 16, 24, 32] }
-    metrics: [goodput]
+    metrics: [goodput as Throughput]
     limits: { One global lock: 1000 }

@@ -37,6 +37,7 @@ claims:
 lesson: ./n-plus-one-calls.md
 next: services/join-or-fan-out
 view:
+  result: "A page takes {latency p50}"
   figure:
     kind: curve
     title: Page latency

@@ -30,6 +30,7 @@ claims:
 lesson: ./retry-amplification.md
 next: services/token-lifetime
 view:
+  result: "{operations} requests cause {requests of db} database calls"
   figure:
     kind: time-series
     title: Calls per tier

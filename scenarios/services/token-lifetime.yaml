@@ -38,4 +38,6 @@ claims:
   - { description: "Without refreshing ahead, the provider issues about four tokens per minute.", expect: "metric(requests of identity from 22min) > 55 and metric(requests of identity from 22min) < 65" }
 lesson: ./token-lifetime.md
 next: services/lock-contention
-view: { figure: { kind: time-series, series: [availability], from: 10min, to: 25min } }
+view:
+  result: "{error-rate from 16min to 21min} of requests fail in the outage"
+  figure: { kind: time-series, series: [availability], from: 10min, to: 25min }

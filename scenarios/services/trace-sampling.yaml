@@ -19,7 +19,7 @@ clients:
 network: { latency: 1ms }
 run: { until: 26s }
 params:
-  failures: { path: "services.shop.endpoints.checkout[0].fallback[0].probability", choices: [1%, 10%, 100%], label: failures traced }
+  failures: { path: "services.shop.endpoints.checkout[0].fallback[0].probability", choices: [1%, 10%, 100%], label: sampling rate for failures }
   successes: { path: "services.shop.endpoints.checkout[1].probability", choices: [1%, 10%, 100%], label: successes traced }
 metrics: [operations, server-errors of shop, server-requests of traces endpoint failure, requests of traces]
 predict:
@@ -35,8 +35,9 @@ claims:
 lesson: ./trace-sampling.md
 next: pairs/cap
 view:
+  result: "{server-requests of traces endpoint failure} of {server-errors of shop} failures have a trace"
   figure:
-    kind: time-series
-    title: Failures and traces
-    series: [server-errors of payments as Failed requests, offered-load of traces as Traces kept]
-    cumulative: true
+    kind: curve
+    title: Failures and their traces
+    vary: { failures: [1%, 10%, 100%] }
+    metrics: [server-requests of traces endpoint failure as Failures with a trace, server-errors of shop as All failures]

@@ -35,7 +35,13 @@ export {
   addIdempotencyKey,
   type DeduplicationWindow,
 } from "./deduplication.ts";
-export { recordArrival, recordMessageArrival, saturationOf, describeLayers } from "./policy/layers.ts";
+export {
+  recordArrival,
+  recordMessageArrival,
+  saturationOf,
+  describeLayers,
+  describeOpenBreakers,
+} from "./policy/layers.ts";
 export * from "./latency-breakdown.ts";
 export {
   DISCOVERY_MESSAGES,

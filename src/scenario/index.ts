@@ -155,4 +155,11 @@ export {
 export type { ProgramRegistry } from "../runtime/index.ts";
 export { isQueueingCluster } from "./compile/recording.ts";
 export type { Figure } from "./figure/figure-schema.ts";
-export { parseSeries, RATE_UNIT, SERIES, type SeriesName } from "./figure/series.ts";
+export {
+  LIMIT_SERIES,
+  parseFigureMetric,
+  parseSeries,
+  RATE_UNIT,
+  SERIES,
+  type SeriesName,
+} from "./figure/series.ts";

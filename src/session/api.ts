@@ -661,6 +661,8 @@ export interface NodeFrame {
   readonly partitions?: readonly PartitionView[];
   /** For a service, its pools and locks. */
   readonly resources?: readonly ResourceView[];
+  /** The states that stop the node's requests although it is up, such as `Circuit breaker open`. */
+  readonly obstacles?: readonly string[];
   /** The latest entries of the node's log. */
   readonly log?: readonly {
     readonly index: number;
@@ -737,6 +739,8 @@ export interface RunReport {
    * The run's most important finding, such as a violated check, followed by its other findings in order of importance.
    */
   readonly summary: Summary;
+  /** The scenario's `view.result`, with the values of this run. */
+  readonly lessonResult?: string;
   readonly done: boolean;
   readonly operations: {
     readonly invoke: number;

@@ -16,6 +16,7 @@ import {
 } from "../scenario/index.ts";
 import type { RunReport } from "./api.ts";
 import type { Branch } from "./branch.ts";
+import { formatMetric } from "./format-metric.ts";
 
 /**
  * Maximum total number of events in the additional runs that confirm a verdict. The limit is in events because a wall-clock
@@ -54,7 +55,12 @@ export function evaluateBranch(branch: Branch, frontier: Cluster, mayDefer: bool
     label: labelOfCheck(check),
     description: description.get(check.name) ?? "",
   }));
+  const { text: lessonResult, problem } = fillResult(
+    branch.scenario.document.view?.result,
+    evaluation.metrics,
+  );
   const warnings = [
+    ...(problem === undefined ? [] : [problem]),
     ...warningsOf(branch.scenario),
     ...findSkippedFaults(branch.scenario, branch.seed, frontier).map(
       ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
@@ -68,8 +74,34 @@ export function evaluateBranch(branch: Branch, frontier: Cluster, mayDefer: bool
     ...(baselineEndUs < Infinity && { baselineEndUs }),
     checks,
     metrics,
+    ...(evaluation.done && lessonResult !== undefined && { lessonResult }),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(skippedFaultIds.length === 0 ? {} : { skippedFaultIds }),
     ...(untriggered.length === 0 ? {} : { untriggered }),
+  };
+}
+
+const PLACEHOLDER = /\{(.*?)\}/g;
+
+/**
+ * Replaces each metric in `view.result` with its value. An unlisted metric is not an input error, because experiments
+ * replace a scenario's `metrics`.
+ */
+function fillResult(
+  template: string | undefined,
+  metrics: readonly (readonly [name: string, value: number | null])[],
+): { readonly text?: string; readonly problem?: string } {
+  if (template === undefined) return {};
+  const values = new Map(metrics);
+  const unlisted = Array.from(template.matchAll(PLACEHOLDER), ([, name]) => name!).find(
+    (name) => !values.has(name),
+  );
+  if (unlisted !== undefined)
+    return { problem: `\`view.result\` has no effect, because "${unlisted}" is not listed in \`metrics\`.` };
+  return {
+    text: template.replace(PLACEHOLDER, (_, name: string) => {
+      const value = values.get(name) ?? undefined;
+      return value === undefined ? "none" : formatMetric(name, value);
+    }),
   };
 }

@@ -17,6 +17,7 @@ import {
   createLatencyBreakdown,
   createRpcClient,
   describeLayers,
+  describeOpenBreakers,
   DISCOVERY_MESSAGES,
   isAdaptiveCaller,
   LATENCY_COMPONENT,
@@ -683,7 +684,9 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
     describeOperation(call.operation),
     `waiting for ${call.node === NO_NODE ? "the bulkhead" : names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
   ]);
+  const obstacles = describeOpenBreakers(state.rpc.edges, nowUs);
   return {
+    ...(obstacles.length > 0 && { obstacles }),
     rows: [
       ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),

@@ -209,6 +209,22 @@ browserTest("the first course ends with a quiz", async ({ openPage }) => {
   expect(problems).toEqual([]);
 });
 
+browserTest("a lesson compares its variants, and states its own result", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/lesson/overload/hedged-requests?step=try", STILL);
+  const chart = page.getByRole("slider", { name: "p99 latency over time" });
+  const showsBoth = async () =>
+    /No hedging 50\d ms, Hedge after 50 ms \d\d(\.\d)? ms/.test(
+      (await chart.getAttribute("aria-valuetext"))!,
+    );
+  await until("both runs are drawn", showsBoth);
+  await page.getByText(/^p99 latency 50\d ms/).waitFor();
+  await page.getByRole("button", { name: "Hedge after 50 ms", exact: true }).click();
+  await page.getByText(/^p99 latency \d\d(\.\d)? ms/).waitFor();
+  await until("the baseline is still drawn", showsBoth);
+  expect(await chart.getAttribute("aria-valuetext")).not.toContain("This run");
+  expect(problems).toEqual([]);
+});
+
 browserTest("a link to a claim runs its settings and states its outcome", async ({ openPage }) => {
   const { page, problems } = await openPage("#/lesson/messages/retry-reordering?step=try", STILL);
   const chart = page.getByRole("slider", { name: "Payments applied out of order over time" });

@@ -1,4 +1,4 @@
-import type { Figure, Param } from "../../scenario/index.ts";
+import { parseFigureMetric, type Figure, type Param } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";
 import { addRow, createCell, summarizeCell } from "./cell.ts";
 import { countCombinations, planSweep, type SweepJob, type SweepRow, type Variations } from "./sweep.ts";
@@ -7,6 +7,8 @@ import { countCombinations, planSweep, type SweepJob, type SweepRow, type Variat
 export interface FigureSweep {
   readonly vary: Variations;
   readonly metrics: readonly string[];
+  /** The label of each metric, if the figure sets one. */
+  readonly labels: readonly (string | undefined)[];
   readonly seeds: number;
   /** The first seed of every point comes first, so that the figure is complete early and then refines. */
   readonly jobs: readonly SweepJob[];
@@ -23,7 +25,9 @@ export function planFigureSweep(
   figure: Figure,
   params: readonly Pick<Param, "name" | "path">[],
 ): FigureSweep {
-  const { metrics = [], seeds = 1 } = figure;
+  const { seeds = 1 } = figure;
+  const lines = (figure.metrics ?? []).map(parseFigureMetric);
+  const [metrics, labels] = [lines.map(({ metric }) => metric), lines.map(({ label }) => label)];
   const vary = Object.entries(figure.vary ?? {}).map(
     ([name, values]) => [params.find((param) => param.name === name)!.path, values.map(String)] as const,
   );
@@ -31,7 +35,7 @@ export function planFigureSweep(
     vary,
     Array.from({ length: seeds }, (_, index) => String(index + 1)),
   );
-  return { vary, metrics, seeds, jobs: jobs.sort((a, b) => (a.index % seeds) - (b.index % seeds)) };
+  return { vary, metrics, labels, seeds, jobs: jobs.sort((a, b) => (a.index % seeds) - (b.index % seeds)) };
 }
 
 /** Returns the estimates by metric and then by point. The last parameter varies fastest. */

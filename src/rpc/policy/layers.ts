@@ -311,6 +311,14 @@ export function describeLayers({ options: { policy }, layers }: Edge, nowUs: num
   return rows;
 }
 
+/** Names the state of each circuit breaker that is not closed. */
+export function describeOpenBreakers(edges: readonly Edge[], nowUs: number): string[] {
+  return edges.flatMap(({ options: { policy }, layers: { breaker } }) => {
+    const state = breaker && describeBreaker(breaker, policy.circuitBreaker!, nowUs);
+    return state === "open" || state === "half-open" ? `Circuit breaker ${state}` : [];
+  });
+}
+
 /**
  * A queue of at least this length indicates that a concurrency limit is saturated. Random arrivals alone rarely form
  * such a long queue: in an M/M/1 queue at 81% utilization, only 10% of arrivals find this many requests waiting.

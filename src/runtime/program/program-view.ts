@@ -297,6 +297,8 @@ export interface NodeDescription extends Partial<Role> {
   readonly partitions?: readonly PartitionView[];
   /** The pools and locks of a service. */
   readonly resources?: readonly ResourceView[];
+  /** Short phrases for the states that stop the node's requests although it is up, such as `Circuit breaker open`. */
+  readonly obstacles?: readonly string[];
 }
 
 /** The current usage of a connection pool, lock or lease. The counts of a per-key lock are summed over all keys. */

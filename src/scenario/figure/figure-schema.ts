@@ -3,6 +3,7 @@ import { duration, positiveDuration } from "../../runtime/index.ts";
 import { name } from "../../workloads/index.ts";
 
 const MAX_LINES = 8;
+const MAX_VARIANTS = 5;
 const MAX_VALUES = 20;
 const MAX_SEEDS = 50;
 
@@ -32,6 +33,20 @@ export const figureSchema = z.strictObject({
     .describe(
       "For `time-series`: [series](#series) with the same unit, each as `NAME [of TARGET] [by node | as LABEL]`. Default: load and goodput.",
     ),
+  variants: z
+    .array(
+      z.strictObject({
+        name: z.string().min(1).max(30).describe("The label of the line."),
+        with: z
+          .record(z.string().min(1), z.unknown())
+          .optional()
+          .describe("Settings by parameter name or path. Default: the scenario as written."),
+      }),
+    )
+    .min(2)
+    .max(MAX_VARIANTS)
+    .optional()
+    .describe("For `time-series` with one line: runs to draw on the same axes, with the same seed."),
   cumulative: z.boolean().optional().describe("For `time-series`: shows rates as running totals."),
   interval: positiveDuration
     .optional()
@@ -53,7 +68,9 @@ export const figureSchema = z.strictObject({
     .min(1)
     .max(MAX_LINES)
     .optional()
-    .describe("For `curve`, [metrics](#metrics) with the same unit. For `heat-map`, one metric."),
+    .describe(
+      "For `curve`, [metrics](#metrics) with the same unit, each as `METRIC [as LABEL]`. For `heat-map`, one metric.",
+    ),
   seeds: z
     .number()
     .int()

@@ -118,3 +118,12 @@ export function parseSeries(text: string): SeriesRequest | undefined {
   const [, name, of, byNode, label] = /^(\S+)(?: of (\S+))?(?:( by node)| as (.+))?$/.exec(text.trim()) ?? [];
   return name === undefined ? undefined : { name, of, isByNode: byNode !== undefined, label };
 }
+
+/** The series that are drawn as dashed limits instead of lines. */
+export const LIMIT_SERIES: readonly string[] = ["capacity", "queue-limit", "concurrency", "pool-size"];
+
+/** Splits an entry of `view.figure.metrics`: `METRIC [as LABEL]`. */
+export function parseFigureMetric(text: string): { readonly metric: string; readonly label?: string } {
+  const [, metric = text, label] = /^(.+?) as (.+)$/.exec(text) ?? [];
+  return { metric, ...(label !== undefined && { label }) };
+}

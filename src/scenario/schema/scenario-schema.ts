@@ -427,6 +427,13 @@ const view = z
     figure: figureSchema.describe(
       "The key figure, which lessons and thumbnails show. Default: load and goodput if the clients generate load, and otherwise the history.",
     ),
+    result: z
+      .string()
+      .min(1)
+      .max(200)
+      .describe(
+        "The main result that a lesson's header states instead of the general verdict. An entry of `metrics` in braces stands for its value, as in `p99 latency {latency p99}`.",
+      ),
     selected: name.describe("The node that the web app selects initially."),
     speed: z
       .number()

@@ -1,16 +1,25 @@
 import { hasServices } from "../../runtime/index.ts";
+import { validateSettingNames } from "../claims/validate-claims.ts";
 import type { Figure } from "../figure/figure-schema.ts";
-import { parseSeries, RATE_UNIT, SERIES, type SeriesName } from "../figure/series.ts";
+import {
+  LIMIT_SERIES,
+  parseFigureMetric,
+  parseSeries,
+  RATE_UNIT,
+  SERIES,
+  type SeriesName,
+} from "../figure/series.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { parseMetric, type MetricNames } from "../metrics/metric-request.ts";
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
+import type { DataToValidate } from "../parse/yaml-text.ts";
 
 type Key = keyof Figure;
 
 const KEYS: Readonly<Record<Figure["kind"], readonly Key[]>> = {
   history: ["lanes", "relativeTo", "from", "to"],
-  "time-series": ["series", "cumulative", "interval", "limits", "from", "to"],
+  "time-series": ["series", "variants", "cumulative", "interval", "limits", "from", "to"],
   curve: ["vary", "metrics", "seeds", "limits"],
   "heat-map": ["vary", "metrics", "seeds"],
 };
@@ -19,7 +28,12 @@ const PATH = ["view", "figure"];
 const SAMPLE_INTERVAL_US = 100_000;
 
 /** Validates `view.figure`: its keys must suit its kind, and its names must exist in the scenario. */
-export function checkFigure(sections: Sections, nodes: Nodes, names: MetricNames): Diagnostic[] {
+export function checkFigure(
+  sections: Sections,
+  yaml: DataToValidate,
+  nodes: Nodes,
+  names: MetricNames,
+): Diagnostic[] {
   const figure = sections.view?.figure;
   if (figure === undefined || !nodes.areReplicasKnown || !nodes.areClientsKnown) return [];
   const { kind, from = 0, to = Infinity, interval = 0 } = figure;
@@ -42,7 +56,22 @@ export function checkFigure(sections: Sections, nodes: Nodes, names: MetricNames
     return [
       { path: [...PATH, "relativeTo"], problem: "`relativeTo` requires a program that timestamps events" },
     ];
-  return kind === "history" ? checkLanes(figure, nodes) : checkSeries(figure, nodes);
+  if (kind === "history") return checkLanes(figure, nodes);
+  const problems = checkSeries(figure, nodes);
+  return problems.length > 0 ? problems : checkVariants(figure, yaml);
+}
+
+function checkVariants({ series = [], variants }: Figure, yaml: DataToValidate): Diagnostic[] {
+  if (variants === undefined) return [];
+  const path = [...PATH, "variants"];
+  const lines = series.map((text) => parseSeries(text)!).filter(({ name }) => !LIMIT_SERIES.includes(name));
+  if (lines.length !== 1 || lines[0]!.isByNode)
+    return [
+      { path, atKey: true, problem: "`variants` requires `series` with one line, such as `[goodput]`" },
+    ];
+  if (new Set(variants.map(({ name }) => name)).size < variants.length)
+    return [{ path, atKey: true, problem: "each variant requires a different `name`" }];
+  return variants.flatMap((one, index) => validateSettingNames(yaml, one.with ?? {}, [...path, index]));
 }
 
 /** Returns the names of the systems or client groups and of their nodes. */
@@ -154,7 +183,7 @@ function checkSweep(
     }));
   const units: string[] = [];
   for (const [index, text] of metrics.entries()) {
-    const metric = parseMetric(text, names);
+    const metric = parseMetric(parseFigureMetric(text).metric, names);
     if (metric.ok) units.push(knownMetric(metric.value.name)!.unit);
     else problems.push(diagnosticInText([...PATH, "metrics", index], metric.error));
   }

@@ -97,7 +97,7 @@ export function checkNames(
       ...checkTimes(sections),
       ...checkOpening(sections, yaml),
       ...checkParams(sections, yaml),
-      ...checkFigure(sections, nodes, names),
+      ...checkFigure(sections, yaml, nodes, names),
       ...checkPair(sections, yaml, checks.names),
       ...checks.problems,
       ...metrics.problems,

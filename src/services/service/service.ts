@@ -1,7 +1,12 @@
 import { planOf } from "./steps/compile.ts";
 import { usesDisk } from "./steps/step.ts";
 import { leaseCooldowns } from "./steps/lease.ts";
-import { contendedResource, describeResources, localResources } from "./steps/resource-use.ts";
+import {
+  contendedResource,
+  describeNestedWaits,
+  describeResources,
+  localResources,
+} from "./steps/resource-use.ts";
 import { onConnected } from "./steps/resources.ts";
 import { onStepTimer, wake, type Execution } from "./steps/task.ts";
 import { settle } from "./steps/run.ts";
@@ -26,6 +31,7 @@ import {
 import { remainingWaitUs } from "./job.ts";
 import {
   cooldownsOf,
+  describeOpenBreakers,
   countdownsOf,
   isAdaptiveCaller,
   limitCooldowns,
@@ -397,13 +403,15 @@ function onProgress(execution: Execution): void {
     onWorkDone(execution, handle);
 }
 
-function describeService(state: ServiceState): NodeDescription {
+function describeService(state: ServiceState, _names: unknown, nowUs: number): NodeDescription {
   const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
   const busy = state.inUse.count;
   const waiting = queue.length - queue.checks;
   const resources = describeResources(state);
+  const obstacles = [...describeNestedWaits(state), ...describeOpenBreakers(state.rpc.edges, nowUs)];
   return {
     ...(resources.length > 0 && { resources }),
+    ...(obstacles.length > 0 && { obstacles }),
     brief: waiting > 0 ? `${busy} active, ${waiting} queued` : `${busy} of ${options.concurrency} active`,
     rows: [
       ["active", `${busy} of ${options.concurrency}`],

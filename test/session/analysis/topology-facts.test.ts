@@ -59,6 +59,27 @@ test("does not call a read stale if one of its siblings is the latest write", as
   expect(stale.map(({ invokeUs }) => invokeUs)).toEqual([4.5e6]);
 });
 
+test("calls a read stale if it misses a write to the store that feeds its own", async () => {
+  const { info, data } = await gallery("replication/stale-redelivery");
+  const stale = data.operations.all.filter((operation) => isStaleRead(info, data, operation));
+  expect(stale.map(({ node, invokeUs }) => [info.nodes[node]!.name, invokeUs])).toEqual([["reader1", 4.5e6]]);
+});
+
+test.each([
+  ["overload/circuit-breaker-false-trip", 9e6, []],
+  ["overload/circuit-breaker-false-trip", 20e6, ["Circuit breaker open"]],
+  [
+    "services/lock-order-deadlock",
+    10e6,
+    ["1 holds customer, waits for merchant", "1 holds merchant, waits for customer"],
+  ],
+  ["services/pool-deadlock", 9e6, ["10 hold connections, wait for more"]],
+])("names what stops the requests of %s at %d µs", async (name, timeUs, expected) => {
+  const { session, data } = await gallery(name);
+  const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
+  expect(nodes.flatMap(({ obstacles = [] }) => obstacles).toSorted()).toEqual(expected);
+});
+
 test("tells heartbeats from the replication of a write", async () => {
   const { info, data } = await gallery("consistency/cp-partition");
   const kindsAt = (timeUs: number): boolean[] =>

@@ -1,7 +1,9 @@
+import { groupBy } from "../../../base/index.ts";
 import type { ResourceView } from "../../../runtime/index.ts";
 import type { ServiceOptions } from "../options.ts";
 import type { ServiceState } from "../state.ts";
 import { leaseUseOf } from "./lease.ts";
+import type { Claim } from "./resources.ts";
 
 /** Describes the current use of a node's pools, locks and leases. */
 export function describeResources(state: ServiceState): ResourceView[] {
@@ -14,6 +16,34 @@ export function describeResources(state: ServiceState): ResourceView[] {
         : { name: `lease ${name}`, ...leaseUseOf(state, name) },
     ),
   ];
+}
+
+/**
+ * Describes the requests that hold a pool or lock while they wait for one whose holder also waits. These are the edges
+ * of a deadlock's cycle. Resources that a parallel branch inherits from its parent are not considered.
+ */
+export function describeNestedWaits({ tasks, resourceWaiters }: ServiceState): string[] {
+  if (resourceWaiters === 0) return [];
+  const waits: (readonly [held: string, wanted: string])[] = [];
+  for (const task of tasks.items) {
+    if (task?.waitsFor !== "resource") continue;
+    const { resource } = task.frame.data as Claim;
+    for (let frame = task.frame.outer; frame !== undefined; frame = frame.outer) {
+      const claim = frame.data as Partial<Claim> | undefined;
+      if (claim?.isHeld === true) waits.push([claim.resource!, resource]);
+    }
+  }
+  const held = new Set(waits.map(([resource]) => resource));
+  const nameOf = (resource: string): string => resource.slice(resource.indexOf(" ") + 1);
+  const groups = groupBy(
+    waits.filter(([, wanted]) => held.has(wanted)),
+    (wait) => wait.join(),
+  );
+  return Array.from(groups.values(), (same) => {
+    const [from, to] = same[0]!;
+    const s = same.length === 1 ? "s" : "";
+    return `${same.length} hold${s} ${nameOf(from)}, wait${s} for ${from === to ? "more" : nameOf(to)}`;
+  });
 }
 
 function semaphoreUse({ semaphores }: ServiceState, name: string): ResourceView {

@@ -1,6 +1,13 @@
 /** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
 import { formatFaultName } from "../../../base/index.ts";
-import { parseSeries, RATE_UNIT, SERIES, type Figure, type SeriesName } from "../../../scenario/index.ts";
+import {
+  LIMIT_SERIES,
+  parseSeries,
+  RATE_UNIT,
+  SERIES,
+  type Figure,
+  type SeriesName,
+} from "../../../scenario/index.ts";
 import type { RunInfo } from "../../api.ts";
 import { isMeasured, type CallGroup } from "../load/call-graph.ts";
 import { loadOf, type RunLoad } from "../load/run-load.ts";
@@ -36,8 +43,6 @@ export function faultMarksOf({ info, data }: RunSoFar): FaultMark[] {
       toUs: endUs,
     }));
 }
-
-const LIMITS: readonly string[] = ["capacity", "queue-limit", "concurrency", "pool-size"];
 
 /** The look of a series that is the only one of its name in a chart. */
 const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
@@ -79,11 +84,11 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     return inRange(cumulative ? runningTotal(values, allTimesUs) : values, seenUs);
   };
   const requests = (spec.series ?? LOAD_SERIES).flatMap((text) => requestsOf(info, text));
-  const lines = requests.filter(({ name }) => !LIMITS.includes(name));
+  const lines = requests.filter(({ name }) => !LIMIT_SERIES.includes(name));
   const isOneName = lines.every(({ name }) => name === lines[0]!.name);
   const hasLooks = new Set(lines.map(({ name }) => name)).size === lines.length;
   const series = requests.map(({ name, of, label, nodes }): Series => {
-    const isLimit = LIMITS.includes(name);
+    const isLimit = LIMIT_SERIES.includes(name);
     const isAmbiguous = of !== undefined && requests.some((other) => other.name === name && other.of !== of);
     const own = isAmbiguous
       ? isOneName && !isLimit
@@ -100,6 +105,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
   });
   const first = (lines[0] ?? requests[0])!;
   const { unit, label } = SERIES[first.name];
+  const isQueue = first.nodes.every((node) => info.nodes[node]!.displayKind === "queue");
   const subject = isOneName
     ? label
     : unit === RATE_UNIT
@@ -110,7 +116,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     title:
       spec.title ??
       (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject),
-    unit: cumulative ? "total" : unit,
+    unit: cumulative ? "total" : unit === "requests" && isQueue ? "messages" : unit,
     timesUs: inRange(allTimesUs, Infinity),
     series: withRetries(series),
     limits: [...limits, ...limitsOf(info, first.name, first.nodes)],

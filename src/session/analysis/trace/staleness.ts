@@ -11,13 +11,13 @@ const RECENT_OPERATIONS = 300;
  * as for sets and counters, the replica is stale if another one has applied more updates and has a different value.
  */
 export function isStaleReplica(
-  { nodes }: RunInfo,
+  info: RunInfo,
   { operations }: RunData,
   node: number,
   { shown }: ReplicaValues,
   event: number,
 ): boolean {
-  const isOwn = (write: Operation): boolean => nodes[write.node]!.calls === nodes[node]!.group;
+  const isOwn = (write: Operation): boolean => isMeantFor(info, write, info.nodes[node]!.group);
   return shown.some(
     ({ key, value, isBehind }) =>
       isOverwritten(operations, (write) => write.key === key && isOwn(write), value, event, event) ??
@@ -26,12 +26,22 @@ export function isStaleReplica(
 }
 
 /** Returns whether a successful read missed a write that was acknowledged before the read began. */
-export function isStaleRead({ nodes }: RunInfo, { operations }: RunData, read: Operation): boolean {
+export function isStaleRead(info: RunInfo, { operations }: RunData, read: Operation): boolean {
   if (read.f !== "read" || read.outcome !== "ok" || read.isOpaque === true) return false;
-  const isSameKey = ({ key, node }: Operation): boolean =>
-    key === read.key && nodes[node]!.calls === nodes[read.node]!.calls;
+  const isSameKey = (write: Operation): boolean =>
+    write.key === read.key && isMeantFor(info, write, info.nodes[read.node]!.calls);
   const value = siblingsOf(read.output) ?? ((read.output ?? null) as Value);
   return isOverwritten(operations, isSameKey, value, read.invokeEvent, read.completeEvent) === true;
+}
+
+/** Returns whether a write was sent to a system, or to a store that publishes its changes to that system. */
+function isMeantFor({ nodes, calls }: RunInfo, write: Operation, system: string | undefined): boolean {
+  const target = nodes[write.node]!.calls;
+  if (target === system) return true;
+  if (nodes.find(({ group }) => group === target)?.displayKind !== "store") return false;
+  const reached = new Set([target]);
+  for (const name of reached) for (const { from, to } of calls) if (from === name) reached.add(to);
+  return reached.has(system);
 }
 
 /**

@@ -14,6 +14,7 @@ import { onDemand } from "../../shared/components/on-demand.tsx";
 import { peakOf } from "./kit/lines.tsx";
 import { RunFigure } from "./run-figure.tsx";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
+import { useVariantRuns } from "./use-variant-runs.ts";
 import { pauseAt } from "../../run/state/player.ts";
 import "./charts.css";
 
@@ -35,7 +36,11 @@ export function KeyFigure(): ReactNode {
   const figure = run && figureOf(run.info);
   const seenUs = useSeenUs(figure?.kind === "history" ? run!.info.untilUs / HISTORY_STEPS : BIN_US);
   const minTop = useOriginalPeak(run, seenUs, isHidden ? undefined : checks);
+  const { runs, error } = useVariantRuns(run?.info);
   if (run === undefined || figure === undefined) return null;
+  const count = figure.variants?.length ?? 0;
+  const progress = runs.length < count ? `Simulating: ${runs.length} of ${count} runs` : undefined;
+  const note = error === undefined ? progress : `The other runs cannot be computed: ${error}`;
   const onSeek = (timeUs: number, bar?: HistoryBar): void => {
     pauseAt(timeUs);
     if (bar?.operation !== undefined) selectOn(side, { kind: "operation", index: bar.operation });
@@ -46,6 +51,7 @@ export function KeyFigure(): ReactNode {
         <RunFigure
           {...{ run, figure, seenUs, minTop, onSeek }}
           checks={isHidden ? undefined : (checks ?? [])}
+          {...(count > 0 && !isHidden && { variants: runs, note })}
           playhead={side.playhead}
         />
       ) : (

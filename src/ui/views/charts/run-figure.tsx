@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import {
   faultMarksOf,
   historyOf,
+  overlayVariants,
   timeSeriesOf,
   type CheckView,
   type Figure,
@@ -20,6 +21,9 @@ interface Props {
   readonly seenUs: number;
   /** The verdicts, if violations may be marked. */
   readonly checks: readonly CheckView[] | undefined;
+  /** The runs of the figure's `variants`. Without them, only `run` is drawn. */
+  readonly variants?: readonly RunSoFar[] | undefined;
+  readonly note?: string | undefined;
   /** The minimum extent of the y axis of a time series. */
   readonly minTop?: number | undefined;
   readonly height?: number | undefined;
@@ -28,12 +32,15 @@ interface Props {
 }
 
 /** Draws a figure of a single run. It reads no store, so the run need not be the open one. */
-export function RunFigure({ run, figure, seenUs, checks, minTop = 0, ...rest }: Props): ReactNode {
+export function RunFigure({ run, figure, seenUs, checks, variants, minTop = 0, ...rest }: Props): ReactNode {
   const faults = faultMarksOf(run);
   if (figure.kind === "history")
     return <HistoryChart {...historyOf(run, figure, seenUs, checks)} {...rest} faults={faults} />;
   const untilUs = Math.min(run.info.untilUs, figure.to ?? Infinity);
-  const chart = timeSeriesOf({ ...run, checks }, figure, seenUs);
+  const chart =
+    variants === undefined
+      ? timeSeriesOf({ ...run, checks }, figure, seenUs)
+      : overlayVariants({ ...run, checks }, variants, figure, seenUs);
   const fromUs = (figure.from ?? 0) < untilUs ? figure.from : 0;
   return (
     <TimeSeriesChart

@@ -75,7 +75,7 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
   }
   const { labels, selected } = x!;
   const series = estimates.map((points, index) => ({
-    label: capitalize(metrics[index]!.replace(/ (from|to) .*/, "")),
+    label: sweep.labels[index] ?? capitalize(metrics[index]!.replace(/ (from|to) .*/, "")),
     ...(index === 0 && { tone: "blue" as const }),
     values: points.map(({ value }) => value),
     low: points.map(({ low }) => low),

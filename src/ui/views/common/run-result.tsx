@@ -31,17 +31,18 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
     return (
       <span className="run-result" title={headline}>
         <span className="visually-hidden">Result: </span>
-        <b className="pair-result truncate">{headline}</b>
+        <b className="lesson-result truncate">{headline}</b>
       </span>
     );
   }
   const { summary } = report;
+  const own = lesson.isInBackground ? undefined : report.lessonResult;
   // A lesson has no inspector to explain undecided findings, such as claims that the reader's changes have outdated.
-  const problems = summary.others.filter(
+  const problems = (own === undefined ? summary.others : [summary, ...summary.others]).filter(
     ({ status }) => status !== "ok" && (status !== "unknown" || lesson.isInBackground),
   );
-  // If the main result is a pass, also show the most important problem, so that the pass does not hide it.
-  const caveat = summary.status === "ok" ? problems.shift() : undefined;
+  // If the main result is a pass or a measurement, also show the most important problem, which it would hide.
+  const caveat = summary.status === "ok" || own !== undefined ? problems.shift() : undefined;
   const tooltip = [summary, ...summary.others]
     .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))
     .join("\n");
@@ -49,7 +50,11 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
     <>
       <span className="visually-hidden">Result: </span>
       {side !== undefined && <b>{side} </b>}
-      <ResultMark conclusion={summary} />
+      {own === undefined ? (
+        <ResultMark conclusion={summary} />
+      ) : (
+        <b className="lesson-result truncate">{own}</b>
+      )}
       {caveat !== undefined && <ResultMark conclusion={caveat} />}
       {problems.length > 0 && <span className="second">+{problems.length} more</span>}
     </>

@@ -295,6 +295,17 @@ export const terms: readonly Term[] = [
     lesson: "caches/stampede",
   },
   {
+    names: ["offered load"],
+    description: "The rate at which requests are sent to a system, including retries.",
+    lesson: "overload/retry-storm",
+  },
+  {
+    names: ["utilization"],
+    description:
+      "The fraction of its capacity that a server uses. Queues grow rapidly as it approaches 100%.",
+    lesson: "overload/utilization-and-latency",
+  },
+  {
     names: ["goodput"],
     description:
       "The rate of requests that succeed while the client is still waiting for them. It excludes errors and late responses.",
@@ -330,8 +341,9 @@ export const terms: readonly Term[] = [
     lesson: "overload/hedged-requests",
   },
   {
-    names: ["tail latency"],
-    description: "The latency of the slowest requests, measured at a high percentile such as p99.",
+    names: ["tail latency", "p99"],
+    description:
+      "The latency of the slowest requests. The p99 is the time within which 99% of requests finish.",
     lesson: "overload/hedged-requests",
   },
   {

@@ -1,5 +1,6 @@
 import { EllipsisIcon } from "lucide-react";
 import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
+import { hasLoad } from "../../../session/index.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { askedAtUs, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -108,6 +109,7 @@ function StepContent({ sections, step }: Steps): ReactNode {
   const predict = useLesson((state) => state.predict);
   const isLoading = useLesson((state) => state.status === "loading");
   const title = useRun((state) => state.info?.title);
+  const showsGoodput = useRun(({ info }) => info !== undefined && info.measures.length > 0 && hasLoad(info));
   if (step === "predict") return <PredictionForm />;
   if (isLoading) return <p className="quiet">Loading the lesson…</p>;
   const { headline = "", text } = sections[step];
@@ -138,6 +140,9 @@ function StepContent({ sections, step }: Steps): ReactNode {
         <p className="prose">
           <Violations />
         </p>
+      )}
+      {step === "watch" && showsGoodput && !/goodput/i.test(sections.setup.text + text) && (
+        <p className="lesson-note">In the picture, goodput is the rate of requests that succeed in time.</p>
       )}
       {(step === "watch" || step === "explain") && <PredictionResult explains={step === "explain"} />}
       {step === "explain" && sections.sources !== "" && (

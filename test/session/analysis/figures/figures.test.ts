@@ -5,6 +5,7 @@ import {
   figureOf,
   historyOf,
   latencyGridOf,
+  overlayVariants,
   RunData,
   standardCharts,
   timeSeriesOf,
@@ -52,6 +53,38 @@ test("charts load, goodput and capacity by default, up to the time played", asyn
     ["Goodput", 15, 100],
   ]);
   expect(series.at(-1)!.values.at(-1)).toBe(0);
+});
+
+test("draws one line per variant, and shades the open run", async () => {
+  const variants = "[{ name: Full }, { name: Half, with: { rate: 50/s } }]";
+  const text = `${PAUSED}\nview: { figure: { kind: time-series, series: [goodput], variants: ${variants} } }`;
+  const [full, half] = [await run(text), await run(text.replace("100/s", "50/s"))];
+  const linesOf = (set: RunSoFar["info"]["set"], others: RunSoFar[]) =>
+    overlayVariants({ ...full, info: { ...full.info, set } }, others, figureOf(full.info), 2e6).series.map(
+      ({ label, values, area }) => [label, values.length, values[7], area !== undefined],
+    );
+  expect(linesOf([], [full, half])).toEqual([
+    ["Full", 10, 100, true],
+    ["Half", 10, 50, false],
+  ]);
+  expect(linesOf([["rate", "100/s"]], [full])).toEqual([
+    ["Full", 10, 100, false],
+    ["Half", 0, undefined, false],
+    ["This run", 10, 100, true],
+  ]);
+});
+
+test.each([
+  ["Latency {latency max to 1s}, alert: {time-to-detect 1h}", "Latency 12 ms, alert: none", undefined],
+  ["{goodput}", undefined, ['`view.result` has no effect, because "goodput" is not listed in `metrics`.']],
+])("fills in the result %s", async (result, expected, warnings) => {
+  const metrics = "metrics: [latency max to 1s, time-to-detect 1h]";
+  const { session } = await open(
+    `network: { latency: 1ms }\n${PAUSED}\n${metrics}\nview: { result: "${result}" }`,
+  );
+  while (!(await session.advance(50)).done);
+  const report = await session.evaluate();
+  expect([report.lessonResult, report.warnings]).toEqual([expected, warnings]);
 });
 
 test("shows the age of the oldest request while none succeeds", async () => {
@@ -187,6 +220,9 @@ test("assigns a latency to the bucket whose range contains it", () => {
 });
 
 test.each([
+  ["kind: time-series, variants: [{ name: A }, { name: B }]", "`variants` requires `series` with one line"],
+  ["kind: time-series, series: [goodput], variants: [{ name: A }, { name: A }]", "a different `name`"],
+  ["kind: time-series, series: [goodput], variants: [{ name: A }, { name: B, with: { rat: 1/s } }]", "rat"],
   ["kind: history, series: [goodput]", "a history figure has no `series`"],
   ["kind: history, relativeTo: 1s", "`relativeTo` requires a program that timestamps events"],
   ["kind: history, lanes: [q]", 'unknown node, system or client group "q"'],

@@ -141,7 +141,7 @@ function startsExpanded(
   if (kind === "clients") return isScripted(info);
   if (kind === "store") return isScripted(info) || (isFigure && info.measures.length === 0);
   // A lesson with a load balancer is about how its backends differ.
-  return isFigure && nodes.length > 1 && all.length <= 3 && all.some(({ through }) => through.has(name));
+  return isFigure && nodes.length > 1 && all.length <= 4 && all.some(({ through }) => through.has(name));
 }
 
 function isOn({ nodes }: RunInfo, { from, to }: Call, link: LinkFrame): boolean {

@@ -31,14 +31,17 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
     { kind: "group", name },
     kind === "clients" ? undefined : { kind: "system", name },
   );
-  const resources = useRun(({ frame }) =>
-    sumResources(nodes.flatMap((node) => frame?.nodes[node]?.resources ?? []))
-      .filter(({ waiting }) => waiting > 0)
-      .map((one) => `${one.name}: ${formatInteger(one.waiting)} waiting`)
-      .join("\n"),
+  // A string changes less often than the frame that it comes from.
+  const obstacles = useRun(({ frame }) =>
+    [
+      ...new Set(nodes.flatMap((node) => frame?.nodes[node]?.obstacles ?? [])),
+      ...sumResources(nodes.flatMap((node) => frame?.nodes[node]?.resources ?? []))
+        .filter(({ waiting }) => waiting > 0)
+        .map((one) => `${one.name}: ${formatInteger(one.waiting)} waiting`),
+    ].join("\n"),
   );
   const captions = [
-    ...resources
+    ...obstacles
       .split("\n")
       .filter(Boolean)
       .map((text): Line => [text, "tf"]),
