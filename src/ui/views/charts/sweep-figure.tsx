@@ -10,7 +10,7 @@ import {
   type PreparedSweep,
   type SweepRow,
 } from "../../../experiments/index.ts";
-import type { Figure, RunInfo } from "../../../session/index.ts";
+import { displayUnitOf, type Figure, type RunInfo } from "../../../session/index.ts";
 import { CurveChart } from "./kit/curve-chart.tsx";
 import { HeatMap } from "./kit/heat-map.tsx";
 import { heatScale } from "./kit/heat-scale.ts";
@@ -41,7 +41,10 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
   if (error !== undefined) return <p role="alert">The figure cannot be computed: {error}</p>;
   const { metrics, seeds, jobs } = sweep;
   const isProportion = units?.[metrics[0]!] === "1 or 0";
-  const unit = isProportion ? "% of runs" : (units?.[metrics[0]!] ?? "").replace("per s", "req/s");
+  const plainUnit = displayUnitOf(metrics[0]!, 0).suffix === "%" ? "fraction" : "total";
+  const unit = isProportion
+    ? "% of runs"
+    : (units?.[metrics[0]!]?.replace("per s", "req/s").replace(/^$/, plainUnit) ?? "");
   const title = figure.title ?? capitalize(metrics.join(", "));
   const estimates = estimateFigure(sweep, isHidden ? [] : rows);
   const format = (value: number): string => formatValue(isProportion ? 100 * value : value);
