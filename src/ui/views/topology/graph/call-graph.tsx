@@ -206,6 +206,7 @@ const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProp
           place={place}
           state={states.get(place.group.name)!}
           isBottleneck={place.group.name === bottleneck}
+          sceneWidth={layout.width}
           onToggle={onToggle}
         />
       ))}

@@ -7,7 +7,7 @@ import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { ClientStack } from "../clients.tsx";
 import { Lines, type Line } from "../label.tsx";
 import { IsFigure, Pressable } from "../pressable.tsx";
-import { LINE_HEIGHT } from "../scene.ts";
+import { LINE_HEIGHT, textWidth } from "../scene.ts";
 import { usePress } from "../use-press.ts";
 import { QUEUE_WIDTH, TITLE_HEIGHT, type GroupPlace } from "./graph-layout.ts";
 import type { GroupState } from "./group-state.ts";
@@ -16,6 +16,8 @@ interface Props {
   readonly place: GroupPlace;
   readonly state: GroupState;
   readonly isBottleneck: boolean;
+  /** The width of the drawing. */
+  readonly sceneWidth: number;
   readonly onToggle: (name: string) => void;
 }
 
@@ -23,7 +25,7 @@ interface Props {
 const MAX_DRAWN_NODES = 9;
 
 /** Draws a system or a client group: a mark with its name and captions, or the frame around its nodes. */
-export function GroupMark({ place, state, isBottleneck, onToggle }: Props): ReactNode {
+export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: Props): ReactNode {
   const { group, x, y, r, width, height } = place;
   const { name, title, kind, nodes, isExpanded } = group;
   const isFigure = useContext(IsFigure);
@@ -31,10 +33,11 @@ export function GroupMark({ place, state, isBottleneck, onToggle }: Props): Reac
     { kind: "group", name },
     kind === "clients" ? undefined : { kind: "system", name },
   );
+  const fits = (text: string): boolean => textWidth(text) <= 2 * Math.min(x, sceneWidth - x);
   // A string changes less often than the frame that it comes from.
   const obstacles = useRun(({ frame }) =>
     [
-      ...new Set(nodes.flatMap((node) => frame?.nodes[node]?.obstacles ?? [])),
+      ...new Set(nodes.flatMap((node) => frame?.nodes[node]?.obstacles ?? []).filter(fits)),
       ...sumResources(nodes.flatMap((node) => frame?.nodes[node]?.resources ?? []))
         .filter(({ waiting }) => waiting > 0)
         .map((one) => `${one.name}: ${formatInteger(one.waiting)} waiting`),
