@@ -219,6 +219,8 @@ export interface RunInfo {
   readonly positions: Readonly<Record<string, readonly [x: number, y: number]>>;
   /** The key figure, if the scenario declares one. See `figureOf`. */
   readonly figure?: Figure | undefined;
+  /** The settings of each of the key figure's `variants`, which apply to the scenario as written. */
+  readonly variantSettings?: readonly RunInfo["set"][] | undefined;
   /** Message and timer names, indexed by `TraceColumns.tag` for deliveries, drops and timers. */
   readonly tags: readonly TagInfo[];
   /** The fault plan: the scenario's entries in order, followed by those that a nemesis generated. */

@@ -81,6 +81,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
           ]
         : [],
     figure: scenario.document.view?.figure,
+    variantSettings: scenario.document.view?.figure?.variants?.map((one) => toSettingTexts(one.with ?? {})),
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),
     faults: faultsOf(branch),

@@ -1,14 +1,8 @@
 /** Draws the `variants` of a key figure: runs with other settings, on the axes of the open run. */
-import { toSettingTexts, type Figure } from "../../../scenario/index.ts";
-import type { RunInfo } from "../../api.ts";
+import type { Figure } from "../../../scenario/index.ts";
 import type { Series, TimeSeries } from "./figure-data.ts";
 import { intervalFor, type RunSoFar } from "./run-series.ts";
 import { timeSeriesOf } from "./time-series.ts";
-
-/** Returns the settings of each variant, which apply to the scenario as written. */
-export function variantSettings({ variants = [] }: Figure): RunInfo["set"][] {
-  return variants.map((variant) => toSettingTexts(variant.with ?? {}));
-}
 
 /**
  * Returns a chart with one line per variant. The open run is shaded. It takes the place of the variant that has its
@@ -32,7 +26,7 @@ export function overlayVariants(
     values:
       others[index] === undefined ? [] : valuesOf(chartOf(others[index])).slice(0, chart.timesUs.length),
   }));
-  const same = variantSettings(figure).findIndex(
+  const same = (run.info.variantSettings ?? []).findIndex(
     (set) => JSON.stringify(set) === JSON.stringify(run.info.set),
   );
   const own = { label: lines[same]?.label ?? "This run", values: valuesOf(chart), area: {} };

@@ -1,5 +1,5 @@
 import { useEffect, useState } from "react";
-import { variantSettings, type RunInfo, type RunSoFar } from "../../../session/index.ts";
+import type { RunInfo, RunSoFar } from "../../../session/index.ts";
 import { computeRun } from "../../run/engine/compute-run.ts";
 import { startEngine } from "../../run/engine/engine.ts";
 import { saveRun } from "../../run/engine/run-controller.ts";
@@ -12,7 +12,7 @@ interface VariantRuns {
 
 /** Computes the runs of the key figure's `variants` in a worker. Changing a setting does not run them again. */
 export function useVariantRuns(info: RunInfo | undefined): VariantRuns {
-  const sets = info?.figure === undefined ? [] : variantSettings(info.figure);
+  const sets = info?.variantSettings ?? [];
   const key = JSON.stringify([info?.file, info?.seed, info?.isEdited && info.text, sets]);
   const [state, setState] = useState<VariantRuns & { readonly key?: string }>({ runs: [] });
   useEffect(() => {
