@@ -26,7 +26,7 @@ browserTest("zooms the call graph, fits it again, and expands a group in place",
 browserTest("draws the edge of a service that calls itself, with its rate", async ({ visit }) => {
   const source = `lightcone: 2
 title: Loop
-services: { api: { endpoints: { page: [api.item, api.item], item: { serviceTime: 5ms } } } }
+services: { api: { concurrency: 100, endpoints: { page: [api.item, api.item], item: { serviceTime: 5ms } } } }
 clients: { users: { calls: api.page, rate: 40/s } }
 run: { until: 8s }
 `;

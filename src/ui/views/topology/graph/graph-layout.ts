@@ -77,7 +77,7 @@ const MARGIN = 3;
 /** Width of the lane in which an edge passes a rank. */
 const LANE = 6;
 /** How far the loop of a group that calls itself extends from its mark. */
-const LOOP = 24;
+const LOOP = 40;
 /** A small graph is spread over the view, up to this multiple of its size. */
 const MAX_STRETCH = { along: 1.9, across: 1.35 };
 /** A narrower view prefers a vertical graph to smaller marks, and grows up to this height for it. */
@@ -362,7 +362,7 @@ function place(
       ...call,
       source,
       target: source,
-      points: [at(-8, 1), at(-22, LOOP), at(22, LOOP), at(9, 3)],
+      points: [at(-11, 1), at(-30, LOOP), at(30, LOOP), at(11, 2)],
     });
   }
   const label = coverRoutes(unlabeled, space, isVertical);

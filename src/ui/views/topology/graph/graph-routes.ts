@@ -30,7 +30,12 @@ export function pathOf(
   const format = (all: readonly Point[]): string =>
     all.map(({ x, y }, index) => `${["M", "C"][index] ?? " "}${x} ${y}`).join("");
   const last = points.at(-1)!;
-  if (source === target) return { d: format(points), base: points[2]!, tip: last };
+  if (source === target) {
+    const [dx, dy] = [points[2]!.x - last.x, points[2]!.y - last.y];
+    const fraction = arrowLength / Math.hypot(dx, dy);
+    const base = { x: last.x + dx * fraction, y: last.y + dy * fraction };
+    return { d: format([...points.slice(0, -1), base]), base, tip: last };
+  }
   const axis = isVertical ? "y" : "x";
   const isForward = target[axis] > source[axis];
   const tip = { x: last.x - (isForward ? queueWidth : 0), y: last.y };
