@@ -19,7 +19,6 @@ browserTest("every tool opens its example without simulating it", async ({ openP
   let batches = 0;
   await page.exposeFunction("onBatch", () => batches++);
   await page.evaluate(() => {
-    // oxlint-disable-next-line typescript/unbound-method
     const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (this: Worker, ...args: [{ path?: string[] }]) {
       if (args[0].path?.[0] === "runBatch") (globalThis as unknown as { onBatch(): void }).onBatch();

@@ -101,6 +101,17 @@ test("changes a setting in the reconfigure fault that replaces it", () => {
     change: "2× concurrency at db, from the reconfigure at 4 s",
     set: [["faults[0].to.concurrency", "2"]],
   });
+  const rollback =
+    "{ at: 4s, reconfigure: db, to: { concurrency: 1 } }, { at: 8s, reconfigure: db, to: { concurrency: 4 } }";
+  const restored = planOf(system(db, "calls: db, rate: 12/s, policy: {}", rollback));
+  expect(restored.variants.find(({ name }) => name === "More capacity")).toEqual({
+    name: "More capacity",
+    change: "2× concurrency at db, except under the reconfigure at 4 s",
+    set: [
+      ["services.db.concurrency", "8"],
+      ["faults[1].to.concurrency", "8"],
+    ],
+  });
 });
 
 test("changes the retries of a client that overrides its group's policy", () => {
@@ -152,7 +163,7 @@ test("doubles a bulkhead that rejects calls, and the concurrency that a node ove
   });
 });
 
-test("ends a redelivery loop with a lower prefetch, and says which mitigations had no effect", async () => {
+test("ends a redelivery loop with a lower prefetch, and says which mitigations made no difference", async () => {
   const text = system(
     "q: { program: queue, consumer: worker, visibilityTimeout: 1s, maxDeliveries: 5, prefetch: 20 }, worker: { concurrency: 1, serviceTime: constant(120ms) }",
     "calls: q, rate: 5/s, mix: { write: 1 }, policy: { timeout: 2s }",
@@ -166,7 +177,7 @@ test("ends a redelivery loop with a lower prefetch, and says which mitigations h
   });
   // The producers' requests never fail.
   expect(formatMitigationNotes(ranking)).toContainEqual(
-    expect.stringMatching(/^No effect in any run: .*Circuit breaker/),
+    expect.stringMatching(/^Same results as the baseline: .*Circuit breaker/),
   );
 });
 

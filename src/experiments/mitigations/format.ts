@@ -64,7 +64,9 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
       ? ["A longer run.until may decide the inconclusive runs."]
       : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
-    ...(idle.length === 0 ? [] : [`No effect in any run: ${idle.map(({ name }) => name).join(", ")}.`]),
+    ...(idle.length === 0
+      ? []
+      : [`Same results as the baseline: ${idle.map(({ name }) => name).join(", ")}.`]),
     ...(reasons.length === 0 ? [] : [`Not tried: ${reasons.join("; ")}.`]),
   ];
 }

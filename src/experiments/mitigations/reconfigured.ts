@@ -23,6 +23,8 @@ interface Replacement {
   /** The path of the new value in the fault. */
   readonly faultPath: string;
   readonly value: string;
+  /** Whether the value is the initial one, as in a rollback. */
+  readonly isInitial: boolean;
   /** Whether the value applies to all nodes of its owner at the time of interest. */
   readonly isInForce: boolean;
 }
@@ -44,13 +46,19 @@ export class Reconfigurations {
         return topology.ownersOf(fault.reconfigure).flatMap((owner) => {
           const [nodes, all] = isSystem(owner) ? [owner.replicas, "replicas"] : [owner.clients, "clients"];
           const isWhole = isNamed(owner.name) || isNamed(all) || nodes.every(isNamed);
-          return Object.keys(fault.to).map((key) => ({
-            atUs: fromUs,
-            path: formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), key]),
-            faultPath: formatPath(["faults", index, "to", key]),
-            value: formatFlowYaml(valueAtPath(scenario.writtenFaults, [index, "to", key])),
-            isInForce: fromUs <= atUs && isWhole,
-          }));
+          return Object.keys(fault.to).map((key) => {
+            const path = [...(isSystem(owner) ? owner.optionsAt : owner.path), key];
+            const value = formatFlowYaml(valueAtPath(scenario.writtenFaults, [index, "to", key]));
+            const initial = valueAtPath(scenario.written, path);
+            return {
+              atUs: fromUs,
+              path: formatPath(path),
+              faultPath: formatPath(["faults", index, "to", key]),
+              value,
+              isInitial: initial !== undefined && value === formatFlowYaml(initial),
+              isInForce: fromUs <= atUs && isWhole,
+            };
+          });
         });
       })
       .sort((a, b) => a.atUs - b.atUs);
@@ -68,13 +76,17 @@ export class Reconfigurations {
   /** Moves a mitigation's changes into the faults that set those values, and names a fault that still replaces one. */
   redirect(mitigation: Mitigation): Mitigation {
     const notes = new Set<string>();
-    const set = mitigation.set.map(([path, value]): [string, string] => {
+    const set = mitigation.set.flatMap(([path, value]) => {
       const all = this.#replacements.filter((one) => `${path}.`.startsWith(`${one.path}.`));
-      const at = all.findLastIndex(({ isInForce }) => isInForce);
-      const [current, later] = [all[at], all[at + 1]];
-      if (current !== undefined) notes.add(`from the reconfigure at ${formatTime(current.atUs)}`);
-      if (later !== undefined) notes.add(`except under the reconfigure at ${formatTime(later.atUs)}`);
-      return [current === undefined ? path : current.faultPath + path.slice(current.path.length), value];
+      const current = all.findLast(({ isInForce }) => isInForce);
+      const isFromStart = current?.isInitial ?? true;
+      const relevant = isFromStart ? all : all.slice(all.indexOf(current!));
+      const changed = relevant.filter((one) => (isFromStart ? one.isInitial : one.value === current!.value));
+      const other = relevant.find((one) => !changed.includes(one));
+      if (!isFromStart) notes.add(`from the reconfigure at ${formatTime(current!.atUs)}`);
+      if (other !== undefined) notes.add(`except under the reconfigure at ${formatTime(other.atUs)}`);
+      const paths = changed.map((one) => one.faultPath + path.slice(one.path.length));
+      return (isFromStart ? [path, ...paths] : paths).map((one) => [one, value] as const);
     });
     return { ...mitigation, change: [mitigation.change, ...notes].join(", "), set: Array.from(new Map(set)) };
   }

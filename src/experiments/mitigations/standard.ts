@@ -51,7 +51,7 @@ interface Site {
   /** The calls through which requests reach the bottleneck, or all calls if there is none. */
   readonly calls: readonly Call[];
   readonly clientCalls: readonly Call[];
-  /** The calls that were seen to retry, or else the client calls that can. */
+  /** The calls that were seen to retry, or else the client calls that can and that wait for the bottleneck. */
   readonly retrying: readonly Call[];
   /** The shortest timeout of a call on the way to the last of `guarded`. */
   readonly timeoutUs: number;
@@ -126,6 +126,7 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const clientCalls = calls.filter(({ from }) => !isSystem(from));
   const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
   const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
+  const isBehindQueue = diagnosis?.loop === "redeliveries" || diagnosis?.bottleneck?.kind === "deliveries";
   const guarded = guardedOf(path, edges, diagnosis);
   const timeoutUs = Math.min(
     ...(path.length === 0 ? clientCalls : callsTo(guarded.at(-1)!.system)).map(({ policy }) =>
@@ -140,7 +141,7 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     guarded,
     calls,
     clientCalls,
-    retrying: seen.length > 0 ? seen : clientCalls.filter(retries),
+    retrying: seen.length > 0 || isBehindQueue ? seen : clientCalls.filter(retries),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
 }
@@ -373,7 +374,7 @@ function moreCapacity(site: Site): Proposal {
     kind === "deliveries" && from === path.at(-1)
       ? concurrency?.option === resource
       : (concurrency?.value ?? Infinity) < 2 * (optionsOf(to).concurrency ?? 1) * to.replicas.length &&
-        path.some((one, at) => one === from && path[at + 1] === to),
+        path.some((one, index) => one === from && path[index + 1] === to),
   );
   return combine([
     ...(kind === "deliveries" ? [] : [doubleResource(site)]),

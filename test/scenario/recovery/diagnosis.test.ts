@@ -188,6 +188,17 @@ it("accounts for the requests that closed-loop clients would start without retri
   expect(closed(170)).toMatchObject({ bottleneck: { firstAttempts: near(85) }, loop: "client-retries" });
 });
 
+it("counts the late responses of a hot replica without those of the others", () => {
+  const services = `lb: { program: load-balancer, calls: db, weights: { db1: 4 } }, db: { replicas: 5, serviceTime: constant(100ms), concurrency: 1 }`;
+  expect(
+    diagnosisOf(services, "calls: lb, rate: 26/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }"),
+  ).toMatchObject({
+    bottleneck: { nodes: ["db1"] },
+    loop: "abandoned-work",
+    detail: expect.stringMatching(/(9\d|100)% of the responses/),
+  });
+});
+
 it("points out idle replicas beside a saturated one, and errors that cause retries", () => {
   const services = `lb: { program: load-balancer, calls: db, algorithm: consistent-hash }, db: { replicas: 4, serviceTime: constant(20ms), concurrency: 1 }`;
   expect(diagnosisOf(services, "calls: lb, rate: 70/s, keys: 1, policy: {}", "", 6).detail).toContain(

@@ -72,8 +72,8 @@ export function explanationAt(
 ): (YamlLocation & { explanation: Explanation }) | undefined {
   const schema = currentScenarioSchema();
   const location = schema && yamlLocationAt(text, offset);
-  const explanation = location && explain(schema!, location, text);
-  return explanation && { ...location!, explanation };
+  const explanation = location && explain(schema, location, text);
+  return explanation && { ...location, explanation };
 }
 
 function render({ path, description, kind, defaultValue, accepted, isExhaustive }: Explanation): HTMLElement {

@@ -51,11 +51,14 @@ export function findFeedback(
   if (wasServed && active.length === 0) return { loop: "unknown" };
   // The client groups count together, so that a small one with a short timeout does not speak for all of them.
   const clients = upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
-  const late = Math.max(
+  const lateOfAll = Math.max(
     ...[clients, ...upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? [] : [nodes]))].map((nodes) =>
       ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely")),
     ),
   );
+  // Callers count the responses of all replicas together, but only those of the saturated replicas are late.
+  const share = ratio(window.rate(limit.nodes, "served"), window.rate(bottleneck.nodes, "served"));
+  const late = share === 0 ? lateOfAll : Math.min(1, lateOfAll / share);
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
   const isPlain = repeaters.length === 0 && offered > (1 + MARGIN) * capacity;
