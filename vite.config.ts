@@ -52,6 +52,8 @@ function webAppConfig(mode: string): UserConfig {
       outDir: "dist/page",
       // As files, thumbnails load only when they are shown.
       assetsInlineLimit: (file) => (isThumbnail(file) ? false : undefined),
+      // The largest chunk holds the results of an example, and loads on demand. A test limits the first load.
+      chunkSizeWarningLimit: 1_000,
       target: "es2022",
       modulePreload: {
         polyfill: false,
