@@ -93,6 +93,25 @@ browserTest("keeps a course draft across a reload, and reports full storage", as
   await page.getByRole("link", { name: "Caching on Monday (draft)" }).waitFor();
 });
 
+browserTest("saves the course draft when another course is edited", async ({ openPage }) => {
+  const { page } = await openPage("#/course");
+  const title = page.getByRole("textbox", { name: "Title", exact: true });
+  const create = async (name: string): Promise<void> => {
+    await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("caches/stampede");
+    await title.fill(name);
+  };
+  await create("First");
+  await page.getByRole("button", { name: "Save and start another" }).click();
+  await create("Second");
+  await page.evaluate(() => (location.hash = "#/work"));
+  await page.getByRole("button", { name: "Edit First" }).click();
+  await expect.poll(() => title.inputValue()).toBe("First");
+  await title.fill("Third");
+  await page.evaluate(() => (location.hash = "#/work"));
+  for (const name of ["First", "Second", "Third (draft)"])
+    await page.getByRole("link", { name, exact: true }).waitFor();
+});
+
 browserTest(
   "rejects an empty or binary file that is dropped on a page, and opens a scenario",
   async ({ visit }) => {

@@ -142,6 +142,22 @@ test("sizes the limits of a replica by the saturated replicas", () => {
   });
 });
 
+test("makes a failover policy wait after a timeout", async () => {
+  const policy =
+    "policy: { preset: failover, timeout: 200ms, deadline: 1s, retry: { maxAttempts: unlimited } }";
+  const text = system(
+    "db: { concurrency: 1, serviceTime: constant(100ms) }",
+    `calls: db, rate: 7/s, ${policy}`,
+    "{ at: 2s, pause: db, for: 2s }",
+  );
+  const set = settingsOf(planOf(text))["Backoff with jitter"]!;
+  const attempts = async (changes: typeof set): Promise<number> =>
+    (await simulate(text, { set: { ...changes, metrics: "[offered-load]" } })).metrics["offered-load"]!;
+  // Five attempts of 200 ms fit in the deadline. With mean waits of 100 ms and 200 ms between them, about three do.
+  expect((await attempts({})) / 7).toBeCloseTo(5, 0);
+  expect((await attempts(set)) / 7).toBeCloseTo(3, 0);
+});
+
 test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
   const bulkhead = planOf(
     system(
@@ -270,7 +286,10 @@ test("ranks mitigations whose settings reproduce their results", async () => {
   expect(best.recoveryTimeUs!.value).toBeCloseTo((timesToRecover[0]! + timesToRecover[1]!) / 2);
 });
 
-/** Ranks variants by their recovery times in seconds, which repeat every three seeds. The first variant is the baseline. */
+/**
+ * Ranks variants by their recovery times in seconds, which repeat every three seeds. The first variant is the baseline.
+ * A run whose time is −1 exceeds its limits.
+ */
 function rank(variants: Record<string, readonly (number | undefined)[]>, seeds = 3) {
   const names = Object.keys(variants);
   const comparison = new MitigationComparison({ seeds });
@@ -288,7 +307,7 @@ function rank(variants: Record<string, readonly (number | undefined)[]>, seeds =
         return {
           kind: "run",
           recovery,
-          hasStoppedEarly: false,
+          hasStoppedEarly: seconds === -1,
           timesUs: [],
           goodput: [],
           offered: [],
@@ -311,6 +330,9 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
   expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }, 6).headline).toBe("A and B recover fastest");
   expect(rank({ Baseline: [], A: [1] }).headline).toBe(
     "No mitigation always recovers; A does in 1 of 3 runs",
+  );
+  expect(rank({ Baseline: [], A: [1, -1, -1], B: [5, 5] }).headline).toBe(
+    "No mitigation is shown to always recover; B does in 2 of 3 runs",
   );
   expect(rank({ Baseline: [], A: [] }).headline).toBe("No mitigation recovers within 9 s");
   expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }, 6).headline).toBe(

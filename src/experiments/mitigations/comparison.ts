@@ -122,7 +122,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
       const finished = runs.filter((run) => run !== undefined);
       return { runs, outcome: { ...variant, ...summarize(finished, confidence) } };
     });
-    const ranked = others.toSorted((a, b) => compareOutcomes(a.outcome, b.outcome));
+    const ranked = others.toSorted(compareEntries);
     return {
       headline:
         baseline !== undefined && this.#rounds.length > 0
@@ -200,12 +200,13 @@ function recoveryTimeOf({ recovery }: MitigationRun): number | undefined {
   return recovery?.kind === "recovered" ? recovery.recoveryTimeUs : undefined;
 }
 
-const recoveredFraction = ({ recovered, runs }: MitigationOutcome): number =>
-  recovered === undefined ? 0 : recovered.count / runs;
+/** Counts a run that stopped early as not recovered, because an outage is what makes a run exceed its limits. */
+const recoveredFraction = ({ outcome, runs }: Entry): number => (outcome.recovered?.count ?? 0) / runs.length;
 
-function compareOutcomes(a: MitigationOutcome, b: MitigationOutcome): number {
+function compareEntries(one: Entry, other: Entry): number {
+  const [a, b] = [one.outcome, other.outcome];
   return (
-    recoveredFraction(b) - recoveredFraction(a) ||
+    recoveredFraction(other) - recoveredFraction(one) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
     (b.availability?.value ?? 0) - (a.availability?.value ?? 0) ||
     (a.backlog?.value ?? 0) - (b.backlog?.value ?? 0)
@@ -232,7 +233,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   if (best === undefined) return "No standard mitigation applies";
   if (baseline.outcome.runs === 0) return "The baseline exceeds the limits of a run";
   const seeds = baseline.runs.length;
-  const isAhead = compareOutcomes(best.outcome, baseline.outcome) < 0;
+  const isAhead = compareEntries(best, baseline) < 0;
   const undecided = `Too few seeds to decide; ${isAhead ? `${best.outcome.name} leads` : "no mitigation beats the baseline"} so far`;
   if (seeds === 1) return undecided;
   const ofMeans = (pairs: readonly (readonly [number, number])[]) => differenceInterval(pairs, confidence);
@@ -254,12 +255,14 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       ? `${formatList(names, " and ")} ${plural}`
       : `${names[0]!} and ${names.length - 1} others ${plural}`;
   };
-  const fraction = recoveredFraction(best.outcome);
-  const isBetter = fraction > recoveredFraction(baseline.outcome);
-  if (fraction > 0 && fraction < 1 && isBetter)
-    return `No mitigation always recovers; ${best.outcome.name} does in ${best.outcome.recovered!.count} of ${best.outcome.runs} runs`;
+  const fraction = recoveredFraction(best);
+  const isBetter = fraction > recoveredFraction(baseline);
+  if (fraction > 0 && fraction < 1 && isBetter) {
+    const isDecided = ranked.every(({ outcome }) => outcome.notWithinUs !== undefined);
+    return `No mitigation ${isDecided ? "always recovers" : "is shown to always recover"}; ${best.outcome.name} does in ${best.outcome.recovered!.count} of ${seeds} runs`;
+  }
   if (fraction === 1 && (isBetter || isFaster(best, baseline))) {
-    const winners = ranked.filter((one) => recoveredFraction(one.outcome) === 1 && !isFaster(best, one));
+    const winners = ranked.filter((one) => recoveredFraction(one) === 1 && !isFaster(best, one));
     return say(winners, "recovers fastest", "recover fastest");
   }
   const helpful = ranked
@@ -267,7 +270,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     .sort((a, b) => b.outcome.availability!.value - a.outcome.availability!.value);
   const leaders = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
   const { notWithinUs } = baseline.outcome;
-  if (fraction === 0 && recoveredFraction(baseline.outcome) === 0 && notWithinUs !== undefined) {
+  if (fraction === 0 && recoveredFraction(baseline) === 0 && notWithinUs !== undefined) {
     const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
       ? "No mitigation is shown to recover"
       : `No mitigation recovers within ${formatTime(notWithinUs)}`;

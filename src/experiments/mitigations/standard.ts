@@ -69,6 +69,7 @@ type Proposal = Omit<Mitigation, "name"> | string;
 const PRESENT = "already in place";
 const NO_RETRIES = "no caller retries";
 const NO_QUEUE = "no service has a lasting queue";
+const NO_OPTION = "the system with the queue has no such setting";
 /** Stands in for the timeout if no caller has one. */
 const DEFAULT_TIMEOUT_US = 1_000_000;
 /** The fraction of the measured throughput that a limit admits, which leaves room to drain a backlog. */
@@ -222,7 +223,11 @@ function backoff(site: Site): Proposal {
   );
   const calls = site.retrying.filter(({ policy: { retry } }) => {
     const isFixed = typeof retry!.jitter === "object" && retry!.jitter[0] === retry!.jitter[1];
-    return retry!.initialBackoffUs < site.timeoutUs || (isFixed && retry!.additiveJitterUs === 0);
+    return (
+      retry!.target === "failover" ||
+      retry!.initialBackoffUs < site.timeoutUs ||
+      (isFixed && retry!.additiveJitterUs === 0)
+    );
   });
   return changePolicies(
     site,
@@ -231,6 +236,8 @@ function backoff(site: Site): Proposal {
     ({ retry }) => ({
       "retry.initialBackoff": formatDuration(backoffUs),
       "retry.jitter": "0%..100%",
+      // A failover retries at once after a timeout.
+      ...(retry!.target === "failover" && { "retry.target": "algorithm" }),
       ...(retry!.maxBackoffUs < 8 * backoffUs && { "retry.maxBackoff": formatDuration(8 * backoffUs) }),
     }),
   );
@@ -254,7 +261,7 @@ function circuitBreaker(site: Site): Proposal {
 
 /** A request that has waited for half of the timeout still has the other half to be served. */
 function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal {
-  if (kindOf(queue) !== "service") return NO_QUEUE;
+  if (kindOf(queue) !== "service") return NO_OPTION;
   const options = optionsOf(queue);
   if ((options.queueTimeout ?? options.loadShedding) !== undefined) return PRESENT;
   const waitUs = Math.ceil(timeoutUs / 2);
@@ -263,7 +270,7 @@ function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal
 
 /** By Little's law, a queue of this length drains in half of the timeout. */
 function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs }: Site): Proposal {
-  if (!["service", "queue"].includes(kindOf(queue))) return NO_QUEUE;
+  if (!["service", "queue"].includes(kindOf(queue))) return NO_OPTION;
   const { concurrency = 1, queueSize = Infinity, maxLength, maxInFlight = Infinity } = optionsOf(queue);
   const drained = Math.round((throughput * timeoutUs) / 2e6 / queue.replicas.length);
   const size = drained > 0 ? drained : concurrency;
@@ -299,7 +306,7 @@ function deadlinePropagation(site: Site): Proposal {
 }
 
 function lifo({ system: queue }: Guarded): Proposal {
-  if (kindOf(queue) !== "service") return NO_QUEUE;
+  if (kindOf(queue) !== "service") return NO_OPTION;
   const { queueDiscipline, loadShedding: shedding } = optionsOf(queue);
   if (queueDiscipline === "lifo" || shedding?.adaptiveLifo === true) return PRESENT;
   if (queueDiscipline !== "fifo") return `it would replace the ${queueDiscipline!} queue`;

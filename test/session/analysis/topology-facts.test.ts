@@ -51,6 +51,20 @@ test("marks the replicas and the read that miss the latest acknowledged write", 
   expect(info.nodes[contactOf(data, stale[0]!, data.columns.lastAt(5e6))]!.name).toBe("n1");
 });
 
+test("calls a read stale however many operations ago the write was", async () => {
+  const reads = Array.from({ length: 400 }, (_, at) => `{ at: ${1_000 + 5 * at}ms, client: c2, read: x }`);
+  const { info, data } = await run(`lightcone: 2
+title: A partitioned follower
+cluster: { nodes: 3, program: raft, options: { initialLeader: n1, reads: local } }
+workload:
+  clients: 2
+  overrides: { c1: { target: n1 }, c2: { target: n3 } }
+  script: [{ at: 300ms, client: c1, write: [x, 1] }, { at: 900ms, client: c1, write: [x, 2] }, ${reads.join(", ")}]
+faults: [{ at: 600ms, partition: [[n1, n2, c1], [n3, c2]] }]
+run: { until: 4s }`);
+  expect(data.operations.all.filter((operation) => isStaleRead(info, data, operation))).toHaveLength(400);
+});
+
 test("does not call a read stale if one of its siblings is the latest write", async () => {
   const text = readFileSync("scenarios/consistency/ap-partition.yaml", "utf8");
   const { info, data } = await run(text.replace("versions: vector", "versions: vector, conflicts: siblings"));

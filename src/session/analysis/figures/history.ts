@@ -103,7 +103,7 @@ function operationBar(
   return { ...bar, label, kind: "ok" };
 }
 
-/** The roles that are the absence of news. */
+/** The default roles, which are not drawn. */
 const PASSIVE_ROLES = ["", "follower", "backup", "replica", "acceptor"];
 
 /** The roles of nodes that seek votes, wait for a decision or have learned it. */

@@ -1,4 +1,4 @@
-import { countLeading } from "../../../base/index.ts";
+import { addToGroup, countLeading } from "../../../base/index.ts";
 import { formatTransactionSteps, TRANSACTION, type Value } from "../../../history/index.ts";
 import type { RecordedEntry } from "../../../runtime/index.ts";
 import { rank } from "./columns.ts";
@@ -102,6 +102,10 @@ export class Operations {
   #entries = 0;
   readonly #outcomes = new Map<number, OutcomeCounts>();
 
+  readonly #updatesByKey = new Map<string, Operation[]>();
+  /** The number of operations that `#updatesByKey` covers. Most runs never need that index. */
+  #indexed = 0;
+
   readonly #texts = new Map<string, string>();
   readonly #describesData: boolean;
 
@@ -120,6 +124,15 @@ export class Operations {
 
   ofNode(node: number): readonly Operation[] {
     return this.#byNode.get(node) ?? [];
+  }
+
+  /** Returns the operations on a key other than reads, in invocation order. */
+  updatesOf(key: string): readonly Operation[] {
+    for (; this.#indexed < this.all.length; this.#indexed++) {
+      const operation = this.all[this.#indexed]!;
+      if (operation.f !== "read") addToGroup(this.#updatesByKey, operation.key, operation);
+    }
+    return this.#updatesByKey.get(key) ?? [];
   }
 
   /**

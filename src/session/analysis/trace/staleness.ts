@@ -3,11 +3,11 @@ import type { ReplicaValues, RunInfo } from "../../api.ts";
 import type { RunData } from "../run-data.ts";
 import { Operations, outcomeAt, siblingsOf, type Operation } from "./operations.ts";
 
-/** Number of operations that are searched for writes. It bounds the cost per frame. */
-const RECENT_OPERATIONS = 300;
+/** The number of a key's updates before its latest acknowledged write that are searched for concurrent ones. */
+const MAX_OVERLAP = 300;
 
 /**
- * Returns whether a replica lacks an acknowledged write just after `event`. If the recent history does not decide that,
+ * Returns whether a replica lacks an acknowledged write just after `event`. If the history does not decide that,
  * as for sets and counters, the replica is stale if another one has applied more updates and has a different value.
  */
 export function isStaleReplica(
@@ -20,18 +20,18 @@ export function isStaleReplica(
   const isOwn = (write: Operation): boolean => isMeantFor(info, write, info.nodes[node]!.group);
   return shown.some(
     ({ key, value, isBehind }) =>
-      isOverwritten(operations, (write) => write.key === key && isOwn(write), value, event, event) ??
-      isBehind,
+      isOverwritten(operations.updatesOf(key), isOwn, value, event, event) ?? isBehind,
   );
 }
 
 /** Returns whether a successful read missed a write that was acknowledged before the read began. */
 export function isStaleRead(info: RunInfo, { operations }: RunData, read: Operation): boolean {
   if (read.f !== "read" || read.outcome !== "ok" || read.isOpaque === true) return false;
-  const isSameKey = (write: Operation): boolean =>
-    write.key === read.key && isMeantFor(info, write, info.nodes[read.node]!.calls);
+  const isOwn = (write: Operation): boolean => isMeantFor(info, write, info.nodes[read.node]!.calls);
   const value = siblingsOf(read.output) ?? ((read.output ?? null) as Value);
-  return isOverwritten(operations, isSameKey, value, read.invokeEvent, read.completeEvent) === true;
+  return (
+    isOverwritten(operations.updatesOf(read.key), isOwn, value, read.invokeEvent, read.completeEvent) === true
+  );
 }
 
 /** Returns whether a write was sent to a system, or to a store that publishes its changes to that system. */
@@ -47,28 +47,30 @@ function isMeantFor({ nodes, calls }: RunInfo, write: Operation, system: string 
 /**
  * Returns whether a register's `value` had been overwritten by `fromEvent`: it is neither the value of the latest write
  * acknowledged by then, nor that of a concurrent or later write up to `toEvent`. Returns undefined if no write was
- * acknowledged recently, or if the key is not a register.
+ * acknowledged, or if the key is not a register.
  */
 function isOverwritten(
-  { all }: Operations,
-  isSameKey: (operation: Operation) => boolean,
+  updates: readonly Operation[],
+  isOwn: (operation: Operation) => boolean,
   value: Value,
   fromEvent: number,
   toEvent: number,
 ): boolean | undefined {
   // A list may hold the siblings of concurrent writes.
   const texts = [value, ...(Array.isArray(value) ? (value as readonly Value[]) : [])].map(toCanonicalJson);
-  const end = Operations.countUntil(all, toEvent);
   let latest: Operation | undefined;
-  for (let index = end - 1; index >= Math.max(0, end - RECENT_OPERATIONS); index--) {
-    const operation = all[index]!;
+  let first = 0;
+  for (let index = Operations.countUntil(updates, toEvent) - 1; index >= first; index--) {
+    const operation = updates[index]!;
     const { f, input, completeEvent } = operation;
-    if (f === "read" || !isSameKey(operation) || outcomeAt(operation, toEvent) === "fail") continue;
+    if (!isOwn(operation) || outcomeAt(operation, toEvent) === "fail") continue;
     if ((f !== "write" && f !== "cas") || operation.isOpaque === true) return undefined;
     if (latest !== undefined && completeEvent < latest.invokeEvent) continue;
     const written = (f === "cas" ? (input as readonly Value[])[1] : input) ?? null;
     if (texts.includes(toCanonicalJson(written as Value))) return false;
-    if (outcomeAt(operation, fromEvent) === "ok") latest ??= operation;
+    if (latest !== undefined || outcomeAt(operation, fromEvent) !== "ok") continue;
+    latest = operation;
+    first = Math.max(0, index - MAX_OVERLAP);
   }
   return latest === undefined ? undefined : true;
 }

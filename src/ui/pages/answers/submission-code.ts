@@ -8,14 +8,13 @@ import type { Answers } from "../../run/state/answers-store.ts";
  */
 const CODE_PREFIX = "LCA1-";
 
-const shortString = z.string().max(1_000);
 const customQuestionSchema = z.object({
   ask: z.string(),
   choices: z.array(z.string()).max(1_000),
   answer: z.int().positive(),
 });
-const answer = z.tuple([shortString, z.int().positive(), shortString, customQuestionSchema.optional()]);
-const submissionSchema = z.tuple([shortString, shortString, shortString, z.array(answer).max(1_000)]);
+const answer = z.tuple([z.string(), z.int().positive(), z.string(), customQuestionSchema.optional()]);
+const submissionSchema = z.tuple([z.string(), z.string(), z.string(), z.array(answer).max(1_000)]);
 
 export async function encodeAnswers({ id, student, group, given }: Answers): Promise<string> {
   const answers = given.map(({ lesson, choice, reason, question }) => [

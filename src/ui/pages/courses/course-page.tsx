@@ -30,6 +30,9 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   const draft = useCourseDraft((state) => state.course);
   const [course, showCourse] = useState(packed === "" ? draft : EMPTY_COURSE);
   const setCourse = (edited: Omit<Course, "name">): void => {
+    // There is only one draft, so editing another course moves the draft to the saved courses.
+    const replaced = parseCourseFile(serializeCourse({ ...draft, title: draft.title.trim() || "Untitled" }));
+    if (course !== draft && replaced.ok) saveCourse(replaced.value);
     showCourse(edited);
     useCourseDraft.setState({ course: edited });
     // A reload must show the draft, not the course that the link contained.
@@ -160,6 +163,7 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
         <TextInput
           aria-label={`${title}: why it comes here`}
           spellCheck
+          maxLength={1_000}
           placeholder="Why it follows the previous lesson"
           value={step.because ?? ""}
           onChange={(value) => onChange({ ...step, because: value === "" ? undefined : value })}
@@ -171,9 +175,8 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
 
 /** Adds a lesson from the gallery, or a custom lesson by its link. */
 function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
-  const [link, setLink] = useState("");
-  const [title, setTitle] = useState("");
-  const lessonHash = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
+  const { link, title } = useCourseDraft();
+  const lessonHash = /#\/(?:x|run|lesson)\/.+$/.exec(link)?.[0];
   return (
     <div className="course-add">
       <Select aria-label="Add a lesson" value="" onChange={onAdd}>
@@ -183,10 +186,12 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
       <details>
         <summary>Add a lesson of your own</summary>
         <label>
-          Lesson link <TextInput value={link} onChange={setLink} />
+          Lesson link{" "}
+          <TextInput value={link} onChange={(value) => useCourseDraft.setState({ link: value })} />
         </label>
         <label>
-          Lesson title <TextInput value={title} onChange={setTitle} />
+          Lesson title{" "}
+          <TextInput value={title} onChange={(value) => useCourseDraft.setState({ title: value })} />
         </label>
         <OutlineButton
           disabled={lessonHash === undefined || title.trim() === ""}

@@ -64,8 +64,9 @@ export function parseCourseFile(text: string): Result<Course, string> {
     return err(`${path.length === 0 ? "the course" : path.join(".")}: ${message}`);
   }
   const { title, description, steps, summary, quiz } = parsed.data;
-  const name = `own-${hashValue({ title, steps }).slice(0, 8)}`;
-  return ok({ name, title, ...(description === undefined ? {} : { description }), steps, summary, quiz });
+  const course = { title, ...(description === undefined ? {} : { description }), steps, summary, quiz };
+  // Every version has its own name, so that opening an old link cannot replace a newer saved version.
+  return ok({ name: `own-${hashValue(serializeCourse(course)).slice(0, 8)}`, ...course });
 }
 
 /** Returns a URL fragment that embeds the whole course, so it opens in any deployment of the web app. */

@@ -26,8 +26,12 @@ export const useSavedCourses = createPersistedStore<{ readonly courses: readonly
 
 export const EMPTY_COURSE: Omit<Course, "name"> = { title: "My course", steps: [] };
 
-/** The course that the user edited last, so that it survives navigation and a reload. */
-export const useCourseDraft = createPersistedStore("lightcone-course-draft", { course: EMPTY_COURSE });
+/** The course that the user edited last, and the link and title of a lesson that has yet to be added. */
+export const useCourseDraft = createPersistedStore("lightcone-course-draft", {
+  course: EMPTY_COURSE,
+  link: "",
+  title: "",
+});
 
 export const savedCourses = (): readonly Course[] => useSavedCourses.getState().courses;
 

@@ -25,7 +25,7 @@ const answersOf = (id: string, choice: number, reason = ""): Answers => ({
 beforeEach(clearSubmissions);
 
 test("extracts and decodes submissions from a chat log", async () => {
-  const [a, b] = [answersOf("a", 1, "n1 reads its disk, „alles“"), answersOf("b", 2)];
+  const [a, b] = [answersOf("a", 1, "n1 reads its disk, „alles“"), answersOf("b", 2, "long ".repeat(300))];
   const chat = `10:02 here: ${await encodeAnswers(a)}.\n10:03 mine\n${await encodeAnswers(b)}\nthanks`;
   const read = await Promise.all(findSubmissionCodes(chat).map(decodeFirstValid));
   expect(read).toEqual([
