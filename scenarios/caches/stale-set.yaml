@@ -16,9 +16,10 @@ checks: [linearizable: invalid]
 metrics: [stale-reads, hit-ratio]
 predict:
   question: "Every write invalidates the cached entry. Can a read that starts after a write has finished still return the old value?"
+  at: 1268ms
   choices: ["No, because the entry has been deleted", "Only if a node crashes", "Yes, even though nothing fails"]
   answer: 3
-  revealAt: 10s
+  revealAt: 1345ms
   explanation: "A slow fetch can put the old value back after the invalidation."
 claims:
   - { description: "Some reads return a value that was overwritten before they began.", expect: "metric(stale-reads) > 0" }
@@ -29,4 +30,4 @@ lesson: ./stale-set.md
 next: caches/write-behind
 view:
   result: "{stale-reads} stale reads"
-  figure: { kind: time-series, title: Stale reads, series: [stale-reads], cumulative: true }
+  figure: { kind: history, title: Operations on k1, lanes: [people2, people1, people4, people6], key: k1, from: 1268ms, to: 1345ms }

@@ -35,10 +35,9 @@ next: messages/consumer-lag
 view:
   result: "Payments executed twice: {updates-duplicated}"
   figure:
-    kind: time-series
-    title: Wait for an acknowledgment
-    series: [message-age of payments as Oldest payment]
-    limits: { Visibility timeout: 2000 }
-    interval: 100ms
-    from: 3s
-    to: 10s
+    kind: history
+    title: One payment
+    lanes: [workers, bank]
+    trace: { customers: 4015ms }
+    from: 3500ms
+    to: 8s

@@ -39,7 +39,7 @@ next: overload/lifo-under-overload
 view:
   figure:
     kind: time-series
-    title: Load on the shop
-    series: [offered-load of shop as Sent to the shop, goodput]
+    title: Calls sent and short-circuited
+    series: [offered-load of shop as Sent to the shop, rejected of page as Breaker open (rejected), goodput]
     interval: 1s
     to: 60s

@@ -31,8 +31,13 @@ next: overload/black-hole-server
 view:
   result: "Mean latency {latency mean from 30s to 145s}"
   figure:
-    kind: curve
-    title: Latency by algorithm
-    vary: { algorithm: [random, round-robin, power-of-two-choices, least-connections] }
-    metrics: [latency mean from 30s to 145s]
-    seeds: 3
+    kind: time-series
+    title: Longest queue among the ten servers
+    series: [longest-queue of shop]
+    interval: 2s
+    to: 60s
+    variants:
+      - { name: Random }
+      - { name: Round robin, with: { algorithm: round-robin } }
+      - { name: Two choices, with: { algorithm: power-of-two-choices } }
+      - { name: Least connections, with: { algorithm: least-connections } }

@@ -36,6 +36,9 @@ lesson: ./lock-order-deadlock.md
 next: services/pool-deadlock
 view:
   figure:
-    kind: time-series
-    title: Lock holders and waiters
-    series: [resource-holders of bank, resource-waiters of bank]
+    kind: history
+    title: One payment and one refund
+    lanes: [payments, refunds]
+    trace: { payments: 7085ms, refunds: 7085ms }
+    from: 7070ms
+    to: 7115ms

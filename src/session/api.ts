@@ -457,6 +457,8 @@ export interface Progress {
    * in progress, and for a run that records only metrics.
    */
   readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs" | "arrivalUs">[];
+  /** The steps of the requests that `view.figure.trace` selects. Absent until the run is done. */
+  readonly traced?: readonly TracedStep[];
   readonly computedUs: number;
   readonly events: number;
   readonly done: boolean;
@@ -556,6 +558,21 @@ export interface StepInfo {
   readonly error: string | undefined;
 }
 
+/** A call that a request causes, or a period in which it holds or waits for a lock or pool. */
+export interface TracedStep {
+  /** The index of the client operation. */
+  readonly operation: number;
+  readonly kind: "call" | "hold" | "wait";
+  /** The callee of a call, and otherwise the client. */
+  readonly node: number;
+  /** The lock or pool. Empty for a call. */
+  readonly resource: string;
+  readonly startUs: number;
+  /** Infinity if the step has not ended. */
+  readonly endUs: number;
+  readonly hasFailed: boolean;
+}
+
 export interface FollowQuery {
   readonly key: string;
   /**
@@ -644,6 +661,8 @@ export interface ReplicaValues {
     /** Whether a replica that has applied more updates has a different value. */
     readonly isBehind: boolean;
   }[];
+  /** Whether a value conflicts with that of another replica, and not because of replication lag. */
+  readonly hasDiverged?: boolean;
   /** Number of other keys that the replica stores. */
   readonly otherKeys: number;
 }

@@ -1,9 +1,9 @@
-import { take, valuesOf } from "../base/index.ts";
+import { isLeadingRole, take, valuesOf } from "../base/index.ts";
 import { toCanonicalJson, type Value } from "../history/index.ts";
 import type { Cluster, Node } from "../runtime/index.ts";
 import type { ReplicaValues } from "./api.ts";
 
-/** A store with more keys than this shows only the one that was updated last. */
+/** A store with more keys than this shows only those that a script uses, or else the one that was updated last. */
 const MAX_KEYS = 3;
 /** Number of history entries that are searched for the latest update. */
 const RECENT_ENTRIES = 200;
@@ -34,9 +34,13 @@ export function replicaValuesOf(cluster: Cluster): ReadonlyMap<number, ReplicaVa
   return values;
 }
 
-function shownKeys(replicas: readonly Replica[], { history }: Cluster): readonly string[] {
+function shownKeys(replicas: readonly Replica[], { history, nodes }: Cluster): readonly string[] {
   const keys = [...new Set(replicas.flatMap(({ contents }) => take(contents.keys(), MAX_KEYS + 1)))].sort();
   if (keys.length <= MAX_KEYS) return keys;
+  const scripted = [...new Set(nodes.map(({ program }) => program.display))]
+    .flatMap(({ scriptedKeys = [] }) => scriptedKeys)
+    .filter((key) => replicas.some(({ contents }) => contents.has(key)));
+  if (scripted.length > 0) return take(new Set(scripted).values(), MAX_KEYS);
   const latest = valuesOf(history, Math.max(0, history.length - RECENT_ENTRIES)).findLast(
     ({ type, f, key = "" }) =>
       type === "ok" && f !== "read" && replicas.some(({ contents }) => contents.has(key)),
@@ -45,8 +49,9 @@ function shownKeys(replicas: readonly Replica[], { history }: Cluster): readonly
 }
 
 function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly string[]): ReplicaValues {
-  const { node, contents, applied } = replica;
-  const ahead = all.filter((other) => other.applied.some((length, log) => length > (applied[log] ?? 0)));
+  const { node, contents } = replica;
+  // The extra updates of a replaced primary will be discarded, so the others are not behind it.
+  const ahead = all.filter((other) => isAhead(other, replica) && !isReplaced(other, all));
   const shown = keys
     .filter((key) => contents.has(key) || (node.program.store?.ownsKey?.(node.state, key) ?? true))
     .map((key) => {
@@ -55,5 +60,37 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
       const isBehind = ahead.some((other) => toCanonicalJson(other.contents.get(key) ?? null) !== text);
       return { key, value, isBehind };
     });
-  return { shown, otherKeys: contents.size - keys.filter((key) => contents.has(key)).length };
+  const rivals = isReplaced(replica, all)
+    ? all.filter((other) => isAhead(replica, other))
+    : all.filter((other) => replica.applied.length > 0 && other.applied.join() === replica.applied.join());
+  const hasDiverged = rivals.some((other) =>
+    shown.some(
+      ({ key, value }) =>
+        contents.has(key) &&
+        other.contents.has(key) &&
+        toCanonicalJson(other.contents.get(key)!) !== toCanonicalJson(value),
+    ),
+  );
+  return {
+    shown,
+    ...(hasDiverged && { hasDiverged }),
+    otherKeys: contents.size - keys.filter((key) => contents.has(key)).length,
+  };
+}
+
+function isAhead(one: Replica, other: Replica): boolean {
+  return one.applied.some((length, log) => length > (other.applied[log] ?? 0));
+}
+
+/** Returns whether a replica still leads although it has a successor. With majorities, its updates survive that. */
+function isReplaced(replica: Replica, all: readonly Replica[]): boolean {
+  const term = leadingTerm(replica);
+  const { program, spec } = replica.node;
+  if (term === undefined || program.replication?.needsMajority?.(spec.options) === true) return false;
+  return all.some((other) => (leadingTerm(other) ?? term) > term);
+}
+
+function leadingTerm({ node: { program, state } }: Replica): number | undefined {
+  const { role = "", term } = program.replication?.roleOf?.(state) ?? {};
+  return isLeadingRole(role) ? term : undefined;
 }

@@ -200,7 +200,12 @@ async function advance(
     done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)));
     if (!done) exceeded = findExceededLimit(scenario, timeline.frontier);
   }
-  const result = progress(branch, done, exceeded);
+  let result = progress(branch, done, exceeded);
+  const trace = scenario.document.view?.figure?.trace;
+  if (result.done && trace !== undefined && !timeline.isCounted) {
+    const { tracedSteps } = await import("./request-steps.ts");
+    result = { ...result, traced: tracedSteps(trace, timeline) };
+  }
   if (timeline.frontier.conditionCount === 0) return result;
   const hasStopped = done || exceeded !== undefined;
   if (faultSpans === undefined) {

@@ -230,6 +230,7 @@ export function createClient(
       },
     },
     display: {
+      scriptedKeys: [...new Set(workload.steps.flatMap(({ key }) => key ?? []))],
       describe,
       describeMessage: describeClient,
       assumptions: [

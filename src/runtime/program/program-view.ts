@@ -22,6 +22,8 @@ export interface DisplayCapability<S, M> {
    * kind that is missing from this list.
    */
   readonly notes?: readonly string[];
+  /** For a client, the keys that its script uses. The replicas show these in preference to those of generated load. */
+  readonly scriptedKeys?: readonly string[];
   /** The simplifications of this model, one sentence each. The web app lists them under Assumptions. */
   readonly assumptions?: readonly string[];
 }

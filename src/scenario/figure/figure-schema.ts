@@ -20,6 +20,13 @@ export const figureSchema = z.strictObject({
     .describe(
       "For `history`: the nodes, systems or client groups to show, or `clients` and `replicas` for all of them. A client's lane shows its operations, and a replica's lane its roles. Default: the clients, if there are any.",
     ),
+  key: z.string().min(1).optional().describe("For `history`: shows only the operations on this key."),
+  trace: z
+    .record(name, duration)
+    .optional()
+    .describe(
+      "For a `history` of services: client groups, each with a time. Shows only the last request that each group started by its time. The client's lane shows the locks and pools that the request holds and waits for, and a replica's lane the calls that the request causes to it.",
+    ),
   relativeTo: duration
     .optional()
     .describe(

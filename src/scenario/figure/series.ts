@@ -60,6 +60,13 @@ export const SERIES = {
   "time-in-system": define("Time in system", "ms", "replicas", "Mean time in the service.", "residence-time"),
   "message-age": define("Message age", "ms", "replicas", "Peak age of the oldest message.", "age"),
   "queue-length": define("Queue length", "requests", "replicas", "Peak number of waiting requests."),
+  "longest-queue": define(
+    "Longest queue",
+    "requests",
+    "replicas",
+    "Peak queue length at any one node.",
+    "active",
+  ),
   "queue-limit": define("Queue limit", "requests", "replicas", "The `maxLength` of a queue.", "dead-letters"),
   active: define("In progress", "requests", "replicas", "Concurrency slots in use.", "active"),
   concurrency: define("Concurrency", "requests", "replicas", "Concurrency slots.", "concurrency"),

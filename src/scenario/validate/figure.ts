@@ -18,7 +18,7 @@ import type { DataToValidate } from "../parse/yaml-text.ts";
 type Key = keyof Figure;
 
 const KEYS: Readonly<Record<Figure["kind"], readonly Key[]>> = {
-  history: ["lanes", "relativeTo", "from", "to"],
+  history: ["lanes", "key", "trace", "relativeTo", "from", "to"],
   "time-series": ["series", "variants", "cumulative", "interval", "limits", "from", "to"],
   curve: ["vary", "metrics", "seeds", "limits"],
   "heat-map": ["vary", "metrics", "seeds"],
@@ -56,7 +56,7 @@ export function checkFigure(
     return [
       { path: [...PATH, "relativeTo"], problem: "`relativeTo` requires a program that timestamps events" },
     ];
-  if (kind === "history") return checkLanes(figure, nodes);
+  if (kind === "history") return [...checkLanes(figure, nodes), ...checkTrace(figure, nodes)];
   const problems = checkSeries(figure, nodes);
   return problems.length > 0 ? problems : checkVariants(figure, yaml);
 }
@@ -94,6 +94,24 @@ function checkLanes({ lanes = [] }: Figure, nodes: Nodes): Diagnostic[] {
           names,
         },
   );
+}
+
+function checkTrace({ trace, key }: Figure, nodes: Nodes): Diagnostic[] {
+  if (trace === undefined) return [];
+  const path = [...PATH, "trace"];
+  if (key !== undefined) return [{ path, atKey: true, problem: "`trace` and `key` cannot be combined" }];
+  if (!hasServices(nodes.systems.map(({ program }) => ({ isReplica: true, program }))))
+    return [{ path, atKey: true, problem: "`trace` requires a service, cache, queue or stream" }];
+  const names = nodes.groups.flatMap(({ name }) => name ?? []);
+  return Object.keys(trace)
+    .filter((found) => !names.includes(found))
+    .map((found) => ({
+      path: [...path, found],
+      atKey: true,
+      problem: `unknown client group "${found}"`,
+      found,
+      names,
+    }));
 }
 
 function checkSeries({ series = [], cumulative }: Figure, nodes: Nodes): Diagnostic[] {

@@ -15,7 +15,10 @@ import { Operations } from "./trace/operations.ts";
 import { BackendHealthHistory } from "./trace/backend-health.ts";
 
 /** The new trace data that the simulation worker returns from one call to `SessionApi.advance`. */
-export type RunChunk = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
+export type RunChunk = Pick<
+  Progress,
+  "columns" | "notes" | "history" | "violations" | "faults" | "pending" | "traced"
+>;
 
 /** Number of records copied per chunk, which takes a few milliseconds. */
 const CHUNK_SIZE = 20_000;
@@ -49,6 +52,8 @@ export class RunData {
   readonly #notes: Note[] = [];
   /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
   pending: NonNullable<RunChunk["pending"]> = [];
+  /** The steps of the requests that the key figure traces. Empty until the run is done. */
+  traced: NonNullable<RunChunk["traced"]> = [];
   /** The longest time that any message was in flight. */
   longestFlightUs = 0;
   /** Median message latency, which sets the time scale of all views. */
@@ -91,6 +96,7 @@ export class RunData {
     this.flights.extend(this.columns);
     this.#measureFlights();
     this.pending = progress.pending ?? this.pending;
+    this.traced = progress.traced ?? this.traced;
     for (const note of progress.notes) {
       this.#notes.push(note);
       this.nodes.add(note);

@@ -5,6 +5,7 @@ import {
   contactOf,
   createSession,
   flightsAt,
+  historyOf,
   isBackground,
   isStaleRead,
   isStaleReplica,
@@ -92,6 +93,33 @@ test.each([
   const { session, data } = await gallery(name);
   const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
   expect(nodes.flatMap(({ obstacles = [] }) => obstacles).toSorted()).toEqual(expected);
+});
+
+test.each([
+  // n1 has acknowledged c2's write of 2 after it was replaced. c1 writes thousands of other keys.
+  ["replication/stale-primary", 9.5e6, ["order 2 diverged", "order 1", "order 1"]],
+  ["consistency/causal-divergence", 1.6e6, ["meet hill diverged", "meet lake diverged"]],
+])("shows the scripted key of %s, and which replicas have diverged", async (name, timeUs, expected) => {
+  const { session, data } = await gallery(name);
+  const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
+  const texts = nodes.slice(0, expected.length).map(({ values }) => {
+    const { key, value, isBehind } = values!.shown[0]!;
+    return [key, value, isBehind && "behind", values!.hasDiverged && "diverged"].filter(Boolean).join(" ");
+  });
+  expect(texts).toEqual(expected);
+});
+
+test.each([
+  ["services/lock-order-deadlock", [/waits for .*merchant/, /waits for .*customer/]],
+  ["messages/duplicate-delivery", [/k2 197: executed twice/]],
+  ["caches/stale-set", [/read 74: stale/, /read 74: stale/]],
+])("marks the anomaly in the key figure of %s", async (name, expected) => {
+  const { session, info, data } = await gallery(name);
+  const { checks } = await session.evaluate();
+  const whole = { info, data, computedUs: info.untilUs, done: true };
+  const { lanes } = historyOf(whole, info.figure!, Infinity, checks);
+  const marked = lanes.flatMap(({ bars }) => bars.filter(({ kind }) => kind === "violation"));
+  expect(marked.map(({ label }) => label)).toEqual(expected.map((text) => expect.stringMatching(text)));
 });
 
 test("tells heartbeats from the replication of a write", async () => {

@@ -1,6 +1,6 @@
 import { isLeadingRole } from "../../../base/index.ts";
 import type { Figure } from "../../../scenario/index.ts";
-import type { CheckView } from "../../api.ts";
+import type { CheckView, RunInfo } from "../../api.ts";
 import { coneOf, extendCone, isInFuture, isInPast, type LightCone } from "../causality/light-cone.ts";
 import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
 import { isStaleRead } from "../trace/staleness.ts";
@@ -33,7 +33,7 @@ export function historyOf(
   const operations = shown.map((node) =>
     data.operations
       .ofNode(node)
-      .filter(({ completeUs }) => completeUs >= from)
+      .filter(({ completeUs, key }) => completeUs >= from && key === (figure.key ?? key))
       .slice(0, MAX_BARS_PER_LANE + 1),
   );
   const cone = checks && referenceCone(run, figure);
@@ -41,8 +41,12 @@ export function historyOf(
   const barsUntil = (untilUs: number): HistoryBar[][] =>
     shown.map((node, lane) =>
       [
-        ...operations[lane]!.map((one) => operationBar(run, hasOneKey, one, untilUs, violations)),
-        ...roleBars(run, node, untilUs),
+        ...(figure.trace === undefined
+          ? [
+              ...operations[lane]!.map((one) => operationBar(run, hasOneKey, one, untilUs, violations)),
+              ...roleBars(run, node, untilUs),
+            ]
+          : tracedBars(run, node, untilUs, violations)),
         ...timestampBars(run, node, checks !== undefined, cone),
       ].filter(({ fromUs, toUs }) => fromUs <= untilUs && toUs >= from),
     );
@@ -101,6 +105,48 @@ function operationBar(
     return { ...bar, label: `${label}: stale`, kind: "violation" };
   if (violations?.has(operation) === true) return { ...bar, label: `${label}: violation`, kind: "violation" };
   return { ...bar, label, kind: "ok" };
+}
+
+/** Returns the steps of the traced requests at a node. A bar for a held lock ends where the next step begins. */
+function tracedBars(
+  { info, data }: RunSoFar,
+  node: number,
+  seenUs: number,
+  violations: ReadonlySet<Operation> | undefined,
+): HistoryBar[] {
+  const { group, displayKind } = info.nodes[node]!;
+  return data.traced.flatMap((step, index): HistoryBar[] => {
+    if (step.node !== node) return [];
+    const { operation, kind, resource, startUs, endUs } = step;
+    const bar = { operation, fromUs: startUs, toUs: Math.min(endUs, seenUs, info.untilUs) };
+    const outcome = step.hasFailed && endUs <= seenUs ? ": failed" : "";
+    if (kind === "hold") {
+      const next = data.traced.slice(index + 1).find((one) => one.node === node);
+      const toUs = Math.min(bar.toUs, next?.startUs ?? Infinity);
+      return [{ ...bar, toUs, label: `holds ${resource}`, kind: "leader" }];
+    }
+    if (kind === "wait") {
+      const isStuck = violations !== undefined && endUs === Infinity;
+      return [{ ...bar, label: `waits for ${resource}${outcome}`, kind: isStuck ? "violation" : "pending" }];
+    }
+    const request = data.operations.all[operation]!;
+    const text = formatClientOperation(request, "open");
+    const isRepeat = data.traced
+      .slice(0, index)
+      .some((one) => one.operation === operation && info.nodes[one.node]!.group === group);
+    if (isRepeat && displayKind === "store" && violations?.has(request) === true)
+      return [{ ...bar, label: `${text}: executed twice`, kind: "violation" }];
+    if (outcome !== "") return [{ ...bar, label: text + outcome, kind: "failed" }];
+    return [{ ...bar, label: isRepeat ? `${text} again` : text, kind: "ok" }];
+  });
+}
+
+/** Returns whether a lesson is about the roles of the replicas, so that the data of its background load is a distraction. */
+export function isAboutRoles({ figure, nodes }: RunInfo): boolean {
+  return (
+    figure?.lanes?.join() === "replicas" &&
+    nodes.every(({ kind, hasRate }) => kind !== "client" || hasRate === true)
+  );
 }
 
 /** The default roles, which are not drawn. */

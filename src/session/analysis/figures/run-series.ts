@@ -117,6 +117,7 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   "time-in-system": (source) => ratio(source.rate("residence-time"), source.rate("departed"), 1e-3),
   "message-age": (source) => ratio(source.peak("age", Math.max), () => 1e3),
   "queue-length": (source) => source.peak("queued") ?? source.tracedBacklog(),
+  "longest-queue": (source) => source.peak("queued", Math.max) ?? NONE,
   "queue-limit": (source) => positive(source.level("limit")),
   active: (source) => source.level("active"),
   concurrency: (source) => positive(source.level("concurrency")),

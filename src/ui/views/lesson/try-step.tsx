@@ -76,7 +76,6 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
     <>
       <Markdown
         text={text}
-        hasGlossary={false}
         codeToTry={(code) => renderValueButton(params, code, change, disabled)}
         claimToTry={renderClaimButton}
       />

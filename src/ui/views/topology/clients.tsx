@@ -1,6 +1,13 @@
-import { memo, type ReactNode } from "react";
+import { memo, useContext, type ReactNode } from "react";
 import { clamp } from "../../../base/index.ts";
-import { contactOf, isStaleRead, Operations, type RunData, type RunInfo } from "../../../session/index.ts";
+import {
+  contactOf,
+  isAboutRoles,
+  isStaleRead,
+  Operations,
+  type RunData,
+  type RunInfo,
+} from "../../../session/index.ts";
 import { nameInGroup } from "../../run/data/groups.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -9,7 +16,7 @@ import { shortName, wrapWords } from "../../shared/components/fit-text.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Lines, type Line } from "./label.tsx";
 import { Arrowhead, Cross } from "./links.tsx";
-import { Pressable } from "./pressable.tsx";
+import { IsFigure, Pressable } from "./pressable.tsx";
 import { fractionAtWall, pointBetween, textWidth, type Place, type Scene } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 import { describeResult } from "./value-labels.ts";
@@ -35,8 +42,9 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
   const { name } = info.nodes[node]!;
   const mark = name.length > 12 ? shortName(nameInGroup(info.nodes[node]!), 12) : name;
   const half = Math.max(r, textWidth(mark) / 2 + 5);
-  const result =
-    operation && describeResult(operation, event, !isQuestionPending && isStaleRead(info, data, operation));
+  const isGeneric = useContext(IsFigure) && isAboutRoles(info);
+  const shown = operation && isGeneric ? { ...operation, endpoint: "Request", isOpaque: true } : operation;
+  const result = shown && describeResult(shown, event, !isQuestionPending && isStaleRead(info, data, shown));
   const { headline = "", detail = "", tone = "idle" } = result ?? {};
   const detailChars = Math.floor(labelWidth / textWidth("x"));
   const isLong = detail.length > detailChars;

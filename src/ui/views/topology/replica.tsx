@@ -1,6 +1,7 @@
 import { memo, useContext, type ReactNode } from "react";
 import { clamp, sum } from "../../../base/index.ts";
 import {
+  isAboutRoles,
   isStaleReplica,
   type NodeFrame,
   type NodePhase,
@@ -42,8 +43,8 @@ export const MAX_INSIDE_CHARS = 8;
 const MIN_BUSY_QUEUE = 10;
 
 /**
- * Draws a replica with its values. A leader is a disc in a ring, a candidate is dashed, a stale replica is dashed and
- * tinted, and a crashed node is crossed out.
+ * Draws a replica with its values. A leader is a disc in a ring, a candidate is dashed, a stale or diverged replica is
+ * dashed and tinted, and a crashed node is crossed out.
  */
 export const Replica = memo(function Replica({
   info,
@@ -67,9 +68,9 @@ export const Replica = memo(function Replica({
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
   const { x, y, r, labelWidth } = place;
   const { name } = info.nodes[node]!;
-  const values = phase.status === "down" ? undefined : frame?.values;
-  const isStale =
-    !isQuestionPending && values !== undefined && isStaleReplica(info, data, node, values, frameEvent);
+  const values = phase.status === "down" || (isFigure && isAboutRoles(info)) ? undefined : frame?.values;
+  const isStale = values !== undefined && isStaleReplica(info, data, node, values, frameEvent);
+  const flaw = isQuestionPending ? "" : isStale ? "stale" : values?.hasDiverged === true ? "diverged" : "";
   const style = phase.status === "down" ? "down" : styleOfRole(phase.role);
 
   const mark = isInGroup && textWidth(name) > r * 1.5 ? nameInGroup(info.nodes[node]!) : name;
@@ -93,10 +94,10 @@ export const Replica = memo(function Replica({
   const lines: Line[] = [
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
     ...(loadLines?.(node, frameUs) ?? []),
-    ...statusLines(hasTerm ? phase : { ...phase, term: 0 }, frame, isStale, isFigure, labelWidth),
+    ...statusLines(hasTerm ? phase : { ...phase, term: 0 }, frame, flaw, isFigure, labelWidth),
     ...outside.map((text): Line => [
       text,
-      isStale ? "tf tb" : isInGroup && values === undefined ? "t2" : "tb",
+      flaw !== "" ? "tf tb" : isInGroup && values === undefined ? "t2" : "tb",
     ]),
   ];
   const log =
@@ -104,17 +105,11 @@ export const Replica = memo(function Replica({
   const logHeight = log.length > 0 ? LOG_HEIGHT : 0;
   const isAbove = place.label !== "below";
   const top = isAbove ? -r - 7 - logHeight - lines.length * LINE_HEIGHT : r + 6;
-  const description = [
-    spokenName(name, mark),
-    formatPhase(phase),
-    ...all,
-    isStale && "stale",
-    isDifferent && "differs",
-  ];
+  const description = [spokenName(name, mark), formatPhase(phase), ...all, flaw, isDifferent && "differs"];
   return (
     <g
       transform={`translate(${x} ${y})`}
-      className={`replica ${style} ${phase.status} ${isStale ? "is-stale" : ""}`}
+      className={`replica ${style} ${phase.status} ${flaw === "" ? "" : "is-stale"}`}
     >
       {(place.label !== undefined || (!hasName && (isSelected || style === "leader"))) && (
         <g className="node-label">
@@ -163,14 +158,14 @@ export const Replica = memo(function Replica({
 function statusLines(
   phase: NodePhase,
   frame: NodeFrame | undefined,
-  isStale: boolean,
+  flaw: string,
   isFigure: boolean,
   width: number,
 ): Line[] {
   const isPlain =
     isFigure &&
     phase.status === "up" &&
-    (phase.role === "follower" || (isStale && styleOfRole(phase.role) === "follower"));
+    (phase.role === "follower" || (flaw !== "" && styleOfRole(phase.role) === "follower"));
   const roles = isPlain
     ? [""]
     : [
@@ -180,15 +175,15 @@ function statusLines(
       ];
   // A replica without a role can say what it is waiting for.
   const variants = roles[0] === "" && frame?.values !== undefined ? [frame.brief, ""] : roles;
-  const texts = variants.map((role) => [role, isStale && "stale"].filter(Boolean).join(", "));
+  const texts = variants.map((role) => [role, flaw].filter(Boolean).join(", "));
   if (styleOfRole(phase.role) === "candidate") texts.push(roles.at(-1)!);
-  const text = texts.find((one) => textWidth(one) <= width) ?? (isStale ? "stale" : texts.at(-1)!);
+  const text = texts.find((one) => textWidth(one) <= width) ?? (flaw || texts.at(-1)!);
   const queued = sum(Object.values(frame?.queuedFrom ?? {}));
   const isQueued = phase.status !== "down" && queued >= (phase.status === "paused" ? 1 : MIN_BUSY_QUEUE);
   return [
     ...(text === ""
       ? []
-      : [[text.charAt(0).toUpperCase() + text.slice(1), isStale ? "tf tb" : phaseTextClass(phase)] as const]),
+      : [[text.charAt(0).toUpperCase() + text.slice(1), flaw ? "tf tb" : phaseTextClass(phase)] as const]),
     ...(isQueued ? [[`${formatInteger(queued)} queued`, "tf"] as const] : []),
   ];
 }

@@ -225,6 +225,7 @@ test.each([
   ["kind: time-series, series: [goodput], variants: [{ name: A }, { name: B, with: { rat: 1/s } }]", "rat"],
   ["kind: history, series: [goodput]", "a history figure has no `series`"],
   ["kind: history, relativeTo: 1s", "`relativeTo` requires a program that timestamps events"],
+  ["kind: history, trace: { q: 1s }", 'unknown client group "q"'],
   ["kind: history, lanes: [q]", 'unknown node, system or client group "q"'],
   ["kind: history, from: 2s, to: 1s", "`to` must be later than `from`"],
   ["kind: time-series, series: [godput]", 'unknown series "godput"'],
