@@ -40,6 +40,6 @@ view:
   figure:
     kind: time-series
     title: Calls sent and short-circuited
-    series: [offered-load of shop as Sent to the shop, rejected of page as Breaker open (rejected), goodput]
+    series: [offered-load of shop as Sent to the shop, rejected of page as Breaker open, goodput]
     interval: 1s
     to: 60s

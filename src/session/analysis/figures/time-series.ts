@@ -54,7 +54,7 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
   "server-errors": { tone: "fault", dash: "dash-dot" },
   "stale-reads": { tone: "fault", area: {} },
   "delivery-violations": { tone: "fault", area: {} },
-  rejected: { tone: "retry", dash: "dotted" },
+  rejected: { tone: "retry", dash: "dotted", area: {} },
   retries: { tone: "retry", area: {} },
   redeliveries: { tone: "retry", area: {} },
   "latency-p50": { tone: "blue", dash: "dashed" },

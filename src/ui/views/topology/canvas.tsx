@@ -100,12 +100,7 @@ export function Canvas(props: Props): ReactNode {
             {shown.map(
               (node) =>
                 isReplica(node) && (
-                  <Replica
-                    key={node}
-                    {...{ info, data, node, loadLines }}
-                    place={scene.places[node]!}
-                    isInGroup={isGraph}
-                  />
+                  <Replica key={node} {...{ info, data, node, scene, loadLines }} isInGroup={isGraph} />
                 ),
             )}
           </IsCovered>

@@ -42,8 +42,8 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
   const { name } = info.nodes[node]!;
   const mark = name.length > 12 ? shortName(nameInGroup(info.nodes[node]!), 12) : name;
   const half = Math.max(r, textWidth(mark) / 2 + 5);
-  const isGeneric = useContext(IsFigure) && isAboutRoles(info);
-  const shown = operation && isGeneric ? { ...operation, endpoint: "Request", isOpaque: true } : operation;
+  const mask = useContext(IsFigure) && isAboutRoles(info) && { f: "", endpoint: "Request", isOpaque: true };
+  const shown = operation && { ...operation, ...mask };
   const result = shown && describeResult(shown, event, !isQuestionPending && isStaleRead(info, data, shown));
   const { headline = "", detail = "", tone = "idle" } = result ?? {};
   const detailChars = Math.floor(labelWidth / textWidth("x"));
@@ -54,11 +54,10 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
     13,
     tone === "pending" || isLong || lines < 3 ? 14 : 20,
   );
-  const headlines = wrapWords(
-    headline,
-    Math.floor(labelWidth / textWidth("x", size) + 0.01),
-    Math.min(2, lines),
-  );
+  const maxChars = Math.floor(labelWidth / textWidth("x", size) + 0.01);
+  // If only one short line fits, the value matters more than its key.
+  const fitted = lines === 1 && headline.length > maxChars ? headline.replace(/ \S+ = /, " ") : headline;
+  const headlines = wrapWords(fitted, maxChars, Math.min(2, lines));
   // Success is the only outcome that is clear without its caption.
   const details =
     tone === "ok" && isLong

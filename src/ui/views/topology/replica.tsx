@@ -20,7 +20,7 @@ import { formatInteger } from "../../shared/format/time.ts";
 import { formatPhase, phaseTextClass, styleOfRole } from "../common/role-style.ts";
 import { Lines, type Line } from "./label.tsx";
 import { IsFigure, Pressable } from "./pressable.tsx";
-import { LINE_HEIGHT, textWidth, type Place } from "./scene.ts";
+import { LINE_HEIGHT, textWidth, type Scene } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 import { formatValues } from "./value-labels.ts";
 
@@ -28,7 +28,7 @@ interface Props {
   readonly info: RunInfo;
   readonly data: RunData;
   readonly node: number;
-  readonly place: Place;
+  readonly scene: Scene;
   /** Whether the node is drawn under the name of its group, so that its number identifies it. */
   readonly isInGroup: boolean;
   /** Returns labels that describe a node's load. The call graph provides it, so the first page need not load that code. */
@@ -50,7 +50,7 @@ export const Replica = memo(function Replica({
   info,
   data,
   node,
-  place,
+  scene,
   isInGroup,
   loadLines,
 }: Props): ReactNode {
@@ -66,6 +66,7 @@ export const Replica = memo(function Replica({
   const isQuestionPending = useLesson(isWithheld);
   const isDifferent = useDifference((state) => state.nodes.includes(node)) && !isFigure;
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
+  const place = scene.places[node]!;
   const { x, y, r, labelWidth } = place;
   const { name } = info.nodes[node]!;
   const values = phase.status === "down" || (isFigure && isAboutRoles(info)) ? undefined : frame?.values;
@@ -103,8 +104,9 @@ export const Replica = memo(function Replica({
   const log =
     isFigure || isInGroup ? [] : (frame?.log?.slice(-Math.min(9, Math.floor(labelWidth / 10))) ?? []);
   const logHeight = log.length > 0 ? LOG_HEIGHT : 0;
-  const isAbove = place.label !== "below";
-  const top = isAbove ? -r - 7 - logHeight - lines.length * LINE_HEIGHT : r + 6;
+  const half = Math.max(0, ...lines.map(([text]) => textWidth(text, 13))) / 2;
+  const labelX = Math.max(half, Math.min(scene.width - half, x)) - x;
+  const top = place.label !== "below" ? -r - 7 - logHeight - lines.length * LINE_HEIGHT : r + 6;
   const description = [spokenName(name, mark), formatPhase(phase), ...all, flaw, isDifferent && "differs"];
   return (
     <g
@@ -113,7 +115,7 @@ export const Replica = memo(function Replica({
     >
       {(place.label !== undefined || (!hasName && (isSelected || style === "leader"))) && (
         <g className="node-label">
-          <Lines lines={place.label === undefined ? lines.slice(0, 1) : lines} y={top + 12} />
+          <Lines lines={place.label === undefined ? lines.slice(0, 1) : lines} x={labelX} y={top + 12} />
           {place.label !== undefined && <LogStrip log={log} y={top + lines.length * LINE_HEIGHT + 3} />}
         </g>
       )}
