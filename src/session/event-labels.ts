@@ -141,7 +141,8 @@ export function formatDiskCell(cluster: Cluster, id: number, cell: string): stri
 }
 
 function formatFields(fields: readonly (readonly [name: string, value: unknown])[]): string {
-  return shorten(fields.map(([name, value]) => `${name} ${formatPlainData(value)}`).join(", "));
+  const present = fields.filter(([, value]) => value !== undefined);
+  return shorten(present.map(([name, value]) => `${name} ${formatPlainData(value)}`).join(", "));
 }
 
 /** Formats any plain data briefly. */

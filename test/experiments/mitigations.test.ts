@@ -73,7 +73,7 @@ test("raises a queue's prefetch, and ranks by a backlog that producers do not no
     "services.jobs.prefetch": "2",
   });
   const { headline, baseline, mitigations } = await mitigate(queued(16), { seeds: 5 });
-  expect(headline).toBe("More capacity leaves the smallest backlog without losing availability");
+  expect(headline).toBe("More capacity leaves the fewest undelivered messages without losing availability");
   expect(mitigations[0]!.set).toEqual([["services.jobs.prefetch", "2"]]);
   // 80 messages arrive per second and one leaves every 20.2 ms, for 6 s.
   expect(baseline!.backlog!.value).toBeCloseTo(6 * (80 - 1 / 0.0202), -1);

@@ -102,7 +102,7 @@ function describe(title: string, ranking: MitigationRanking): string {
     "variant",
     ...(hasFault ? ["runs recovered", "time to recovery"] : []),
     "availability",
-    ...(hasBacklog ? ["backlog at the end"] : []),
+    ...(hasBacklog ? ["undelivered messages"] : []),
   ];
   const flags = mitigations.flatMap(({ name, change, set }) => [
     `${name}: ${change}`,

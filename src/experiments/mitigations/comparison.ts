@@ -296,7 +296,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const winners = draining.filter((one) => !hasLessBacklog(draining[0]!, one));
   return say(
     winners,
-    "leaves the smallest backlog without losing availability",
-    "leave the smallest backlog without losing availability",
+    "leaves the fewest undelivered messages without losing availability",
+    "leave the fewest undelivered messages without losing availability",
   );
 }

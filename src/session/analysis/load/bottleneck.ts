@@ -29,7 +29,7 @@ const MIN_COMPLETION_RATIO = 0.9;
  *
  * @param row - The index of a metrics sample. The estimate assumes the faults and concurrency limits in effect at that
  *   time.
- * @param includesConsumers - Whether to include the systems behind a stream, which do not slow down its producers.
+ * @param includesConsumers - Whether to include the systems behind a queue or stream, which do not slow down its producers.
  * @returns Undefined if no reliable estimate is possible:
  *
  * - The capacity of one of the services could not be measured.
@@ -167,15 +167,17 @@ function measurements(
   return withoutRetries.length > 0 ? withoutRetries : all;
 }
 
-/** Returns a system and its transitive dependencies, optionally without streams and what is behind them. */
+/** Returns a system and its transitive dependencies, optionally without queues, streams and what is behind them. */
 function reachableFrom(load: RunLoad, system: string, includesConsumers = true): readonly CallGroup[] {
+  const isIncluded = (kind: string | undefined): boolean =>
+    includesConsumers || (kind !== "stream" && kind !== "queue");
   const found = new Set([system]);
   // Set iteration also visits the elements added along the way.
   for (const name of found) {
     const group = load.group(name);
-    if (includesConsumers || group?.kind !== "stream") group?.calls.forEach((to) => found.add(to));
+    if (isIncluded(group?.kind)) group?.calls.forEach((to) => found.add(to));
   }
-  return load.groups.filter(({ name, kind }) => found.has(name) && (includesConsumers || kind !== "stream"));
+  return load.groups.filter(({ name, kind }) => found.has(name) && isIncluded(kind));
 }
 
 /** Returns the client groups that call a service. The list is empty if only other services call it. */

@@ -83,18 +83,20 @@ const MEASURE_MS = 2_000;
 function Progress(): ReactNode {
   const { info, done, budget, computedUs } = useRun((state) => state);
   const isStopped = useStoppedRun() === info;
-  const [usPerMs, setSpeed] = useState(0);
+  const [[usPerMs, elapsedS], setSpeed] = useState<[number, number]>([0, 0]);
   useEffect(() => {
     const [startMs, startUs] = [performance.now(), runNow().computedUs];
-    const measure = (): void => setSpeed((runNow().computedUs - startUs) / (performance.now() - startMs));
+    const measure = (): void => {
+      const elapsedMs = performance.now() - startMs;
+      setSpeed([(runNow().computedUs - startUs) / elapsedMs, Math.round(elapsedMs / 1_000)]);
+    };
     const timer = isStopped ? undefined : setInterval(measure, MEASURE_MS);
     return () => clearInterval(timer);
   }, [isStopped]);
   if (info === undefined) return null;
-  if (done || budget !== undefined)
-    return (
-      <span className="quiet">{budget === undefined ? "Checking…" : `Stopped: limit of ${budget}`}</span>
-    );
+  if (budget !== undefined) return <span className="quiet">Stopped: limit of {budget}</span>;
+  // To confirm an outage, the checks continue the run. How far is not known in advance.
+  if (done) return <span className="quiet">Checking… {elapsedS > 0 && `${elapsedS} s so far`}</span>;
   const percent = Math.floor((computedUs / info.untilUs) * 100);
   if (usPerMs === 0) return <span className="quiet">Simulating: {percent}%</span>;
   const leftS = Math.ceil((info.untilUs - computedUs) / usPerMs / 1_000);

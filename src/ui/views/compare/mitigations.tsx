@@ -131,7 +131,7 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
           {hasFault && <th scope="col">Runs recovered</th>}
           {hasFault && <th scope="col">Time to recovery</th>}
           <th scope="col">Availability</th>
-          {hasBacklog && <th scope="col">Backlog at the end</th>}
+          {hasBacklog && <th scope="col">Undelivered messages</th>}
           <th scope="col">
             <span className="visually-hidden">Action</span>
           </th>
@@ -171,7 +171,7 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
               )}
               {hasFault && <Estimate label="Time to recovery" cell={cells.recoveryTime} />}
               <Estimate label="Availability" cell={cells.availability} />
-              {hasBacklog && <Estimate label="Backlog at the end" cell={cells.backlog} />}
+              {hasBacklog && <Estimate label="Undelivered messages" cell={cells.backlog} />}
               <td>
                 {outcome !== baseline && (
                   <OutlineButton aria-label={`Apply: ${name}`} onClick={() => void apply(outcome)}>

@@ -12,7 +12,7 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { formatInteger, formatMean, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
-import { runNow } from "../../run/state/run-store.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { TextButton } from "../../shared/components/controls.tsx";
@@ -92,7 +92,10 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
   const top = scaleTop(
     Math.max(2 * peakLoad, initial <= MAX_LIMIT_RATIO * peakLoad ? SCALE_HEADROOM * initial : 0),
   );
-  const limit = limitAt(row);
+  // The start of a run, with its cold caches, would give too low an estimate.
+  const isComputed = useRun(({ done, budget }) => done || budget !== undefined);
+  const limit = isComputed ? limitAt(row) : undefined;
+  const has = (kind: string): boolean => load.groups.some((group) => group.kind === kind);
   const capacity = limit !== undefined && limitApplies(load, clients.calls[0]!, row) ? limit : undefined;
   const percentOf = (perSecond: number): string => `${Math.min(100, (perSecond / top) * 100)}%`;
   const zones = { "--safe": percentOf(safe ?? 0), "--capacity": percentOf(capacity?.perSecond ?? top) };
@@ -135,11 +138,10 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
         <span>{safe === undefined ? 0 : `Safe load ${formatMean(safe)}`}</span>
         <span>
           {capacity === undefined
-            ? `No capacity estimate: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}`
+            ? `No capacity estimate${isComputed ? `: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}` : " yet"}`
             : `Capacity ${formatMean(capacity.perSecond)} (${capacity.service})`}
-          {capacity !== undefined &&
-            load.groups.some(({ kind }) => kind === "stream") &&
-            ", excluding consumers"}
+          {capacity !== undefined && has("cache") && " at this hit ratio"}
+          {capacity !== undefined && (has("stream") || has("queue")) && ", excluding consumers"}
         </span>
         <span>{formatInteger(top)}</span>
       </p>
