@@ -158,6 +158,21 @@ test("makes a failover policy wait after a timeout", async () => {
   expect((await attempts(set)) / 7).toBeCloseTo(3, 0);
 });
 
+test("lowers limits that are too high, from the start and in every reconfigure", () => {
+  const plan = planOf(
+    system(
+      "db: { concurrency: 1, serviceTime: constant(200ms), rateLimit: 20/s, queueTimeout: 100s }",
+      "calls: db, rate: 8/s, policy: { timeout: 2s }",
+      "{ at: 20s, reconfigure: db, to: { queueSize: 1000 } }",
+    ),
+  );
+  expect(settingsOf(plan)).toMatchObject({
+    "Rate limit": { "services.db.rateLimit": "4.5/s" },
+    "Load shedding": { "services.db.queueTimeout": "1s" },
+    "Bounded queue": { "services.db.queueSize": "5", "faults[0].to.queueSize": "5" },
+  });
+});
+
 test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
   const bulkhead = planOf(
     system(
@@ -239,7 +254,7 @@ test("propagates the deadline of an inner service whose timeout drives the retri
 
 test("skips what is already in place", () => {
   const { skipped } = planOf(
-    SMALL.replace("(20ms)", "(20ms), queueTimeout: 5s").replace("400ms,", "400ms, retryBudget: {},"),
+    SMALL.replace("(20ms)", "(20ms), queueTimeout: 100ms").replace("400ms,", "400ms, retryBudget: {},"),
   );
   expect(skipped).toContainEqual({ name: "Load shedding", reason: "already in place" });
   expect(skipped).toContainEqual({ name: "Retry budget", reason: "already in place" });

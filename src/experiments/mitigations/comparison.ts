@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatList, formatPercent, formatTime } from "../../base/index.ts";
+import { formatList, formatPercent, formatTime, pluralize } from "../../base/index.ts";
 import type { Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -263,7 +263,13 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   }
   if (fraction === 1 && (isBetter || isFaster(best, baseline))) {
     const winners = ranked.filter((one) => recoveredFraction(one) === 1 && !isFaster(best, one));
-    return say(winners, "recovers fastest", "recover fastest");
+    const open = ranked.filter(
+      (one) => recoveredFraction(one) < 1 && one.outcome.notWithinUs === undefined && !isFaster(best, one),
+    );
+    if (open.length === 0) return say(winners, "recovers fastest", "recover fastest");
+    if (seeds < MIN_TIE_SEEDS) return undecided;
+    const caveat = `; ${pluralize(open.length, "mitigation")} had inconclusive runs`;
+    return say(winners, `recovers fastest${caveat}`, `recover fastest${caveat}`);
   }
   const helpful = ranked
     .filter((one) => isMoreAvailable(one, baseline) && !recoversMore(baseline, one))

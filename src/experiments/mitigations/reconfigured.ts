@@ -23,11 +23,14 @@ interface Replacement {
   /** The path of the new value in the fault. */
   readonly faultPath: string;
   readonly value: string;
-  /** Whether the value is the initial one, as in a rollback. */
-  readonly isInitial: boolean;
+  /** Whether a change to the initial value suits this value too, as it does a rollback or any limit on a queue. */
+  readonly isLikeInitial: boolean;
   /** Whether the value applies to all nodes of its owner at the time of interest. */
   readonly isInForce: boolean;
 }
+
+/** The settings from whose values mitigations are derived. */
+const DERIVED = ["policy", "concurrency"];
 
 export class Reconfigurations {
   /** In order of time. */
@@ -55,7 +58,8 @@ export class Reconfigurations {
               path: formatPath(path),
               faultPath: formatPath(["faults", index, "to", key]),
               value,
-              isInitial: initial !== undefined && value === formatFlowYaml(initial),
+              isLikeInitial:
+                !DERIVED.includes(key) || (initial !== undefined && value === formatFlowYaml(initial)),
               isInForce: fromUs <= atUs && isWhole,
             };
           });
@@ -79,9 +83,11 @@ export class Reconfigurations {
     const set = mitigation.set.flatMap(([path, value]) => {
       const all = this.#replacements.filter((one) => `${path}.`.startsWith(`${one.path}.`));
       const current = all.findLast(({ isInForce }) => isInForce);
-      const isFromStart = current?.isInitial ?? true;
+      const isFromStart = current?.isLikeInitial ?? true;
       const relevant = isFromStart ? all : all.slice(all.indexOf(current!));
-      const changed = relevant.filter((one) => (isFromStart ? one.isInitial : one.value === current!.value));
+      const changed = relevant.filter((one) =>
+        isFromStart ? one.isLikeInitial : one.value === current!.value,
+      );
       const other = relevant.find((one) => !changed.includes(one));
       if (!isFromStart) notes.add(`from the reconfigure at ${formatTime(current!.atUs)}`);
       if (other !== undefined) notes.add(`except under the reconfigure at ${formatTime(other.atUs)}`);

@@ -24,12 +24,11 @@ interface Options {
   readonly cores?: number;
   readonly contention?: unknown;
   readonly queueDiscipline?: string;
-  readonly queueTimeout?: unknown;
+  readonly queueTimeout?: number;
   readonly loadShedding?: { readonly adaptiveLifo?: boolean };
   readonly queueSize?: number;
   readonly maxInFlight?: unknown;
   readonly maxLength?: number;
-  readonly rateLimit?: unknown;
   readonly singleFlight?: boolean;
   readonly leases?: boolean;
   readonly pools?: Readonly<Record<string, { readonly size: number }>>;
@@ -263,8 +262,8 @@ function circuitBreaker(site: Site): Proposal {
 function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal {
   if (kindOf(queue) !== "service") return NO_OPTION;
   const options = optionsOf(queue);
-  if ((options.queueTimeout ?? options.loadShedding) !== undefined) return PRESENT;
   const waitUs = Math.ceil(timeoutUs / 2);
+  if (options.loadShedding !== undefined || (options.queueTimeout ?? Infinity) <= waitUs) return PRESENT;
   return changeOption(queue, "queueTimeout", formatDuration(waitUs), `Queue timeout ${formatTime(waitUs)}`);
 }
 
@@ -329,7 +328,9 @@ function rateLimit(site: Site): Proposal {
     return "no capacity was measured";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
-    if (optionsOf(queue).rateLimit !== undefined) return PRESENT;
+    // A plain limit that lets the system saturate is too high. One with more settings is left to the user.
+    const written = valueAtPath(site.scenario.written, [...queue.optionsAt, "rateLimit"]);
+    if (kind === "rate-limit" || typeof written === "object") return PRESENT;
     const rate = rateOf(queue.replicas.length);
     return changeOption(queue, "rateLimit", `${rate}/s`, `${rate} req/s${perReplica(queue)}`);
   }

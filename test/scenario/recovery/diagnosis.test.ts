@@ -75,6 +75,35 @@ it("reports an unknown loop if the load without retries equals the capacity", ()
   expect(diagnosisOf(DB, `calls: db, rate: 100/s, ${RETRIES}`, PAUSE).loop).toBe("unknown");
 });
 
+it("does not blame retries if too few requests arrived to tell the load from the capacity", () => {
+  // The capacity is 9.76 per second. Some seeds bring fewer than 9 requests per second in the measured 14 s.
+  for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
+    const { loop } = diagnose(
+      `lightcone: 2\ntitle: T\nseed: ${seed}\nservices: { db: { concurrency: 2, serviceTime: constant(205ms) } }\nclients: { c: { calls: db, rate: 10/s, ${RETRIES} } }\nfaults: [${PAUSE}]\nrun: { until: 34s }`,
+    )!;
+    expect(loop).toMatch(/^(unknown|abandoned-work)$/);
+  }
+});
+
+it("does not call it a plain overload if a cache's fetches time out", () => {
+  const services = `cache: { program: cache, ttl: 60s, calls: db, policy: { timeout: 10ms } }, ${DB}`;
+  expect(
+    diagnosisOf(services, "calls: cache, rate: 150/s, keys: 5, mix: { read: 1 }, policy: {}", "", 10),
+  ).toMatchObject({
+    bottleneck: { system: "db" },
+    loop: "unknown",
+    detail: expect.stringContaining("Most fetches of cache time out"),
+  });
+});
+
+it("names the slow dependency that holds a service's slots", () => {
+  const services =
+    "api: { concurrency: 4, serviceTime: 0, calls: db, policy: {} }, db: { concurrency: 100, serviceTime: constant(400ms) }";
+  expect(diagnosisOf(services, "calls: api, rate: 20/s, policy: {}").detail).toContain(
+    "mostly for db, which takes 400 ms per request.",
+  );
+});
+
 it("tells the retries of a service from those of its clients", () => {
   const services = `api: { concurrency: 10000, serviceTime: 1ms, calls: db, ${RETRIES} }, ${DB}`;
   expect(diagnosisOf(services, "calls: api, rate: 60/s, policy: {}", PAUSE)).toMatchObject({

@@ -20,6 +20,8 @@ export interface Demand {
   readonly firstAttempts: number;
   /** The upper bound of `firstAttempts`. It is Infinity if closed-loop clients have no think time. */
   readonly maxFirstAttempts: number;
+  /** A load within this fraction of the capacity can be on either side of it, because arrivals are random. */
+  readonly margin: number;
   /** The measured throughput. */
   readonly throughput: number;
   /** The throughput at full utilization. Undefined if it cannot be measured. */
@@ -34,7 +36,7 @@ interface Repeater {
   readonly loop: RepeatKind;
 }
 
-/** A load within this fraction of the capacity can be on either side of it. */
+/** The smallest relative difference between two measurements that counts. */
 export const MARGIN = 0.05;
 /** The fewest completions from which a capacity is estimated. */
 const MIN_COMPLETIONS = 20;
@@ -56,11 +58,22 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   const repeaters = scale.repeaters
     .filter(({ fraction }) => fraction >= MARGIN)
     .sort((a, b) => b.fraction - a.fraction);
-  const [minFactor, maxFactor] = speedupWithoutRepeats(bottleneck, repeaters, window);
+  const clients = Array.from(reachable([bottleneck], ({ callers }) => callers)).filter(
+    (one) => one.kind === "clients" && window.rate(one.nodes, "started") > 0,
+  );
+  const [minFactor, maxFactor] =
+    repeaters.length === 0 ? [1, 1] : speedupWithoutRepeats(clients, repeaters, window);
+  const rates = [
+    own.offered * scale.firstAttempts,
+    ...(clients.length === 0 ? [] : [sum(clients.map((one) => window.rate(one.nodes, "started")))]),
+  ];
+  const requests = Math.min(...rates) / window.perSecond(1);
   return {
     offered: own.offered * scale.offered,
     firstAttempts: own.offered * scale.firstAttempts * minFactor,
     maxFirstAttempts: own.offered * scale.firstAttempts * maxFactor,
+    // Two standard errors of a Poisson count.
+    margin: Math.max(MARGIN, 2 / Math.sqrt(requests)),
     throughput: own.throughput,
     capacity: isOwnWork && isMeasurable ? own.throughput / utilization : undefined,
     repeaters,
@@ -73,14 +86,11 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
  * per think time plus latency, and the latency is at most its timeout.
  */
 function speedupWithoutRepeats(
-  bottleneck: Component,
+  groups: readonly Component[],
   repeaters: readonly Repeater[],
   window: LoadWindow,
 ): readonly [min: number, max: number] {
-  const groups = Array.from(reachable([bottleneck], ({ callers }) => callers)).filter(
-    ({ kind, nodes }) => kind === "clients" && window.rate(nodes, "started") > 0,
-  );
-  if (repeaters.length === 0 || groups.length === 0) return [1, 1];
+  if (groups.length === 0) return [1, 1];
   const bounds = groups.map(({ nodes }): readonly [number, number] => {
     const thinkTime = loadOf(nodes[0]!)?.thinkTime;
     if (thinkTime === undefined) return [1, 1];

@@ -268,8 +268,21 @@ type Tense = (present: string, past: string) => string;
 
 /** Returns the sentences that tell why the bottleneck is saturated while other capacity is not. */
 function describeCircumstances({ kind, path, nodes }: Limit, window: LoadWindow, tense: Tense): string[] {
-  if (kind === "concurrency")
-    return [`Its slots ${tense("wait", "waited")} for dependencies that are not saturated.`];
+  if (kind === "concurrency") {
+    const inFlight = (one: Component): number => window.mean(one.nodes, "in-flight");
+    const [slowest] = path.at(-1)!.callees.toSorted((a, b) => inFlight(b) - inFlight(a));
+    const waits = `Its slots ${tense("wait", "waited")} for dependencies that ${tense("are", "were")} not saturated`;
+    if (slowest === undefined || inFlight(slowest) === 0) return [`${waits}.`];
+    const latencyUs = ratio(
+      window.rate(slowest.nodes, "residence-time"),
+      window.rate(slowest.nodes, "departed"),
+    );
+    const latency =
+      latencyUs === 0
+        ? ""
+        : `, which ${tense("takes", "took")} ${formatNumber(latencyUs / 1e3)} ms per request`;
+    return [`${waits}, mostly for ${slowest.name}${latency}.`];
+  }
   if (kind === "deliveries") return [`Its consumers ${tense("are", "were")} not saturated.`];
   if (kind !== "work" && kind !== "cores") return [];
   const { name, nodes: all } = path.at(-1)!;
@@ -363,11 +376,11 @@ function headlineOf(limit: Limit, demand: Demand | undefined, loop: FeedbackLoop
   const subject = LOOP_SUBJECTS[loop];
   if (subject !== undefined) return `${subject} ${tense("keep", "kept")} ${name} saturated`;
   if (loop === "abandoned-work")
-    return `Overloaded ${system} ${tense("works", "worked")} on abandoned requests`;
+    return `Saturated ${system} ${tense("works", "worked")} on abandoned requests`;
   if (loop === "none" && demand?.capacity !== undefined) {
-    if (demand.offered > (1 + MARGIN) * demand.capacity)
+    if (demand.offered * (1 - demand.margin) > demand.capacity)
       return `The load ${tense("exceeds", "exceeded")} the capacity of ${system}`;
-    if (demand.offered < (1 - MARGIN) * demand.capacity)
+    if (demand.offered * (1 + demand.margin) < demand.capacity)
       return `${tense("A backlog keeps", "A backlog kept")} ${name} saturated`;
   }
   return `The bottleneck ${is} ${name}`;
@@ -389,14 +402,17 @@ function describeFeedback(
   const [first, second] = fractions.map((fraction) => formatPercent(fraction, 0));
   if (loop === "cache-misses") return `The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
   const [repeater] = demand?.repeaters ?? [];
-  const names = repeater?.callers.flatMap(({ name }) => (name === UNNAMED.client ? [] : name)) ?? [];
+  const callers = demand?.repeaters.flatMap((one) => one.callers.map(({ name }) => name)) ?? [];
+  const names = Array.from(new Set(callers)).filter((name) => name !== UNNAMED.client);
   const repeats =
     repeater?.loop === "redeliveries" ? "redeliveries" : repeater?.loop === "hedging" ? "hedges" : "retries";
   return [
     repeater !== undefined &&
-      `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}${demand!.repeaters.length > 1 ? " and other tiers" : ""}, the load would be ${formatFirstAttempts(demand!)}.`,
+      `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}, the load would be ${formatFirstAttempts(demand!)}.`,
     first !== undefined &&
       `${first} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+    through !== undefined &&
+      `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`,
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)

@@ -15,7 +15,7 @@ export type FeedbackLoop = RepeatKind | "cache-misses" | "ejections" | "abandone
 /** A feedback loop, with a sentence that states the evidence for it if the load figures do not. */
 export interface Feedback {
   readonly loop: FeedbackLoop;
-  /** The cache or load balancer that closes the loop. */
+  /** The cache that closes the loop, or that may do so. */
   readonly through?: Component;
   /** For `cache-misses`, the miss ratios before the fault and now. Otherwise, the fraction of late responses, if most are. */
   readonly fractions?: readonly number[];
@@ -29,11 +29,19 @@ export function findFeedback(
   before: LoadWindow | undefined,
 ): Feedback {
   const bottleneck = limit.path.at(-1)!;
-  const { offered, firstAttempts, maxFirstAttempts, throughput, capacity = throughput, repeaters } = demand;
+  const {
+    offered,
+    firstAttempts,
+    maxFirstAttempts,
+    margin,
+    throughput,
+    capacity = throughput,
+    repeaters,
+  } = demand;
   const upstream = Array.from(reachable([bottleneck], ({ callers }) => callers)).slice(1);
-  const fits = (load: number): boolean => load < (1 - MARGIN) * throughput;
+  const fits = (load: number): boolean => load * (1 + margin) < throughput;
   // Retries that fit the capacity slow down the draining of a backlog, but do not sustain it.
-  if (offered < (1 - MARGIN) * capacity) return { loop: "none" };
+  if (offered * (1 + margin) < capacity) return { loop: "none" };
   const [cache, ...others] = bottleneck.callers;
   if (cache?.kind === "cache" && others.length === 0 && before !== undefined) {
     const [was, is] = [missRatio(cache, before), missRatio(cache, window)];
@@ -45,7 +53,10 @@ export function findFeedback(
       return { loop: "cache-misses", through: cache, fractions: [was, is] };
   }
   if (repeaters.length > 0 && fits(maxFirstAttempts)) return { loop: repeaters[0]!.loop };
-  if (firstAttempts <= (1 + MARGIN) * capacity && repeaters.length > 0) return { loop: "unknown" };
+  if (firstAttempts * (1 - margin) <= capacity && repeaters.length > 0) return { loop: "unknown" };
+  // A cache whose fetches time out stays empty. Without a healthy time to compare, its miss ratio could be the cause.
+  const starved = upstream.find(({ kind, nodes }) => kind === "cache" && lateFraction(nodes, window) >= 0.5);
+  if (starved !== undefined) return { loop: "unknown", through: starved };
   // If the same load was served before the fault and the fault is over, something has reduced the capacity.
   const wasServed = before !== undefined && before.rate(limit.nodes, "served") > (1 + 2 * MARGIN) * capacity;
   if (wasServed && active.length === 0) return { loop: "unknown" };
@@ -53,7 +64,7 @@ export function findFeedback(
   const clients = upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
   const lateOfAll = Math.max(
     ...[clients, ...upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? [] : [nodes]))].map((nodes) =>
-      ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely")),
+      lateFraction(nodes, window),
     ),
   );
   // Callers count the responses of all replicas together, but only those of the saturated replicas are late.
@@ -61,8 +72,12 @@ export function findFeedback(
   const late = share === 0 ? lateOfAll : Math.min(1, lateOfAll / share);
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
-  const isPlain = repeaters.length === 0 && offered > (1 + MARGIN) * capacity;
+  const isPlain = repeaters.length === 0 && offered * (1 - margin) > capacity;
   return { loop: isPlain ? "none" : "abandoned-work", fractions: [late] };
+}
+
+function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
+  return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
 }
 
 function missRatio({ nodes }: Component, window: LoadWindow): number {
