@@ -380,7 +380,7 @@ test("lists the runs of an unfinished first seed, but names no winner", () => {
     offered: [],
   } as const;
   expect(comparison.result([0.2, 0.9].map((availability) => ({ ...run, availability })))).toMatchObject({
-    headline: "No result yet",
+    headline: "No seed has finished yet",
     seeds: 0,
     baseline: { availability: { value: 0.2 } },
     mitigations: [{ name: "A", availability: { value: 0.9 } }],

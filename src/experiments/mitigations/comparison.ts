@@ -129,7 +129,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
           ? headlineOf(baseline, ranked, confidence)
           : this.#plan?.variants.length === 0
             ? "No client sends a steady load, so there is nothing to mitigate"
-            : "No result yet",
+            : "No seed has finished yet",
       ...(diagnosis !== undefined && { diagnosis }),
       seeds: this.#rounds.length,
       confidence,

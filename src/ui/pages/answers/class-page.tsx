@@ -1,5 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { pluralize, sum } from "../../../base/index.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { replaceUrl } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
@@ -21,13 +22,13 @@ import "./answers.css";
 /** Lets a teacher tally student submissions without a server. `added` is a submission passed in the URL. */
 export function ClassPage({ added = "" }: { readonly added?: string }): ReactNode {
   const all = useClass((state) => state.all);
-  const [imported, setImported] = useState<ImportResult>();
+  const [imported, setImported] = useState<ImportResult | number>();
   const [group, setGroup] = useState("");
   useEffect(() => {
     if (added === "") return;
     // The URL of a dropped file holds its whole text, which should not stay in the browser's history.
     replaceUrl("#/class", {});
-    void importSubmissions(new URLSearchParams(`text=${added}`).get("text")!).then(setImported);
+    void importSubmissions(new URLSearchParams(`text=${added}`).get("text")!, setImported).then(setImported);
   }, [added]);
   const groups = [...new Set(all.map((one) => one.group))].sort();
   const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
@@ -43,7 +44,8 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
             of every lesson. Their answers are counted in this browser and never uploaded.
           </p>
         )}
-        <output>{imported !== undefined && <ImportStatus result={imported} />}</output>
+        {typeof imported === "number" && <progress aria-label="Answers read" value={imported} />}
+        <output>{typeof imported === "object" && <ImportStatus result={imported} />}</output>
         {groups.length > 1 && (
           <label>
             Class{" "}
@@ -73,10 +75,13 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   );
 }
 
-function PasteForm({ onImport }: { readonly onImport: (taken: ImportResult) => void }): ReactNode {
-  const [text, setText] = useState("");
+const usePasted = createPersistedStore("lightcone-class-draft", { text: "" });
+const setText = (text: string): void => usePasted.setState({ text });
+
+function PasteForm({ onImport }: { readonly onImport: (result: ImportResult | number) => void }): ReactNode {
+  const { text } = usePasted();
   const submit = (): void => {
-    void importSubmissions(text).then((imported) => {
+    void importSubmissions(text, onImport).then((imported) => {
       onImport(imported);
       if (imported.students > 0) setText("");
     });

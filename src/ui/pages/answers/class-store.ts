@@ -16,26 +16,30 @@ export interface ImportResult {
 }
 
 /** Imports every submission in `text`. A student's new submission replaces the previous one. */
-export async function importSubmissions(text: string): Promise<ImportResult> {
+export async function importSubmissions(
+  text: string,
+  onProgress?: (fraction: number) => void,
+): Promise<ImportResult> {
   const errors: string[] = [];
-  const imported: Answers[] = [];
-  for (const candidates of findSubmissionCodes(text)) {
+  const imported = new Map<string, Answers>();
+  const codes = findSubmissionCodes(text);
+  for (const [index, candidates] of codes.entries()) {
+    if (index % 100 === 99) onProgress?.(index / codes.length);
     const read = await decodeFirstValid(candidates);
-    if (read.ok) imported.push(read.value);
-    else errors.push(`${candidates[0]!.slice(0, 12)}… cannot be read: ${read.error}.`);
+    if (read.ok) imported.set(studentKey(read.value), read.value);
+    else errors.push(`The code on line ${lineOf(candidates[0]!, text)} cannot be read: ${read.error}.`);
   }
-  const isRetained = (old: Answers): boolean => !imported.some((one) => isSameStudent(one, old));
-  const latestPerStudent = imported.filter(
-    (one, index) => imported.findLastIndex((other) => isSameStudent(one, other)) === index,
-  );
-  useClass.setState({ all: [...useClass.getState().all.filter(isRetained), ...latestPerStudent] });
-  return { students: latestPerStudent.length, errors };
+  const retained = useClass.getState().all.filter((old) => !imported.has(studentKey(old)));
+  useClass.setState({ all: [...retained, ...imported.values()] });
+  return { students: imported.size, errors };
 }
 
-/** Compares names as well as IDs, because several students may use the same browser. */
-function isSameStudent(a: Answers, b: Answers): boolean {
-  return a.id === b.id && a.student === b.student;
-}
+/** Includes the name as well as the ID, because several students may use the same browser. */
+const studentKey = ({ id, student }: Answers): string => JSON.stringify([id, student]);
+
+/** A truncated code can be the start of an intact one, so it must be followed by a delimiter. */
+const lineOf = (code: string, text: string): number =>
+  text.slice(0, text.search(new RegExp(`${code}(?![\\w-])`))).split("\n").length;
 
 export function clearSubmissions(): void {
   useClass.setState({ all: [] });

@@ -58,8 +58,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
         <h1 className="visually-hidden">Course</h1>
         {problem !== "" && (
           <p role="alert">
-            This course cannot be read: {problem}. Ask for the link or the file again, or create a course
-            below.
+            This course cannot be read: {problem}. Ask its author for a new link, or create a course below.
           </p>
         )}
         {validated.ok && (

@@ -27,9 +27,7 @@ export function EngineStopped(): ReactNode {
       )}
       {source !== undefined && (
         <>
-          <p>
-            Your work is kept. If the engine stops again, download the scenario or restart without your edits.
-          </p>
+          <p>Your work is kept. If the engine stops again, download the scenario.</p>
           <p className="actions">
             <PrimaryButton onClick={() => void restartEngine()}>Restart the engine</PrimaryButton>
             <DownloadButton text={info?.text ?? source.text} fileName={info?.fileName ?? "scenario.yaml"}>

@@ -4,7 +4,7 @@ import { notify, type Notice } from "../notice/notice-store.ts";
 
 const STORAGE_FULL: Notice = {
   subject: "storage",
-  text: "Browser storage is full, so your latest changes last only until you close this tab. Download them, or delete what you no longer need.",
+  text: "Browser storage is full, so your latest changes last only until you reload or close this tab. Download them, or delete what you no longer need.",
   action: { label: "Open My work", run: () => location.assign("#/work") },
 };
 

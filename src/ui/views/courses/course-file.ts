@@ -21,7 +21,7 @@ const courseSchema = z
         }),
       )
       .min(1)
-      .max(200),
+      .max(200, "a course can have at most 200 lessons"),
     summary: z.array(textSchema).min(1).max(50).optional(),
     quiz: z
       .array(

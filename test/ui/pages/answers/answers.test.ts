@@ -49,7 +49,7 @@ test("reports a truncated submission and imports the others", async () => {
   );
   expect(taken.students).toBe(1);
   expect(taken.errors).toEqual([
-    expect.stringMatching(/^LCA1-.* cannot be read: it is truncated or corrupted/),
+    expect.stringMatching(/^The code on line 1 cannot be read: it is truncated or corrupted/),
   ]);
   expect(useClass.getState().all.map(({ id }) => id)).toEqual(["b"]);
 });
