@@ -1,5 +1,5 @@
 lightcone: 2
-title: CP or AP
+title: "CAP theorem: CP or AP"
 concept: pairs
 summary: Two stores under the same partition. One times out, and the other returns a stale value.
 keywords: [CAP theorem, CP, AP, availability, consistency, side by side]

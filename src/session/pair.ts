@@ -28,7 +28,10 @@ export function pairOutcome(
   return { holds: undefined, text, brief: text };
 }
 
-/** Summarizes each run by the first row that it fails, or else by the last row: `CP: not available · AP: not consistent`. */
+/**
+ * Summarizes each run by the first row that it fails: `CP: not available · AP: not consistent`. A run that passes every
+ * row lists them all. Any other run is summarized by the last row.
+ */
 export function pairHeadline(
   { sides, outcomes }: PairInfo,
   reports: readonly [RunReport, RunReport],
@@ -36,7 +39,8 @@ export function pairHeadline(
   const parts = reports.map((report, side) => {
     const cells = outcomes.map((row) => ({ label: row.label.toLowerCase(), ...pairOutcome(row, report) }));
     const { label, holds, text } = cells.find((cell) => cell.holds === false) ?? cells.at(-1)!;
-    const result = holds === undefined ? `${label} ${text}` : holds ? label : `not ${label}`;
+    const passed = cells.filter((cell) => cell.holds === true).map((cell) => cell.label);
+    const result = holds === undefined ? `${label} ${text}` : holds ? passed.join(" and ") : `not ${label}`;
     return `${sides[side]!.name.split(":")[0]!}: ${result}`;
   });
   return parts.join(" · ");

@@ -11,6 +11,7 @@ import {
   calledReplicas,
   callsBetween,
   clientGroupsOf,
+  hasOtherSettings,
   historyMismatchOf,
   historyModelOf,
   isQueueingCluster,
@@ -92,6 +93,9 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     claimsElsewhere: scenario.variantClaims,
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),
+    ...(seed !== main.scenario.seed || hasOtherSettings(scenario.written, main.scenario.original)
+      ? { differsFromFile: true }
+      : {}),
     ...predictOf(scenario.document),
     ...lessonVariantsOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),

@@ -96,6 +96,7 @@ for (const [kind, address, value] of [
         .getByRole("radio", { name: value, exact: true, checked: true })
         .waitFor({ state: "attached" });
       const dialog = await openShare(page);
+      await dialog.getByRole("checkbox", { name: "Use my changed run" }).check();
       await dialog.getByText("Answers will not be graded").waitFor();
       // Nothing is hidden, but the link is still a class link.
       await dialog.getByRole("checkbox", { name: "change the run" }).check();

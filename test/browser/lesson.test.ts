@@ -2,7 +2,8 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { answerQuestion, chooseLessonOption, goToStep, lessonColumn, waitForStep } from "./lesson-steps.ts";
-import { openShare, scrubTo, until } from "./run-page-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import { openShare, openTab, scrubTo, until } from "./run-page-steps.ts";
 
 const STILL = { reducedMotion: "reduce" } as const;
 const FIRST = "#/lesson/replication/what-is-a-replica";
@@ -109,6 +110,117 @@ browserTest(
   },
 );
 
+const SHORT_PARTITION = `${CAP}?set=partitionDuration%3D200ms`;
+
+browserTest(
+  "a changed lesson names the change, and offers its original run with the question",
+  async ({ openPage }) => {
+    const { page, problems } = await openPage(`${SHORT_PARTITION}&hide=changes`, STILL);
+    const notice = lessonColumn(page).getByRole("note");
+    await notice.getByText("“partition duration” to 200ms").waitFor();
+    await goToStep(page, "Explain");
+    expect(await axeFindings(page)).toEqual([]);
+    await screenshot(page, "changed-lesson");
+    await notice.getByRole("button", { name: "Show the original run" }).click();
+    await page.getByRole("button", { name: "Next: Predict" }).waitFor();
+    expect(await notice.count()).toBe(0);
+    expect(hashOf(page)).toContain("hide=changes");
+    expect(problems).toEqual([]);
+  },
+);
+
+for (const [lesson, value, result] of [
+  [CAP, /^200\sms$/, "CP: not available"],
+  [FIRST, /^2\ss$/, "Linearizable"],
+] as const)
+  browserTest(`after Try, ${lesson} and its class link return to the original run`, async ({ openPage }) => {
+    const { page, problems } = await openPage(`${lesson}?step=try`, STILL);
+    const original = page.locator(".run-result", { hasText: new RegExp(result) });
+    await original.waitFor();
+    await lessonColumn(page).getByRole("button", { name: value }).click();
+    await page.getByRole("button", { name: "Reset" }).waitFor();
+    const dialog = await openShare(page);
+    const copy = dialog.getByRole("button", { name: "Copy link for a class" });
+    const isOriginal = async () =>
+      (await copy.getAttribute("title"))?.endsWith(`${lesson}?hide=changes`) === true;
+    await until("the link has no change", isOriginal);
+    await dialog.getByRole("checkbox", { name: "Use my changed run" }).check();
+    await dialog.getByText(lesson === CAP ? "will not get the question" : "will not be graded").waitFor();
+    await until("the link has the change", async () => !(await isOriginal()));
+    await page.keyboard.press("Escape");
+    await page.getByRole("button", { name: "Back", exact: true }).click();
+    await page.getByRole("button", { name: "Show the original run" }).click();
+    await original.waitFor();
+    await waitForStep(page, "Explain");
+    expect(await lessonColumn(page).getByRole("note").count()).toBe(0);
+    expect(problems).toEqual([]);
+  });
+
+browserTest("a reload keeps a prediction that is not submitted", async ({ openPage }) => {
+  const { page } = await openPage(`${FIRST}?step=predict`, STILL);
+  await page.getByRole("radio", { name: "2, the latest value" }).check();
+  await page.getByRole("textbox", { name: "Because" }).fill("It was copied");
+  await page.reload();
+  await page.getByRole("radio", { name: "2, the latest value", checked: true, disabled: false }).waitFor();
+  expect(await page.getByRole("textbox", { name: "Because" }).inputValue()).toBe("It was copied");
+});
+
+browserTest("two files with the same name have separate question drafts", async ({ openPage }) => {
+  const { page } = await openPage("#/answers", STILL);
+  const question = page.getByRole("textbox", { name: "Question" });
+  for (const [title, expected] of [
+    ["One", "Why?"],
+    ["Two", "Why?"],
+    ["One", ""],
+  ] as const) {
+    const text = `lightcone: 2\ntitle: ${title}\ncluster: { nodes: 1, program: single-node }\nrun: { until: 1s }\npredict: { question: Why?, choices: [a, b], answer: 1 }`;
+    await page.evaluate((hash) => void (location.hash = hash), await scenarioUrl("scenario.yaml", text));
+    await page.getByRole("heading", { level: 1, name: title }).waitFor();
+    await openTab(page, "Lesson");
+    await chooseLessonOption(page, "Edit lesson");
+    expect(await question.inputValue()).toBe(expected);
+    // Without its question, the draft cannot be saved to the scenario.
+    await question.fill("");
+  }
+});
+
+browserTest(
+  "Teach offers pairs first, and a class link without the lesson shows both runs",
+  async ({ openPage }) => {
+    const { page: teacher } = await openPage("#/teach", STILL);
+    const chooser = teacher.getByRole("combobox", { name: /^Class link/ });
+    expect(await chooser.locator("optgroup option").first().textContent()).toContain("CAP");
+    await chooser.selectOption("pairs/cap");
+    await teacher.getByRole("checkbox", { name: /read the lesson/ }).uncheck();
+    const copy = teacher.getByRole("dialog").locator(".primary");
+    const hide = "hide=changes+lesson+branches";
+    await until(
+      "the class link leads",
+      async () => (await copy.getAttribute("title"))?.endsWith(hide) === true,
+    );
+    await screenshot(teacher, "class-link");
+
+    const { page, problems } = await openPage(`${SHORT_PARTITION}&${hide}`, STILL);
+    for (const hasText of ["CP: Raft", "AP: quorum"])
+      await page.locator(".compare-stage", { hasText }).locator(".node-name", { hasText: "n3" }).waitFor();
+    await page.getByText("its condition is not met").waitFor();
+    expect(await page.locator("body").innerText()).not.toMatch(/\bmain\b|outcome\(c2/);
+    await screenshot(page, "pair-without-lesson");
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest("on a phone, a step starts at the top of its picture", async ({ openPage }) => {
+  const { page } = await openPage(CAP, { ...STILL, viewport: { width: 390, height: 800 } });
+  await answerQuestion(page, "Both return 2");
+  await page.getByText("Incorrect: Both return 2").scrollIntoViewIfNeeded();
+  const heading = page.getByRole("heading", { name: "CP: Raft" });
+  const top = (await page.locator(".lesson-tab").boundingBox())!.y;
+  expect((await heading.boundingBox())!.y).toBeLessThan(top);
+  await goToStep(page, "Explain");
+  await until("the heading is in view", async () => (await heading.boundingBox())!.y >= top);
+});
+
 browserTest("a teacher projects the CAP pair with text of 20 px", async ({ openPage }) => {
   const { page, problems } = await openPage("#/teach", STILL);
   await page.getByRole("combobox", { name: /^Present/ }).selectOption("pairs/cap");
@@ -127,6 +239,11 @@ browserTest("a teacher projects the CAP pair with text of 20 px", async ({ openP
           ...texts.map((text) => Number.parseFloat(getComputedStyle(text).fontSize) * text.getScreenCTM()!.a),
         ),
       );
+  for (const hasText of [/timeout$/, /stale( 1)?$/])
+    await until(
+      "both of c2's reads have a label",
+      async () => (await page.locator(".history-bar text", { hasText }).count()) === 2,
+    );
   await until("no text is smaller than 20 px", async () => (await smallest()) > 19.9);
   expect(await axeFindings(page)).toEqual([]);
   expect(problems).toEqual([]);
@@ -170,6 +287,7 @@ browserTest("a control of a pair changes both runs", async ({ openPage }) => {
     async () => (await page.locator(".pair-outcome .verdict-valid").count()) === 4,
   );
   await until("the URL has the setting", async () => hashOf(page).startsWith(`${CAP}?set=partitionDuration`));
+  await page.getByText("CP: available and consistent · AP: available and consistent").waitFor();
   expect(problems).toEqual([]);
 });
 

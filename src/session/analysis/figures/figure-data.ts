@@ -58,6 +58,8 @@ export interface TimeSeries {
 /** An interval on a lane of a history figure: an operation, or a period in which a node has a role or holds a lock. */
 export interface HistoryBar {
   readonly label: string;
+  /** Replaces `label` if the lane has no room for all of its labels. */
+  readonly shortLabel?: string;
   readonly fromUs: number;
   readonly toUs: number;
   readonly kind: "ok" | "violation" | "pending" | "failed" | "leader" | "candidate" | "event";

@@ -98,12 +98,18 @@ function operationBar(
   const bar = { fromUs: invokeUs, toUs: Math.min(completeUs, seenUs), operation: index };
   const isTimeout = /time|deadline/.test(error);
   if (outcome === "open") return { ...bar, label, kind: "pending" };
+  const noted = (note: string, kind: HistoryBar["kind"], shortLabel = note): HistoryBar => ({
+    ...bar,
+    label: `${label}: ${note}`,
+    shortLabel,
+    kind,
+  });
   if (outcome === "info" || (outcome === "fail" && isTimeout))
-    return { ...bar, label: `${label}: ${isTimeout ? "timeout" : "unknown"}`, kind: "pending" };
-  if (outcome === "fail") return { ...bar, label: `${label}: failed`, kind: "failed" };
+    return noted(isTimeout ? "timeout" : "unknown", "pending");
+  if (outcome === "fail") return noted("failed", "failed");
   if (violations !== undefined && isStaleRead(info, data, operation))
-    return { ...bar, label: `${label}: stale`, kind: "violation" };
-  if (violations?.has(operation) === true) return { ...bar, label: `${label}: violation`, kind: "violation" };
+    return noted("stale", "violation", label.replace(/^read/, "stale"));
+  if (violations?.has(operation) === true) return noted("violation", "violation");
   return { ...bar, label, kind: "ok" };
 }
 

@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import { historyEntryState } from "../../shared/navigation/url.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
-import { closeRun, openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
+import { closeRun, compareWith, openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
 import {
   findScenario,
   galleryText,
@@ -118,6 +118,9 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   // answer, so mark the question as skipped.
   if (hidesLesson) commitPrediction("skipped", "");
   if (info?.pair !== undefined && secondSideOf(info) === undefined) await reopenPair();
+  // Without its lesson, a pair shows both runs as a comparison.
+  const second = hidesLesson ? secondSideOf(runNow().info) : undefined;
+  if (second !== undefined) compareWith(second === runNow().info?.branch ? 0 : second);
   const needsPosition = startPosition !== undefined || "saved" in run;
   const positionModule = needsPosition
     ? await import("../../run/link/position.ts").catch(notifyPositionLoadFailed)

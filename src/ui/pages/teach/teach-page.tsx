@@ -32,7 +32,7 @@ export function TeachPage(): ReactNode {
           >
             <ScenarioChooser
               tool="Class link"
-              onChoose={(name) => openLesson(name, () => setShareOpen(true))}
+              onChoose={(name) => openLesson(name, () => setShareOpen(true, true))}
             />
           </SiteCard>
           <SiteCard

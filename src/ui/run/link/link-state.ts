@@ -80,11 +80,13 @@ export function tabsOf({
   compared,
 }: Pick<RunPosition, "view" | "selection" | "compared">): Tabs {
   const former = FORMER_TABS.get(view.tab);
-  const isTaught = (view.hide ?? view.course) !== undefined && view.hide?.includes("lesson") !== true;
+  const hidesLesson = view.hide?.includes("lesson") === true;
+  const isTaught = (view.hide ?? view.course) !== undefined && !hidesLesson;
   const isComparison = compared !== undefined && view.hide === undefined;
   const implied = isTaught && view.models === undefined ? "lesson" : isComparison ? "compare" : "run";
   return {
-    workspace: view.workspace ?? former?.workspace ?? implied,
+    workspace:
+      hidesLesson && view.workspace === "lesson" ? "run" : (view.workspace ?? former?.workspace ?? implied),
     tab: former === undefined ? view.tab : "",
     inspector: view.inspector ?? former?.inspector ?? (selection.kind === "none" ? "results" : "selection"),
     editor: view.editor ?? former?.editor ?? "diagram",

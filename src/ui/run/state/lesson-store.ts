@@ -11,8 +11,6 @@ interface LessonState {
   readonly predict: Prediction | undefined;
   /** Index of the submitted choice, `skipped`, or undefined while the question is unanswered. */
   readonly answer: number | "skipped" | undefined;
-  /** Index of the selected choice, which is not submitted yet. */
-  readonly choice: number | undefined;
   readonly reason: string;
   /**
    * Whether the user answered while the run had different settings than the question assumes. Such an answer stays
@@ -43,7 +41,6 @@ const none: LessonState = {
   answer: undefined,
   reason: "",
   isUngraded: false,
-  choice: undefined,
   isOpening: false,
   isStepPending: false,
   isEditing: false,

@@ -176,7 +176,11 @@ function parseSiteRoute(path: string): Route | undefined {
 export const docHash = (name: string, anchor = ""): string =>
   `#/docs/${name}${anchor === "" ? "" : `/${anchor}`}`;
 
-export function runHash({ name, set = [], ...words }: RunUrlParams): string {
+export function runHash({
+  name,
+  set = [],
+  ...words
+}: { readonly [Key in keyof RunUrlParams]: RunUrlParams[Key] | undefined }): string {
   const query = new URLSearchParams();
   if (words.seed !== undefined) query.set("seed", words.seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);

@@ -4,6 +4,7 @@ import { differingRows, formatMetric, type RunReport } from "../../../session/in
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
+import { isHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { TableHead } from "../../shared/components/table-head.tsx";
 import "./compare.css";
@@ -25,7 +26,10 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
 }
 
 export function branchNameOf({ info }: RunState): string {
-  return info?.branches.find(({ id }) => id === info.branch)?.name ?? "";
+  const name = info?.branches.find(({ id }) => id === info.branch)?.name ?? "";
+  // The first run of a pair has no branch with its name.
+  const isFirstSide = name === "main" || (isHidden("branches") && name !== info?.pair?.sides[1].name);
+  return isFirstSide ? (info?.pair?.sides[0].name ?? name) : name;
 }
 
 /** Shows the verdicts, metrics and counts of both runs and highlights the differences. */

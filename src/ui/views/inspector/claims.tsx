@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import type { RunReport, Verdict } from "../../../session/index.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useRun } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
 import { VariantClaims } from "./variant-claims.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
@@ -11,6 +12,8 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
  */
 export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
   const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
+  // Students have not seen the expression language.
+  const showsCode = useView((state) => state.hide === undefined);
   if (claims.length === 0 && !hasVariantClaims) return null;
   const uniqueKey = createUniqueKeys();
   return (
@@ -29,8 +32,8 @@ export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
               <span className="quiet">
                 {isForOtherSettings &&
                   ` Written for other settings. With yours, its condition is ${CONDITION_LABELS[verdict]}.`}
-                {failed !== undefined && ` Failed: ${failed}.`}
-                {verdict === "unknown" && ` Expected ${expect}${found ? `; ${found}` : ""}`}
+                {showsCode && failed !== undefined && ` Failed: ${failed}.`}
+                {showsCode && verdict === "unknown" && ` Expected ${expect}${found ? `; ${found}` : ""}`}
               </span>
             </span>
           </li>

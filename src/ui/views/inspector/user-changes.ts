@@ -11,10 +11,13 @@ export function describeUserChanges(
   { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,
   originalSeed?: string,
 ): readonly string[] {
-  const values = set.map(([path]) => {
-    const param = params.find((one) => one.path === path) ?? findParam(params, path);
-    return param?.label === undefined ? `the ${param?.name ?? path}` : `“${param.label}”`;
-  });
+  const values = set
+    .filter(([path]) => path !== "predict")
+    .map(([path, value]) => {
+      const param = params.find((one) => one.path === path) ?? findParam(params, path);
+      const name = param?.label === undefined ? `the ${param?.name ?? path}` : `“${param.label}”`;
+      return /^[[{]/.test(value) ? name : `${name} to ${value}`;
+    });
   const edits: string[] = [];
   let at = branches.find(({ id }) => id === branch);
   while (at?.parent !== undefined) {

@@ -23,6 +23,7 @@ import {
   type NextLessonLink,
 } from "../courses/courses.ts";
 import { controlHandlesKey } from "../playback/keys.ts";
+import { ChangedRunNotice } from "./changed-run.tsx";
 import { Markdown } from "./markdown.tsx";
 import { openHandout } from "./open-handout.ts";
 import { PREDICTION_FORM, PredictionForm, PredictionResult, submitPrediction } from "./prediction.tsx";
@@ -51,6 +52,10 @@ export function LessonColumn(): ReactNode {
   };
   useStepPlayback(current);
   useRemote(back, forward);
+  useEffect(() => {
+    // On a phone, the reader has scrolled past the picture to read or answer. Only the question needs no picture.
+    if (step !== "predict") document.querySelector(".lesson-tab")?.scrollTo(0, 0);
+  }, [step]);
   return (
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-head quiet actions">
@@ -77,6 +82,7 @@ export function LessonColumn(): ReactNode {
       {/* A scrollable region must be reachable by keyboard. */}
       {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
       <div key={step} className="lesson-text" data-step={step} tabIndex={0}>
+        {step !== "try" && <ChangedRunNotice />}
         <StepContent {...current} />
         {following === undefined && next !== undefined && (
           <p className="lesson-note lesson-next second">

@@ -1,4 +1,6 @@
 import type { ReactNode } from "react";
+import { hashValue } from "../../../base/index.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -12,24 +14,32 @@ import { goToStep } from "./steps.ts";
 /** The form's ID, for the submit button in the lesson's footer. */
 export const PREDICTION_FORM = "prediction";
 
+/** Predictions that are not submitted yet, by question. */
+const useDrafts = createPersistedStore<Record<string, { choice?: number; reason?: string } | undefined>>(
+  "lightcone-prediction-drafts",
+  {},
+);
+
+function draftKey(): string {
+  const { predict } = useLesson.getState();
+  return hashValue(JSON.stringify([predict?.question, predict?.choices]));
+}
+
 /** Commits the selected choice and continues. Without a choice, skips the question, as after a show of hands. */
-export function submitPrediction(): void {
-  const { choice = "skipped", reason } = useLesson.getState();
+export function submitPrediction(draft = useDrafts.getState()[draftKey()]): void {
+  const { choice = "skipped", reason = "" } = draft ?? {};
+  useDrafts.setState({ [draftKey()]: undefined });
   commitPrediction(choice, reason.trim());
   void saveLessonAnswer(choice, reason.trim());
   goToStep("watch");
 }
 
-function skip(): void {
-  useLesson.setState({ choice: undefined });
-  submitPrediction();
-}
-
 /** Asks for a choice and a reason. Once they are committed, shows them read-only. */
 export function PredictionForm(): ReactNode {
   const predict = useLesson((state) => state.predict);
-  const choice = useLesson((state) => state.answer ?? state.choice);
-  const reason = useLesson((state) => state.reason);
+  const draft = useDrafts()[draftKey()];
+  const choice = useLesson((state) => state.answer) ?? draft?.choice;
+  const reason = useLesson((state) => (state.answer === undefined ? (draft?.reason ?? "") : state.reason));
   const isCommitted = useLesson((state) => state.answer !== undefined);
   // In a lecture, the audience gives its reasons aloud.
   const asksReason = !useTheme((state) => state.isProjector);
@@ -40,7 +50,7 @@ export function PredictionForm(): ReactNode {
         item={predict}
         choice={choice}
         disabled={isCommitted}
-        onChoose={(index) => useLesson.setState({ choice: index })}
+        onChoose={(index) => useDrafts.setState({ [draftKey()]: { ...draft, choice: index } })}
       >
         {asksReason && (
           <label className="reason">
@@ -51,13 +61,13 @@ export function PredictionForm(): ReactNode {
               pattern=".*\S.*"
               value={reason}
               placeholder="One line, in your own words"
-              onChange={(value) => useLesson.setState({ reason: value })}
+              onChange={(value) => useDrafts.setState({ [draftKey()]: { ...draft, reason: value } })}
             />
           </label>
         )}
       </Choices>
       {!isCommitted && (
-        <TextButton className="second" onClick={skip}>
+        <TextButton className="second" onClick={() => submitPrediction({})}>
           Skip the question
         </TextButton>
       )}

@@ -1,10 +1,11 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { hashValue } from "../../../base/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
-import { runNow, useRun } from "../../run/state/run-store.ts";
+import { runNow, useRun, type RunState } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
@@ -25,10 +26,14 @@ const useQuestionDrafts = createPersistedStore<Readonly<Record<string, Predictio
   {},
 );
 
+/** Identifies the open file by its content as well, because many files are named `scenario.yaml`. */
+const fileOf = ({ info, source }: RunState): string | undefined =>
+  info && `${info.file} ${hashValue(source?.text ?? "")}`;
+
 /** Editor for a lesson's text and question. Both are saved as the user types. Claims are edited in the scenario. */
 export function WriteLesson(): ReactNode {
   const text = useLesson((state) => state.text);
-  const file = useRun((state) => state.info?.file);
+  const file = useRun(fileOf);
   // The author needs the whole run, including the part after the question.
   useEffect(() => {
     if (useLesson.getState().answer === undefined) commitPrediction("skipped", "");
@@ -36,7 +41,7 @@ export function WriteLesson(): ReactNode {
   return (
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
-        {file !== undefined && <Question file={file} />}
+        {file !== undefined && <Question key={file} file={file} />}
         <TextField
           label="Text, in Markdown, with the sections Setup, Watch, Explain and Try"
           value={text}
@@ -83,7 +88,7 @@ function download(): void {
 /** Writes the draft of a file's question to the scenario. Returns what keeps it from being used, or an empty string. */
 async function saveQuestion(file = ""): Promise<string> {
   const draft = useQuestionDrafts.getState()[file];
-  if (draft === undefined || runNow().info?.file !== file) return "";
+  if (draft === undefined || fileOf(runNow()) !== file) return "";
   const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");
   if (draft.question.trim() === "" || choices.length < 2) return "a question and two answers are required";
   const filled = Object.entries({ ...draft, choices }).filter(([, value]) => value !== "");

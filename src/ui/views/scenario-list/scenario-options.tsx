@@ -8,9 +8,11 @@ interface OptionsProps {
   readonly entries?: readonly GalleryEntry[] | undefined;
 }
 
-/** Renders the gallery's scenarios as options grouped by topic, excluding `without`. */
+/** Renders the gallery's scenarios as options grouped by topic, excluding `without`. The few pairs come first. */
 export function ScenarioOptions({ without, entries = shownEntries }: OptionsProps): ReactNode {
-  return groupByTopic(entries.filter(({ name }) => name !== without)).map(([topic, group]) => (
+  const topics = groupByTopic(entries.filter(({ name }) => name !== without));
+  topics.sort(([a], [b]) => Number(b === "pairs") - Number(a === "pairs"));
+  return topics.map(([topic, group]) => (
     <optgroup key={topic} label={describeTopic(topic).title}>
       {group.map(({ name, title }) => (
         <option key={name} value={name}>

@@ -5,12 +5,11 @@ import type { LinkState } from "../../run/link/link-state.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
-import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./downloads.tsx";
-import { onlyShownBranch } from "./shown-branch.ts";
-import { setShareOpen } from "./share-store.ts";
+import { dropsQuestion, withLessonRun, withoutOtherBranches } from "./shown-branch.ts";
+import { setShareOpen, useShare } from "./share-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
 import { Checkbox, TextInput } from "../../shared/components/controls.tsx";
 
@@ -27,28 +26,43 @@ const PERMISSIONS = [
  * students are allowed to see and do.
  */
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
+  const info = runNow().info!;
   const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
   const [group, setGroup] = useState("");
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(false);
-  const [hasBranches, setHasBranches] = useState(state.position.compared !== undefined);
+  const [keepsChanges, setKeepsChanges] = useState(false);
+  const [hasBranches, setHasBranches] = useState(
+    state.position.compared !== undefined && info.pair === undefined,
+  );
+  const hasLesson = !hidden.includes("lesson");
+  const original = useMemo(
+    () => (hasLesson ? withLessonRun(state, info) : undefined),
+    [hasLesson, state, info],
+  );
   const prepared = useMemo(() => {
-    const shared = hasBranches ? state : withoutOtherBranches(state);
-    // The link may need the branches that lead to the shown one. Students who may change the run create branches of
-    // their own, so they keep the controls.
-    const hidesBranches = !hasBranches && shared.run.branches.length > 0 && hidden.includes("changes");
-    const hide = hidesBranches ? [...hidden, "branches"] : hidden;
+    const shared =
+      (keepsChanges ? undefined : original) ?? (hasBranches ? state : withoutOtherBranches(state, info));
+    // The link may need the branches that lead to the shown one, and a pair has one for its second run. Students who
+    // may change the run create branches of their own, so they keep the controls.
+    const needsBranches = shared.run.branches.length > 0 || (info.pair !== undefined && !hasLesson);
+    const hide =
+      !hasBranches && needsBranches && hidden.includes("changes") ? [...hidden, "branches"] : hidden;
     return prepare(startsAtPlayhead ? shared : resetLinkPosition(shared), hide.join(" "), group.trim());
-  }, [state, startsAtPlayhead, hasBranches, hidden, group]);
-  const { predict, questionWrittenFor } = runNow().info ?? {};
-  const isUngraded = predict !== undefined && questionWrittenFor !== undefined && !hidden.includes("lesson");
+  }, [state, info, original, keepsChanges, startsAtPlayhead, hasBranches, hasLesson, hidden, group]);
   return (
     <section>
       <h3>For a class</h3>
-      {isUngraded && (
-        <p className="quiet">
-          Answers will not be graded or stored, because the run has changed since its question was written.
-          Use Edit lesson to update the question.
-        </p>
+      {original !== undefined && (
+        <>
+          <Checkbox checked={keepsChanges} onChange={setKeepsChanges}>
+            Use my changed run
+          </Checkbox>
+          <p className="problem second" aria-live="polite">
+            {keepsChanges
+              ? `${dropsQuestion(state.run, info) ? "Students will not get the question" : "Answers will not be graded or stored"}, because the lesson was written for the original run. Use Edit lesson to update its question and text.`
+              : "The link opens the lesson's original run, without your changes."}
+          </p>
+        </>
       )}
       <fieldset>
         <legend>Students may</legend>
@@ -71,12 +85,12 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       <Checkbox checked={startsAtPlayhead} onChange={setStartsAtPlayhead}>
         Start at this time, {formatSeconds(state.position.timeUs)} s
       </Checkbox>
-      {state.run.branches.length > 0 && (
+      {state.run.branches.length > 0 && (original === undefined || keepsChanges) && (
         <Checkbox checked={hasBranches} onChange={setHasBranches}>
           Include the other branches
         </Checkbox>
       )}
-      <label className="class-code">
+      <label className="class-code row">
         Class code <TextInput value={group} maxLength={40} placeholder="none" onChange={setGroup} />
       </label>
       <p className="share-actions actions">
@@ -87,15 +101,6 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       </p>
     </section>
   );
-}
-
-function withoutOtherBranches(state: LinkState): LinkState {
-  const { compared: _, ...position } = state.position;
-  return {
-    ...state,
-    position,
-    run: onlyShownBranch(state.run, runNow().info!, currentRunOrigin().entry !== undefined),
-  };
 }
 
 function prepare(start: LinkState, hide: string, group: string): LinkState {
@@ -117,15 +122,16 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
  */
 function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
   const hash = useAsync(state, shortestHashFor);
+  const className = useShare((share) => (share.isForClass ? "primary" : "outline"));
   const link = hash === undefined ? "" : linkTo(hash);
   if (isFile() || link.length > MAX_LINK_LENGTH)
     return (
-      <DownloadRun className="outline" state={state}>
+      <DownloadRun className={className} state={state}>
         Download run for a class
       </DownloadRun>
     );
   return (
-    <CopyButton className="outline" text={link} itemName="the link for a class">
+    <CopyButton className={className} text={link} itemName="the link for a class">
       Copy link for a class
     </CopyButton>
   );

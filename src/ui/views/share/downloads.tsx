@@ -9,11 +9,11 @@ import { saveScenario } from "./save-scenario.ts";
 interface Props {
   readonly state: LinkState;
   readonly children: ReactNode;
-  readonly className?: string;
+  readonly className: string;
 }
 
 /** Button that downloads the run with all its branches and the current view state. */
-export function DownloadRun({ state, children, className = "primary" }: Props): ReactNode {
+export function DownloadRun({ state, children, className }: Props): ReactNode {
   const info = useRun((run) => run.info);
   const fileName = info === undefined ? "run.json" : runFileName(info);
   return (

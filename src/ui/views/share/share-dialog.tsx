@@ -6,7 +6,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { ClassSection } from "./class-section.tsx";
 import { DownloadRun, DownloadScenario } from "./downloads.tsx";
 import { ExportMenu } from "./export-menu.tsx";
-import { setShareOpen } from "./share-store.ts";
+import { setShareOpen, useShare } from "./share-store.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { historyEntryState, isFile, linkTo } from "../../shared/navigation/url.ts";
 import { listStoredRuns, storeNamedRun, unusedRunName } from "../../run/saved-runs/stored-runs.ts";
@@ -19,6 +19,7 @@ import "./share-dialog.css";
 /** Dialog for sharing, saving, and exporting the run. */
 export function ShareDialog(): ReactNode {
   const shared = useShared();
+  const isForClass = useShare((share) => share.isForClass);
   return (
     <Dialog title="Share and save this run" className="share-dialog" onClose={() => setShareOpen(false)}>
       {shared === undefined || shared === "late" ? (
@@ -28,7 +29,7 @@ export function ShareDialog(): ReactNode {
       ) : (
         <div className="share-columns">
           <div>
-            <LinkSection shared={shared} />
+            {isForClass ? <ClassSection state={shared.state} /> : <LinkSection shared={shared} />}
             <section>
               <h3>On this device</h3>
               <SaveRunForm state={shared.state} />
@@ -36,7 +37,7 @@ export function ShareDialog(): ReactNode {
             <ReproductionInfo shared={shared} />
           </div>
           <div>
-            <ClassSection state={shared.state} />
+            {isForClass ? <LinkSection shared={shared} /> : <ClassSection state={shared.state} />}
             <Files shared={shared} />
             <ExportMenu />
           </div>
@@ -117,6 +118,7 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
   const link = startsAtPlayhead ? shared.playheadUrl : shared.startUrl;
   const { run, position } = shared.state;
   const why = whyNoLink(link);
+  const className = useShare((share) => (share.isForClass ? "outline" : "primary"));
   return (
     <section>
       <h3>Link</h3>
@@ -124,7 +126,9 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
         <>
           <p>{why}</p>
           <p className="share-actions actions">
-            <DownloadRun state={shared.state}>Download run</DownloadRun>
+            <DownloadRun className={className} state={shared.state}>
+              Download run
+            </DownloadRun>
           </p>
         </>
       ) : (
@@ -136,7 +140,7 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
               aria-label="Link to this run"
               onFocus={(event) => event.currentTarget.select()}
             />
-            <CopyButton className="primary" text={link} itemName="the link">
+            <CopyButton className={className} text={link} itemName="the link">
               Copy link
             </CopyButton>
           </p>

@@ -1,5 +1,7 @@
 import { create } from "zustand";
 
-export const useShare = create<{ readonly isOpen: boolean }>(() => ({ isOpen: false }));
+/** `isForClass` is set if the user asked for a class link, which then leads the dialog. */
+export const useShare = create(() => ({ isOpen: false, isForClass: false }));
 
-export const setShareOpen = (isOpen: boolean): void => useShare.setState({ isOpen });
+export const setShareOpen = (isOpen: boolean, isForClass = false): void =>
+  useShare.setState({ isOpen, isForClass });

@@ -1,7 +1,41 @@
 import type { RunInfo, SavedRun } from "../../../session/index.ts";
+import type { LinkState } from "../../run/link/link-state.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { scenarioName } from "../../shared/catalog/scenarios.ts";
 
 type Branches = SavedRun["branches"];
+
+/** Returns the state with the run that the lesson was written for, or undefined if it already shows that run. */
+export function withLessonRun(state: LinkState, info: RunInfo): LinkState | undefined {
+  const entry =
+    info.hasOwnQuestion === true || info.isLessonDetached === true ? undefined : currentRunOrigin().entry;
+  const base = info.predict && info.questionWrittenFor;
+  if (entry === undefined ? base === undefined : info.differsFromFile !== true) return undefined;
+  const shown = info.branches.findIndex(({ id }) => id === (base?.branch ?? 0));
+  const { fingerprint: _, ...saved } = state.run;
+  const run = { ...saved, shown, seed: entry?.seed ?? saved.seed, set: shown === 0 ? [] : saved.set };
+  // Events are numbered differently in that run, so only the time carries over.
+  const { timeUs, view } = state.position;
+  return withoutOtherBranches(
+    { ...state, run, position: { timeUs, view, selection: { kind: "none" } } },
+    info,
+  );
+}
+
+/** Returns whether a link omits the gallery lesson's question, as it does if the main branch has been changed. */
+export function dropsQuestion({ set, seed }: SavedRun, { hasOwnQuestion }: RunInfo): boolean {
+  const { entry } = currentRunOrigin();
+  return entry !== undefined && hasOwnQuestion !== true && (set.length > 0 || seed !== entry.seed);
+}
+
+export function withoutOtherBranches(state: LinkState, info: RunInfo): LinkState {
+  const { compared: _, ...position } = state.position;
+  return {
+    ...state,
+    position,
+    run: onlyShownBranch(state.run, info, currentRunOrigin().entry !== undefined),
+  };
+}
 
 /**
  * Returns a copy of a saved run for sharing. It keeps only the edits that produced the displayed branch.

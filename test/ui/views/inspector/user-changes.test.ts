@@ -25,7 +25,7 @@ test("names a parameter by its label, whether a URL or a branch changed it", () 
     branches: [branch(0, ""), branch(1, "drift: -100ppm", 0)],
     branch: 1,
   });
-  expect(describeUserChanges(info, "1")).toEqual(["“drift of n1”"]);
+  expect(describeUserChanges(info, "1")).toEqual(["“drift of n1” to -100ppm"]);
 });
 
 test("lists faults, text and seed once each across all ancestor branches", () => {

@@ -120,13 +120,21 @@ function Drawing({
           const size = Math.max(x(bar.toUs) - x(bar.fromUs), (bars.length > 12 ? 0.4 : 0.9) * textSize);
           return { at: (x(bar.fromUs) + x(bar.toUs)) / 2, size };
         });
-        const wishes = bars.map(({ label, kind }, index) => {
-          const size = textWidth(label, textSize) + 0.75 * textSize;
-          // Arrows reach a bar from above or below, so its label moves to the right of them.
-          const at = boxes[index]!.at + (messages.length > 0 ? size / 2 : 0);
-          return { at, size, isImportant: kind === "violation" || kind === "leader" };
-        });
-        const places = isTight ? [] : placeBarLabels(wishes, hasTwoRows ? 2 : 1, left - textSize / 2, width);
+        const arrange = (labels: readonly string[]) => {
+          const wishes = bars.map(({ kind }, index) => {
+            const size = textWidth(labels[index]!, textSize) + 0.75 * textSize;
+            // Arrows reach a bar from above or below, so its label moves to the right of them.
+            const at = boxes[index]!.at + (messages.length > 0 ? size / 2 : 0);
+            return { at, size, isImportant: kind === "violation" || kind === "leader" };
+          });
+          const places = isTight
+            ? []
+            : placeBarLabels(wishes, hasTwoRows ? 2 : 1, left - textSize / 2, width);
+          return { labels, wishes, places, count: places.filter(Boolean).length };
+        };
+        const full = arrange(bars.map((bar) => bar.label));
+        const short = arrange(bars.map((bar) => bar.shortLabel ?? bar.label));
+        const { labels, wishes, places } = short.count > full.count ? short : full;
         return (
           <g key={name} className="history-lane">
             <text className="tb" y={y + textSize / 3}>
@@ -161,7 +169,7 @@ function Drawing({
                   )}
                   {place !== undefined && (
                     <text className="mid" x={place.at} y={y + (side < 0 ? -1.05 : 1.75) * textSize}>
-                      {bar.label}
+                      {labels[index]}
                     </text>
                   )}
                 </g>

@@ -83,7 +83,8 @@ export function RetryLoopFigure({
       ...describeStopped(load, store.nodes, timeUs),
       systemAt(data, store.nodes, info.nodes, timeUs).status,
     ].findLast((text) => text !== "" && text !== "up");
-  const name = info.nodes[server.nodes[0]!]!.group ?? "Server";
+  const first = info.nodes[server.nodes[0]!]!;
+  const name = first.group ?? (server.nodes.length === 1 ? `Server ${first.name}` : "Server");
   const repeats = load.repeatsOf(clients.name);
   const summary = `${name}: ${formatMean(loop.first)} new requests and ${formatMean(loop.retries)} ${repeats} per second, ${formatInteger(loop.queued)} queued, goodput ${formatMean(loop.inTime)} per second`;
   const serverX = (serverLeft + width) / 2;
