@@ -33,7 +33,7 @@ export function EmbedPage(): ReactNode {
         ? undefined
         : "There is no run at this URL";
   return (
-    <div className="embed">
+    <div className="embed stack">
       {why === undefined && isRun ? (
         <Run route={route} visit={visit.count} />
       ) : (

@@ -43,7 +43,7 @@ export function CheckOptionsForm({ question, report, onChange }: Props): ReactNo
   };
   const isPhone = useIsPhone();
   const form = (
-    <Form className="question-form">
+    <Form className="question-form actions">
       <label>
         Model
         <Select value={model} options={models} onChange={(name) => change({ model: name || undefined })} />

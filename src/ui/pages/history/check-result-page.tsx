@@ -1,13 +1,12 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { writeReport, type CheckReport } from "../../../checkers/report/index.ts";
 import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
-import { ErrorLine } from "../run/error-line.tsx";
+import { ErrorList } from "../run/error-list.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { CheckOptionsForm } from "./check-options-form.tsx";
-import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { LinkButton, OutlineButton, PrimaryButton, TextButton } from "../../shared/components/controls.tsx";
 // oxlint-disable-next-line import/default
 import workerUrl from "../../../../workers/history.worker.ts?worker&url";
@@ -102,15 +101,10 @@ async function saveReport(report: CheckReport): Promise<void> {
 }
 
 function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "errors">): ReactNode {
-  const uniqueKey = createUniqueKeys();
   return (
     <section className="history-errors" role="alert">
       <h2>This history has {errors.length === 1 ? "1 error" : `${errors.length} errors`}</h2>
-      <ol>
-        {errors.slice(0, 20).map((error) => (
-          <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
-        ))}
-      </ol>
+      <ErrorList errors={errors} />
       <LinkButton href="#/history">Check another</LinkButton>
     </section>
   );

@@ -60,7 +60,7 @@ export function HomePage({ route, visit }: Props): ReactNode {
       <SiteHeader />
       <main className="home">
         <h1>Simulate a distributed system, break it, and see why it failed.</h1>
-        <div className="home-cluster">
+        <div className="home-cluster stack">
           {hasStopped ? <EngineStopped /> : <TopologyView figure />}
           <PlaybackBar compact />
           <p className="quiet">Drag to rewind. Click a node to crash it.</p>

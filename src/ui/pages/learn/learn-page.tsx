@@ -25,7 +25,7 @@ export function LearnPage(): ReactNode {
       <SiteSection title="Concepts" links={{ Exercises: "#/exercises", Glossary: "#/glossary" }}>
         <ul className="site-cards">
           {[...new Set(concepts.map(({ area }) => area))].map((area) => (
-            <li key={area} className="site-card">
+            <li key={area} className="site-card stack">
               <h3>{area}</h3>
               <ul className="link-list">
                 {concepts

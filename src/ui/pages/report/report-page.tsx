@@ -18,7 +18,7 @@ export function ReportPage({ reports }: { readonly reports: readonly CheckReport
   return (
     <main className="page">
       {reports.length > 1 && (
-        <nav className="report-files" aria-label="Histories">
+        <nav className="report-files actions" aria-label="Histories">
           {reports.map(({ file, verdict }, index) => (
             <Button
               // File names are not unique, because the same file may be checked twice.

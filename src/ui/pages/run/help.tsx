@@ -26,7 +26,7 @@ export function Help(): ReactNode {
         ))}
       </dl>
       <Checkbox
-        className="help-switch"
+        className="help-switch second"
         checked={singleKeys}
         onChange={(isOn) => setView({ singleKeys: isOn })}
       >

@@ -3,8 +3,7 @@ import { ScenarioView } from "../../views/editor/on-demand.tsx";
 import { editRejectedScenario, dismissErrors } from "../../run/engine/run-controller.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
-import { ErrorLine } from "./error-line.tsx";
-import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { ErrorList } from "./error-list.tsx";
 import { CloseButton, OutlineButton } from "../../shared/components/controls.tsx";
 import "./trouble.css";
 
@@ -13,7 +12,6 @@ export function InputErrors(): ReactNode {
   const errors = useRun((state) => state.errors);
   const hasRun = useRun((state) => state.info !== undefined);
   const rejectedSource = useRun((state) => state.rejectedSource);
-  const uniqueKey = createUniqueKeys();
   return (
     <>
       <section
@@ -31,11 +29,7 @@ export function InputErrors(): ReactNode {
           )}
           {hasRun && <CloseButton onClick={dismissErrors} />}
         </header>
-        <ol>
-          {errors.slice(0, 20).map((error) => (
-            <ErrorLine key={uniqueKey(`${error.line}:${error.column} ${error.problem}`)} error={error} />
-          ))}
-        </ol>
+        <ErrorList errors={errors} />
       </section>
       {!hasRun && rejectedSource !== undefined && <ScenarioView />}
     </>

@@ -62,7 +62,7 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const mayBeForClass = route.page === "link" || (route.page === "run" && route.hide !== undefined);
   const isUnread = useRun((state) => state.phase === "opening" && state.source === undefined);
   return (
-    <div className="run-page" data-fingerprint={fingerprint}>
+    <div className="run-page stack" data-fingerprint={fingerprint}>
       <SiteHeader place={isOwn ? "build" : "learn"} hidesPlaces={mayBeForClass && isUnread} />
       <RunBar />
       <div className="workspace-body">

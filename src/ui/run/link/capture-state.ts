@@ -15,19 +15,13 @@ import { versionOf, type ReadableUrlContext } from "./readable.ts";
  * simulation, or the playhead moves during the capture.
  */
 export async function captureLinkState(): Promise<LinkState | undefined> {
-  const { entry, lesson } = currentRunOrigin();
   const { info, phase } = runNow();
   if (info === undefined || phase !== "ready" || playheadNow().isProvisional) return undefined;
   const currentPosition = capturePosition();
   const [run, hash] = await Promise.all([saveRun(), stateHash(currentPosition.event ?? -1)]);
   const isMoved = playheadNow().event !== currentPosition.event || playheadNow().isProvisional;
   if (run === undefined || hash === undefined || isMoved) return undefined;
-  const customLesson = entry === undefined ? lesson : undefined;
-  return withoutPairBranch({
-    run,
-    position: { ...currentPosition, stateHash: hash },
-    ...(customLesson === undefined ? {} : { lesson: customLesson }),
-  });
+  return toLinkState(run, { ...currentPosition, stateHash: hash });
 }
 
 /**
@@ -38,22 +32,20 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
  * - The position omits the hash of the node states, which a link uses to verify that it reproduces the same run.
  */
 export async function captureEditedState(): Promise<LinkState | undefined> {
-  const { entry, lesson } = currentRunOrigin();
   const { event, ...rest } = capturePosition();
   const position = playheadNow().isProvisional || event === undefined ? rest : { ...rest, event };
   const run = await saveRun();
-  if (run === undefined) return undefined;
-  return withoutPairBranch({
-    run,
-    position,
-    ...(entry !== undefined || lesson === undefined ? {} : { lesson }),
-  });
+  return run && toLinkState(run, position);
 }
 
-/** Omits the second run of a pair, which keeps the link short. Opening the scenario creates that branch again. */
-function withoutPairBranch(state: LinkState): LinkState {
-  const { run } = state;
-  const { compared, ...position } = state.position;
+/**
+ * Adds the user's own lesson. Omits the second run of a pair, which keeps the link short. Opening the scenario creates
+ * that branch again.
+ */
+function toLinkState(run: LinkState["run"], full: LinkState["position"]): LinkState {
+  const { entry, lesson } = currentRunOrigin();
+  const state = { run, position: full, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
+  const { compared, ...position } = full;
   const [only, ...others] = run.branches;
   const isImplied =
     only !== undefined && only.name === runNow().info?.pair?.sides[1].name && others.length === 0;

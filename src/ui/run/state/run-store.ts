@@ -1,6 +1,7 @@
 import { create } from "zustand";
 import type { InputError } from "../../../base/index.ts";
-import type { Frame, RunReport, RunInfo, ScenarioSource, RunData } from "../../../session/index.ts";
+import type { Frame, RunInfo, ScenarioSource, RunData } from "../../../session/index.ts";
+import type { BranchSnapshot } from "../engine/branch-runs.ts";
 import { createSided } from "./sided-store.ts";
 
 /**
@@ -18,7 +19,7 @@ export interface EngineFailure {
   readonly event: number;
 }
 
-export interface RunState {
+export interface RunState extends Omit<BranchSnapshot, "data"> {
   readonly phase: Phase;
   readonly source: ScenarioSource | undefined;
   readonly info: RunInfo | undefined;
@@ -27,11 +28,6 @@ export interface RunState {
   /** Mutated in place. Subscribe to `version` to detect changes. */
   readonly data: RunData | undefined;
   readonly version: number;
-  readonly computedUs: number;
-  readonly done: boolean;
-  readonly budget: string | undefined;
-  readonly fingerprint: string | undefined;
-  readonly report: RunReport | undefined;
   /**
    * The most recent snapshot of the complete simulation state (nodes, links, and messages) received from the engine.
    */

@@ -60,7 +60,7 @@ export function EditError({ at }: { readonly at: BuilderSection }): ReactNode {
   const why = useRejectedEdit((state) => (state.at === at ? state.why : ""));
   useEffect(() => () => useRejectedEdit.setState((state) => (state.at === at ? { why: "" } : state)), [at]);
   return (
-    <p className="build-error" role="alert">
+    <p className="input-error" role="alert">
       {why !== "" && `Not applied: ${why}.`}
     </p>
   );

@@ -83,7 +83,7 @@ function CompareBranches({ onBack }: { readonly onBack: (branch: number) => void
       {hasEvents && (
         <details onToggle={(event) => setHasDiagram(event.currentTarget.open)}>
           <summary>Space-time diagrams</summary>
-          <div className="compare-events">{hasDiagram && <CompareDiagram />}</div>
+          <div className="compare-events stack">{hasDiagram && <CompareDiagram />}</div>
         </details>
       )}
     </>

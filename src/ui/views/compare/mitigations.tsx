@@ -84,7 +84,7 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
   if (phase === "done" || phase === "paused") return null;
   if (phase === "running")
     return (
-      <span className="compare-progress">
+      <span className="compare-progress actions">
         <progress aria-label="Runs computed" max={progress?.expected} value={progress?.runs} />
         {progress === undefined ? "Diagnosing the baseline" : `${progress.runs} of ${progress.expected} runs`}
         {remainingMs !== undefined && `, about ${formatTime(Math.ceil(remainingMs / 1_000) * 1e6)} left`}
@@ -92,7 +92,7 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
       </span>
     );
   return (
-    <span className="compare-progress" role={phase === "failed" ? "alert" : undefined}>
+    <span className="compare-progress actions" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed"
         ? `The comparison failed: ${error}`
         : `Canceled after ${pluralize(ranking?.seeds ?? 0, "complete seed")}.`}

@@ -32,7 +32,7 @@ export function Seed({ seed }: { readonly seed: string }): ReactNode {
             {error}
           </p>
         )}
-        <p className="panel-actions">
+        <p className="panel-actions actions">
           <button type="submit" className="outline">
             Run with it
           </button>

@@ -81,7 +81,7 @@ export function menuItem(
   key: string | number = label,
 ): ReactNode {
   return (
-    <DropdownMenu.Item key={key} className="menu-item" onSelect={onSelect}>
+    <DropdownMenu.Item key={key} className="menu-item row" onSelect={onSelect}>
       {label}
     </DropdownMenu.Item>
   );

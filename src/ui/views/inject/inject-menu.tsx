@@ -23,7 +23,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
   const nameOf = (node: number): string => info.nodes[node]!.name;
   const clients = info.nodes.flatMap((node, id) => (node.kind === "client" ? [id] : []));
   const item = (label: string, target: FaultTarget, key?: number): ReactNode => (
-    <DropdownMenu.Item key={key ?? label} className="menu-item" onSelect={() => (next.current = target)}>
+    <DropdownMenu.Item key={key ?? label} className="menu-item row" onSelect={() => (next.current = target)}>
       {label}
     </DropdownMenu.Item>
   );
@@ -85,7 +85,7 @@ function Submenu({
   if (children.length === 0) return null;
   return (
     <DropdownMenu.Sub>
-      <DropdownMenu.SubTrigger className="menu-item">
+      <DropdownMenu.SubTrigger className="menu-item row">
         {title}
         <span className="quiet" aria-hidden="true">
           ›

@@ -263,7 +263,7 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
           { label: "takes", value: formatTime(arrivalUs - sentUs) },
         ]}
       />
-      <p className="panel-actions">
+      <p className="panel-actions actions">
         {cause !== NO_CAUSE && <TextButton onClick={() => goToEvent(cause)}>Go to send</TextButton>}
         <TextButton onClick={() => goToEvent(record)}>
           Go to {isLost ? "drop" : arrivalUs < endUs ? "processing" : "delivery"}

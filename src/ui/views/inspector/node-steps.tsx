@@ -13,7 +13,7 @@ export function NodeSteps({ node }: { readonly node: number }): ReactNode {
   const hasNext = usePlayhead((state) => (lanes?.next(node, state.event) ?? -1) >= 0);
   if (name === undefined) return null;
   return (
-    <p className="panel-actions">
+    <p className="panel-actions actions">
       <TextButton disabled={!hasPrevious} onClick={() => stepAndAnnounce(-1, node)}>
         Previous event of {name}
       </TextButton>

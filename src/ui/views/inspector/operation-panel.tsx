@@ -48,7 +48,7 @@ export function OperationPanel({ index }: { readonly index: number }): ReactNode
       {hasServices && <Waterfall operation={operation} />}
       {hasServices && <Steps key={`steps of ${index}`} operation={operation} />}
       {hasServices && key !== "" && isOpaque !== true && <Journey key={index} operation={operation} />}
-      <p className="panel-actions">
+      <p className="panel-actions actions">
         <TextButton onClick={() => goToEvent(operation.invokeEvent)}>Go to invocation</TextButton>
         {isDone && (
           <TextButton onClick={() => goToEvent(operation.completeEvent)}>Go to completion</TextButton>

@@ -29,7 +29,7 @@ export function RunDetails(): ReactNode {
           </dd>
         </div>
       </dl>
-      <p className="panel-actions">
+      <p className="panel-actions actions">
         <CopyButton text={info.command} itemName="command" className="textual">
           Copy command
         </CopyButton>

@@ -23,7 +23,8 @@ export function describeUserChanges(
   while (at?.parent !== undefined) {
     const { description, parent } = at;
     if (description === "edited scenario") edits.push("the scenario's text");
-    else if (!/^\S+: /.test(description) && !description.startsWith("seed ")) edits.push("the faults");
+    // Settings and named variants, such as "Retry budget", are already in `set`.
+    else if (!/^(\S+: |[A-Z]|seed )/.test(description)) edits.push("the faults");
     at = branches.find(({ id }) => id === parent);
   }
   const isOtherSeed = originalSeed === undefined ? seed !== branches[0]?.seed : seed !== originalSeed;

@@ -159,7 +159,7 @@ function Evidence({ check }: { readonly check: CheckView }): ReactNode {
   const { event, witness } = check;
   if (event === undefined) return <ViolationStory check={check} />;
   return (
-    <span className="evidence">
+    <span className="evidence actions">
       <TextButton onClick={() => goToEvent(event)}>Show why</TextButton>
       {witness !== undefined && witness.length > 0 && <Witness entries={witness} />}
     </span>

@@ -58,16 +58,16 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
         claim.description === description && claim.verdict === "valid" && claim.isForOtherSettings !== true,
     ) === true;
   const findings = thingsToTry.filter((thing) => !buttons.includes(thing) && isConfirmed(thing));
+  const propsFor = (thing: ThingToTry) => ({
+    disabled,
+    "aria-pressed": isConfirmed(thing),
+    onClick: () => run(thing.set),
+  });
   const renderClaimButton = (quote: string, label: ReactNode): ReactNode => {
     const thing = thingsToTry.find(({ description }) => description.includes(quote));
     if (thing === undefined) return undefined;
     return (
-      <Button
-        className="value-to-try"
-        disabled={disabled}
-        aria-pressed={isConfirmed(thing)}
-        onClick={() => run(thing.set)}
-      >
+      <Button className="value-to-try" {...propsFor(thing)}>
         {label}
       </Button>
     );
@@ -91,12 +91,7 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
         {problem !== "" && <p role="alert">{problem}</p>}
         <output>{findings.map(({ description }) => description).join(" ")}</output>
         {buttons.map((thing) => (
-          <OutlineButton
-            key={JSON.stringify(thing)}
-            disabled={disabled}
-            aria-pressed={isConfirmed(thing)}
-            onClick={() => run(thing.set)}
-          >
+          <OutlineButton key={JSON.stringify(thing)} {...propsFor(thing)}>
             {thing.description}
           </OutlineButton>
         ))}

@@ -202,7 +202,7 @@ function StackedBar({ parts }: { readonly parts: readonly Part[] }): ReactNode {
           <i key={name} data-part={name} style={{ flexGrow: size }} />
         ))}
       </p>
-      <ul className="time-parts">
+      <ul className="time-parts actions">
         {parts.map(({ name, text }) => (
           <li key={name}>
             <i data-part={name} aria-hidden="true" />

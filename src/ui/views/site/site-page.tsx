@@ -90,7 +90,7 @@ interface CardProps {
 /** An entry of a `site-cards` list. */
 export function SiteCard({ title, description, href, children }: CardProps): ReactNode {
   return (
-    <li className="site-card">
+    <li className="site-card stack">
       <h3>{href === undefined ? title : <SiteLink href={href} label={title} />}</h3>
       <p>{description}</p>
       {children}

@@ -137,7 +137,7 @@ export function SweepForm({
         />
       )}
       {form === undefined && (
-        <label className="sweep-seeds">
+        <label className="sweep-seeds row">
           Seeds per combination
           <TextInput
             type="number"

@@ -34,7 +34,7 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
         </Select>
       </label>
       {plan !== undefined && (
-        <label className="sweep-seeds">
+        <label className="sweep-seeds row">
           Sample size
           <TextInput
             type="number"
