@@ -203,9 +203,12 @@ browserTest(
     const { page, problems } = await openPage(`${SHORT_PARTITION}&${hide}`, STILL);
     for (const hasText of ["CP: Raft", "AP: quorum"])
       await page.locator(".compare-stage", { hasText }).locator(".node-name", { hasText: "n3" }).waitFor();
-    await page.getByText("its condition is not met").waitFor();
+    await page.locator(".compare-table").first().waitFor();
     expect(await page.locator("body").innerText()).not.toMatch(/\bmain\b|outcome\(c2/);
     await screenshot(page, "pair-without-lesson");
+    await page.getByRole("button", { name: "End the comparison" }).click();
+    await page.getByText("its condition is not met").waitFor();
+    expect(await page.locator("body").innerText()).not.toMatch(/\bmain\b|outcome\(c2/);
     expect(problems).toEqual([]);
   },
 );
