@@ -200,7 +200,7 @@ browserTest(
     );
     await screenshot(teacher, "class-link");
 
-    const { page, problems } = await openPage(`${SHORT_PARTITION}&${hide}`, STILL);
+    const { page, problems } = await openPage(`${CAP}?set=partitionDuration%3D2400ms&${hide}`, STILL);
     for (const hasText of ["CP: Raft", "AP: quorum"])
       await page.locator(".compare-stage", { hasText }).locator(".node-name", { hasText: "n3" }).waitFor();
     await page.locator(".compare-table").first().waitFor();
