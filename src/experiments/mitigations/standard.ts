@@ -1,5 +1,6 @@
 /** Derives the standard mitigations of overload from a scenario and its diagnosis. */
 import { formatDuration, formatList, formatTime, pluralize } from "../../base/index.ts";
+import { meanUs, type Distribution } from "../../kernel/index.ts";
 import {
   DEFAULT_POLICY,
   formatFlowYaml,
@@ -24,7 +25,7 @@ interface Options {
   readonly cores?: number;
   readonly contention?: unknown;
   readonly queueDiscipline?: string;
-  readonly queueTimeout?: number;
+  readonly queueTimeout?: Distribution;
   readonly loadShedding?: { readonly adaptiveLifo?: boolean };
   readonly queueSize?: number;
   readonly maxInFlight?: unknown;
@@ -263,7 +264,8 @@ function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal
   if (kindOf(queue) !== "service") return NO_OPTION;
   const options = optionsOf(queue);
   const waitUs = Math.ceil(timeoutUs / 2);
-  if (options.loadShedding !== undefined || (options.queueTimeout ?? Infinity) <= waitUs) return PRESENT;
+  const isShorter = options.queueTimeout !== undefined && meanUs(options.queueTimeout) <= waitUs;
+  if (options.loadShedding !== undefined || isShorter) return PRESENT;
   return changeOption(queue, "queueTimeout", formatDuration(waitUs), `Queue timeout ${formatTime(waitUs)}`);
 }
 
