@@ -28,7 +28,10 @@ export function connectToHost(): () => void {
   addEventListener("message", onMessage);
   const unsubscribers = [
     useRun.subscribe((now, before) => {
-      if (now.info !== undefined && before.info !== now.info) report(readyMessage());
+      if (now.info !== undefined && before.info !== now.info) {
+        const { title = "", seed = "", untilUs = 0, engine = "" } = now.info;
+        report({ type: "ready", title, seed, untilUs, engine });
+      }
       if (now.errors.length > 0 && now.errors !== before.errors)
         report({ type: "error", message: now.errors.map(({ problem }) => problem).join("; ") });
       if (now.bug !== undefined && now.bug !== before.bug)
@@ -64,11 +67,6 @@ function executeCommand(command: Command): void {
 /** Posts a message to the host page. Any origin is allowed because messages contain no secrets. */
 function report(message: Report): void {
   if (parent !== window) parent.postMessage({ lightcone: EMBED_PROTOCOL_VERSION, ...message }, "*");
-}
-
-function readyMessage(): Report {
-  const { title = "", seed = "", untilUs = 0, engine = "" } = runNow().info ?? {};
-  return { type: "ready", title, seed, untilUs, engine };
 }
 
 function stateMessage(): Report {
@@ -137,8 +135,8 @@ function parseHostCommand(data: unknown): Result<Command, string> | undefined {
     case "pause":
       return ok({ type });
     case "seek":
-      if (isEvent(event)) return ok({ type, event });
-      if (isTime(timeUs)) return ok({ type, timeUs });
+      if (typeof event === "number" && Number.isSafeInteger(event) && event >= -1) return ok({ type, event });
+      if (typeof timeUs === "number" && timeUs >= 0 && timeUs < Infinity) return ok({ type, timeUs });
       return err('"seek" requires `event`, an integer ≥ −1, or `timeUs`, a number ≥ 0');
     case "open":
       if (typeof hash === "string" && hash.startsWith("#/")) return ok({ type, hash });
@@ -146,12 +144,4 @@ function parseHostCommand(data: unknown): Result<Command, string> | undefined {
     default:
       return err(`unknown type ${JSON.stringify(type)}; expected: play, pause, seek, open`);
   }
-}
-
-function isEvent(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= -1;
-}
-
-function isTime(value: unknown): value is number {
-  return typeof value === "number" && value >= 0 && value < Infinity;
 }

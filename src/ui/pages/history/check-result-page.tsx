@@ -36,7 +36,13 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
         <h1 className="history-name">{request.source.name}</h1>
         {form}
         {status}
-        {errors.length > 0 && <HistoryErrors errors={errors} />}
+        {errors.length > 0 && (
+          <section className="history-errors" role="alert">
+            <h2>This history has {errors.length === 1 ? "1 error" : `${errors.length} errors`}</h2>
+            <ErrorList errors={errors} />
+            <LinkButton href="#/history">Check another</LinkButton>
+          </section>
+        )}
       </>
     );
   return (
@@ -98,16 +104,6 @@ async function saveReport(report: CheckReport): Promise<void> {
   const { default: template } = await import("virtual:report");
   const name = report.file.replace(/\.\w+$/, "").replace(/\s+/g, "-");
   saveFile(`${name}.report.html`, new Blob([writeReport(template, [report])], { type: "text/html" }));
-}
-
-function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "errors">): ReactNode {
-  return (
-    <section className="history-errors" role="alert">
-      <h2>This history has {errors.length === 1 ? "1 error" : `${errors.length} errors`}</h2>
-      <ErrorList errors={errors} />
-      <LinkButton href="#/history">Check another</LinkButton>
-    </section>
-  );
 }
 
 interface Props {

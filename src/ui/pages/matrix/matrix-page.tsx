@@ -249,7 +249,7 @@ interface CellLabels {
 }
 
 function formatCellLabels(cell: MatrixCell): CellLabels {
-  const titles = cell.strongest.map(titleOf);
+  const titles = cell.strongest.map((id) => OBJECT_LEVELS.find(({ name }) => name === id)?.title ?? id);
   const hasUnknownVerdict = Object.values(cell.verdicts).includes("unknown");
   const first = titles[0] ?? (hasUnknownVerdict ? "unknown" : "none of them");
   const strongest =
@@ -269,10 +269,6 @@ function formatCellLabels(cell: MatrixCell): CellLabels {
     lost,
     sentence: [`strongest model satisfied: ${models}`, availability, p99, lost].join("; "),
   };
-}
-
-function titleOf(level: string): string {
-  return OBJECT_LEVELS.find(({ name }) => name === level)?.title ?? level;
 }
 
 /** Abbreviates a list of models that contains only causal variants or only session guarantees. */

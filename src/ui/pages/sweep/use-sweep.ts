@@ -51,7 +51,9 @@ export function useSweep(
       if (pool.signal.aborted) return undefined;
       const unsaved: SweepRow[] = [];
       const flush = (): void => {
-        if (unsaved.length > 0) void cacheRows(cacheKey, seeds, unsaved.splice(0));
+        if (unsaved.length === 0) return;
+        const batch = { sweep: cacheKey, seeds, rows: unsaved.splice(0) };
+        void withStore(undefined, async (store) => void (await store.add("rows", batch)));
       };
       const timers = [
         setInterval(() => onProgress({}), RENDER_INTERVAL_MS + RENDER_MS_PER_CELL * countCombinations(vary)),
@@ -108,10 +110,6 @@ async function loadCachedRows(sweep: string, seeds: number): Promise<readonly Sw
 export function withSeeds(row: SweepRow, before: number, now: number): SweepRow[] {
   const seed = row.index % before;
   return seed < now ? [{ ...row, index: Math.floor(row.index / before) * now + seed }] : [];
-}
-
-async function cacheRows(sweep: string, seeds: number, rows: readonly SweepRow[]): Promise<void> {
-  await withStore(undefined, async (store) => void (await store.add("rows", { sweep, seeds, rows })));
 }
 
 /** Evicts all but the newest sweeps. */

@@ -2,7 +2,7 @@ import { compareWith, stateHash } from "../engine/run-controller.ts";
 import { setBookmarks, useBookmarks } from "../state/bookmarks-store.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { mostRelevantEvent } from "../../../session/index.ts";
-import { filterNow, noFilter, setFilter, type DiagramFilter } from "../state/filter-store.ts";
+import { filterNow, noFilter, setFilter } from "../state/filter-store.ts";
 import { goToEvent, resetPlayhead, seek, seekEvent } from "../state/player.ts";
 import { playheadNow } from "../state/playhead-store.ts";
 import { runNow, useCompared, useRun, type RunState } from "../state/run-store.ts";
@@ -57,7 +57,7 @@ export function capturePosition(): RunPosition {
       ...(inspector === implied.inspector ? {} : { inspector }),
       ...(editor === implied.editor ? {} : { editor }),
     },
-    ...(isDefaultFilter(filter) ? {} : { filter }),
+    ...(JSON.stringify(filter) === JSON.stringify(noFilter) ? {} : { filter }),
     ...(marks.length === 0 ? {} : { marks }),
     ...(compared === undefined ? {} : { compared }),
   };
@@ -157,10 +157,6 @@ function selectionExists(selection: Selection): boolean {
     case "operation":
       return selection.index < (data?.operations.all.length ?? 0);
   }
-}
-
-function isDefaultFilter(filter: DiagramFilter): boolean {
-  return JSON.stringify(filter) === JSON.stringify(noFilter);
 }
 
 /**

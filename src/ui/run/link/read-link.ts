@@ -45,7 +45,10 @@ export async function readState(
   const resolved = await withText(migrated.value, findText);
   if (!resolved.ok) return err(`${subject} cannot be opened: ${resolved.error}`);
   const checked = linkSchema.safeParse(resolved.value.json);
-  if (!checked.success) return err(`${subject} cannot be opened: ${formatSchemaError(checked.error)}`);
+  if (!checked.success) {
+    const [{ path, message }] = checked.error.issues as [z.core.$ZodIssue];
+    return err(`${subject} cannot be opened: ${path.length === 0 ? "" : `${path.join(".")}: `}${message}`);
+  }
   const { run, position, lesson } = checked.data;
   const { page: _, ...saved } = run;
   return ok({
@@ -93,8 +96,3 @@ const linkSchema = z.object({
   position: positionSchema.prefault({}),
   lesson: z.string().max(1_000_000).exactOptional(),
 });
-
-function formatSchemaError({ issues }: z.ZodError): string {
-  const [{ path, message }] = issues as [z.core.$ZodIssue];
-  return path.length === 0 ? message : `${path.join(".")}: ${message}`;
-}

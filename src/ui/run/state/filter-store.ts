@@ -33,10 +33,6 @@ export function setFilter(change: Partial<DiagramFilter>): void {
 /** Whether the filter bar is shown above the diagram. */
 export const useFilterBar = create<{ readonly isOpen: boolean }>(() => ({ isOpen: false }));
 
-export function toggleFilterBar(): void {
-  useFilterBar.setState(({ isOpen }) => ({ isOpen: !isOpen }));
-}
-
 /** Returns the list with `name` removed if it is present, and added otherwise. */
 export function toggleName(names: readonly string[], name: string): readonly string[] {
   return names.includes(name) ? names.filter((one) => one !== name) : [...names, name];

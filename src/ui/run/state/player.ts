@@ -20,10 +20,10 @@ let lastTickMs = 0;
  * it to time 0.
  */
 export function play(direction: Direction = 1): void {
-  if (runNow().info === undefined) return;
-  if (isPlayingTo(direction)) return;
+  if (runNow().info === undefined || isPlayingTo(direction)) return;
   if (direction > 0 ? isAtGate() : playheadNow().event < 0) return;
-  if (direction > 0 && isAtEnd()) seek(0);
+  const { done, computedUs } = runNow();
+  if (direction > 0 && done && playheadNow().timeUs >= computedUs) seek(0);
   cancelAnimationFrame(frameRequest);
   usePlayhead.setState({ isPlaying: true, direction });
   lastTickMs = performance.now();
@@ -265,11 +265,6 @@ function moveTo(to: Pick<Playhead, "timeUs" | "event" | "isProvisional">): void 
 export function isAtGate(): boolean {
   const { timeUs, gateUs } = playheadNow();
   return timeUs === gateUs;
-}
-
-function isAtEnd(): boolean {
-  const { done, computedUs } = runNow();
-  return done && playheadNow().timeUs >= computedUs;
 }
 
 /** Pauses playback, seeks to an event, and selects that event or the given selection. */

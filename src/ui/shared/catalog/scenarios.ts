@@ -53,8 +53,3 @@ export async function readLesson({ file, lesson = "" }: GalleryHead): Promise<st
 export async function readPrediction({ name }: GalleryHead): Promise<Prediction | undefined> {
   return (await import("virtual:gallery-details")).details[name]?.predict;
 }
-
-/** Finds a scenario by title, which is how lessons refer to each other. */
-export function findScenarioByTitle(title: string): GalleryHead | undefined {
-  return gallery.find((entry) => entry.title === title);
-}

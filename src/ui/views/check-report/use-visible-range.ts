@@ -3,11 +3,6 @@ import type { Axis, AxisRange } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
 import { CLICK_PX, useWheel } from "../../shared/browser/use-wheel.ts";
 
-export interface Plot {
-  readonly left: number;
-  readonly width: number;
-}
-
 interface VisibleRangeControls {
   readonly shown: AxisRange;
   readonly show: (change: (shown: AxisRange) => AxisRange) => void;
@@ -25,7 +20,7 @@ interface VisibleRangeControls {
  */
 export function useVisibleRange(
   axis: Axis,
-  plot: Plot,
+  plot: { readonly left: number; readonly width: number },
   element: RefObject<HTMLElement | null>,
 ): VisibleRangeControls {
   const [state, setState] = useState({ axis, shown: axis.witness });

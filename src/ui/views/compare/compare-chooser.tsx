@@ -33,7 +33,8 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
   const others = info.branches.filter(({ id }) => id !== info.branch);
   const [kind, setKind] = useState<Kind>(others.length > 0 ? "branch" : "seed");
   const [branch, setBranch] = useState(others.at(-1)?.id ?? 0);
-  const [seed, setSeed] = useState(nextSeed(info.seed));
+  const nextSeed = /^\d{1,9}$/.test(info.seed) ? String(Number(info.seed) + 1) : `${info.seed} again`;
+  const [seed, setSeed] = useState(nextSeed);
   const [path, setPath] = useState(info.params[0]?.path ?? "");
   const param = info.params.find((other) => other.path === path);
   const [value, setValue] = useState(param?.value ?? "");
@@ -133,8 +134,4 @@ async function startComparison(
   }
   compareWith(other);
   return "";
-}
-
-function nextSeed(seed: string): string {
-  return /^\d{1,9}$/.test(seed) ? String(Number(seed) + 1) : `${seed} again`;
 }

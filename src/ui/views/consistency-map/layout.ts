@@ -49,12 +49,7 @@ export interface MapMeasures {
  * Grid position of a model's center. `column` ranges from 0 to 1 within the model's half of the map (transactions or
  * single operations).
  */
-interface GridPosition {
-  readonly row: number;
-  readonly column: number;
-}
-
-const GRID_POSITIONS: Readonly<Record<string, GridPosition>> = {
+const GRID_POSITIONS: Readonly<Record<string, { readonly row: number; readonly column: number }>> = {
   "transactions.serializable": { row: 1, column: 0.5 },
   "transactions.snapshot-isolation": { row: 2, column: 0 },
   "transactions.repeatable-read": { row: 2, column: 1 },

@@ -52,14 +52,12 @@ export function StrongestLine(): ReactNode {
 
 function formatStrongest({ family, results }: RunLevels): string {
   const levels = mapLevelsOf(family);
-  const held = strongestHeld(family, results).map((name) => titleOf(levels, name));
+  const held = strongestHeld(family, results).map((name) =>
+    lowercaseTitle(levels.find((level) => level.name === name)?.title ?? name),
+  );
   const hasUnknown = Object.values(results).some(({ verdict }) => verdict === "unknown");
   if (held.length === 0)
     return hasUnknown ? "No model is known to be satisfied: " : "No model is satisfied: ";
   const models = held.length === 1 ? "Strongest model satisfied" : "Strongest models satisfied";
   return `${models}${hasUnknown ? ", as far as is known" : ""}: ${formatWordList(held)}. `;
-}
-
-function titleOf(levels: ReturnType<typeof mapLevelsOf>, name: string): string {
-  return lowercaseTitle(levels.find((level) => level.name === name)?.title ?? name);
 }

@@ -51,6 +51,7 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
   const lanesHeight = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, plotHeight, textSize);
   const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + lanesHeight, filter);
   const { lanes, overflow } = applyLaneScroll(laidOut, lanesHeight, plotHeight);
+  const { divergence, lanesFromUs } = useDifference.getState();
   const laneOf: Scene["laneOf"][number][] = [];
   for (const lane of lanes) laneOf[lane.node] = lane;
   const { selection, hovered } = side.selection.getState();
@@ -85,7 +86,7 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
     search: found?.search,
     timestampOf: timestampsFor(kind, data, times?.times),
     witness: witnessIn(useShownWitness.getState(), data),
-    difference: currentDifference(),
+    difference: divergence === undefined ? undefined : { atUs: divergence.timeUs, lanesFromUs },
     isUnfinished:
       (selected >= 0 && cone === undefined) || found?.isComplete === false || times?.isComplete === false,
     hits: [],
@@ -113,11 +114,6 @@ function firstPartition(data: RunData): FaultSpan | undefined {
   const compared = useCompared.getState().data;
   if (compared === undefined) return data.faults.spans.find(isPartition);
   return (runNow().data ?? data).faults.spans.find(isPartition) ?? compared.faults.spans.find(isPartition);
-}
-
-function currentDifference(): Scene["difference"] {
-  const { divergence, lanesFromUs } = useDifference.getState();
-  return divergence === undefined ? undefined : { atUs: divergence.timeUs, lanesFromUs };
 }
 
 /** Returns, for each message tag, whether the user has hidden it. Returns undefined if no tags are hidden. */

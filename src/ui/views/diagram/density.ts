@@ -167,8 +167,9 @@ const cache = new WeakMap<RunData, CachedDensity>();
  * the column width changes.
  */
 export function cachedDensity(data: RunData, query: DensityQuery, seenEvent: number): Density {
-  const { columns } = query;
-  const key = keyOf(query);
+  const { columns, lanes, isHidden, cone } = query;
+  const bounds = cone === undefined ? "" : `${cone.event} ${cone.past.join()} ${cone.future.join()}`;
+  const key = `${columns.widthUs} ${lanes.map(({ node }) => node).join()} ${isHidden?.join() ?? ""} ${bounds}`;
   const first = (columns.edgesUs[0] ?? 0) / columns.widthUs;
   let finalCount = 0;
   while (finalCount < columns.count && columns.bounds[finalCount + 1]! <= seenEvent) finalCount++;
@@ -176,11 +177,6 @@ export function cachedDensity(data: RunData, query: DensityQuery, seenEvent: num
   const density = last?.key === key ? extendDensity(query, first, finalCount, last) : densityOf(query);
   cache.set(data, { key, density, first, count: columns.count, finalCount });
   return density;
-}
-
-function keyOf({ columns, lanes, isHidden, cone }: DensityQuery): string {
-  const bounds = cone === undefined ? "" : `${cone.event} ${cone.past.join()} ${cone.future.join()}`;
-  return `${columns.widthUs} ${lanes.map(({ node }) => node).join()} ${isHidden?.join() ?? ""} ${bounds}`;
 }
 
 function extendDensity(query: DensityQuery, first: number, finalCount: number, last: CachedDensity): Density {
@@ -210,19 +206,12 @@ function extendDensity(query: DensityQuery, first: number, finalCount: number, l
     [end - first, columns.count],
   ] as const) {
     if (to <= from) continue;
-    const part = densityOf({ ...query, columns: sliceOf(columns, from, to) });
+    const edgesUs = columns.edgesUs.subarray(from, to + 1);
+    const bounds = columns.bounds.subarray(from, to + 1);
+    const part = densityOf({ ...query, columns: { ...columns, count: to - from, edgesUs, bounds } });
     copy(part, to - from, 0, to - from, from);
   }
   return target;
-}
-
-function sliceOf(columns: TimeColumns, from: number, to: number): TimeColumns {
-  return {
-    ...columns,
-    count: to - from,
-    edgesUs: columns.edgesUs.subarray(from, to + 1),
-    bounds: columns.bounds.subarray(from, to + 1),
-  };
 }
 
 function emptyDensity(size: number): Density & { readonly flows: Map<Flow["family"], Flow> } {

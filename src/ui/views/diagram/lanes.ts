@@ -2,7 +2,7 @@ import { sum } from "d3";
 import { create } from "zustand";
 import type { FaultSpan, NodeInfo } from "../../../session/index.ts";
 import { groupsOf, isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
-import { addToGroup } from "../../../base/index.ts";
+import { groupBy } from "../../../base/index.ts";
 
 /** One node's row in the diagram. */
 export interface Lane {
@@ -139,8 +139,7 @@ function groupedOrder(
 ): number[] {
   const systems = groups.filter(isSystem);
   const shown = new Set(ids);
-  const callers = new Map<string | undefined, NodeGroup[]>();
-  for (const group of groups) addToGroup(callers, group.calls, group);
+  const callers = groupBy(groups, ({ calls }) => calls);
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
     const homeSide = majoritySide(system.nodes, sideOf);

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import { toggleFilterBar, useFilter, useFilterBar } from "../../run/state/filter-store.ts";
+import { useFilter, useFilterBar } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { fit, follow, currentTimeWindow, zoomBy } from "./view.ts";
@@ -41,7 +41,7 @@ function FilterButton(): ReactNode {
     ({ hiddenTags, hiddenNodes, search }) => hiddenTags.length + hiddenNodes.length + (search === "" ? 0 : 1),
   );
   return (
-    <ToolButton aria-expanded={isOpen} onClick={toggleFilterBar}>
+    <ToolButton aria-expanded={isOpen} onClick={() => useFilterBar.setState({ isOpen: !isOpen })}>
       Filter{count > 0 && !isOpen && ` · ${count}`}
     </ToolButton>
   );

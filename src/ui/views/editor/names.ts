@@ -34,7 +34,9 @@ export function namesFor(
     return knownPaths(root, data).map((name) => ({ name, description: "a setting" }));
   const nodes = [...replicasOf(root, data), ...clientsOf(data)];
   if (schema.title === "a system or endpoint") return targetNames(data);
-  if (schema.title !== "a name") return describesNode(schema) ? replicasOf(root, data, path) : [];
+  const { title, description = "", type, enum: values } = schema;
+  const describesNode = type === "string" && values === undefined && /\b(replica|node)\b/i.test(description);
+  if (title !== "a name") return describesNode ? replicasOf(root, data, path) : [];
   if (section === "faults")
     return [
       ...nodes,
@@ -71,10 +73,6 @@ export function keyNamesFor(root: JsonSchema, { path, data }: YamlLocation): rea
   const clients =
     section === "cluster" ? clientsOf(data) : callers.flatMap(([name]) => clientsOf(data, ["clients", name]));
   return [...replicas, ...clients];
-}
-
-function describesNode({ description = "", type, enum: values }: JsonSchema): boolean {
-  return type === "string" && values === undefined && /\b(replica|node)\b/i.test(description);
 }
 
 /** Returns the replicas of all systems, or of one system if the path points into it. */

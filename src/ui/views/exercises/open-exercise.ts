@@ -42,7 +42,8 @@ export function exerciseText(data: unknown, title: string): string {
     ...Object.fromEntries(Object.entries(rest).filter(([key]) => !REVEALING_SECTIONS.includes(key))),
     title: `Find the bug: ${title}`,
     network: links,
-    checks: checks.map(withoutExpectation),
+    // Strip each check's expected verdict: `linearizable: invalid` becomes `linearizable`.
+    checks: checks.map((check) => (typeof check === "string" ? check : Object.keys(check)[0]!)),
   });
   visit(document, {
     Collection(_key, node, path) {
@@ -57,8 +58,3 @@ export function exerciseText(data: unknown, title: string): string {
  * inside a section has five ancestors: document, map, pair, map, pair.
  */
 const MAX_BLOCK_DEPTH = 5;
-
-/** Strips a check's expected verdict: `linearizable: invalid` becomes `linearizable`. */
-function withoutExpectation(check: string | object): string {
-  return typeof check === "string" ? check : Object.keys(check)[0]!;
-}

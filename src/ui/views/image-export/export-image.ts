@@ -39,7 +39,11 @@ export async function exportImage(
   { side, isPhone }: ExportSource,
 ): Promise<ImageFile | undefined> {
   const sides = sidesToExport(side);
-  const drawings = subject === "topology" ? topologies(sides.length) : diagrams(sides, isPhone);
+  const canvases = document.querySelectorAll(".space-time canvas");
+  const drawings =
+    subject === "topology"
+      ? topologies(sides.length)
+      : sides.flatMap((one, at) => renderDiagramSvg(one, canvases[at], isPhone, PREFIXES[at]!) ?? []);
   const style = { fill: token("ink-2"), style: `font: 600 12px ${token("sans")}` };
   const drawing = arrange(drawings, sideNames(sides), subject === "topology" ? "row" : "column", style);
   const { info } = side.run.getState();
@@ -57,14 +61,6 @@ export async function exportImage(
 function topologies(maxCount: number): Drawing[] {
   const shown = [...document.querySelectorAll("svg.topology-drawing")].slice(0, maxCount);
   return shown.flatMap((topology, index) => copySvg(topology, PREFIXES[index]) ?? []);
-}
-
-function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
-  const canvases = document.querySelectorAll(".space-time canvas");
-
-  return sides.flatMap(
-    (side, index) => renderDiagramSvg(side, canvases[index], isPhone, PREFIXES[index]!) ?? [],
-  );
 }
 
 /** Returns a caption with the scenario, seed, branch and time, which are enough to reproduce the image. */

@@ -1,6 +1,6 @@
 import { marked, type MarkedToken, type Token, type Tokens } from "marked";
 import { createElement, Fragment, type ReactNode } from "react";
-import { findScenarioByTitle } from "../../shared/catalog/scenarios.ts";
+import { gallery } from "virtual:gallery";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
 import { GlossaryTerm } from "../glossary/glossary-term.tsx";
@@ -62,7 +62,7 @@ function render(token: MarkedToken, context: Context): ReactNode {
       return renderAll(token.tokens, context, token.type);
     case "em": {
       // The emphasized title of another lesson links to it.
-      const name = findScenarioByTitle(token.text)?.name;
+      const name = gallery.find(({ title }) => title === token.text)?.name;
       if (name === undefined) return renderAll(token.tokens, context, "em");
       return renderLink(runHash({ name, workspace: "lesson" }), token.tokens, context, "em");
     }

@@ -28,7 +28,9 @@ export function chooseControls({ params, thingsToTry = [] }: Pick<RunInfo, "para
     )
     .slice(0, MAX_CONTROLS);
   const isReachable = ([name, value]: Settings[number]): boolean =>
-    knobs.some((knob) => isNamed(knob, name) && knob.choices?.includes(value) === true);
+    knobs.some(
+      (knob) => (knob.name === name || knob.path === name) && knob.choices?.includes(value) === true,
+    );
   return { knobs, buttons: thingsToTry.filter(({ set }) => !set.every(isReachable)) };
 }
 
@@ -196,10 +198,6 @@ export function renderValueButton(
       {formatValue(value)}
     </Button>
   );
-}
-
-function isNamed({ name, path }: ParamInfo, setting: string): boolean {
-  return setting === name || setting === path;
 }
 
 function labelOf({ name, label }: ParamInfo): string {

@@ -31,7 +31,8 @@ export function faultLabels(
   };
   const ranked = marks.toSorted(byPriority);
   for (const mark of ranked) place(mark, kindOf(mark));
-  for (const mark of ranked) place(mark, fullText(mark));
+  for (const mark of ranked)
+    place(mark, mark.label + (mark.isDisabled ? " (disabled)" : mark.isManual ? " (manual)" : ""));
   return labels;
 }
 
@@ -50,10 +51,6 @@ function isPartition({ text, isInstant }: FaultMark): boolean {
 
 function lengthOf({ fromUs, toUs, isInstant }: FaultMark): number {
   return isInstant ? 0 : toUs - fromUs;
-}
-
-function fullText({ label, isDisabled, isManual }: FaultMark): string {
-  return label + (isDisabled ? " (disabled)" : isManual ? " (manual)" : "");
 }
 
 function kindOf({ text }: FaultMark): string {

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../base/index.ts";
 import { details, type GalleryDetails } from "virtual:gallery-details";
 import { gallery } from "virtual:gallery";
 import { shownScenarios, type GalleryHead } from "../../shared/catalog/scenarios.ts";
@@ -32,11 +33,6 @@ export function describeTopic(topic: string): { readonly title: string; readonly
   return findCourse(topic) ?? { title: topic === "" ? "Scenarios" : ownName };
 }
 
-/** Compares two topics by gallery order. */
-function compareTopics(a: string, b: string): number {
-  return rankIn(TOPICS, a) - rankIn(TOPICS, b);
-}
-
 function rankIn(known: readonly string[], name: string): number {
   return known.includes(name) ? known.indexOf(name) : known.length;
 }
@@ -59,12 +55,6 @@ export function entryOf(head: GalleryHead): GalleryEntry {
 
 /** Groups entries by topic, in gallery order. */
 export function groupByTopic(entries: readonly GalleryEntry[]): [topic: string, entries: GalleryEntry[]][] {
-  const topics = new Map<string, GalleryEntry[]>();
-  for (const entry of entries) {
-    const topic = entry.name.includes("/") ? entry.name.slice(0, entry.name.indexOf("/")) : "";
-    const list = topics.get(topic);
-    if (list === undefined) topics.set(topic, [entry]);
-    else list.push(entry);
-  }
-  return [...topics].sort(([a], [b]) => compareTopics(a, b));
+  const topics = groupBy(entries, ({ name }) => (name.includes("/") ? name.slice(0, name.indexOf("/")) : ""));
+  return [...topics].sort(([a], [b]) => rankIn(TOPICS, a) - rankIn(TOPICS, b));
 }

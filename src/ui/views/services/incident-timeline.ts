@@ -1,4 +1,4 @@
-import { formatFaultLabel, formatTime } from "../../../base/index.ts";
+import { formatFaultLabel, formatTime, toPercent } from "../../../base/index.ts";
 import {
   isInstant,
   RATE_WINDOW_US,
@@ -11,7 +11,7 @@ import {
   type RunLoad,
 } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { formatAlertLabel, formatCovered } from "./data/load-labels.ts";
+import { formatAlertLabel } from "./data/load-labels.ts";
 
 /** A notable change in a service's health. */
 export interface IncidentEvent {
@@ -125,9 +125,10 @@ export function formatMedianLatencies(
     const { p50, coverage } = medianLatency(load, service, at, RATE_WINDOW_US);
     const endUs = load.timeAt(at);
     const span = `from ${formatSeconds(load.timeAt(load.rowAt(endUs - RATE_WINDOW_US)), 1)} s to ${formatSeconds(endUs, 1)} s`;
+    // The coverage is rounded down, so 100% means all completed requests.
     return p50 === undefined || coverage === undefined
       ? undefined
-      : `${formatTime(p50)} ${span} (covers ${formatCovered(coverage)} requests)`;
+      : `${formatTime(p50)} ${span} (covers ${toPercent(coverage, 0, Math.floor)}% of completed requests)`;
   };
   const now = medianAt(row);
   const before = firstUs <= load.timeAt(row) ? medianAt(load.rowAt(firstUs)) : undefined;

@@ -149,7 +149,8 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
               Open at this time, {formatSeconds(position.timeUs)} s
             </Checkbox>
             <span className="quiet">
-              {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}
+              {formatInteger(link.length)} characters
+              {run.branches.length > 0 && `, ${run.branches.length + 1} branches`}
             </span>
             <CopyButton className="textual push" text={embedHtml(link, title)} itemName="embed code">
               Copy embed code
@@ -166,10 +167,6 @@ function whyNoLink(link: string): string | undefined {
     return "This page is a file on your device, so others cannot open a link to it. Send them the run as a file, which opens in any copy of Lightcone.";
   if (link.length <= MAX_LINK_LENGTH) return undefined;
   return `A link to this run would have ${formatInteger(link.length)} characters; many programs truncate links over ${formatInteger(MAX_LINK_LENGTH)}. A file holds the same run and has no size limit.`;
-}
-
-function formatBranchCount(branches: number): string {
-  return branches === 0 ? "" : `, ${branches + 1} branches`;
 }
 
 /** Returns an iframe that embeds the run. It is sandboxed, with no access to the host page or to storage. */

@@ -24,7 +24,12 @@ export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWi
   // Relations refer to operations by index, so drop them if any operation is missing.
   const relations = operations.length === witness.operations.length ? witness.relations : [];
   const culprit = culpritOf(operations, relations);
-  return { operations, relations, pattern: witness.pattern, culprit, keys: keysOf(operations).size };
+  const keys = operations.flatMap(({ f, key, input }) =>
+    f === "txn" && Array.isArray(input)
+      ? input.map((step: unknown) => (Array.isArray(step) ? String(step[1]) : ""))
+      : [key],
+  );
+  return { operations, relations, pattern: witness.pattern, culprit, keys: new Set(keys).size };
 }
 
 /**
@@ -42,16 +47,6 @@ function culpritOf(
   return operations
     .filter(({ outcome }) => outcome === "ok")
     .toSorted((a, b) => predecessorCount(b) - predecessorCount(a) || b.completeUs - a.completeUs)[0];
-}
-
-function keysOf(operations: readonly Operation[]): Set<string> {
-  return new Set(
-    operations.flatMap(({ f, key, input }) =>
-      f === "txn" && Array.isArray(input)
-        ? input.map((step: unknown) => (Array.isArray(step) ? String(step[1]) : ""))
-        : [key],
-    ),
-  );
 }
 
 /** Serializes the witness as a JSON Lines history for `lightcone check`. */

@@ -126,7 +126,9 @@ function drawLosses(scene: Scene, density: Density, edges: Float64Array, opacity
   context.lineWidth = 1;
   context.beginPath();
   lanes.forEach((lane, index) => {
-    const before = Math.min(LANE_OFFSET, pitchAt(scene, index) * 0.4);
+    const neighbor = scene.lanes[index + 1] ?? scene.lanes[index - 1];
+    const pitch = neighbor === undefined ? LANE_OFFSET * 3 : Math.abs(neighbor.y - scene.lanes[index]!.y);
+    const before = Math.min(LANE_OFFSET, pitch * 0.4);
     markLosses(scene, density.lostFromAbove, index, edges, lane.y - before);
     markLosses(scene, density.lostFromBelow, index, edges, lane.y + before);
   });
@@ -156,11 +158,6 @@ function markLosses(scene: Scene, lost: Uint32Array, lane: number, edges: Float6
 function nextLoss(lost: Uint32Array, at: number, from: number, end: number): number {
   for (let column = from; column < end; column++) if (lost[at + column]! > 0) return column;
   return -1;
-}
-
-function pitchAt(scene: Scene, index: number): number {
-  const [lane, next] = [scene.lanes[index]!, scene.lanes[index + 1] ?? scene.lanes[index - 1]];
-  return next === undefined ? LANE_OFFSET * 3 : Math.abs(next.y - lane.y);
 }
 
 /**

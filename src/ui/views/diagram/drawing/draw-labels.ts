@@ -110,11 +110,8 @@ function drawGroupNames(scene: Scene, maxChars: number): void {
   for (const { y, label } of lanes) {
     if (label?.isFirst !== true || y < plot.top || y > plot.bottom || y - lastY < textSize * 0.9) continue;
     lastY = y;
-    const longestNodeName = lanes.reduce(
-      (longest, lane) =>
-        lane.label?.group === label.group ? Math.max(longest, lane.label.name.length) : longest,
-      0,
-    );
+    const lengths = lanes.map((lane) => (lane.label?.group === label.group ? lane.label.name.length : 0));
+    const longestNodeName = Math.max(...lengths);
     context.fillText(shortName(label.group, maxChars - longestNodeName - 1), 4, y + textSize * 0.34);
   }
 }

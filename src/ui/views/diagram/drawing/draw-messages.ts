@@ -88,7 +88,8 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
   batches.set(style, batch);
   batch.lines.moveTo(start.x, start.y);
   batch.lines.lineTo(stop.x, stop.y);
-  const radius = glyphRadius(scene) + (head === undefined ? 0 : 0.75);
+  const glyphRadius = Math.max(3, scene.palette.line * 1.6) + (scene.isPhone ? 0.5 : 0.4);
+  const radius = glyphRadius + (head === undefined ? 0 : 0.75);
   if (isDropped) addCross(batch.crosses, stop.x, stop.y, 3);
   else addGlyph(tag.reply ? batch.hollow : batch.filled, tag.family, stop, radius);
 }
@@ -178,10 +179,6 @@ function strokeBatch(scene: Scene, key: string, batch: Batch, opacity: number): 
   context.lineWidth = Math.max(2, palette.line);
   context.stroke(batch.crosses);
   context.globalAlpha = 1;
-}
-
-function glyphRadius(scene: Scene): number {
-  return Math.max(3, scene.palette.line * 1.6) + (scene.isPhone ? 0.5 : 0.4);
 }
 
 function addGlyph(path: Path2D, family: Family, { x, y }: Point, radius: number): void {

@@ -82,7 +82,8 @@ export function settingGroups(
 function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown): Setting | undefined {
   const [declared] = declaredAt(root, path, data);
   if (declared === undefined) return undefined;
-  const scalar = (declared.anyOf ?? declared.oneOf ?? [declared]).find(isScalarForm);
+  const forms = declared.anyOf ?? declared.oneOf ?? [declared];
+  const scalar = forms.find(({ type }) => type !== undefined && type !== "object" && type !== "array");
   const now = valueAtPath(data, path);
   if (scalar === undefined || (typeof now === "object" && now !== null)) return undefined;
   const value = formatScenarioValue(now ?? defaultAt(declared, path, data));
@@ -106,10 +107,6 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
 function defaultAt(declared: JsonSchema, path: Path, data: unknown): unknown {
   const hasEndpoints = valueAtPath(data, [...path.slice(0, -1), "endpoints"]) !== undefined;
   return hasEndpoints && path.at(-1) === "serviceTime" ? "0ms" : declared.default;
-}
-
-function isScalarForm({ type }: JsonSchema): boolean {
-  return type !== undefined && type !== "object" && type !== "array";
 }
 
 function choicesOf(schema: JsonSchema, replicas: () => string[]): readonly string[] | undefined {

@@ -7,10 +7,6 @@ import { StaleNote } from "../../common/stale-frame.tsx";
 import { CountTable } from "../count-table.tsx";
 import { TableHead } from "../../../shared/components/table-head.tsx";
 
-interface Props {
-  readonly group: CallGroup;
-}
-
 interface Row extends Omit<NonNullable<Frame["edges"]>[number], "caller" | "callee" | "attempts"> {
   readonly name: string;
   readonly attempts?: number;
@@ -20,7 +16,7 @@ interface Row extends Omit<NonNullable<Frame["edges"]>[number], "caller" | "call
 const MAX_ROWS = 24;
 
 /** Shows the use of a service's pools and locks, summed over its replicas. */
-export function Resources({ group }: Props): ReactNode {
+export function Resources({ group }: { readonly group: CallGroup }): ReactNode {
   const nodes = useRun((state) => state.frame?.nodes);
   const resources = sumResources(group.nodes.flatMap((node) => nodes?.[node]?.resources ?? []));
   if (resources.length === 0) return null;
@@ -48,7 +44,7 @@ export function Resources({ group }: Props): ReactNode {
  * Shows the rate, errors and duration of a group's endpoints and of its incoming and outgoing calls, from the start of
  * the run to the playhead. The tables are initially open if the run has named endpoints.
  */
-export function CallTables({ group: { name } }: Props): ReactNode {
+export function CallTables({ group: { name } }: { readonly group: CallGroup }): ReactNode {
   const { endpoints = [], edges = [] } = useRun((state) => state.frame) ?? {};
   const served = endpoints
     .filter(({ service }) => service === name)

@@ -1,7 +1,6 @@
 import type { Fact } from "../../../shared/components/facts.tsx";
 import { RunLoad } from "../../../../session/index.ts";
 import type { Firing } from "../../../../metrics/index.ts";
-import { toPercent } from "../../../../base/index.ts";
 
 export interface SampledFact extends Fact {
   /** Whether this is a gauge reading rather than a rate or a total. */
@@ -22,9 +21,4 @@ export function describeStopped(load: RunLoad, nodes: readonly number[], timeUs:
 /** Formats an alert, such as `alert: 14.4× over 1 h`. */
 export function formatAlertLabel({ alert }: Firing): string {
   return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
-}
-
-/** Formats the fraction of completed requests that a percentile covers. It is rounded down, so 100% means all of them. */
-export function formatCovered(fraction: number): string {
-  return `${toPercent(fraction, 0, Math.floor)}% of completed`;
 }

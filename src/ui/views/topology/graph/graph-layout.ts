@@ -189,14 +189,11 @@ function depthOf(rank: readonly Slot[], style: Style): Extent {
   return [Math.max(...all.map(([before]) => before)), Math.max(...all.map(([, after]) => after))];
 }
 
-function breadthOf(rank: readonly Slot[], style: Style): number {
-  return sum(rank.map((slot) => sum(extentsOf(slot, style).across) + MARGIN)) + MARGIN;
-}
-
 /** Returns the size of the graph with its slots packed together. */
 function measure(ranks: readonly Slot[][], style: Style): Size {
   const along = sum(ranks.map((rank) => sum(depthOf(rank, style)) + style.gap)) - style.gap + 4 * MARGIN;
-  const across = Math.max(...ranks.map((rank) => breadthOf(rank, style)));
+  const breadths = ranks.map((rank) => sum(rank.map((slot) => sum(extentsOf(slot, style).across) + MARGIN)));
+  const across = Math.max(...breadths) + MARGIN;
   return style.isVertical ? { width: across, height: along } : { width: along, height: across };
 }
 
