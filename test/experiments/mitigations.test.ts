@@ -54,6 +54,8 @@ test("derives the values of the mitigations from the diagnosis", () => {
   expect(plan.skipped).toEqual([
     { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
     { name: "Lower prefetch", reason: "no queue keeps redelivering" },
+    { name: "No hedging", reason: "no caller hedges" },
+    { name: "Health checks", reason: "no replica behind a load balancer fails" },
   ]);
 });
 
@@ -170,6 +172,29 @@ test("lowers limits that are too high, from the start and in every reconfigure",
     "Rate limit": { "services.db.rateLimit": "4.5/s" },
     "Load shedding": { "services.db.queueTimeout": "1s" },
     "Bounded queue": { "services.db.queueSize": "5", "faults[0].to.queueSize": "5" },
+  });
+});
+
+test("counts dropped messages as undelivered, and does not propose to drop more", async () => {
+  const text = queued(16).replace("prefetch: 1", "prefetch: 1, maxLength: 100, overflow: drop-oldest");
+  const { baseline, skipped } = await mitigate(text, { seeds: 1 });
+  expect(baseline!.backlog!.value).toBeCloseTo(6 * (80 - 1 / 0.0202), -1);
+  expect(skipped).toContainEqual({ name: "Bounded queue", reason: "it would drop acknowledged messages" });
+});
+
+test("removes hedging, adds health checks, and limits a rate below one request per second", () => {
+  const plan = planOf(
+    system(
+      "lb: { program: load-balancer, calls: db, policy: { timeout: 60s } }, db: { replicas: 2, concurrency: 1, serviceTime: constant(1s) }",
+      "calls: lb, rate: 4/s, policy: { timeout: 5s, hedging: { delay: 2s } }",
+      "{ at: 2s, crash: db1 }",
+    ),
+  );
+  expect(plan.diagnosis!.detail).toContain("1 of the 2 replicas of db is down or paused.");
+  expect(settingsOf(plan)).toMatchObject({
+    "No hedging": { "clients.u.policy": "{ timeout: 5s }" },
+    "Health checks": { "services.lb.healthCheck": "{}" },
+    "Rate limit": { "services.db.rateLimit": expect.stringMatching(/^0\.(8[5-9]|9[0-5]?)\/s$/) },
   });
 });
 

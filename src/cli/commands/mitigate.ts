@@ -79,13 +79,13 @@ async function mitigate(name: string, options: MitigateOptions): Promise<ExitCod
     );
     const digest = digestResult([ranking], ended === undefined);
     printJson({ title, ...ranking, ...record, digest, ended, wallMs });
-  } else printLine(describe(title, ranking), false);
+  } else printLine(describe(title, ranking, options.set), false);
   if (ended !== undefined)
     printLine(`Stopped after ${ranking.seeds} of ${options.seeds} seeds (${STOP_REASON_TEXT[ended]}).`, true);
   return ended === undefined && ranking.mitigations.length > 0 ? EXIT.valid : EXIT.unknown;
 }
 
-function describe(title: string, ranking: MitigationRanking): string {
+function describe(title: string, ranking: MitigationRanking, common: Settings = []): string {
   const { headline, diagnosis, baseline, mitigations } = ranking;
   const hasFault = baseline?.recovered !== undefined;
   const hasBacklog = baseline?.backlog !== undefined;
@@ -106,7 +106,7 @@ function describe(title: string, ranking: MitigationRanking): string {
   ];
   const flags = mitigations.flatMap(({ name, change, set }) => [
     `${name}: ${change}`,
-    `  ${set.map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`).join(" ")}`,
+    `  ${[...common, ...set].map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`).join(" ")}`,
   ]);
   return [
     title,

@@ -41,7 +41,7 @@ export interface MitigationOutcome extends Mitigation {
   readonly notWithinUs?: number;
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
-  /** The messages that queues and streams have not delivered at the end. Absent if there is neither. */
+  /** The messages that queues and streams still hold at the end, or have dropped or dead-lettered. Absent if there is neither. */
   readonly backlog?: SampleMean;
   readonly goodput: MeanSeries;
   readonly offered: MeanSeries;

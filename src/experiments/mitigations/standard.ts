@@ -30,6 +30,8 @@ interface Options {
   readonly queueSize?: number;
   readonly maxInFlight?: unknown;
   readonly maxLength?: number;
+  readonly overflow?: string;
+  readonly healthCheck?: unknown;
   readonly singleFlight?: boolean;
   readonly leases?: boolean;
   readonly pools?: Readonly<Record<string, { readonly size: number }>>;
@@ -87,6 +89,8 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "Rate limit": rateLimit,
   "Request coalescing": coalescing,
   "Lower prefetch": lowerPrefetch,
+  "No hedging": noHedging,
+  "Health checks": healthChecks,
   "More capacity": moreCapacity,
 };
 
@@ -168,10 +172,7 @@ function guardedOf(
   return [
     {
       system: queue,
-      throughput:
-        (isConsumer ? saturated : isUneven && queue === bottleneck ? capacity : undefined) ??
-        diagnosis?.admitted ??
-        0,
+      throughput: (isConsumer ? saturated : undefined) ?? diagnosis?.admitted ?? 0,
     },
     ...(isBypassed && capacity !== undefined ? [{ system: bottleneck, throughput: capacity }] : []),
   ];
@@ -278,6 +279,7 @@ function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs }: Sit
   const current =
     maxLength ?? (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : 0);
   if (current <= size) return PRESENT;
+  if (optionsOf(queue).overflow?.startsWith("drop") === true) return "it would drop acknowledged messages";
   const key = kindOf(queue) === "queue" ? "maxLength" : "queueSize";
   return changeOption(queue, key, size, `Queue limit ${size}${perReplica(queue)}`);
 }
@@ -322,7 +324,7 @@ function rateLimit(site: Site): Proposal {
   const { kind } = diagnosis?.bottleneck ?? {};
   if (
     queue === undefined ||
-    admitted < 1 ||
+    admitted === 0 ||
     kind === undefined ||
     kind === "unavailable" ||
     kind === "deadlock"
@@ -357,6 +359,55 @@ function coalescing({ calls }: Site): Proposal {
     change: `One fetch per key${at(plain)}`,
     set: plain.map(({ optionsAt }) => setting([...optionsAt, "singleFlight"], true)),
   };
+}
+
+/** An override cannot remove a key, so this replaces each policy that hedges. */
+function noHedging({ scenario, calls }: Site): Proposal {
+  const hedging = calls.filter(
+    ({ policyAt }) => valueAtPath(scenario.written, [...policyAt, "hedging"]) !== undefined,
+  );
+  if (hedging.length === 0) return "no caller hedges";
+  const set = hedging.map(({ policyAt }) => {
+    const {
+      hedging: _,
+      order,
+      ...rest
+    } = valueAtPath(scenario.written, policyAt) as { hedging: unknown; order?: string[] };
+    return setting(policyAt, {
+      ...rest,
+      ...(order && { order: order.filter((layer) => layer !== "hedging") }),
+    });
+  });
+  return {
+    change: `One copy of each request${at(hedging.map(({ from }) => from))}`,
+    set: Array.from(new Map(set)),
+  };
+}
+
+function healthChecks({ scenario, edges }: Site): Proposal {
+  const topology = new Topology(scenario);
+  const failing = topology.faults.flatMap((fault) =>
+    topology.ownersOf(
+      "crash" in fault
+        ? fault.crash
+        : "pause" in fault
+          ? fault.pause
+          : "isolate" in fault
+            ? fault.isolate
+            : [],
+    ),
+  );
+  const balancers = edges.flatMap(({ from, to }) =>
+    isSystem(from) && kindOf(from) === "load-balancer" && to.replicas.length > 1 && failing.includes(to)
+      ? from
+      : [],
+  );
+  if (balancers.length === 0) return "no replica behind a load balancer fails";
+  const plain = Array.from(new Set(balancers)).filter((one) => optionsOf(one).healthCheck === undefined);
+  return combine([
+    PRESENT,
+    ...plain.map((one) => changeOption(one, "healthCheck", {}, "Active health checks")),
+  ]);
 }
 
 /** Messages that wait at a consumer use up their visibility timeout. Messages that wait in the queue do not. */

@@ -16,7 +16,7 @@ export interface LoadOverTime {
    * the last second. Undefined without requests.
    */
   readonly availability: number | undefined;
-  /** The messages that queues and streams have not delivered at the end. Undefined if there is neither. */
+  /** The messages that queues and streams still hold at the end, or have dropped or dead-lettered. Undefined if there is neither. */
   readonly backlog?: number | undefined;
 }
 
@@ -52,7 +52,10 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
     }
   const backlogs = samples.columns.flatMap(({ node, name }, at) => {
     const { forwarding, metrics } = nodes[node]!.program;
-    return forwarding?.isAsync === true && metrics?.measures?.[name]?.role === "backlog" ? at : [];
+    const { role, outcome } = metrics?.measures?.[name] ?? {};
+    // A producer learns of a rejection, so that lowers the availability instead.
+    const isUndelivered = role === "backlog" || (role === "dropped" && outcome !== "rejected");
+    return forwarding?.isAsync === true && isUndelivered ? at : [];
   });
   return {
     timesUs: points.map(({ timeUs }) => timeUs),

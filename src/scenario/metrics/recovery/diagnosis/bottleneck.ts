@@ -108,6 +108,13 @@ export function flowThrough({ nodes }: Component, window: LoadWindow): { offered
   return { offered, admitted: Math.max(0, offered - growth - window.rate(nodes, ...REJECTIONS)) };
 }
 
+/** Returns the requests per second that a system would admit if all of its replicas were like the congested ones. */
+export function admittedWhenBusy(system: Component, window: LoadWindow): number {
+  const nodes = system.nodes.filter((node) => isCongested({ ...system, nodes: [node] }, window));
+  if (system.kind !== "service" || nodes.length === 0) return flowThrough(system, window).admitted;
+  return (flowThrough({ ...system, nodes }, window).admitted * system.nodes.length) / nodes.length;
+}
+
 /** Returns the limit behind a queue, or undefined if the measurements do not identify one. */
 export function findLimit(queue: Component, evidence: Evidence): Limit | undefined {
   const { window } = evidence;

@@ -5,10 +5,10 @@ import { hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts
 import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import {
+  admittedWhenBusy,
   findBulkhead,
   findLimit,
   findQueue,
-  flowThrough,
   ownUtilization,
   type BottleneckKind,
   type Bulkhead,
@@ -38,7 +38,10 @@ export interface Diagnosis {
    * is unknown, only the system with the queue. Empty if nothing is congested.
    */
   readonly path: readonly string[];
-  /** The rate at which requests leave the queue of the first system in `path` without being rejected. */
+  /**
+   * The rate at which requests leave the queue of the first system in `path` without being rejected. Idle or failed
+   * replicas of a service count as if they were as busy as the others.
+   */
   readonly admitted?: number;
   readonly loop: FeedbackLoop;
   /** The client groups and systems whose retries add to the load on the bottleneck. */
@@ -227,7 +230,7 @@ function explain(
       limit?.path.length === 1 &&
       (limit.kind === "cpu" || limit.nodes.length === queue.nodes.length)
         ? demand.throughput
-        : flowThrough(queue, window).admitted,
+        : admittedWhenBusy(queue, window),
     retrying: demand?.repeaters.flatMap(({ callers }) => callers.map(({ name }) => name)) ?? [],
     ...(limit !== undefined && { bottleneck: toBottleneck(limit, demand) }),
   };
@@ -252,7 +255,7 @@ function explain(
     limit.kind === "deadlock" ? capitalize(deadlock!) : "",
     isStopped || demand === undefined ? "" : describeDemand(limit, demand, tense),
     describeFeedback(feedback, demand, tense),
-    ...describeCircumstances(limit, window, tense),
+    ...describeCircumstances(limit, evidence, tense),
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
@@ -267,7 +270,11 @@ function explain(
 type Tense = (present: string, past: string) => string;
 
 /** Returns the sentences that tell why the bottleneck is saturated while other capacity is not. */
-function describeCircumstances({ kind, path, nodes }: Limit, window: LoadWindow, tense: Tense): string[] {
+function describeCircumstances(
+  { kind, path, nodes }: Limit,
+  { window, active }: Evidence,
+  tense: Tense,
+): string[] {
   if (kind === "concurrency") {
     const inFlight = (one: Component): number => window.mean(one.nodes, "in-flight");
     const [slowest] = path.at(-1)!.callees.toSorted((a, b) => inFlight(b) - inFlight(a));
@@ -286,11 +293,17 @@ function describeCircumstances({ kind, path, nodes }: Limit, window: LoadWindow,
   if (kind === "deliveries") return [`Its consumers ${tense("are", "were")} not saturated.`];
   if (kind !== "work" && kind !== "cores") return [];
   const { name, nodes: all } = path.at(-1)!;
-  const others = all.filter((node) => !nodes.includes(node));
+  const down = all.filter(({ id }) =>
+    active.some((one) => (one.kind === "crash" || one.kind === "pause") && one.nodes.includes(id)),
+  );
+  const others = all.filter((node) => !nodes.includes(node) && !down.includes(node));
   const offered = window.rate(all, "offered");
   const share = ratio(window.rate(nodes, "offered"), offered);
   const errors = ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
   return [
+    down.length > 0 &&
+      all.length > 1 &&
+      `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused.`,
     others.length > 0 &&
       `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(ownUtilization(others, window), 0)} utilization.`,
     errors >= 2 * MARGIN && `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors.`,

@@ -42,6 +42,7 @@ export function findFeedback(
   const fits = (load: number): boolean => load * (1 + margin) < throughput;
   // Retries that fit the capacity slow down the draining of a backlog, but do not sustain it.
   if (offered * (1 + margin) < capacity) return { loop: "none" };
+  if (offered < capacity && repeaters.length > 0) return { loop: "unknown" };
   const [cache, ...others] = bottleneck.callers;
   if (cache?.kind === "cache" && others.length === 0 && before !== undefined) {
     const [was, is] = [missRatio(cache, before), missRatio(cache, window)];
