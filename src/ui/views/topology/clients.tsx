@@ -55,9 +55,9 @@ export const Client = memo(function Client({ info, data, node, scene }: Props): 
     tone === "pending" || isLong || lines < 3 ? 14 : 20,
   );
   const maxChars = Math.floor(labelWidth / textWidth("x", size) + 0.01);
-  // If only one short line fits, the value matters more than its key.
-  const fitted = lines === 1 && headline.length > maxChars ? headline.replace(/ \S+ = /, " ") : headline;
-  const headlines = wrapWords(fitted, maxChars, Math.min(2, lines));
+  const wrap = (text: string): string[] => wrapWords(text, maxChars, Math.min(2, lines));
+  // If space is short, the value matters more than its key.
+  const headlines = wrap(wrap(headline).at(-1)!.endsWith("…") ? headline.replace(/ \S+ = /, " ") : headline);
   // Success is the only outcome that is clear without its caption.
   const details =
     tone === "ok" && isLong

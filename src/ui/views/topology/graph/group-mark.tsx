@@ -33,7 +33,8 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
     { kind: "group", name },
     kind === "clients" ? undefined : { kind: "system", name },
   );
-  const fits = (text: string): boolean => textWidth(text) <= 2 * Math.min(x, sceneWidth - x);
+  // A caption may use the gaps on both sides, which are each about a third of the mark's width.
+  const fits = (text: string): boolean => textWidth(text) <= 2 * Math.min(x, sceneWidth - x, 0.85 * width);
   // A string changes less often than the frame that it comes from.
   const obstacles = useRun(({ frame }) =>
     [
