@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { answerQuestion, chooseLessonOption, goToStep, lessonColumn, waitForStep } from "./lesson-steps.ts";
 import { scenarioUrl } from "./scenario-url.ts";
-import { openShare, openTab, scrubTo, until } from "./run-page-steps.ts";
+import { openShare, openTab, scrubTo, until, waitForRun } from "./run-page-steps.ts";
 
 const STILL = { reducedMotion: "reduce" } as const;
 const FIRST = "#/lesson/replication/what-is-a-replica";
@@ -212,6 +212,18 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("a class link that hides verdicts hides them for both runs of a pair", async ({ openPage }) => {
+  const text = async (hide: string): Promise<string> => {
+    const { page } = await openPage(`${CAP}?hide=changes+lesson+${hide}`, STILL);
+    await page.locator(".compare-stage .node-name", { hasText: "n3" }).nth(1).waitFor();
+    await waitForRun(page);
+    if (hide !== "details") await page.getByText("Not linearizable").first().waitFor();
+    return page.locator(".comparing").innerText();
+  };
+  expect(await text("branches")).toMatch(/Go to the first divergence/);
+  expect(await text("details")).not.toMatch(/linearizable|divergence/i);
+});
 
 browserTest("on a phone, a step starts at the top of its picture", async ({ openPage }) => {
   const { page } = await openPage(CAP, { ...STILL, viewport: { width: 390, height: 800 } });

@@ -5,7 +5,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { Button } from "../../shared/components/controls.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
-import { setView } from "../../run/state/view-store.ts";
+import { setView, useIsHidden } from "../../run/state/view-store.ts";
 import "./run-result.css";
 
 interface Props {
@@ -25,7 +25,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
   const isHidden = usePlayhead(({ seenUs }) => !lesson.isInBackground && !isExplained(lesson, seenUs));
   const pair = useRun((state) => state.info?.pair);
   const second = useCompared((state) => state.report);
-  if (isHidden || report === undefined) return null;
+  if (useIsHidden("details") || isHidden || report === undefined) return null;
   if (pair !== undefined && !lesson.isInBackground) {
     const headline = second && pairHeadline(pair, [report, second]);
     return (

@@ -8,6 +8,7 @@ import { TopologyView } from "../topology/topology-view.tsx";
 import { TopologyHeader } from "../topology/topology-header.tsx";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
 import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import {
   differingNodes,
@@ -31,6 +32,7 @@ export function CompareTopology({
   readonly hidesDivergence?: boolean;
 }): ReactNode {
   const [isHidden, setHidden] = useState(hidesDivergence);
+  const hidesDetails = useIsHidden("details");
   useEffect(() => {
     const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct()];
     return () => {
@@ -40,7 +42,7 @@ export function CompareTopology({
   return (
     <section className="comparing pane" aria-label="Topologies of two runs">
       <TopologyHeader>
-        {isHidden ? (
+        {hidesDetails ? null : isHidden ? (
           <TextButton onClick={() => setHidden(false)}>Show the first divergence</TextButton>
         ) : (
           <DivergenceSummary />

@@ -86,7 +86,8 @@ export function LessonColumn(): ReactNode {
         <StepContent {...current} />
         {following === undefined && next !== undefined && (
           <p className="lesson-note lesson-next second">
-            <b>Next: {next.title.replace(/(?<![.?!])$/, ".")}</b> {next.because}
+            <b>Next: {next.title.replace(/(?<![.?!])$/, ".")}</b> {next.because}{" "}
+            {end === YOUR_ANSWERS && <a href={end.href}>Submit your answers</a>}
           </p>
         )}
       </div>
