@@ -172,7 +172,7 @@ browserTest(
     await openTab(page, "Compare");
     // With this many seeds, the comparison is still running when it is canceled.
     await page.getByRole("combobox", { name: "Seeds" }).selectOption("100");
-    await page.getByRole("heading", { name: /leads so far$|recovers? fastest$/ }).waitFor();
+    await page.getByRole("heading", { name: /leads so far$|recovers? fastest/ }).waitFor();
     await page.getByRole("button", { name: "Cancel" }).click();
     await page.getByRole("button", { name: "Resume" }).waitFor();
     expect(await page.getByRole("row", { name: /^Show Baseline/ }).textContent()).toContain("Not within 8 s");

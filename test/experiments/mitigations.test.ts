@@ -55,7 +55,7 @@ test("derives the values of the mitigations from the diagnosis", () => {
     { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
     { name: "Lower prefetch", reason: "no queue keeps redelivering" },
     { name: "No hedging", reason: "no caller hedges" },
-    { name: "Health checks", reason: "no replica behind a load balancer fails" },
+    { name: "Health checks", reason: "no fault affects the replicas behind a load balancer" },
   ]);
 });
 
@@ -193,8 +193,26 @@ test("removes hedging, adds health checks, and limits a rate below one request p
   expect(plan.diagnosis!.detail).toContain("1 of the 2 replicas of db is down or paused.");
   expect(settingsOf(plan)).toMatchObject({
     "No hedging": { "clients.u.policy": "{ timeout: 5s }" },
-    "Health checks": { "services.lb.healthCheck": "{}" },
+    "Health checks": { "services.lb.healthCheck": "{ interval: 2500ms, timeout: 2500ms }" },
     "Rate limit": { "services.db.rateLimit": expect.stringMatching(/^0\.(8[5-9]|9[0-5]?)\/s$/) },
+  });
+});
+
+test("limits the retries of every tier if their load cannot be measured", async () => {
+  const text = system(
+    "api: { concurrency: 16, serviceTime: 0, calls: [db, db] }, db: { concurrency: 1, serviceTime: constant(100ms) }",
+    "calls: api, rate: 3/s, arrivals: constant, policy: { timeout: 1s, retry: { maxAttempts: 3 } }",
+    "{ at: 6s, pause: db, for: 6s }",
+  );
+  const plan = planOf(text);
+  // Before the fault, 6 calls per second keep the database 60% busy, so it can take 5 requests per second.
+  expect(plan.diagnosis).toMatchObject({
+    headline: "Retries between services keep db saturated",
+    detail: expect.stringMatching(/utilization would be about 6\d%/),
+  });
+  expect(settingsOf(plan)["Fewer attempts"]).toMatchObject({
+    "clients.u.policy.retry.maxAttempts": "1",
+    "services.api.policy.retry.maxAttempts": "1",
   });
 });
 
@@ -342,7 +360,7 @@ function rank(variants: Record<string, readonly (number | undefined)[]>, seeds =
         const seconds = variants[name]![seed % 3];
         const recovery =
           seconds === undefined
-            ? { ...common, kind: "not-recovered" as const, withinUs: 9e6, reason: "" }
+            ? { ...common, kind: "not-recovered" as const, withinUs: 9e6 + seed, reason: "" }
             : { ...common, kind: "recovered" as const, recoveryTimeUs: seconds * 1e6 };
         return {
           kind: "run",
@@ -361,7 +379,11 @@ function rank(variants: Record<string, readonly (number | undefined)[]>, seeds =
 test("ranks by the fraction recovered before the recovery time, and names a winner only if its lead is significant", () => {
   const clear = rank({ Baseline: [], Lucky: [0.1], Slow: [5, 6.1, 7], Fast: [1, 2, 3] });
   expect(clear.mitigations.map(({ name }) => name)).toEqual(["Fast", "Slow", "Lucky"]);
-  expect(clear.headline).toBe("Fast recovers fastest");
+  expect(clear.headline).toBe("Fast recovers fastest of those that recovered in every run");
+  expect(rank({ Baseline: [], Slow: [5, 6.1, 7], Fast: [1, 2, 3] }).headline).toBe("Fast recovers fastest");
+  expect(rank({ Baseline: [], A: [] }, 1).headline).toBe(
+    "Too few seeds to decide; no mitigation has recovered so far",
+  );
   // The t interval of 1, 2 and 3 is 2 ± 4.303 / √3, and the exact interval of 3 in 3 starts at ∛0.025.
   expect(clear.mitigations[0]).toMatchObject({
     recoveryTimeUs: { value: 2e6, high: expect.closeTo(4.484e6, -4) },

@@ -234,7 +234,9 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   if (baseline.outcome.runs === 0) return "The baseline exceeds the limits of a run";
   const seeds = baseline.runs.length;
   const isAhead = compareEntries(best, baseline) < 0;
-  const undecided = `Too few seeds to decide; ${isAhead ? `${best.outcome.name} leads` : "no mitigation beats the baseline"} so far`;
+  const hasNotRecovered = best.outcome.recovered?.count === 0;
+  const standing = isAhead ? `${best.outcome.name} leads` : "no mitigation beats the baseline";
+  const undecided = `Too few seeds to decide; ${hasNotRecovered ? "no mitigation has recovered" : standing} so far`;
   if (seeds === 1) return undecided;
   const ofMeans = (pairs: readonly (readonly [number, number])[]) => differenceInterval(pairs, confidence);
   const isFaster = (one: Entry, other: Entry): boolean => isLower(one, other, recoveryTimeOf, ofMeans);
@@ -266,9 +268,13 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const open = ranked.filter(
       (one) => recoveredFraction(one) < 1 && one.outcome.notWithinUs === undefined && !isFaster(best, one),
     );
-    if (open.length === 0) return say(winners, "recovers fastest", "recover fastest");
-    if (seeds < MIN_TIE_SEEDS) return undecided;
-    const caveat = `; ${pluralize(open.length, "mitigation")} had inconclusive runs`;
+    if (open.length > 0 && seeds < MIN_TIE_SEEDS) return undecided;
+    const hasFasterRival = [baseline, ...ranked].some(
+      ({ outcome }) => (outcome.recoveryTimeUs?.value ?? Infinity) < best.outcome.recoveryTimeUs!.value,
+    );
+    const caveat =
+      (hasFasterRival ? " of those that recovered in every run" : "") +
+      (open.length === 0 ? "" : `; ${pluralize(open.length, "mitigation")} had inconclusive runs`);
     return say(winners, `recovers fastest${caveat}`, `recover fastest${caveat}`);
   }
   const helpful = ranked

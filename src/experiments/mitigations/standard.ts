@@ -53,7 +53,7 @@ interface Site {
   /** The calls through which requests reach the bottleneck, or all calls if there is none. */
   readonly calls: readonly Call[];
   readonly clientCalls: readonly Call[];
-  /** The calls that were seen to retry, or else the client calls that can and that wait for the bottleneck. */
+  /** The calls that were seen to retry, or else those that can. */
   readonly retrying: readonly Call[];
   /** The shortest timeout of a call on the way to the last of `guarded`. */
   readonly timeoutUs: number;
@@ -132,6 +132,8 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
   const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
   const isBehindQueue = diagnosis?.loop === "redeliveries" || diagnosis?.bottleneck?.kind === "deliveries";
+  // Without a measured load, the diagnosis does not know who retries.
+  const candidates = path.length > 0 && diagnosis?.bottleneck?.offered === undefined ? calls : clientCalls;
   const guarded = guardedOf(path, edges, diagnosis);
   const timeoutUs = Math.min(
     ...(path.length === 0 ? clientCalls : callsTo(guarded.at(-1)!.system)).map(({ policy }) =>
@@ -146,7 +148,7 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     guarded,
     calls,
     clientCalls,
-    retrying: seen.length > 0 || isBehindQueue ? seen : clientCalls.filter(retries),
+    retrying: seen.length > 0 || isBehindQueue ? seen : candidates.filter(retries),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
 }
@@ -332,11 +334,12 @@ function rateLimit(site: Site): Proposal {
     return "no capacity was measured";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
-    // A plain limit that lets the system saturate is too high. One with more settings is left to the user.
+    // A limit that lets the system saturate is too high.
     const written = valueAtPath(site.scenario.written, [...queue.optionsAt, "rateLimit"]);
-    if (kind === "rate-limit" || typeof written === "object") return PRESENT;
+    if (kind === "rate-limit") return PRESENT;
+    const key = typeof written === "object" ? "rateLimit.rate" : "rateLimit";
     const rate = rateOf(queue.replicas.length);
-    return changeOption(queue, "rateLimit", `${rate}/s`, `${rate} req/s${perReplica(queue)}`);
+    return changeOption(queue, key, `${rate}/s`, `${rate} req/s${perReplica(queue)}`);
   }
   if (clientCalls.length === 0 || clientCalls.some(({ to }) => to !== queue))
     return "the system with the queue has no rate limit";
@@ -384,29 +387,28 @@ function noHedging({ scenario, calls }: Site): Proposal {
   };
 }
 
-function healthChecks({ scenario, edges }: Site): Proposal {
+function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
   const topology = new Topology(scenario);
-  const failing = topology.faults.flatMap((fault) =>
-    topology.ownersOf(
-      "crash" in fault
-        ? fault.crash
-        : "pause" in fault
-          ? fault.pause
-          : "isolate" in fault
-            ? fault.isolate
-            : [],
-    ),
-  );
+  // Only a crash or a pause names exactly the nodes that it affects.
+  const failing = topology.faults.flatMap((fault): readonly Edge["from"][] => {
+    if ("load" in fault) return [];
+    const nodes = "crash" in fault ? fault.crash : "pause" in fault ? fault.pause : undefined;
+    return nodes === undefined ? topology.systems : topology.ownersOf(nodes);
+  });
+  const intervalUs = Math.ceil(timeoutUs / 2);
+  const check = { interval: formatDuration(intervalUs), timeout: formatDuration(intervalUs) };
   const balancers = edges.flatMap(({ from, to }) =>
     isSystem(from) && kindOf(from) === "load-balancer" && to.replicas.length > 1 && failing.includes(to)
       ? from
       : [],
   );
-  if (balancers.length === 0) return "no replica behind a load balancer fails";
+  if (balancers.length === 0) return "no fault affects the replicas behind a load balancer";
   const plain = Array.from(new Set(balancers)).filter((one) => optionsOf(one).healthCheck === undefined);
   return combine([
     PRESENT,
-    ...plain.map((one) => changeOption(one, "healthCheck", {}, "Active health checks")),
+    ...plain.map((one) =>
+      changeOption(one, "healthCheck", check, `Health checks every ${formatTime(intervalUs)}`),
+    ),
   ]);
 }
 

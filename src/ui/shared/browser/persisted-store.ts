@@ -38,7 +38,8 @@ export function createPersistedStore<T extends object>(
   });
   if ("addEventListener" in globalThis)
     addEventListener("storage", (event) => {
-      if (event.key === key) store.setState(stored());
+      // Merging would keep the keys that the other tab has deleted.
+      if (event.key === key) store.setState({ ...initial, ...stored() }, true);
     });
   return store;
 }

@@ -53,7 +53,7 @@ let applyTimer: ReturnType<typeof setTimeout> | undefined;
  */
 let sent: string | undefined;
 
-const MAX_STORED_DRAFTS = 5;
+const MAX_STORED_DRAFTS = 50;
 
 /**
  * Text that has not been applied, with the hash of the scenario it is based on. Applied edits are part of the URL, but

@@ -42,7 +42,7 @@ interface Memory {
   readonly goal?: Goal;
 }
 
-const MAX_SCENARIOS = 5;
+const MAX_SCENARIOS = 50;
 
 const store = createPersistedStore<{ readonly recent: readonly (Memory & { readonly key: string })[] }>(
   "lightcone-experiments",

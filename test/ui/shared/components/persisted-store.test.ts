@@ -30,6 +30,11 @@ test("applies updates from another tab immediately", () => {
   expect(store.getState().count).toBe(0);
   listener?.({ key: "a" });
   expect(store.getState().count).toBe(5);
+  const drafts = createPersistedStore<Record<string, string>>("drafts", {});
+  drafts.setState({ file: "draft" });
+  kept.set("drafts", "{}");
+  listener?.({ key: "drafts" });
+  expect(drafts.getState()).toEqual({});
 });
 
 test("works in memory without localStorage", () => {

@@ -17,7 +17,7 @@ import {
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
 import { MARGIN, measureDemand, type Demand } from "./demand.ts";
-import { findEjections, findFeedback, type Feedback, type FeedbackLoop } from "./feedback.ts";
+import { findEjections, findFeedback, findRetryLoop, type Feedback, type FeedbackLoop } from "./feedback.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
@@ -40,7 +40,7 @@ export interface Diagnosis {
   readonly path: readonly string[];
   /**
    * The rate at which requests leave the queue of the first system in `path` without being rejected. Idle or failed
-   * replicas of a service count as if they were as busy as the others.
+   * replicas of a service count as if they were as busy as the others. It is at least what the system could pass on before the fault.
    */
   readonly admitted?: number;
   readonly loop: FeedbackLoop;
@@ -230,7 +230,7 @@ function explain(
       limit?.path.length === 1 &&
       (limit.kind === "cpu" || limit.nodes.length === queue.nodes.length)
         ? demand.throughput
-        : admittedWhenBusy(queue, window),
+        : Math.max(admittedWhenBusy(queue, window), healthyCapacity(queue, limit, evidence, before)),
     retrying: demand?.repeaters.flatMap(({ callers }) => callers.map(({ name }) => name)) ?? [],
     ...(limit !== undefined && { bottleneck: toBottleneck(limit, demand) }),
   };
@@ -247,9 +247,10 @@ function explain(
   }
   if (limit === undefined) return { ...explainQueue(queue, window, tense), ...common };
   const isStopped = limit.kind === "deadlock" || limit.kind === "unavailable";
-  const feedback: Feedback =
-    isStopped || demand === undefined
-      ? { loop: isStopped ? "none" : "unknown" }
+  const feedback: Feedback = isStopped
+    ? { loop: "none" }
+    : demand === undefined
+      ? findRetryLoop(limit, evidence, before)
       : findFeedback(limit, demand, evidence, before);
   const sentences = [
     limit.kind === "deadlock" ? capitalize(deadlock!) : "",
@@ -265,6 +266,21 @@ function explain(
     ...common,
     loop: feedback.loop,
   };
+}
+
+/**
+ * Returns the load at `queue` that would saturate the bottleneck in a healthy system, or 0 if that is unknown. In an
+ * outage, retries further downstream can leave far less for the queue to admit.
+ */
+function healthyCapacity(
+  queue: Component,
+  limit: Limit | undefined,
+  { active }: Evidence,
+  before: LoadWindow | undefined,
+): number {
+  if (before === undefined || active.length > 0 || limit?.kind !== "work" || limit.path.length === 1)
+    return 0;
+  return ratio(before.rate(queue.nodes, "offered"), ownUtilization(limit.nodes, before));
 }
 
 type Tense = (present: string, past: string) => string;
@@ -414,6 +430,8 @@ function describeFeedback(
 ): string {
   const [first, second] = fractions.map((fraction) => formatPercent(fraction, 0));
   if (loop === "cache-misses") return `The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
+  if (loop === "service-retries" && demand === undefined)
+    return `${first!} of its requests ${tense("are", "were")} retries. Without retries, its utilization would be about ${second!}.`;
   const [repeater] = demand?.repeaters ?? [];
   const callers = demand?.repeaters.flatMap((one) => one.callers.map(({ name }) => name)) ?? [];
   const names = Array.from(new Set(callers)).filter((name) => name !== UNNAMED.client);

@@ -2,7 +2,8 @@
  * Finds the feedback loop that keeps a bottleneck saturated. An effect counts as the loop only if the load would fit
  * the capacity without it. Retries on top of a load that is too high anyway are not the cause.
  */
-import type { Evidence, Limit } from "./bottleneck.ts";
+import { loadOf } from "../load-plan.ts";
+import { ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
 import { MARGIN, type Demand, type RepeatKind } from "./demand.ts";
 import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
@@ -17,7 +18,10 @@ export interface Feedback {
   readonly loop: FeedbackLoop;
   /** The cache that closes the loop, or that may do so. */
   readonly through?: Component;
-  /** For `cache-misses`, the miss ratios before the fault and now. Otherwise, the fraction of late responses, if most are. */
+  /**
+   * For `cache-misses`, the miss ratios before the fault and now. From `findRetryLoop`, the fraction of retries and the
+   * utilization without them. Otherwise, the fraction of late responses, if most are.
+   */
   readonly fractions?: readonly number[];
 }
 
@@ -76,6 +80,46 @@ export function findFeedback(
   const isPlain = repeaters.length === 0 && offered * (1 - margin) > capacity;
   return { loop: isPlain ? "none" : "abandoned-work", fractions: [late] };
 }
+
+/**
+ * Finds a retry loop if the load on the bottleneck cannot be measured. The time before the fault then shows what that
+ * load would be without retries, provided that the clients' request rate and the caches' miss ratios have not risen.
+ */
+export function findRetryLoop(
+  limit: Limit,
+  { window, active }: Evidence,
+  before: LoadWindow | undefined,
+): Feedback {
+  const unknown = { loop: "unknown" } as const;
+  if (before === undefined || active.length > 0 || !["work", "cores"].includes(limit.kind)) return unknown;
+  const involved = Array.from(reachable(limit.path.slice(-1), ({ callers }) => callers));
+  const growth = involved.map((one) =>
+    one.kind === "cache"
+      ? missRatio(one, window) / Math.max(MARGIN, missRatio(one, before))
+      : one.kind !== "clients"
+        ? 1
+        : loadOf(one.nodes[0]!)?.thinkTime === undefined
+          ? window.rate(one.nodes, "started") /
+            Math.max(window.perSecond(1), before.rate(one.nodes, "started"))
+          : Infinity,
+  );
+  const utilization = growth.reduce(
+    (product, one) => product * Math.max(1, one),
+    ownUtilization(limit.nodes, before),
+  );
+  const retried = ratio(window.rate(limit.nodes, "offered-retries"), window.rate(limit.nodes, "offered"));
+  const callers = involved[0]!.callers.map(({ kind }) => kind);
+  if (
+    utilization >= 1 - MARGIN ||
+    retried < MIN_RETRIED ||
+    !callers.every((kind) => kind === "service" || kind === "cache")
+  )
+    return unknown;
+  return { loop: "service-retries", fractions: [retried, utilization] };
+}
+
+/** The fraction of a bottleneck's arrivals that must be retries for `findRetryLoop` to blame them. */
+const MIN_RETRIED = 0.25;
 
 function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
   return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
