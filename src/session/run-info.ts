@@ -270,13 +270,17 @@ function findTagInfo(program: Program, name: string): TagInfo | undefined {
 
 /**
  * Returns the fault plan. A fault is marked as manually added (`isManual`) unless the scenario, as opened or last typed
- * in the editor, has the same fault at the same time.
+ * in the editor, has the same fault at the same time, or a parameter has changed it.
  */
-function faultsOf({ scenario, seed, written }: Branch): FaultInfo[] {
+function faultsOf({ scenario, seed, written, set }: Branch): FaultInfo[] {
+  const paths = set.map(([name]) => scenario.params.find((one) => one.name === name)?.path ?? name);
   const known = new Set(plannedFaults(written.scenario, written.seed).map(faultKey));
   return plannedFaults(scenario, seed).map((fault) => ({
     ...fault,
-    isManual: fault.entry !== undefined && !known.has(faultKey(fault)),
+    isManual:
+      fault.entry !== undefined &&
+      !known.has(faultKey(fault)) &&
+      !paths.some((path) => path.startsWith(`faults[${fault.entry}]`)),
   }));
 }
 

@@ -338,6 +338,8 @@ browserTest("the first course ends with a quiz", async ({ openPage }) => {
   await page.reload();
   await page.getByRole("button", { name: "Check answers" }).click();
   await page.getByText("5 of 6 correct").waitFor();
+  await page.reload();
+  await page.getByText("5 of 6 correct").waitFor();
   expect(await axeFindings(page)).toEqual([]);
   expect(problems).toEqual([]);
 });

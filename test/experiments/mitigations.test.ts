@@ -360,7 +360,7 @@ function rank(variants: Record<string, readonly (number | undefined)[]>, seeds =
         const seconds = variants[name]![seed % 3];
         const recovery =
           seconds === undefined
-            ? { ...common, kind: "not-recovered" as const, withinUs: 9e6 + seed, reason: "" }
+            ? { ...common, kind: "not-recovered" as const, withinUs: (9 + seed) * 1e6, reason: "" }
             : { ...common, kind: "recovered" as const, recoveryTimeUs: seconds * 1e6 };
         return {
           kind: "run",

@@ -1,7 +1,7 @@
-import { useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { recordAnswer, setAnswers } from "../../run/state/answers-store.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { Form, LinkButton, SubmitButton } from "../../shared/components/controls.tsx";
+import { Form, LinkButton, SubmitButton, TextButton } from "../../shared/components/controls.tsx";
 import { Choices, Grade } from "../../views/common/question.tsx";
 import { findCourse, type Course } from "../../views/courses/courses.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
@@ -11,6 +11,7 @@ import "./quiz-page.css";
 
 /** The zero-based index of the selected choice, by question, so that it survives navigation and a reload. */
 const usePicks = createPersistedStore<Readonly<Record<string, number>>>("lightcone-quiz", {});
+const useChecked = createPersistedStore<Readonly<Record<string, boolean>>>("lightcone-quiz-checked", {});
 
 interface Props {
   readonly course: string;
@@ -51,7 +52,9 @@ interface QuizProps {
 
 function Quiz({ title, questions, group }: QuizProps): ReactNode {
   const picks = usePicks();
-  const [isChecked, setChecked] = useState(false);
+  const isChecked =
+    useChecked((state) => state[title] === true) && questions.every(({ question }) => question in picks);
+  const setChecked = (value: boolean): void => useChecked.setState({ [title]: value });
   const onSubmit = (): void => {
     if (group !== undefined) setAnswers({ group });
     for (const { question, choices, answer } of questions) {
@@ -82,6 +85,7 @@ function Quiz({ title, questions, group }: QuizProps): ReactNode {
           <SubmitButton>Check answers</SubmitButton>
         ) : (
           <>
+            <TextButton onClick={() => setChecked(false)}>Try again</TextButton>
             <LinkButton href="#/answers">Your answers</LinkButton>
             <a className="button primary" href="#/learn">
               Choose the next course

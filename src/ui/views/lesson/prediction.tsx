@@ -60,7 +60,7 @@ export function PredictionForm(): ReactNode {
               required
               pattern=".*\S.*"
               value={reason}
-              placeholder="One line, in your own words"
+              placeholder="Required: one line, in your own words"
               onChange={(value) => useDrafts.setState({ [draftKey()]: { ...draft, reason: value } })}
             />
           </label>
