@@ -441,7 +441,9 @@ function describeFeedback(
     repeater !== undefined &&
       `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}, the load would be ${formatFirstAttempts(demand!)}.`,
     first !== undefined &&
-      `${first} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+      (demand === undefined
+        ? `${first} of its requests ${tense("are", "were")} retries.`
+        : `${first} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`),
     through !== undefined &&
       `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`,
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",

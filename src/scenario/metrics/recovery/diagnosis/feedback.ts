@@ -90,7 +90,8 @@ export function findRetryLoop(
   { window, active }: Evidence,
   before: LoadWindow | undefined,
 ): Feedback {
-  const unknown = { loop: "unknown" } as const;
+  const retried = ratio(window.rate(limit.nodes, "offered-retries"), window.rate(limit.nodes, "offered"));
+  const unknown: Feedback = { loop: "unknown", fractions: retried < MIN_RETRIED ? [] : [retried] };
   if (before === undefined || active.length > 0 || !["work", "cores"].includes(limit.kind)) return unknown;
   const involved = Array.from(reachable(limit.path.slice(-1), ({ callers }) => callers));
   const growth = involved.map((one) =>
@@ -107,7 +108,6 @@ export function findRetryLoop(
     (product, one) => product * Math.max(1, one),
     ownUtilization(limit.nodes, before),
   );
-  const retried = ratio(window.rate(limit.nodes, "offered-retries"), window.rate(limit.nodes, "offered"));
   const callers = involved[0]!.callers.map(({ kind }) => kind);
   if (
     utilization >= 1 - MARGIN ||
