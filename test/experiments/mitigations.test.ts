@@ -216,6 +216,17 @@ test("limits the retries of every tier if their load cannot be measured", async 
   });
 });
 
+test("changes the options that single nodes override", () => {
+  const db =
+    "db: { concurrency: 8, serviceTime: constant(400ms), nodeOptions: { db1: { cores: 1, queueSize: 1000 } } }";
+  const settings = settingsOf(planOf(system(db, "calls: db, rate: 4/s, policy: { timeout: 4s }")));
+  expect(settings["More capacity"]).toEqual({ "services.db.nodeOptions.db1.cores": "2" });
+  expect(settings["Bounded queue"]).toEqual({
+    "services.db.queueSize": "5",
+    "services.db.nodeOptions.db1.queueSize": "5",
+  });
+});
+
 test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
   const bulkhead = planOf(
     system(

@@ -101,7 +101,9 @@ export function standardMitigations(
   const site = siteOf(scenario, diagnosis);
   return Object.entries(STANDARD).map(([name, propose]) => {
     const proposal = propose(site);
-    return typeof proposal === "string" ? { name, reason: proposal } : { name, ...proposal };
+    return typeof proposal === "string"
+      ? { name, reason: proposal }
+      : { name, ...proposal, set: withNodeOptions(site, proposal.set) };
   });
 }
 
@@ -456,16 +458,15 @@ function doubleResource(site: Site): Proposal {
   if (bottleneck === undefined || kind === undefined) return "no bottleneck was found";
   const { cores, pools, connections, contention } = optionsOf(bottleneck);
   const { cpuPerEvent } = bottleneck.settings;
-  if (kind === "cores") return changeOption(bottleneck, "cores", 2 * cores!, "2× cores");
+  const double = (key: string, value: number | undefined, change: string): Proposal => ({
+    change: change + at([bottleneck]),
+    set: doubled(scenario, bottleneck, key, value),
+  });
+  if (kind === "cores") return double("cores", cores, "2× cores");
   if (kind === "pool")
-    return changeOption(
-      bottleneck,
-      `pools.${resource}.size`,
-      2 * pools![resource]!.size,
-      `2× size of pool ${resource}`,
-    );
+    return double(`pools.${resource}.size`, pools?.[resource]?.size, `2× size of pool ${resource}`);
   if (kind === "connections" && connections !== undefined)
-    return changeOption(bottleneck, "connections.max", 2 * connections.max, "2× connections");
+    return double("connections.max", connections.max, "2× connections");
   const bulkheads = edges.filter(
     (edge): edge is Call => edge.from === bottleneck && edge.policy?.bulkhead !== undefined,
   );
@@ -491,20 +492,47 @@ function doubleResource(site: Site): Proposal {
   return {
     change: `2× concurrency${at(services)}`,
     set: services.flatMap((service) =>
-      (["concurrency", "cores"] as const).flatMap((key) => {
-        const value = optionsOf(service)[key];
-        const nodesAt = [...service.path, "nodeOptions"];
-        const overrides = Object.keys(valueAtPath(scenario.written, nodesAt) ?? {}).flatMap((node) => {
-          const ownAt = [...nodesAt, node, key];
-          const own = valueAtPath(scenario.written, ownAt);
-          return typeof own === "number" ? [setting(ownAt, 2 * own)] : [];
-        });
-        return value === undefined
-          ? overrides
-          : [setting([...service.optionsAt, key], 2 * value), ...overrides];
-      }),
+      (["concurrency", "cores"] as const).flatMap((key) =>
+        doubled(scenario, service, key, optionsOf(service)[key]),
+      ),
     ),
   };
+}
+
+/** Doubles an option of a system, whose current value is `value`, and the values that its `nodeOptions` give it. */
+function doubled(scenario: Scenario, system: System, key: string, value: number | undefined): SweepSet {
+  const path = key.split(".");
+  const overrides = nodeOptionPaths(scenario, system).flatMap((nodeAt) => {
+    // A number can be shorthand for a map with the last key.
+    const own = [path, path.slice(0, -1)]
+      .map((part) => valueAtPath(scenario.written, [...nodeAt, ...part]))
+      .find((one) => typeof one === "number");
+    return own === undefined ? [] : [setting([...nodeAt, ...path], 2 * own)];
+  });
+  return value === undefined ? overrides : [setting([...system.optionsAt, ...path], 2 * value), ...overrides];
+}
+
+/** Repeats the changes to a system's options in the `nodeOptions` that would override them. */
+function withNodeOptions({ scenario, edges }: Site, set: SweepSet): SweepSet {
+  const copies = Array.from(new Set(edges.map(({ to }) => to))).flatMap((system) => {
+    const prefix = `${formatPath(system.optionsAt)}.`;
+    return set.flatMap(([path, value]) => {
+      const rest = path.slice(prefix.length).split(".");
+      return nodeOptionPaths(scenario, system)
+        .filter(
+          (nodeAt) =>
+            path.startsWith(prefix) && valueAtPath(scenario.written, [...nodeAt, rest[0]!]) !== undefined,
+        )
+        .map((nodeAt) => setting([...nodeAt, ...rest], value));
+    });
+  });
+  const changed = new Set(set.map(([path]) => path));
+  return [...set, ...copies.filter(([path]) => !changed.has(path))];
+}
+
+function nodeOptionPaths({ written }: Scenario, { path }: System): System["path"][] {
+  const nodesAt = [...path, "nodeOptions"];
+  return Object.keys(valueAtPath(written, nodesAt) ?? {}).map((node) => [...nodesAt, node]);
 }
 
 /** Sets keys in the policies of some calls. A policy that was omitted keeps its defaults by naming their preset. */

@@ -104,7 +104,14 @@ test.each([
   const { nodes } = await session.frame({ event: data.columns.lastAt(timeUs) });
   const texts = nodes.slice(0, expected.length).map(({ values }) => {
     const { key, value, isBehind } = values!.shown[0]!;
-    return [key, value, isBehind && "behind", values!.hasDiverged && "diverged"].filter(Boolean).join(" ");
+    return [
+      key,
+      JSON.stringify(value).replaceAll('"', ""),
+      isBehind && "behind",
+      values!.hasDiverged && "diverged",
+    ]
+      .filter(Boolean)
+      .join(" ");
   });
   expect(texts).toEqual(expected);
 });

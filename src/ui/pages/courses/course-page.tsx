@@ -76,6 +76,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
             onChange={(title) => setCourse({ ...course, title })}
           />
         </label>
+        {course.title.trim() === "" && <p role="alert">A course needs a title.</p>}
         <ol className="course-steps">
           {steps.map((step, index) => (
             <li key={step.lesson}>
@@ -165,7 +166,7 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
           maxLength={1_000}
           placeholder="Why it follows the previous lesson"
           value={step.because ?? ""}
-          onChange={(value) => onChange({ ...step, because: value === "" ? undefined : value })}
+          onChange={(value) => onChange({ ...step, because: value.trim() === "" ? undefined : value })}
         />
       )}
     </>

@@ -29,7 +29,7 @@ export function connectToHost(): () => void {
   const unsubscribers = [
     useRun.subscribe((now, before) => {
       if (now.info !== undefined && before.info !== now.info) {
-        const { title = "", seed = "", untilUs = 0, engine = "" } = now.info;
+        const { title, seed, untilUs, engine } = now.info;
         report({ type: "ready", title, seed, untilUs, engine });
       }
       if (now.errors.length > 0 && now.errors !== before.errors)

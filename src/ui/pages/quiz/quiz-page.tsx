@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { hashValue } from "../../../base/index.ts";
 import { recordAnswer, setAnswers } from "../../run/state/answers-store.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { Form, LinkButton, SubmitButton, TextButton } from "../../shared/components/controls.tsx";
@@ -51,31 +52,33 @@ interface QuizProps {
 }
 
 function Quiz({ title, questions, group }: QuizProps): ReactNode {
-  const picks = usePicks();
-  const isChecked =
-    useChecked((state) => state[title] === true) && questions.every(({ question }) => question in picks);
+  const stored = usePicks();
+  // Questions can have the same text, and a teacher can reorder their choices.
+  const keys = questions.map(({ question, choices }, index) => hashValue([title, index, question, choices]));
+  const picks = keys.map((key) => stored[key]);
+  const isChecked = useChecked((state) => state[title] === true) && !picks.includes(undefined);
   const setChecked = (value: boolean): void => useChecked.setState({ [title]: value });
   const onSubmit = (): void => {
     if (group !== undefined) setAnswers({ group });
-    for (const { question, choices, answer } of questions) {
-      const choice = picks[question]! + 1;
+    for (const [index, { question, choices, answer }] of questions.entries()) {
+      const choice = picks[index]! + 1;
       recordAnswer({ lesson: `${title}: quiz`, question: { question, choices, answer }, choice, reason: "" });
     }
     setChecked(true);
   };
-  const score = questions.filter(({ question, answer }) => picks[question] === answer - 1).length;
+  const score = questions.filter(({ answer }, index) => picks[index] === answer - 1).length;
   return (
     <Form className="predict" onSubmit={onSubmit}>
       {questions.map((item, index) => (
         <Choices
-          key={item.question}
+          key={keys[index]}
           prefix={`${index + 1}. `}
           item={item}
-          choice={picks[item.question]}
+          choice={picks[index]}
           disabled={isChecked}
-          onChoose={(choice) => usePicks.setState({ [item.question]: choice })}
+          onChoose={(choice) => usePicks.setState({ [keys[index]!]: choice })}
         >
-          {isChecked && <Grade item={item} choice={picks[item.question]} />}
+          {isChecked && <Grade item={item} choice={picks[index]} />}
           {isChecked && <p className="second">{item.explanation}</p>}
         </Choices>
       ))}

@@ -1,6 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { announce } from "../../shared/components/announcer.tsx";
 import {
+  MAX_AUTOSAVES,
   deleteStoredRun,
   listStoredRuns,
   putStoredRun,
@@ -34,7 +35,11 @@ export function SavedRunsSection(): ReactNode {
   return (
     <>
       <Problem text={error} />
-      {list("Drafts", "Runs that you edit are saved here automatically.", unsaved)}
+      {list(
+        "Drafts",
+        `The last ${MAX_AUTOSAVES} runs that you edited are saved here automatically.`,
+        unsaved,
+      )}
       {list("Saved runs", "Save a run by name under Share.", named)}
     </>
   );

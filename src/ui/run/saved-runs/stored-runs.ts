@@ -10,7 +10,7 @@ import { currentRunOrigin } from "../link/run-origin.ts";
 /** This module stores runs in the browser's IndexedDB. It keeps all named runs and the most recent autosaves. */
 
 /** Maximum number of autosaves. Each closed tab leaves one. */
-const MAX_AUTOSAVES = 3;
+export const MAX_AUTOSAVES = 50;
 
 /** Lists the saved runs, newest first. */
 export function listStoredRuns(): Promise<Result<readonly StoredRun[], string>> {

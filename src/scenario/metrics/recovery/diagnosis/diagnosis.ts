@@ -40,7 +40,7 @@ export interface Diagnosis {
   readonly path: readonly string[];
   /**
    * The rate at which requests leave the queue of the first system in `path` without being rejected. Idle or failed
-   * replicas of a service count as if they were as busy as the others. It is at least what the system could pass on before the fault.
+   * replicas of a service count as if they were as busy as the others. If the outage has lowered it, it is the capacity before the fault.
    */
   readonly admitted?: number;
   readonly loop: FeedbackLoop;
