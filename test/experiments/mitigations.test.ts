@@ -425,6 +425,24 @@ test("names only a leader while there are too few seeds to decide", () => {
   expect(rank({ Baseline: [9], A: [1] }, 1).headline).toBe("Too few seeds to decide; A leads so far");
 });
 
+test("does not name a steady small gain as the highest availability", () => {
+  const availability = { Baseline: [0.2, 0.45], Steady: [0.45, 0.7], Full: [1, 1] };
+  const comparison = new MitigationComparison({ seeds: 2 });
+  const variants = Object.keys(availability).map((name) => ({ name, change: "", set: [] }));
+  comparison.take([{ kind: "plan", title: "", diagnosis: undefined, variants, skipped: [] }]);
+  const run = {
+    kind: "run",
+    recovery: undefined,
+    hasStoppedEarly: false,
+    timesUs: [],
+    goodput: [],
+    offered: [],
+  } as const;
+  for (const seed of [0, 1])
+    comparison.take(Object.values(availability).map((values) => ({ ...run, availability: values[seed] })));
+  expect(comparison.result().headline).toBe("Too few seeds to decide; Full leads so far");
+});
+
 test("lists the runs of an unfinished first seed, but names no winner", () => {
   const comparison = new MitigationComparison({ seeds: 3 });
   const variants = ["Baseline", "A", "B"].map((name) => ({ name, change: "", set: [] }));

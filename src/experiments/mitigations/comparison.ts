@@ -277,10 +277,13 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       (open.length === 0 ? "" : `; ${pluralize(open.length, "mitigation")} had inconclusive runs`);
     return say(winners, `recovers fastest${caveat}`, `recover fastest${caveat}`);
   }
-  const helpful = ranked
-    .filter((one) => isMoreAvailable(one, baseline) && !recoversMore(baseline, one))
-    .sort((a, b) => b.outcome.availability!.value - a.outcome.availability!.value);
-  const leaders = helpful.filter((one) => !isMoreAvailable(helpful[0]!, one));
+  const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
+  const leaders = leadersOf(
+    eligible,
+    baseline,
+    ({ availability }) => availability?.value ?? 0,
+    isMoreAvailable,
+  );
   const { notWithinUs } = baseline.outcome;
   if (fraction === 0 && recoveredFraction(baseline) === 0 && notWithinUs !== undefined) {
     const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
@@ -297,18 +300,34 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   // Producers do not notice a backlog. Rejecting their messages shortens it too, which does not count as better.
   const hasLessBacklog = (one: Entry, other: Entry): boolean =>
     isLower(one, other, ({ backlog }) => backlog, ofMeans);
-  const draining = ranked
-    .filter(
-      (one) =>
-        hasLessBacklog(one, baseline) && !isMoreAvailable(baseline, one) && !recoversMore(baseline, one),
-    )
-    .sort((a, b) => a.outcome.backlog!.value - b.outcome.backlog!.value);
-  if (draining.length === 0)
+  const winners = leadersOf(
+    eligible.filter((one) => !isMoreAvailable(baseline, one)),
+    baseline,
+    ({ backlog }) => -(backlog?.value ?? 0),
+    hasLessBacklog,
+  );
+  if (winners.length === 0)
     return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
-  const winners = draining.filter((one) => !hasLessBacklog(draining[0]!, one));
   return say(
     winners,
     "leaves the fewest undelivered messages without losing availability",
     "leave the fewest undelivered messages without losing availability",
   );
+}
+
+/**
+ * Returns the variant with the highest score, followed by those that it does not beat significantly. Returns nothing if
+ * no variant beats the baseline significantly.
+ */
+function leadersOf(
+  entries: readonly Entry[],
+  baseline: Entry,
+  scoreOf: (outcome: MitigationOutcome) => number,
+  beats: (one: Entry, other: Entry) => boolean,
+): Entry[] {
+  if (!entries.some((one) => beats(one, baseline))) return [];
+  const better = entries
+    .filter(({ outcome }) => scoreOf(outcome) > scoreOf(baseline.outcome))
+    .sort((a, b) => scoreOf(b.outcome) - scoreOf(a.outcome));
+  return better.filter((one) => !beats(better[0]!, one));
 }

@@ -280,6 +280,12 @@ it("finds no bottleneck in a system with spare capacity", () => {
   const diagnosis = diagnosisOf(DB, "calls: db, rate: 60/s, policy: {}", "", 6);
   expect(diagnosis).toMatchObject({ headline: "No bottleneck at this load", path: [], loop: "none" });
   expect(diagnosis.detail).toContain("db, at 60% utilization");
+  // 40 requests per second hold one of 10 slots for 200 ms each.
+  const blocked =
+    "api: { concurrency: 10, serviceTime: 0, calls: db }, db: { concurrency: 100, serviceTime: constant(200ms) }";
+  expect(diagnosisOf(blocked, "calls: api, rate: 40/s, policy: {}", "", 6).detail).toContain(
+    "api, at 80% utilization",
+  );
 });
 
 it("finds a burst that is too short to count as congestion", () => {

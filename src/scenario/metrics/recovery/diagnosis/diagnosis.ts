@@ -203,11 +203,17 @@ function baselineOf(
 
 function describeSpareCapacity(services: readonly Component[], window: LoadWindow, failed: number): string {
   const [busiest] = services
-    .map(({ name, nodes }) => ({ name, utilization: ownUtilization(nodes, window) }))
+    .map(({ name, nodes }) => ({ name, utilization: utilizationOf(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
   const sentence = `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the requests fail`}.`;
   if (busiest === undefined) return sentence;
   return `${sentence} The busiest service is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
+}
+
+/** Like the metric `utilization`, counts the slots that wait for a call. */
+function utilizationOf(nodes: Limit["nodes"], window: LoadWindow): number {
+  const slots = ratio(window.rate(nodes, "busy-slot-time"), window.rate(nodes, "available-slot-time"));
+  return Math.max(slots, ownUtilization(nodes, window));
 }
 
 function explain(
@@ -321,7 +327,7 @@ function describeCircumstances(
       all.length > 1 &&
       `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused.`,
     others.length > 0 &&
-      `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(ownUtilization(others, window), 0)} utilization.`,
+      `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
     errors >= 2 * MARGIN && `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors.`,
   ].filter((sentence) => sentence !== false);
 }
@@ -429,7 +435,6 @@ function describeFeedback(
   tense: Tense,
 ): string {
   const [first, second] = fractions.map((fraction) => formatPercent(fraction, 0));
-  if (loop === "cache-misses") return `The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
   if (loop === "service-retries" && demand === undefined)
     return `${first!} of its requests ${tense("are", "were")} retries. Without retries, its utilization would be about ${second!}.`;
   const [repeater] = demand?.repeaters ?? [];
@@ -437,9 +442,13 @@ function describeFeedback(
   const names = Array.from(new Set(callers)).filter((name) => name !== UNNAMED.client);
   const repeats =
     repeater?.loop === "redeliveries" ? "redeliveries" : repeater?.loop === "hedging" ? "hedges" : "retries";
-  return [
+  const without =
     repeater !== undefined &&
-      `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}, the load would be ${formatFirstAttempts(demand!)}.`,
+    `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}, the load would be ${formatFirstAttempts(demand!)}.`;
+  if (loop === "cache-misses")
+    return `${without === false ? "" : `${without} `}The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
+  return [
+    without,
     first !== undefined &&
       (demand === undefined
         ? `${first} of its requests ${tense("are", "were")} retries.`

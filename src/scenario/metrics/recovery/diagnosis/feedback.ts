@@ -77,8 +77,7 @@ export function findFeedback(
   const late = share === 0 ? lateOfAll : Math.min(1, lateOfAll / share);
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
-  const isPlain = repeaters.length === 0 && offered * (1 - margin) > capacity;
-  return { loop: isPlain ? "none" : "abandoned-work", fractions: [late] };
+  return { loop: repeaters.length === 0 ? "none" : "abandoned-work", fractions: [late] };
 }
 
 /**
