@@ -53,7 +53,7 @@ test("derives the values of the mitigations from the diagnosis", () => {
   expect(plan.variants).toHaveLength(11);
   expect(plan.skipped).toEqual([
     { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
-    { name: "Lower prefetch", reason: "no queue keeps redelivering" },
+    { name: "Lower prefetch", reason: "no queue was measured to redeliver" },
     { name: "No hedging", reason: "no caller hedges" },
     { name: "Health checks", reason: "no fault affects the replicas behind a load balancer" },
   ]);
@@ -225,6 +225,20 @@ test("changes the options that single nodes override", () => {
     "services.db.queueSize": "5",
     "services.db.nodeOptions.db1.queueSize": "5",
   });
+});
+
+test("addresses the redeliveries of a queue that is overloaded even without them", () => {
+  const plan = planOf(
+    system(
+      "q: { program: queue, consumer: w, visibilityTimeout: 2s, prefetch: 30 }, w: { concurrency: 1, serviceTime: constant(200ms) }",
+      "calls: q, rate: 8/s, mix: { write: 1 }",
+    ),
+  );
+  expect(settingsOf(plan)).toMatchObject({
+    "Lower prefetch": { "services.q.prefetch": "1" },
+    "Rate limit": { "clients.u.policy.rateLimit": "4.5/s" },
+  });
+  expect(plan.skipped).toContainEqual({ name: "Retry budget", reason: "no caller retries" });
 });
 
 test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {

@@ -23,7 +23,7 @@ export function formatMitigationCells(
           ],
     recoveryTime:
       recoveryTimeUs === undefined
-        ? [notWithinUs === undefined ? "–" : `Not within ${formatTime(notWithinUs)}`, ""]
+        ? [notWithinUs === undefined || unknown !== "" ? "–" : `Not within ${formatTime(notWithinUs)}`, ""]
         : toCell(recoveryTimeUs, " s", (us) => formatNumber(Math.round(us / 1e4) / 100)),
     availability:
       availability === undefined

@@ -133,7 +133,8 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const clientCalls = calls.filter(({ from }) => !isSystem(from));
   const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
   const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
-  const isBehindQueue = diagnosis?.loop === "redeliveries" || diagnosis?.bottleneck?.kind === "deliveries";
+  const isBehindQueue =
+    systems.some((one) => redelivers(one, diagnosis)) || diagnosis?.bottleneck?.kind === "deliveries";
   // Without a measured load, the diagnosis does not know who retries.
   const candidates = path.length > 0 && diagnosis?.bottleneck?.offered === undefined ? calls : clientCalls;
   const guarded = guardedOf(path, edges, diagnosis);
@@ -155,6 +156,15 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   };
 }
 
+/** Returns whether a system is a queue or stream whose redeliveries add to the load. */
+function redelivers(system: System, diagnosis: Diagnosis | undefined): boolean {
+  return (
+    system.program.forwarding?.isAsync === true &&
+    (diagnosis?.retrying.includes(system.name!) === true ||
+      (diagnosis?.loop === "redeliveries" && diagnosis.path.includes(system.name!)))
+  );
+}
+
 function guardedOf(
   path: readonly System[],
   edges: readonly Edge[],
@@ -172,7 +182,7 @@ function guardedOf(
     saturated !== undefined && isUneven ? (saturated * bottleneck.replicas.length) / nodes.length : saturated;
   const isBypassed = kindOf(bottleneck) === "service" && Array.from(sources).some((one) => !isSystem(one));
   // Redeliveries lower a queue's throughput. Without them, it would equal the capacity of its consumer.
-  const isConsumer = diagnosis?.loop === "redeliveries" && kindOf(queue) === "queue" && path.length === 2;
+  const isConsumer = kindOf(queue) === "queue" && redelivers(queue, diagnosis) && path.length === 2;
   return [
     {
       system: queue,
@@ -415,14 +425,11 @@ function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
 }
 
 /** Messages that wait at a consumer use up their visibility timeout. Messages that wait in the queue do not. */
-function lowerPrefetch({ edges, path, diagnosis }: Site): Proposal {
+function lowerPrefetch({ edges, diagnosis }: Site): Proposal {
   const edge = edges.find(
-    ({ from, to, concurrency }) =>
-      concurrency?.option === "prefetch" &&
-      path.includes(to) &&
-      (path.includes(from as System) || diagnosis!.retrying.includes(from.name!)),
+    ({ from, concurrency }) => concurrency?.option === "prefetch" && redelivers(from as System, diagnosis),
   );
-  if (diagnosis?.loop !== "redeliveries" || edge === undefined) return "no queue keeps redelivering";
+  if (edge === undefined) return "no queue was measured to redeliver";
   const { concurrency = 1 } = optionsOf(edge.to);
   if (edge.concurrency!.value! <= concurrency) return PRESENT;
   return changeOption(edge.from as System, "prefetch", concurrency, `Prefetch ${concurrency}`);
