@@ -37,12 +37,15 @@ claims:
 `;
 
 test("derives the values of the mitigations from the diagnosis", () => {
-  expect(settingsOf(planOf(SHOP))).toMatchObject({
+  const shop = settingsOf(planOf(SHOP));
+  expect(shop).toMatchObject({
     "Load shedding": { "services.frontend.queueTimeout": "500ms" },
     "LIFO queue": { "services.frontend.queueDiscipline": "lifo" },
     "Fewer attempts": { "clients.users.policy.retry.maxAttempts": "1" },
     "More capacity": { "services.payments.concurrency": "16" },
+    "Queue timeout at the bottleneck": { "services.payments.queueTimeout": expect.stringMatching(/^\d+ms$/) },
   });
+  expect(shop["Larger bottleneck only"]).toEqual({ "services.payments.concurrency": "16" });
   const plan = planOf(SMALL);
   // 100 requests per second drain 20 requests in half of the timeout, and 90% of the capacity is 90 per second.
   expect(settingsOf(plan)).toMatchObject({

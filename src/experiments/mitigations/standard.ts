@@ -53,7 +53,7 @@ interface Site {
   /** The calls through which requests reach the bottleneck, or all calls if there is none. */
   readonly calls: readonly Call[];
   readonly clientCalls: readonly Call[];
-  /** The calls that were seen to retry, or else those that can. */
+  /** The calls that were seen to retry, and the client calls that can. */
   readonly retrying: readonly Call[];
   /** The shortest timeout of a call on the way to the last of `guarded`. */
   readonly timeoutUs: number;
@@ -94,12 +94,23 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "More capacity": moreCapacity,
 };
 
+/** Tried in addition if requests queue upstream. The bottleneck may have a queue of its own, in which they expire. */
+const AT_BOTTLENECK: typeof STANDARD = {
+  "Queue timeout at the bottleneck": (site) =>
+    loadShedding(
+      { system: site.path.at(-1)!, throughput: 0 },
+      { ...site, timeoutUs: Math.min(site.timeoutUs, ...site.calls.map(({ policy }) => timeoutOf(policy))) },
+    ),
+  "Larger bottleneck only": (site) => doubleResource({ ...site, path: site.path.slice(-1) }),
+};
+
 export function standardMitigations(
   scenario: Scenario,
   diagnosis: Diagnosis | undefined,
 ): (Mitigation | SkippedMitigation)[] {
   const site = siteOf(scenario, diagnosis);
-  return Object.entries(STANDARD).map(([name, propose]) => {
+  const proposers = { ...STANDARD, ...(site.path.length > 1 && AT_BOTTLENECK) };
+  return Object.entries(proposers).map(([name, propose]) => {
     const proposal = propose(site);
     return typeof proposal === "string"
       ? { name, reason: proposal }
@@ -151,7 +162,9 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     guarded,
     calls,
     clientCalls,
-    retrying: seen.length > 0 || isBehindQueue ? seen : candidates.filter(retries),
+    retrying: calls.filter(
+      (call) => seen.includes(call) || (!isBehindQueue && candidates.includes(call) && retries(call)),
+    ),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
 }

@@ -67,7 +67,7 @@ export { EventClasses, type EventClass } from "./trace/event-classes.ts";
 export { flightOf, flightsAt, progressOf, type Flight } from "./trace/in-flight.ts";
 export { overlayVariants } from "./figures/variants.ts";
 export { isStaleRead, isStaleReplica } from "./trace/staleness.ts";
-export { contactOf, isBackground, usualContactOf } from "./trace/traffic.ts";
+export { contactOf, isAboutRoles, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";
 export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";
 export {
@@ -87,7 +87,7 @@ export type {
   TimeSeries,
   Tone,
 } from "./figures/figure-data.ts";
-export { historyOf, isAboutRoles } from "./figures/history.ts";
+export { historyOf } from "./figures/history.ts";
 export { latencyGridOf } from "./figures/latency-grid.ts";
 export type { RunSoFar } from "./figures/run-series.ts";
 export {

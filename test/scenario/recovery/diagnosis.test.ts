@@ -228,6 +228,15 @@ it("counts the late responses of a hot replica without those of the others", () 
   });
 });
 
+it("names a service that rejects bursts without being saturated", () => {
+  // Erlang's loss formula for one slot at half of its capacity gives 0.5 / 1.5.
+  const text = `lightcone: 2\ntitle: T\nservices: { db: { concurrency: 1, queueSize: 0, serviceTime: constant(5ms) } }\nclients: { c: { calls: db, rate: 100/s, policy: {} } }\nrun: { until: 20s }`;
+  expect(diagnose(text)).toMatchObject({
+    headline: "Requests are rejected at db",
+    detail: expect.stringMatching(/^It rejects 3\d% of its requests/),
+  });
+});
+
 it("points out idle replicas beside a saturated one, and errors that cause retries", () => {
   const services = `lb: { program: load-balancer, calls: db, algorithm: consistent-hash }, db: { replicas: 4, serviceTime: constant(20ms), concurrency: 1 }`;
   expect(diagnosisOf(services, "calls: lb, rate: 70/s, keys: 1, policy: {}", "", 6).detail).toContain(

@@ -1,6 +1,6 @@
 import { isLeadingRole } from "../../../base/index.ts";
 import type { Figure } from "../../../scenario/index.ts";
-import type { CheckView, RunInfo } from "../../api.ts";
+import type { CheckView } from "../../api.ts";
 import { coneOf, extendCone, isInFuture, isInPast, type LightCone } from "../causality/light-cone.ts";
 import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
 import { isStaleRead } from "../trace/staleness.ts";
@@ -145,14 +145,6 @@ function tracedBars(
     if (outcome !== "") return [{ ...bar, label: text + outcome, kind: "failed" }];
     return [{ ...bar, label: isRepeat ? `${text} again` : text, kind: "ok" }];
   });
-}
-
-/** Returns whether a lesson is about the roles of the replicas, so that the data of its background load is a distraction. */
-export function isAboutRoles({ figure, nodes }: RunInfo): boolean {
-  return (
-    figure?.lanes?.join() === "replicas" &&
-    nodes.every(({ kind, hasRate }) => kind !== "client" || hasRate === true)
-  );
 }
 
 /** The default roles, which are not drawn. */

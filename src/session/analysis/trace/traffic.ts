@@ -71,3 +71,11 @@ export function countRequests(
   const until = (timeUs: number): number => classes.countWanted(isRequest, columns.lastAt(timeUs) + 1);
   return until(toUs) - until(fromUs);
 }
+
+/** Returns whether a lesson is about the roles of the replicas, so that the data of its background load is a distraction. */
+export function isAboutRoles({ figure, nodes }: RunInfo): boolean {
+  return (
+    figure?.lanes?.join() === "replicas" &&
+    nodes.every(({ kind, hasRate }) => kind !== "client" || hasRate === true)
+  );
+}

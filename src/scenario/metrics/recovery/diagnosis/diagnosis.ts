@@ -347,6 +347,13 @@ function explainQueue(
       detail: `${backlog} ${formatPercent(Math.min(1, redelivered), 0)} of its deliveries ${tense("are", "were")} redeliveries.`,
       loop: "redeliveries",
     };
+  const rejected = ratio(window.rate(queue.nodes, "rejected", "shed"), window.rate(queue.nodes, "offered"));
+  if (rejected >= MARGIN)
+    return {
+      headline: `Requests ${tense("are", "were")} rejected at ${labelOf(queue, queue.nodes)}`,
+      detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests, although no resource ${tense("is", "was")} saturated. ${backlog}`,
+      loop: "unknown",
+    };
   return {
     headline: `Requests ${tense("back", "backed")} up at ${labelOf(queue, queue.nodes)}; cause unknown`,
     detail: `${backlog} The measurements do not show which resource is responsible.`,
