@@ -23,7 +23,7 @@ interface Replacement {
   /** The path of the new value in the fault. */
   readonly faultPath: string;
   readonly value: string;
-  /** Whether a change to the initial value suits this value too, as it does a rollback or any limit on a queue. */
+  /** Whether a mitigation changes this value and the initial one alike. True for rollbacks and for queue limits. */
   readonly isLikeInitial: boolean;
   /** Whether the value applies to all nodes of its owner at the time of interest. */
   readonly isInForce: boolean;

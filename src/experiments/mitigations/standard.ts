@@ -61,7 +61,7 @@ interface Site {
 
 interface Guarded {
   readonly system: System;
-  /** The requests per second that it gets through if all of its replicas are as busy as the saturated ones. */
+  /** Its throughput in requests per second, assuming that every replica is saturated. */
   readonly throughput: number;
 }
 
@@ -293,7 +293,8 @@ function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal
   const options = optionsOf(queue);
   const waitUs = Math.ceil(timeoutUs / 2);
   const isShorter = options.queueTimeout !== undefined && meanUs(options.queueTimeout) <= waitUs;
-  if (options.loadShedding !== undefined || isShorter) return PRESENT;
+  if (options.loadShedding !== undefined) return "the service has its own `loadShedding` settings";
+  if (isShorter) return PRESENT;
   return changeOption(queue, "queueTimeout", formatDuration(waitUs), `Queue timeout ${formatTime(waitUs)}`);
 }
 
@@ -304,7 +305,8 @@ function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs }: Sit
   const drained = Math.round((throughput * timeoutUs) / 2e6 / queue.replicas.length);
   const size = drained > 0 ? drained : concurrency;
   const current =
-    maxLength ?? (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : 0);
+    maxLength ??
+    (typeof maxInFlight === "number" ? Math.min(queueSize, maxInFlight - concurrency) : queueSize);
   if (current <= size) return PRESENT;
   if (optionsOf(queue).overflow?.startsWith("drop") === true) return "it would drop acknowledged messages";
   const key = kindOf(queue) === "queue" ? "maxLength" : "queueSize";

@@ -96,6 +96,7 @@ test("merges overlapping network partitions into intervals and ignores other fau
     span("isolate", 300, 600),
     span("crash", 0, 9_000),
     span("partition", 800, 900),
+    span("cut", 820, 840),
   ];
   expect(partitionIntervals(spans)).toEqual([
     [100, 700],

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../../../src/history/index.ts";
-import { formatValues } from "../../../../src/ui/views/topology/value-labels.ts";
+import type { Operation } from "../../../../src/session/index.ts";
+import { describeResult, formatValues } from "../../../../src/ui/views/topology/value-labels.ts";
 
 const format = (values: Record<string, Value>, maxChars: number, otherKeys = 0): string[] =>
   formatValues(
@@ -21,4 +22,22 @@ test("gives a long text its own line, and truncates it only if that is not enoug
   expect(format({ note: "hi" }, 12)).toEqual(["note = hi"]);
   expect(format({ note: "Hello world!" }, 12)).toEqual(["note =", "Hello world!"]);
   expect(format({ note: "a".repeat(99) }, 12)).toEqual(["note =", "aaaaa…aaaaaa"]);
+});
+
+test("labels a client's stale read, but not before it completes", () => {
+  const read = {
+    f: "read",
+    key: "x",
+    outcome: "ok",
+    output: 1,
+    invokeEvent: 1,
+    completeEvent: 5,
+  } as Operation;
+  expect(describeResult(read, 5, true)).toEqual({
+    headline: "Reads x = 1",
+    detail: "stale read",
+    tone: "stale",
+  });
+  expect(describeResult(read, 5, false).tone).toBe("ok");
+  expect(describeResult(read, 4, true).tone).toBe("pending");
 });

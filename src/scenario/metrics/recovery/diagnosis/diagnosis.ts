@@ -120,7 +120,7 @@ export function diagnose(
     examine(final) ??
     (recovery?.kind === "not-recovered"
       ? undefined
-      : mostTelling([
+      : mostInformative([
           examine(drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2)),
           ...faults
             .slice(-MAX_FAULTS)
@@ -176,10 +176,10 @@ function explainBulkhead({ caller, fraction }: Bulkhead): Partial<Diagnosis> {
 }
 
 /**
- * Chooses among the diagnoses of past time spans. A feedback loop says the most. Next is the cause of a backlog, unless
+ * Chooses among the diagnoses of past time spans. A feedback loop comes first. Next is the cause of a backlog, unless
  * it only repeats the fault, as a queue at a paused service does.
  */
-function mostTelling(candidates: readonly (Diagnosis | undefined)[]): Diagnosis | undefined {
+function mostInformative(candidates: readonly (Diagnosis | undefined)[]): Diagnosis | undefined {
   const all = candidates.filter((one) => one !== undefined);
   const isCause = ({ bottleneck, path }: Diagnosis): boolean =>
     bottleneck?.kind === "unavailable"
@@ -343,7 +343,7 @@ function explainQueue(
   const backlog = describeBacklog(queue, window, tense);
   if (redelivered >= 0.5)
     return {
-      headline: `Redeliveries ${tense("hold", "held")} up ${queue.name}`,
+      headline: `Redeliveries ${tense("delay", "delayed")} ${queue.name}`,
       detail: `${backlog} ${formatPercent(Math.min(1, redelivered), 0)} of its deliveries ${tense("are", "were")} redeliveries.`,
       loop: "redeliveries",
     };
