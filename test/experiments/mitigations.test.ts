@@ -211,7 +211,7 @@ test("limits the retries of every tier if their load cannot be measured", async 
   // Before the fault, 6 calls per second keep the database 60% busy, so it can take 5 requests per second.
   expect(plan.diagnosis).toMatchObject({
     headline: "Retries between services keep db saturated",
-    detail: expect.stringMatching(/utilization would be about 6\d%/),
+    detail: expect.stringMatching(/utilization was 6\d%/),
   });
   expect(settingsOf(plan)["Fewer attempts"]).toMatchObject({
     "clients.u.policy.retry.maxAttempts": "1",

@@ -443,7 +443,7 @@ function describeFeedback(
 ): string {
   const [first, second] = fractions.map((fraction) => formatPercent(fraction, 0));
   if (loop === "service-retries" && demand === undefined)
-    return `${first!} of its requests ${tense("are", "were")} retries. Without retries, its utilization would be about ${second!}.`;
+    return `${first!} of its requests ${tense("are", "were")} retries by its direct callers. Before the fault, its utilization was ${second!}.`;
   const [repeater] = demand?.repeaters ?? [];
   const callers = demand?.repeaters.flatMap((one) => one.callers.map(({ name }) => name)) ?? [];
   const names = Array.from(new Set(callers)).filter((name) => name !== UNNAMED.client);

@@ -20,7 +20,7 @@ export interface Feedback {
   readonly through?: Component;
   /**
    * For `cache-misses`, the miss ratios before the fault and now. From `findRetryLoop`, the fraction of retries and the
-   * utilization without them. Otherwise, the fraction of late responses, if most are.
+   * utilization before the fault. Otherwise, the fraction of late responses, if most are.
    */
   readonly fractions?: readonly number[];
 }
@@ -114,7 +114,7 @@ export function findRetryLoop(
     !callers.every((kind) => kind === "service" || kind === "cache")
   )
     return unknown;
-  return { loop: "service-retries", fractions: [retried, utilization] };
+  return { loop: "service-retries", fractions: [retried, ownUtilization(limit.nodes, before)] };
 }
 
 /** The fraction of a bottleneck's arrivals that must be retries for `findRetryLoop` to blame them. */
