@@ -225,6 +225,15 @@ browserTest("a class link that hides verdicts hides them for both runs of a pair
   expect(await text("details")).not.toMatch(/linearizable|divergence/i);
 });
 
+browserTest("a class link offers the Run tab only after the question", async ({ openPage }) => {
+  const { page } = await openPage(`${CAP}?hide=changes`, STILL);
+  await waitForStep(page, "Setup");
+  const tab = page.locator(".workspace-bar").getByText("Run", { exact: true });
+  expect(await tab.count()).toBe(0);
+  await answerQuestion(page, "Both return 2");
+  await tab.waitFor();
+});
+
 browserTest("on a phone, a step starts at the top of its picture", async ({ openPage }) => {
   const { page } = await openPage(CAP, { ...STILL, viewport: { width: 390, height: 800 } });
   await answerQuestion(page, "Both return 2");

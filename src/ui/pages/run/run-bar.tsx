@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { pump, useStoppedRun } from "../../run/engine/pump.ts";
-import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
+import { hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
@@ -21,6 +21,8 @@ function useAvailableTabs(): readonly BarTab[] {
   const isClassMode = useView((state) => state.hide !== undefined);
   const hidesLesson = useIsHidden("lesson");
   const isReadOnly = useIsHidden("changes");
+  // The other tabs would give away the answer that the teacher collects.
+  if (useLesson(isWithheld) && isClassMode && !hidesLesson) return ["lesson"];
   return [
     ...(isLesson && !hidesLesson ? (["lesson"] as const) : []),
     "run",

@@ -54,7 +54,8 @@ export function LessonColumn(): ReactNode {
   useRemote(back, forward);
   useEffect(() => {
     // On a phone, the reader has scrolled past the picture to read or answer. Only the question needs no picture.
-    if (step !== "predict") document.querySelector(".lesson-tab")?.scrollTo(0, 0);
+    if (step === "predict") document.querySelector(".lesson-text")?.scrollIntoView({ block: "nearest" });
+    else document.querySelector(".lesson-tab")?.scrollTo(0, 0);
   }, [step]);
   return (
     <aside className="lesson stack" aria-label="Lesson">

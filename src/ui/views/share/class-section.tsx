@@ -10,6 +10,7 @@ import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./downloads.tsx";
 import { dropsQuestion, withLessonRun, withoutOtherBranches } from "./shown-branch.ts";
 import { setShareOpen, useShare } from "./share-store.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
 import { Checkbox, TextInput } from "../../shared/components/controls.tsx";
 
@@ -21,14 +22,18 @@ const PERMISSIONS = [
   ["views", "see diagram, events and history"],
 ] as const;
 
+/** A teacher shares several lessons with the same class. */
+const useClassSettings = createPersistedStore("lightcone-class-link", { hidden: ["changes"], group: "" });
+const setHidden = (hidden: string[]): void => useClassSettings.setState({ hidden });
+const setGroup = (group: string): void => useClassSettings.setState({ group });
+
 /**
  * Section of the share dialog in which a teacher creates a link or file for students. Checkboxes select what the
  * students are allowed to see and do.
  */
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
   const info = runNow().info!;
-  const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
-  const [group, setGroup] = useState("");
+  const { hidden, group } = useClassSettings();
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(false);
   const [keepsChanges, setKeepsChanges] = useState(false);
   const [hasBranches, setHasBranches] = useState(
