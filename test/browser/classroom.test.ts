@@ -326,6 +326,7 @@ browserTest(
       await goToStep(student.page, "Predict");
       await student.page.getByRole("radio", { name: "Slowly" }).waitFor();
       expect(await student.page.locator("body").innerText()).not.toMatch(/manual|Recovered/);
+      await answerQuestion(student.page, "Slowly");
       await openTab(student.page, "Run");
       await student.page.locator(".run-tab").waitFor();
       const text = await student.page.locator("body").innerText();

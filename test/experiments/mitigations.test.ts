@@ -45,7 +45,7 @@ test("derives the values of the mitigations from the diagnosis", () => {
     "More capacity": { "services.payments.concurrency": "16" },
     "Queue timeout at the bottleneck": { "services.payments.queueTimeout": expect.stringMatching(/^\d+ms$/) },
   });
-  expect(shop["Larger bottleneck only"]).toEqual({ "services.payments.concurrency": "16" });
+  expect(shop["Larger bottleneck"]).toEqual({ "services.payments.concurrency": "16" });
   const plan = planOf(SMALL);
   // 100 requests per second drain 20 requests in half of the timeout, and 90% of the capacity is 90 per second.
   expect(settingsOf(plan)).toMatchObject({

@@ -101,7 +101,7 @@ const AT_BOTTLENECK: typeof STANDARD = {
       { system: site.path.at(-1)!, throughput: 0 },
       { ...site, timeoutUs: Math.min(site.timeoutUs, ...site.calls.map(({ policy }) => timeoutOf(policy))) },
     ),
-  "Larger bottleneck only": (site) => doubleResource({ ...site, path: site.path.slice(-1) }),
+  "Larger bottleneck": (site) => doubleResource({ ...site, path: site.path.slice(-1) }),
 };
 
 export function standardMitigations(

@@ -237,6 +237,23 @@ it("names a service that rejects bursts without being saturated", () => {
   });
 });
 
+it("names both retries and hedges if a caller makes both", () => {
+  const policy = "policy: { timeout: 500ms, hedging: { delay: 200ms }, retry: { maxAttempts: 2 } }";
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${policy}`, PAUSE)).toMatchObject({
+    headline: "Retries and hedges keep db saturated",
+    detail: expect.stringContaining("Without retries and hedges from c,"),
+    bottleneck: { firstAttempts: near(60) },
+  });
+});
+
+it("reports a retry storm that precedes the pause in which the run ends", () => {
+  const faults = `${PAUSE}, { at: 18s, pause: db, for: 5s }`;
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults)).toMatchObject({
+    headline: "Retries kept db saturated",
+    bottleneck: { offered: near(180) },
+  });
+});
+
 it("points out idle replicas beside a saturated one, and errors that cause retries", () => {
   const services = `lb: { program: load-balancer, calls: db, algorithm: consistent-hash }, db: { replicas: 4, serviceTime: constant(20ms), concurrency: 1 }`;
   expect(diagnosisOf(services, "calls: lb, rate: 70/s, keys: 1, policy: {}", "", 6).detail).toContain(

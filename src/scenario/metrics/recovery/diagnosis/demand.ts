@@ -34,6 +34,8 @@ interface Repeater {
   readonly callers: readonly Component[];
   readonly fraction: number;
   readonly loop: RepeatKind;
+  /** All kinds of repeats that the callers make. The counters do not tell a service's retries from its hedges. */
+  readonly kinds: readonly ("retries" | "hedges" | "redeliveries")[];
 }
 
 /** The smallest relative difference between two measurements that counts. */
@@ -367,13 +369,27 @@ function repeatsInto(
   const retrying = balancers.find(
     ({ nodes }) => window.rate(nodes, "retried") > window.rate(nodes, "offered-retries"),
   );
-  if (retrying !== undefined) return [{ callers: [retrying], fraction, loop: "service-retries" }];
+  if (retrying !== undefined)
+    return [{ callers: [retrying], fraction, loop: "service-retries", kinds: kindsOf(retrying) }];
   if (caller.kind === "queue" || caller.kind === "stream")
-    return [{ callers: [caller], fraction, loop: "redeliveries" }];
-  if (caller.kind !== "clients") return [{ callers: [caller], fraction, loop: "service-retries" }];
+    return [{ callers: [caller], fraction, loop: "redeliveries", kinds: ["redeliveries"] }];
+  if (caller.kind !== "clients")
+    return [{ callers: [caller], fraction, loop: "service-retries", kinds: kindsOf(caller) }];
   const isHedged = window.rate(clientNodes, "hedges") > window.rate(clientNodes, "retries");
   const callers = clients.filter(
     ({ nodes }) => !window.has(nodes, "resent") || window.rate(nodes, "resent") > 0,
   );
-  return [{ callers, fraction, loop: isHedged ? "hedging" : "client-retries" }];
+  const total = window.rate(clientNodes, "hedges", "retries");
+  const kinds = (["retries", "hedges"] as const).filter(
+    (kind) => window.rate(clientNodes, kind) > MARGIN * total,
+  );
+  return [{ callers, fraction, loop: isHedged ? "hedging" : "client-retries", kinds }];
+}
+
+/** Returns the kinds of repeats that a system's policies allow. */
+function kindsOf({ nodes }: Component): Repeater["kinds"] {
+  const policies = callsOf(nodes[0]!).map(({ policy }) => policy as ClientOptions["policy"] | undefined);
+  if (policies.every((policy) => policy?.hedging === undefined)) return ["retries"];
+  const retries = policies.some((policy) => policy === undefined || (policy.retry?.maxAttempts ?? 1) > 1);
+  return retries ? ["retries", "hedges"] : ["hedges"];
 }

@@ -115,9 +115,18 @@ export function diagnose(
     const evidence = { window, active, isFinal: window === final, hasDeadlock: deadlock !== undefined };
     return explain(queue, evidence, baselineOf(system, faults, window), deadlock);
   };
+  // If the run ends during a pause or crash, a feedback loop that was already running explains more.
+  const beforeLastFault = (): Diagnosis | undefined => {
+    const [previous, last] = [faults.at(-2), faults.at(-1)];
+    return previous && last && previous.toUs < last.fromUs
+      ? examine(secondHalf(previous.toUs, last.fromUs - 1))
+      : undefined;
+  };
+  const atEnd = examine(final);
+  const earlier = atEnd?.bottleneck?.kind === "unavailable" ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
-    examine(final) ??
+    (earlier !== undefined && earlier.loop !== "none" && earlier.loop !== "unknown" ? earlier : atEnd) ??
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
@@ -259,9 +268,9 @@ function explain(
       ? findRetryLoop(limit, evidence, before)
       : findFeedback(limit, demand, evidence, before);
   const sentences = [
-    limit.kind === "deadlock" ? capitalize(deadlock!) : "",
+    limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
     isStopped || demand === undefined ? "" : describeDemand(limit, demand, tense),
-    describeFeedback(feedback, demand, tense),
+    isStopped ? "" : describeFeedback(feedback, demand, tense),
     ...describeCircumstances(limit, evidence, tense),
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
@@ -415,7 +424,11 @@ function headlineOf(limit: Limit, demand: Demand | undefined, loop: FeedbackLoop
         ? `"${resource.split(".").at(-1)!}" limit`
         : `${kind} "${resource}"`;
   const name = part === undefined ? system : `the ${part} of ${system}`;
-  const subject = LOOP_SUBJECTS[loop];
+  const kinds = repeatKindsOf(demand);
+  const isMixed =
+    loop !== "cache-misses" && (kinds.length > 1 || (loop === "service-retries" && kinds[0] === "hedges"));
+  const subject =
+    LOOP_SUBJECTS[loop] && (isMixed ? capitalize(formatList(kinds, " and ")) : LOOP_SUBJECTS[loop]);
   if (subject !== undefined) return `${subject} ${tense("keep", "kept")} ${name} saturated`;
   if (loop === "abandoned-work")
     return `Saturated ${system} ${tense("works", "worked")} on abandoned requests`;
@@ -447,8 +460,7 @@ function describeFeedback(
   const [repeater] = demand?.repeaters ?? [];
   const callers = demand?.repeaters.flatMap((one) => one.callers.map(({ name }) => name)) ?? [];
   const names = Array.from(new Set(callers)).filter((name) => name !== UNNAMED.client);
-  const repeats =
-    repeater?.loop === "redeliveries" ? "redeliveries" : repeater?.loop === "hedging" ? "hedges" : "retries";
+  const repeats = formatList(repeatKindsOf(demand), " and ") || "retries";
   const without =
     repeater !== undefined &&
     `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}, the load would be ${formatFirstAttempts(demand!)}.`;
@@ -468,6 +480,10 @@ function describeFeedback(
     .join(" ");
 }
 
+function repeatKindsOf(demand: Demand | undefined): string[] {
+  return Array.from(new Set(demand?.repeaters.flatMap(({ kinds }) => kinds)));
+}
+
 function formatFirstAttempts({ firstAttempts: min, maxFirstAttempts: max }: Demand): string {
   if (max <= (1 + MARGIN) * min) return formatNumber(min);
   const range =
@@ -480,5 +496,5 @@ function formatSpan({ fromUs, toUs }: LoadWindow): string {
 }
 
 function capitalize(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1).replace(/\.?$/, ".")}`;
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }
