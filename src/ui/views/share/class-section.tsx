@@ -22,10 +22,9 @@ const PERMISSIONS = [
   ["views", "see diagram, events and history"],
 ] as const;
 
-/** A teacher shares several lessons with the same class. */
-const useClassSettings = createPersistedStore("lightcone-class-link", { hidden: ["changes"], group: "" });
-const setHidden = (hidden: string[]): void => useClassSettings.setState({ hidden });
-const setGroup = (group: string): void => useClassSettings.setState({ group });
+/** The permissions that are withheld and the class code, by scenario file. */
+const useClassSettings = createPersistedStore<Record<string, typeof DEFAULTS>>("lightcone-class-links", {});
+const DEFAULTS = { hidden: ["changes"], group: "" };
 
 /**
  * Section of the share dialog in which a teacher creates a link or file for students. Checkboxes select what the
@@ -33,7 +32,11 @@ const setGroup = (group: string): void => useClassSettings.setState({ group });
  */
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
   const info = runNow().info!;
-  const { hidden, group } = useClassSettings();
+  const { hidden, group } = useClassSettings((all) => all[info.file] ?? DEFAULTS);
+  const setHidden = (next: string[]): void =>
+    useClassSettings.setState({ [info.file]: { hidden: next, group } });
+  const setGroup = (next: string): void =>
+    useClassSettings.setState({ [info.file]: { hidden, group: next } });
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(false);
   const [keepsChanges, setKeepsChanges] = useState(false);
   const [hasBranches, setHasBranches] = useState(
