@@ -242,7 +242,8 @@ class Source {
     return (fromUs, toUs) => {
       const last = load.rowAt(toUs);
       let peak = load.peakOf(measure, nodes, last, toUs - fromUs);
-      for (let row = Math.min(last, load.rowAt(fromUs) + 1); isTotal && row <= last; row++)
+      if (!isTotal) return peak;
+      for (let row = Math.min(last, load.rowAt(fromUs) + 1); row <= last; row++)
         peak = Math.max(peak, sum(load.levels(measure, nodes, row)));
       return peak;
     };
