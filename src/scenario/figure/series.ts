@@ -59,7 +59,12 @@ export const SERIES = {
   "latency-mean": define("Mean latency", "ms", "clients", "Mean latency of successful operations."),
   "time-in-system": define("Time in system", "ms", "replicas", "Mean time in the service.", "residence-time"),
   "message-age": define("Message age", "ms", "replicas", "Peak age of the oldest message.", "age"),
-  "queue-length": define("Queue length", "requests", "replicas", "Peak number of waiting requests."),
+  "queue-length": define(
+    "Queue length",
+    "requests",
+    "replicas",
+    "Peak number of waiting requests. For several replicas, the sum of their peaks, which need not coincide.",
+  ),
   "longest-queue": define(
     "Longest queue",
     "requests",

@@ -115,9 +115,9 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   "latency-mean": (source) => ratio(source.rate(...source.latencyParts()), source.rate("ok"), 1e-3),
   "oldest-request": (source) => source.oldestRequest(),
   "time-in-system": (source) => ratio(source.rate("residence-time"), source.rate("departed"), 1e-3),
-  "message-age": (source) => ratio(source.peak("age", false), () => 1e3),
+  "message-age": (source) => ratio(source.peak("age", Math.max), () => 1e3),
   "queue-length": (source) => source.peak("queued") ?? source.tracedBacklog(),
-  "longest-queue": (source) => source.peak("queued", false) ?? NONE,
+  "longest-queue": (source) => source.peak("queued", Math.max) ?? NONE,
   "queue-limit": (source) => positive(source.level("limit")),
   active: (source) => source.level("active"),
   concurrency: (source) => positive(source.level("concurrency")),
@@ -232,21 +232,12 @@ class Source {
     };
   }
 
-  /**
-   * Returns the peak of a gauge at any one node, which includes a burst between two samples. With `isTotal`, returns the
-   * highest sampled total if that is greater. The nodes' peaks cannot be added, because they need not coincide.
-   */
-  peak(measure: ChartedGauge, isTotal = true): Reader | undefined {
+  /** Combines the peaks of a gauge at each node, so that a burst between two samples is visible. */
+  peak(measure: ChartedGauge, combine = (...peaks: number[]) => sum(peaks)): Reader | undefined {
     if (this.levels(measure, 0).length === 0) return undefined;
     const { load, nodes } = this;
-    return (fromUs, toUs) => {
-      const last = load.rowAt(toUs);
-      let peak = load.peakOf(measure, nodes, last, toUs - fromUs);
-      if (!isTotal) return peak;
-      for (let row = Math.min(last, load.rowAt(fromUs) + 1); row <= last; row++)
-        peak = Math.max(peak, sum(load.levels(measure, nodes, row)));
-      return peak;
-    };
+    return (fromUs, toUs) =>
+      combine(...nodes.map((node) => load.peakOf(measure, [node], load.rowAt(toUs), toUs - fromUs)));
   }
 
   /** Returns the counters that add up to the latency of a client's successful operations. */
