@@ -23,7 +23,9 @@ export function formatMitigationCells(
           ],
     recoveryTime:
       recoveryTimeUs === undefined
-        ? [notWithinUs === undefined || unknown !== "" ? "–" : `Not within ${formatTime(notWithinUs)}`, ""]
+        ? notWithinUs === undefined
+          ? ["–", ""]
+          : [`Not within ${formatTime(notWithinUs)}`, unknown === "" ? "" : "(decided runs)"]
         : toCell(recoveryTimeUs, " s", (us) => formatNumber(Math.round(us / 1e4) / 100)),
     availability:
       availability === undefined
