@@ -85,6 +85,25 @@ browserTest(
   },
 );
 
+browserTest("a step that the user chooses while a link is being restored stays", async ({ openPage }) => {
+  const { page } = await openPage("#/docs", STILL);
+  let release = (): void => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route("**/position-*.js", async (route) => {
+    const response = await route.fetch();
+    if ((await response.text()).includes("that was shared")) await released;
+    await route.fulfill({ response });
+  });
+  const url = page.url().replace(/#.*/, `${FIRST}?at=2.5s&step=explain`);
+  await page.goto("about:blank");
+  await page.goto(url);
+  await page.locator(".node-name", { hasText: "n1" }).waitFor();
+  await page.getByRole("button", { name: "Back", exact: true }).click();
+  await waitForStep(page, "Watch");
+  release();
+  await until("the URL has the step", async () => hashOf(page).includes("step=watch"));
+});
+
 browserTest(
   "a class link to the CAP pair is short and keeps both stores and the question",
   async ({ openPage }) => {

@@ -20,7 +20,7 @@ import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { noFilter, setFilter } from "../../run/state/filter-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { setView, useView } from "../../run/state/view-store.ts";
+import { setView, useView, type ViewState } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { defaultSelection, setRunOrigin, type OpenRequest } from "../../run/link/run-origin.ts";
 import { setRouteError } from "../../shared/navigation/route-error-store.ts";
@@ -59,7 +59,7 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   // gallery's lesson is not used instead.
   const request = lesson === undefined ? found.value : { ...found.value, entry: undefined };
   const { run, entry } = request;
-  let view = initialView(route, request);
+  const view = initialView(route, request);
   const { hide } = view;
   const hidesLesson = hide?.includes("lesson") === true;
   // Load the lesson's question, which asks the user to predict the outcome, before opening the run. Otherwise, playback
@@ -84,11 +84,14 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
     setRunOrigin(request);
     openLesson(request, predict);
   }
+  const shownEarly = useView.getState();
   const isOpen =
     "saved" in run ? await openSaved(run.saved, request.position?.timeUs) : await openRun(run.source);
   if (!isOpen || isCanceled()) return false;
-  // The user may have moved to another step while the engine was starting.
-  if (showsLessonEarly) view = { ...view, step: useView.getState().step };
+  // The user may have chosen another step or tab while the engine was starting.
+  const chosen = Object.entries(isFirst ? useView.getState() : {}).filter(
+    ([key, value]) => value !== shownEarly[key as keyof ViewState],
+  );
   setRunOrigin(request);
   const { info } = runNow();
   // An embedded frame shows no lesson, so clear the lesson. Otherwise, the run would pause for a question that the user
@@ -110,10 +113,11 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   const { atUs } = historyEntryState();
   setFilter(noFilter);
   select(defaultSelection());
-  setView({ ...view, ...tabsOf({ ...request.position, view, selection: defaultSelection() }) });
   showNotices(request);
   const position = resolvePosition(request);
   const startPosition = overrideTime(position && { ...position, view }, atUs, view);
+  const tabs = tabsOf(startPosition ?? { view, selection: defaultSelection() });
+  setView({ ...view, ...tabs, ...Object.fromEntries(chosen) });
   // Playback normally pauses until the user answers the lesson's question. If the lesson is hidden, the user cannot
   // answer, so mark the question as skipped.
   if (hidesLesson) commitPrediction("skipped", "");

@@ -63,10 +63,12 @@ export function capturePosition(): RunPosition {
   };
 }
 
-/** Restores a position once the simulation has reached it. Stops early if the run is closed first. */
+/**
+ * Restores a position once the simulation has reached it. Stops early if the run is closed first. Leaves the view alone,
+ * because the user can already have changed it.
+ */
 export async function restorePosition(position: RunPosition, isCanceled: () => boolean): Promise<void> {
   const { selection, timeUs, seenUs = timeUs, event = -1, compared } = position;
-  setView({ ...position.view, ...tabsOf(position) });
   setFilter(position.filter ?? noFilter);
   setBookmarks(position.marks ?? []);
   // Simulating up to the position can take seconds, so show the target time meanwhile.
