@@ -103,6 +103,8 @@ const PRE_FAULT_MARGIN_US = 2 * REQUEST_BIN_US;
  * individually.
  */
 const MAX_LATER_FAULTS = 16;
+/** An outage is total if at least this many requests fail for each one that succeeds. */
+const FAILURES_PER_SUCCESS = 20;
 /** The explanation of a verdict lists at most this many faults. */
 const MAX_NAMED_FAULTS = 3;
 
@@ -485,11 +487,9 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const isBlocked = blamed?.outage.isRequired === true;
   // Look for a sign that the system may still recover, which makes the verdict "inconclusive" instead of "not
   // recovered". A backlog without a trend (`wandering`) is such a sign, because it might drain by chance. Disregard it
-  // if another backlog is growing, or if every request fails under a permanent fault.
-  const isTotalOutage =
-    evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
+  // if another backlog is growing, or if nearly every request fails.
   const [improvement] =
-    inState("growing").length > 0 || isTotalOutage
+    inState("growing").length > 0 || isTotalOutage(evidence)
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
@@ -540,6 +540,21 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     faults: evidence.faults,
     reason: [...cause, ...symptoms].join("; "),
   };
+}
+
+/**
+ * Whether no request has succeeded under a permanent fault, or nearly all have failed in the second half of a long
+ * enough observation.
+ */
+function isTotalOutage(evidence: RecoveryEvidence): boolean {
+  const { faultEndUs, endUs, hasLastingFault } = evidence;
+  const halfUs = (endUs - faultEndUs) / 2;
+  if (hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0) return true;
+  const late = (column: "succeeded" | "failed"): number =>
+    countRequests(evidence, endUs - halfUs, Infinity, column);
+  return (
+    halfUs >= MIN_OBSERVATION_US && late("failed") >= FAILURES_PER_SUCCESS * Math.max(1, late("succeeded"))
+  );
 }
 
 function describeOutage(outage: Outage | undefined): string[] {
@@ -781,7 +796,7 @@ export function countRequests(
   { groups }: RecoveryEvidence,
   fromUs: number,
   toUs: number,
-  column: "requests" | "succeeded",
+  column: "requests" | "succeeded" | "failed",
 ): number {
   const series = groups.flatMap(({ operations }) => Array.from(operations.values()));
   return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, toUs)[column], 0);

@@ -337,3 +337,82 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
     ...kinds,
   };
 }
+
+/** A generated scenario, with each service's rates per second according to the operational laws. */
+export interface CallGraph {
+  readonly graph: Settings;
+  /** `load` assumes that every request makes each of its calls once. */
+  readonly rates: Readonly<Record<string, Record<"load" | "capacity" | "replicas", number>>>;
+}
+
+/**
+ * Generates up to five services that call each other without cycles, with shared dependencies and up to two client
+ * groups. Some are overloaded, and one of them pauses.
+ */
+export function generateCallGraph(seed: string): CallGraph {
+  const dice = new Dice(`${seed} calls`);
+  const names = ["a", "b", "c", "d", "e"].slice(0, dice.pick(2, 3, 4, 5));
+  const calls = names.map((): { to: number; probability: number }[] => []);
+  for (let to = 1; to < names.length; to++)
+    for (let count = dice.pick(1, 1, 2); count > 0; count--)
+      calls[Math.floor(dice.between(0, to))]![dice.pick("push", "unshift")]({
+        to,
+        probability: dice.pick(1, 1, 0.5),
+      });
+  const groups = [0, Math.floor(dice.between(0, names.length))]
+    .slice(0, dice.pick(1, 1, 2))
+    .map((to) => ({ to, rate: dice.pick(20, 30) }));
+  const loads = names.map(() => 0);
+  for (const { to, rate } of groups) loads[to]! += rate;
+  for (const [from, own] of calls.entries())
+    for (const { to, probability } of own) loads[to]! += loads[from]! * probability;
+
+  const busiest = dice.pick(...names);
+  const entries = names.map((name) => dice.pick(name, name, name, `${name}-lb`));
+  const latenciesMs = names.map(() => 0);
+  const services: Record<string, Settings> = {};
+  const rates: Record<string, CallGraph["rates"][string]> = {};
+  const callPolicy = (latencyMs: number): Settings => ({
+    timeout: `${Math.ceil(latencyMs * dice.pick(3, 6))}ms`,
+    ...dice.maybe(0.6, { retry: { maxAttempts: dice.pick(2, 3) } }),
+    ...dice.maybe(0.1, { propagateDeadline: true }),
+  });
+  for (const [at, name] of Array.from(names.entries()).toReversed()) {
+    const [load, replicas, own] = [loads[at]!, dice.pick(1, 1, 2), calls[at]!];
+    const utilization = name === busiest ? dice.pick(0.6, 0.7, 1.5) : dice.pick(0.1, 0.1, 0.2, 0.3, 0.6);
+    const workMs = (1000 * utilization * replicas) / load;
+    const callMs = own.reduce((total, { to }) => total + latenciesMs[to]!, 0);
+    latenciesMs[at] = 5 + 2 * workMs + callMs;
+    rates[name] = { load, capacity: load / utilization, replicas };
+    const slots = dice.pick(2, 50) * Math.ceil((load * latenciesMs[at]) / 1000);
+    services[name] = {
+      replicas,
+      concurrency: 1,
+      serviceTime: `constant(${Math.round(1000 * workMs)}us)`,
+      ...dice.maybe(0.2, { queueSize: dice.pick(20, 200) }),
+      ...(own.length > 0 && {
+        calls: own.map(({ to, probability }) => ({ to: entries[to], probability })),
+        policy: dice.pick({}, callPolicy(callMs)),
+        ...dice.pick<Settings>({ blocking: false }, { concurrency: slots, cores: 1 }),
+      }),
+    };
+    if (entries[at] !== name)
+      services[entries[at]!] = { program: "load-balancer", calls: name, policy: { timeout: "60s" } };
+  }
+  const clients = groups.map(({ to, rate }, at): [string, Settings] => [
+    ["p", "q"][at]!,
+    { calls: entries[to], rate: perSecond(rate), arrivals: "constant", policy: callPolicy(latenciesMs[to]!) },
+  ]);
+  return {
+    graph: {
+      lightcone: 2,
+      title: seed,
+      seed,
+      services,
+      clients: Object.fromEntries(clients),
+      faults: [{ at: "8s", pause: dice.pick(busiest, dice.pick(...names)), for: "4s" }],
+      checks: [],
+    },
+    rates,
+  };
+}

@@ -3,6 +3,7 @@ import { analyzeRecovery, formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
 import { open } from "../open.ts";
+import { generateCallGraph } from "./graphs.ts";
 
 const PAUSE = "{ at: 10s, pause: api1, for: 1s }";
 
@@ -50,4 +51,16 @@ it("marks a recovery as degraded if requests without a timeout never complete", 
   expect(detail).toMatch(
     /^new requests succeed, but the 2\d\d requests in flight at 15 s had not completed by 40 s and have no client timeout/,
   );
+});
+
+it("reports no recovery from a total outage whose small backlog has no trend", () => {
+  const { graph } = generateCallGraph("g94");
+  const run = createRun(
+    open(JSON.stringify({ ...graph, run: { until: "40s" }, metrics: ["goodput from 26s"] })),
+  );
+  run.advance();
+  expect(run.result()).toMatchObject({
+    metrics: { "goodput from 26s": 0 },
+    recovery: { kind: "not-recovered" },
+  });
 });
