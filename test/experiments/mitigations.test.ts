@@ -59,6 +59,7 @@ test("derives the values of the mitigations from the diagnosis", () => {
     { name: "Lower prefetch", reason: "no queue was measured to redeliver" },
     { name: "No hedging", reason: "no caller hedges" },
     { name: "Health checks", reason: "no fault affects the replicas behind a load balancer" },
+    { name: "Least connections", reason: "no load balancer has unevenly saturated backends" },
   ]);
 });
 
@@ -144,6 +145,7 @@ test("sizes the limits of a replica by the saturated replicas", () => {
   expect(settingsOf(plan)).toMatchObject({
     "Rate limit": { "services.db.rateLimit": "4.5/s" },
     "Bounded queue": { "services.db.queueSize": "5" },
+    "Least connections": { "services.lb.algorithm": "least-connections" },
   });
 });
 
@@ -320,6 +322,19 @@ test("propagates the deadline of an inner service whose timeout drives the retri
   expect(settingsOf(planOf(text))["Deadline propagation"]).toEqual({
     "clients.users.policy.propagateDeadline": "true",
     "services.api.policy.propagateDeadline": "true",
+  });
+});
+
+test("applies each mitigation at every bottleneck", () => {
+  const services = ["a", "b"]
+    .map((name) => `${name}: { concurrency: 1, serviceTime: constant(200ms) }`)
+    .join();
+  const plan = planOf(
+    system(services, "calls: a, rate: 8/s, policy: {} }, v: { calls: b, rate: 9/s, policy: {}"),
+  );
+  expect(settingsOf(plan)).toMatchObject({
+    "More capacity": { "services.a.concurrency": "2", "services.b.concurrency": "2" },
+    "Rate limit": { "services.a.rateLimit": "4.5/s", "services.b.rateLimit": "4.5/s" },
   });
 });
 

@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatList, formatPercent, formatTime, pluralize } from "../../base/index.ts";
+import { formatList, formatPercent, formatTime } from "../../base/index.ts";
 import type { Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -274,7 +274,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     );
     const caveat =
       (hasFasterRival ? " of those that recovered in every run" : "") +
-      (open.length === 0 ? "" : `; ${pluralize(open.length, "mitigation")} had inconclusive runs`);
+      (open.length === 0 ? "" : "; others with inconclusive runs may be as fast");
     return say(winners, `recovers fastest${caveat}`, `recover fastest${caveat}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));

@@ -31,6 +31,7 @@ interface Options {
   readonly maxInFlight?: unknown;
   readonly maxLength?: number;
   readonly overflow?: string;
+  readonly algorithm?: string;
   readonly healthCheck?: unknown;
   readonly singleFlight?: boolean;
   readonly leases?: boolean;
@@ -91,6 +92,7 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "Lower prefetch": lowerPrefetch,
   "No hedging": noHedging,
   "Health checks": healthChecks,
+  "Least connections": leastConnections,
   "More capacity": moreCapacity,
 };
 
@@ -109,13 +111,24 @@ export function standardMitigations(
   diagnosis: Diagnosis | undefined,
 ): (Mitigation | SkippedMitigation)[] {
   const site = siteOf(scenario, diagnosis);
+  const others = (diagnosis?.others ?? []).map((one) => siteOf(scenario, one));
   const proposers = { ...STANDARD, ...(site.path.length > 1 && AT_BOTTLENECK) };
   return Object.entries(proposers).map(([name, propose]) => {
-    const proposal = propose(site);
+    const proposal = others.map(propose).reduce(extend, propose(site));
     return typeof proposal === "string"
       ? { name, reason: proposal }
       : { name, ...proposal, set: withNodeOptions(site, proposal.set) };
   });
+}
+
+/** Extends a mitigation to another bottleneck, unless that adds nothing or needs a different value for a setting. */
+function extend(first: Proposal, other: Proposal): Proposal {
+  if (typeof other === "string") return first;
+  if (typeof first === "string") return other;
+  const values = new Map(first.set);
+  const set = other.set.filter(([path]) => !values.has(path));
+  const conflicts = other.set.some(([path, value]) => (values.get(path) ?? value) !== value);
+  return conflicts || set.length === 0 ? first : combine([first, { ...other, set }]);
 }
 
 /** Describes the clients' timeouts and retries, such as "Timeout 1 s, 3 attempts". */
@@ -437,6 +450,25 @@ function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
       changeOption(one, "healthCheck", check, `Health checks every ${formatTime(intervalUs)}`),
     ),
   ]);
+}
+
+/** Moves load away from a slow or hot replica of a service. Other systems may need each key to reach one node. */
+function leastConnections({ path, edges, diagnosis }: Site): Proposal {
+  const service = path.at(-1);
+  const saturated = diagnosis?.bottleneck?.nodes.length ?? Infinity;
+  const isUneven =
+    service !== undefined && kindOf(service) === "service" && saturated < service.replicas.length;
+  const balancers = edges.flatMap(({ from, to }) =>
+    isUneven && to === service && isSystem(from) && kindOf(from) === "load-balancer" ? from : [],
+  );
+  if (balancers.length === 0) return "no load balancer has unevenly saturated backends";
+  return combine(
+    balancers.map((one) =>
+      optionsOf(one).algorithm === "least-connections"
+        ? PRESENT
+        : changeOption(one, "algorithm", "least-connections", "Least busy replica first"),
+    ),
+  );
 }
 
 /** Messages that wait at a consumer use up their visibility timeout. Messages that wait in the queue do not. */

@@ -2,6 +2,9 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { createRun, type Diagnosis } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
+import { scaledRuns } from "../../thorough.ts";
+import { generateCallGraph } from "./graphs.ts";
+import { runOf } from "./oracle.ts";
 import { SHOP } from "./shop.ts";
 
 function diagnose(text: string): Diagnosis | undefined {
@@ -224,7 +227,7 @@ it("counts the late responses of a hot replica without those of the others", () 
   ).toMatchObject({
     bottleneck: { nodes: ["db1"] },
     loop: "abandoned-work",
-    detail: expect.stringMatching(/(9\d|100)% of the responses/),
+    detail: expect.stringContaining("Most responses arrive after"),
   });
 });
 
@@ -265,6 +268,105 @@ it("points out idle replicas beside a saturated one, and errors that cause retri
   );
 });
 
+it.each([
+  ["spare capacity", 30],
+  ["none to spare", 45],
+])("does not blame retries for a slow replica if the others have %s", (_, rate) => {
+  // Each replica receives a third of the first attempts. The slow one serves 4 per second, and the others 25.
+  const services = `lb: { program: load-balancer, calls: db }, db: { replicas: 3, concurrency: 2, serviceTime: constant(80ms) }`;
+  const slow = "{ at: 4s, slow-node: db1, factor: 6.25 }";
+  expect(diagnosisOf(services, `calls: lb, rate: ${rate}/s, ${RETRIES}`, slow, 40)).toMatchObject({
+    headline: "The load exceeds the capacity of db1 even without retries",
+    bottleneck: { nodes: ["db1"], capacity: near(4) },
+  });
+});
+
+it("leads with the bottleneck that fails requests, and names the others", () => {
+  const batch = "q: { program: queue, consumer: w }, w: { concurrency: 1, serviceTime: constant(100ms) }";
+  expect(
+    withTwoClients(
+      batch,
+      `calls: db, rate: 40/s, ${RETRIES}`,
+      "calls: q, rate: 80/s, mix: { write: 1 }",
+      PAUSE,
+    ),
+  ).toMatchObject({
+    headline: "Retries keep db saturated",
+    detail: expect.stringContaining("In addition, the load exceeds the capacity of w."),
+    others: [{ path: ["q", "w"], bottleneck: { capacity: near(10), offered: near(80) } }],
+  });
+  const services = `api: { concurrency: 50, policy: { timeout: 200ms }, endpoints: { e: [{ call: ads, optional: true }, db] } }, ads: { concurrency: 1, serviceTime: 200ms }, db: { concurrency: 4, serviceTime: 100ms, queueSize: 2 }`;
+  expect(diagnosisOf(services, "calls: api, rate: 70/s, policy: {}", "", 10)).toMatchObject({
+    bottleneck: { system: "db", capacity: near(40), offered: near(70) },
+    others: [{ bottleneck: { system: "ads" } }],
+  });
+});
+
+it("finds the retries of clients from the healthy utilization if the load cannot be measured", () => {
+  const services = `${tier("api", "[db, db]", "concurrency: 10000")}, ${DB}`;
+  expect(diagnosisOf(services, `calls: api, rate: 30/s, ${RETRIES}`, PAUSE)).toMatchObject({
+    headline: "Retries keep db saturated",
+    detail: expect.stringMatching(
+      /^Retries from c add to its load\. Before the fault, its utilization was (59|60|61)%/,
+    ),
+  });
+});
+
+it("names a paused replica that holds the queue", () => {
+  const db = "db: { replicas: 3, concurrency: 2, serviceTime: constant(20ms) }";
+  expect(diagnosisOf(db, "calls: db, rate: 30/s, policy: {}", "{ at: 4s, pause: db2 }", 10).headline).toBe(
+    "Requests wait for db2, which is unavailable",
+  );
+});
+
+it("follows a blocked caller through a service that does not block", () => {
+  const services = `${tier("web", "api", "concurrency: 20")}, ${tier("api", "db", "blocking: false")}, ${DB}`;
+  expect(diagnosisOf(services, "calls: web, rate: 150/s, policy: {}", "", 6)).toMatchObject({
+    headline: "The load exceeds the capacity of db",
+    path: ["web", "api", "db"],
+  });
+});
+
+it("names only the callers that can retry", () => {
+  const services = `${tier("web", "db", "concurrency: 10000")}, api: { concurrency: 10000, serviceTime: 0, calls: db, ${RETRIES} }`;
+  const [first, second] = ["web", "api"].map((name) => `calls: ${name}, rate: 35/s, policy: {}`);
+  expect(withTwoClients(services, first!, second!, PAUSE).retrying).toEqual(["api"]);
+});
+
+it("reports a retry storm that a fault interrupts just before the end", () => {
+  const faults = `${PAUSE}, { at: 19s, crash: db, for: 200ms }`;
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults).headline).toBe(
+    "Retries kept db saturated",
+  );
+});
+
+it("agrees with the operational laws on generated call graphs", { timeout: 3_600_000 }, () => {
+  const loops = Array.from({ length: scaledRuns(200) }, (_, index) => {
+    const { graph, rates } = generateCallGraph(`g${index}`);
+    const run = runOf(graph, 40, { metrics: ["offered-load"] });
+    run.advance();
+    const { bottleneck, loop, headline, isOngoing } = run.result({
+      diagnoses: true,
+      acceptsOutage: true,
+    }).diagnosis!;
+    const label = `graph ${index}: ${headline}`;
+    const isOverloaded = Object.values(rates).some(({ load, capacity }) => load > capacity);
+    expect(isOverloaded && !isOngoing, label).toBe(false);
+    if (bottleneck === undefined) return loop;
+    const { load, capacity, replicas } = rates[bottleneck.system]!;
+    const part = bottleneck.nodes.length / replicas;
+    expect(load > capacity ? loop : headline, label).not.toMatch(load > capacity ? /retries/ : /exceed/);
+    // A drain can be too short for precise rates.
+    if (!isOngoing) return loop;
+    expect(bottleneck.capacity ?? part * capacity, label).toEqual(near(part * capacity));
+    // The calls with a probability add sampling error.
+    expect(Math.abs((bottleneck.firstAttempts ?? part * load) / (part * load) - 1), label).toBeLessThan(0.2);
+    return loop;
+  });
+  expect(loops).toEqual(expect.arrayContaining(["client-retries", "abandoned-work", "none"]));
+  expect(loops.filter((loop) => loop === "unknown").length / loops.length).toBeLessThan(0.25);
+});
+
 it("names a load balancer's connection limit", () => {
   const services = `lb: { program: load-balancer, calls: db, connections: 1 }, db: { concurrency: 100, serviceTime: constant(10ms) }`;
   expect(diagnosisOf(services, "calls: lb, rate: 150/s, policy: {}", "", 6).bottleneck).toMatchObject({
@@ -287,7 +389,7 @@ it("does not blame a service whose calls hang in a partition", () => {
 
 it("describes a backlog that has drained in the past tense", () => {
   expect(diagnosisOf(DB, "calls: db, rate: 60/s, policy: {}", PAUSE)).toMatchObject({
-    headline: "A backlog kept db saturated",
+    headline: "A backlog kept db saturated before the recovery",
     isOngoing: false,
     fromUs: 6_000_000,
   });
@@ -296,7 +398,7 @@ it("describes a backlog that has drained in the past tense", () => {
 it("does not blame retries that fit the capacity for a backlog", () => {
   const pause = "{ at: 4s, pause: db, for: 4s }";
   expect(diagnosisOf(DB, `calls: db, rate: 25/s, ${RETRIES}`, pause, 40)).toMatchObject({
-    headline: "A backlog kept db saturated",
+    headline: "A backlog kept db saturated before the recovery",
     bottleneck: { offered: near(75), firstAttempts: near(25) },
     loop: "none",
   });

@@ -4,11 +4,18 @@
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
 import { mean, sum } from "../../../../base/index.ts";
-import type { CallPolicy } from "../../../../rpc/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
-import { ratio, reachable, type Component, type LoadWindow, type Wait } from "./load-window.ts";
+import {
+  isAsync,
+  policiesOf,
+  ratio,
+  reachable,
+  type Component,
+  type LoadWindow,
+  type Wait,
+} from "./load-window.ts";
 
 /**
  * The resource that limits throughput:
@@ -20,7 +27,7 @@ import { ratio, reachable, type Component, type LoadWindow, type Wait } from "./
  * - `connections`: a load balancer's `connections` or a bulkhead.
  * - `deliveries`: a queue's or stream's limit on the messages in flight at its consumers, such as `prefetch`.
  * - `rate-limit`: its `rateLimit`.
- * - `unavailable`: all of its nodes are paused or down.
+ * - `unavailable`: the nodes at which requests wait are paused or down.
  */
 export type BottleneckKind =
   | "work"
@@ -74,16 +81,43 @@ const MIN_DEVICE_WAIT_US = 100_000;
 /** A system without a persistent queue at any one node is congested if this many requests wait per slot. */
 const LONG_QUEUE = 5;
 
+/** A replica is not part of the bottleneck if another's long queue exceeds its own by this factor. */
+const UNEVEN_QUEUES = 10;
+
 const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
 
-/** Returns the congested system with the most waiting and rejected requests. */
-export function findQueue(components: readonly Component[], window: LoadWindow): Component | undefined {
-  const size = ({ nodes }: Component): number =>
-    mean(window.backlog(nodes)) + window.rate(nodes, ...REJECTIONS);
+/**
+ * Returns the congested systems. Those that failing clients depend on come first, and then those with the most waiting
+ * and rejected requests.
+ */
+export function findQueues(components: readonly Component[], window: LoadWindow): Component[] {
+  const failing = components.filter(
+    ({ kind, nodes }) =>
+      kind === "clients" && window.rate(nodes, "ok") < (1 - MIN_REJECTED) * window.rate(nodes, "started"),
+  );
+  const required = reachable(failing, requiredCallees);
+  // A queue that accepts every message does not fail its producers.
+  const isCritical = (one: Component): boolean =>
+    required.has(one) &&
+    (!isAsync(one) || window.rate(one.nodes, "rejected") + window.mean(one.nodes, "blocked") > 0);
   return components
     .filter((one) => one.kind !== "clients" && isCongested(one, window))
-    .map((one) => ({ one, size: size(one) }))
-    .sort((a, b) => b.size - a.size)[0]?.one;
+    .map((one) => ({ one, rank: Number(isCritical(one)), size: congestionOf(one.nodes, window) }))
+    .sort((a, b) => b.rank - a.rank || b.size - a.size)
+    .map(({ one }) => one);
+}
+
+function requiredCallees(caller: Component): readonly Component[] {
+  if (caller.kind === "clients") return caller.callees;
+  const calls = isAsync(caller) ? [] : callsOf(caller.nodes[0]!);
+  return caller.callees.filter(({ name }) =>
+    calls.some(({ system, isOptional }) => system === name && isOptional !== true),
+  );
+}
+
+/** Returns the mean number of waiting requests, plus those that are rejected per second. */
+export function congestionOf(nodes: readonly Node[], window: LoadWindow): number {
+  return mean(window.backlog(nodes)) + window.rate(nodes, ...REJECTIONS);
 }
 
 function isCongested({ nodes }: Component, window: LoadWindow): boolean {
@@ -126,7 +160,7 @@ export function findLimit(queue: Component, evidence: Evidence): Limit | undefin
     visited.add(component);
     const own = ownLimit(component, evidence, minUtilization);
     if (own !== undefined && own.utilization >= SATURATED) return { ...own, path };
-    const behind = blockingCallees(component, window).flatMap((callee) =>
+    const behind = blockingCallees(component, window, path.length > 1).flatMap((callee) =>
       visited.has(callee) ? [] : (search([...path, callee]) ?? []),
     );
     const configured = isCongested(component, window) ? configuredLimit(component, evidence) : undefined;
@@ -165,16 +199,23 @@ function ownLimit(
       (kind === "pause" || kind === "crash") && fromUs <= window.fromUs && (isLasting || toUs >= window.toUs),
   );
   const running = nodes.filter(({ id }) => !outages.some((outage) => outage.nodes.includes(id)));
-  if (running.length === 0) return { kind: "unavailable", nodes, utilization: 1 };
+  const stopped = nodes.filter((node) => !running.includes(node));
+  if (
+    running.length === 0 ||
+    (stopped.length > 0 && congestionOf(stopped, window) > congestionOf(running, window))
+  )
+    return { kind: "unavailable", nodes: stopped, utilization: 1 };
   for (const node of running) {
     const kind = saturatedDevice(node, window);
     if (kind !== undefined)
       return { kind, nodes: running.filter((one) => saturatedDevice(one, window) === kind), utilization: 1 };
   }
-  const saturated =
-    ownUtilization(running, window) >= minUtilization
-      ? running
-      : running.filter((node) => ownUtilization([node], window) >= SATURATED);
+  const busy = running.filter((node) => ownUtilization([node], window) >= SATURATED);
+  const longest = Math.max(...busy.map((node) => congestionOf([node], window)));
+  const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
+  // One replica's long queue is not explained by the others, however busy they are.
+  const isUneven = hot.length > 0 && longest >= (LONG_QUEUE * window.mean(hot, "concurrency")) / hot.length;
+  const saturated = isUneven ? hot : ownUtilization(running, window) >= minUtilization ? running : busy;
   if (saturated.length === 0) return undefined;
   const hasFewerCores =
     window.rate(saturated, "available-core-time") < window.rate(saturated, "available-slot-time");
@@ -199,17 +240,26 @@ function saturatedDevice(node: Node, window: LoadWindow): BottleneckKind | undef
   )?.[1];
 }
 
-/** Returns the dependencies that can account for the time that requests spend in a component. */
-function blockingCallees({ kind, nodes, callees }: Component, window: LoadWindow): readonly Component[] {
+/**
+ * Returns the dependencies that can account for the time that requests spend in a component.
+ *
+ * @param blocksCaller - Whether a caller waits for the component. It then also waits for calls that hold no slot there.
+ */
+function blockingCallees(
+  { kind, nodes, callees }: Component,
+  window: LoadWindow,
+  blocksCaller: boolean,
+): readonly Component[] {
   // A queue or stream responds before it delivers, so its consumers block its producers only while it is full.
   const synchronous = callees.filter(
     (callee) =>
-      callee.nodes[0]!.program.forwarding?.isAsync !== true ||
+      !isAsync(callee) ||
       window.mean(callee.nodes, "blocked") > 0 ||
       window.rate(callee.nodes, "finished") === 0,
   );
   if (kind !== "service") return synchronous;
-  const blocked = blockedSlots(nodes, window);
+  const withoutSlot = window.mean(nodes, "in-flight") - window.mean(nodes, "queue-length", "active");
+  const blocked = blockedSlots(nodes, window) + (blocksCaller ? Math.max(0, withoutSlot) : 0);
   const waiters = window.mean(nodes, "acquire-queue-length", "bulkhead-queue-length");
   if (waiters >= 1) return synchronous;
   if (blocked < MIN_BLOCKED * window.mean(nodes, "active")) return [];
@@ -295,11 +345,9 @@ export interface Bulkhead {
 /** Returns the bulkhead that held back the largest fraction of its calls, if that is enough to count as congestion. */
 export function findBulkhead(components: readonly Component[]): Bulkhead | undefined {
   return components
-    .flatMap((caller) => {
-      const first = caller.nodes[0]!;
-      const policies = first.isReplica ? callsOf(first) : [first.spec.options as { policy?: unknown }];
-      return policies.flatMap(({ policy }, at) => {
-        if ((policy as CallPolicy | undefined)?.bulkhead === undefined) return [];
+    .flatMap((caller) =>
+      policiesOf(caller).flatMap((policy, at) => {
+        if (policy?.bulkhead === undefined) return [];
         const own = saturationsOf(caller.nodes, at);
         const fraction = ratio(
           sum(own.map(({ heldBack }) => heldBack)),
@@ -308,8 +356,8 @@ export function findBulkhead(components: readonly Component[]): Bulkhead | undef
         return fraction < MIN_REJECTED || ["queue", "stream"].includes(caller.kind)
           ? []
           : { caller, fraction };
-      });
-    })
+      }),
+    )
     .sort((a, b) => b.fraction - a.fraction)[0];
 }
 

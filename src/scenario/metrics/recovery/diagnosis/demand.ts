@@ -7,8 +7,8 @@ import { meanUs } from "../../../../kernel/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { loadOf } from "../load-plan.ts";
-import { flowThrough, type Limit } from "./bottleneck.ts";
-import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+import { flowThrough, ownUtilization, type Limit } from "./bottleneck.ts";
+import { isAsync, policiesOf, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
 
@@ -30,7 +30,7 @@ export interface Demand {
   readonly repeaters: readonly Repeater[];
 }
 
-interface Repeater {
+export interface Repeater {
   readonly callers: readonly Component[];
   readonly fraction: number;
   readonly loop: RepeatKind;
@@ -55,7 +55,8 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   // A canceled request uses service time without completing, so the completions would understate the capacity.
   const isMeasurable =
     own.throughput >= window.perSecond(MIN_COMPLETIONS) &&
-    (bottleneck.callees.length === 0 || window.rate(nodes, "expired") <= MARGIN * own.throughput) &&
+    unfinishedRate(nodes, window) <= 2 * MARGIN * own.throughput &&
+    (bottleneck.callees.length === 0 || abortedRate(bottleneck, window) <= MARGIN * own.throughput) &&
     (!isCancelable(bottleneck) || window.rate(nodes, "expired") === 0);
   const repeaters = scale.repeaters
     .filter(({ fraction }) => fraction >= MARGIN)
@@ -80,6 +81,35 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
     capacity: isOwnWork && isMeasurable ? own.throughput / utilization : undefined,
     repeaters,
   };
+}
+
+/**
+ * Narrows a limit to the replicas that could not serve their part of the first attempts, if the service as a whole
+ * could. Retries then only spread the overload of a slow or hot replica to the others.
+ */
+export function narrowToOverloaded(limit: Limit, window: LoadWindow): Limit {
+  const demand = limit.nodes.length > 1 ? measureDemand(limit, window) : undefined;
+  if (demand?.capacity === undefined || demand.firstAttempts > demand.capacity) return limit;
+  const firstAttemptsAt = (nodes: Limit["nodes"]): number =>
+    window.rate(nodes, "offered") - window.rate(nodes, "offered-retries");
+  const scale = ratio(demand.firstAttempts, firstAttemptsAt(limit.nodes));
+  const nodes = limit.nodes.filter((node) => {
+    const [load, completed] = [firstAttemptsAt([node]), window.rate([node], "served", "failed")];
+    const error = Math.sqrt(window.perSecond(load * scale * scale + completed));
+    return load * scale - 2 * error > completed / ownUtilization([node], window);
+  });
+  return nodes.length === 0 ? limit : { ...limit, nodes, utilization: ownUtilization(nodes, window) };
+}
+
+/**
+ * Returns the rate by which a service's completions can differ from the work that it does. Requests that share cores or
+ * wait for a call have used service time, but complete much later.
+ */
+function unfinishedRate(nodes: Limit["nodes"], window: LoadWindow): number {
+  const [inFlight, queued] = [window.levels(nodes, ["in-flight"]), window.levels(nodes, ["queue-length"])];
+  const change = inFlight.at(-1)! - queued.at(-1)! - (inFlight[0]! - queued[0]!);
+  const isService = window.has(nodes, "run-queue-length");
+  return isService ? window.perSecond(Math.abs(change) + window.mean(nodes, "run-queue-length")) : 0;
 }
 
 /**
@@ -159,7 +189,6 @@ type Scale = Pick<Demand, "offered" | "firstAttempts" | "repeaters">;
 
 /** One origin of a component's arrivals. */
 interface Source {
-  readonly caller: Component;
   /** Its fraction of the arrivals. */
   readonly weight: number;
   /** The fraction of its requests that are repeats. */
@@ -193,12 +222,13 @@ class Routes {
     if (sources.length === 0) return UNSCALED;
     // A load balancer passes its callers' retries on as retries, so they are counted once, at the backend.
     const isCounted = callee.kind !== "load-balancer" || callee === this.#path.at(-1);
-    const repeaters = sources.flatMap(({ caller, weight, retried: fraction, scale }) =>
-      [
-        ...scale.repeaters,
-        ...(isCounted ? repeatsInto(callee, routeTo(caller, this.#window), this.#window, fraction) : []),
-      ].map((one) => ({ ...one, fraction: one.fraction * weight })),
-    );
+    const repeated = sum(sources.map((one) => one.weight * one.retried));
+    const repeaters = [
+      ...sources.flatMap(({ weight, scale }) =>
+        scale.repeaters.map((one) => ({ ...one, fraction: one.fraction * weight })),
+      ),
+      ...(isCounted ? repeatsInto(callee, this.#window, repeated) : []),
+    ];
     const byCallers = groupBy(repeaters, ({ callers }) => callers.map(({ name }) => name).join());
     return {
       offered: sum(sources.map(({ weight, scale }) => weight * scale.offered)),
@@ -221,7 +251,7 @@ class Routes {
     const resent = ratio(window.rate(clientNodes, "resent"), attempts);
     const systems = callee.callers.filter((one) => one.kind !== "clients" && !isIdle(one, window));
     const direct = (weight: number, fraction: number): Source[] =>
-      clients.slice(0, 1).map((caller) => ({ caller, weight, retried: fraction, scale: UNSCALED }));
+      clients.length === 0 ? [] : [{ weight, retried: fraction, scale: UNSCALED }];
     if (systems.length === 0) return direct(1, retried ?? resent);
     const arrivals = arrivalsAt(callee, window);
     if (arrivals === undefined && attempts > 0) return undefined;
@@ -244,11 +274,10 @@ class Routes {
     if (!isAlike && (fractions === undefined || repeats >= MARGIN)) return undefined;
     return [
       ...direct(weight, resent),
-      ...systems.map((caller, at) => ({
-        caller,
+      ...scales.map((scale, at) => ({
         weight: (1 - weight) * (fractions?.[at] ?? 1 / systems.length),
         retried: repeats,
-        scale: scales[at]!,
+        scale,
       })),
     ];
   }
@@ -272,15 +301,15 @@ class Routes {
     const window = this.#window;
     if (!window.has(nodes, "offered")) return system === this.#path[0] ? undefined : 1;
     const { offered, admitted } = flowThrough(system, window);
-    // `expired` includes requests that were canceled after they had made their calls. Without a queue, all of them were.
-    const canceled = isCancelable(system) ? window.rate(nodes, "expired") : 0;
-    if (canceled > MARGIN * offered && mean(window.backlog(nodes)) >= 1) return undefined;
-    return admitted + canceled > 0 ? offered / (admitted + canceled) : undefined;
+    // A request can expire in the queue or after it has made its calls. Without a queue, all of them have made them.
+    const expired = abortedRate(system, window);
+    if (expired > MARGIN * offered && mean(window.backlog(nodes)) >= 1) return undefined;
+    return admitted + expired > 0 ? offered / (admitted + expired) : undefined;
   }
 
   /**
-   * Returns whether a service makes several calls per request toward the bottleneck, and its requests pile up or fail
-   * on the way. No counter shows the calls that they have yet to make.
+   * Returns whether a service's requests pile up or fail before their last call toward the bottleneck, or have done so
+   * earlier and now catch up. No counter shows the calls that they have yet to make.
    *
    * @param callRate - Its measured first attempts per second toward the bottleneck, or 0 if unknown.
    */
@@ -288,16 +317,28 @@ class Routes {
     if (service.kind !== "service") return false;
     const { nodes } = service;
     const window = this.#window;
-    const { offered, admitted } = flowThrough(service, window);
-    const started = isCancelable(service)
-      ? Math.min(offered, admitted + window.rate(nodes, "expired"))
-      : admitted;
-    if (window.rate(nodes, "served") >= (1 - 2 * MARGIN) * started) return false;
+    const { admitted } = flowThrough(service, window);
+    const started = admitted + abortedRate(service, window);
+    const isSteady = (rate: number, expected: number): boolean =>
+      Math.abs(rate - expected) <= 2 * MARGIN * started;
+    if (isSteady(window.rate(nodes, "served"), started)) return false;
+    const isPilingUp = !isSteady(unfinishedRate(nodes, window), 0);
     const names = Array.from(this.#upstream, ({ name }) => name);
-    const calls = callsOf(nodes[0]!).filter(
-      ({ system, probability }) => probability !== 0 && names.includes(system),
+    const all = callsOf(nodes[0]!).filter(({ probability }) => probability !== 0);
+    const calls = all.filter(({ system }) => names.includes(system));
+    const earlier = service.callees.filter(
+      (callee) =>
+        !this.#upstream.has(callee) &&
+        all
+          .slice(0, all.indexOf(calls.at(-1)!))
+          .some(({ system, isOptional }) => system === callee.name && (isPilingUp || isOptional !== true)),
     );
+    const isHeldUp = Array.from(
+      reachable(earlier, (one) => (isAsync(one) ? [] : one.callees)),
+      (one) => (isAsync(one) ? { offered: 0, admitted: 0 } : flowThrough(one, window)),
+    ).some((flow) => !isSteady(flow.admitted, flow.offered));
     return (
+      isHeldUp ||
       callRate > (1 + 2 * MARGIN) * started ||
       calls.some((one, at) =>
         calls
@@ -306,6 +347,17 @@ class Routes {
       )
     );
   }
+}
+
+/**
+ * Returns an upper bound of the rate at which a system drops requests that it has started. The counter includes those
+ * that expire in its queue, which are the only ones unless callers cancel requests or send deadlines.
+ */
+function abortedRate(system: Component, window: LoadWindow): number {
+  const expired = isAsync(system) ? 0 : window.rate(system.nodes, "expired");
+  if (expired === 0 || isCancelable(system)) return expired;
+  const policies = Array.from(reachable(system.callers, ({ callers }) => callers)).flatMap(policiesOf);
+  return policies.some((policy) => policy?.propagateDeadline === true) ? expired : 0;
 }
 
 function isCancelable({ nodes }: Component): boolean {
@@ -341,55 +393,72 @@ function fractionsOf(systems: readonly Component[], rate: number, window: LoadWi
   return rates.map((one) => ratio(one, sum(rates)));
 }
 
-/** Returns the components from a client group to `target`, taking the busiest caller at each step. */
-function routeTo(target: Component, window: LoadWindow): Component[] {
-  const route = [target];
-  const rateOf = ({ nodes }: Component): number => window.rate(nodes, "attempts", "offered", "fetched");
-  for (;;) {
-    const [caller] = route[0]!.callers
-      .filter((one) => !route.includes(one))
-      .sort((a, b) => rateOf(b) - rateOf(a));
-    if (caller === undefined) return route;
-    route.unshift(caller);
-  }
+/** Returns the callers that repeat requests on the way to a component, the one with the most repeats first. */
+export function repeatersOnRoutes(target: Component, window: LoadWindow): Repeater[] {
+  return Array.from(reachable([target], ({ callers }) => callers))
+    .filter((one) => one === target || one.kind !== "load-balancer")
+    .flatMap((one) => repeatsInto(one, window, retriedAt(one, window) ?? 0))
+    .filter(({ fraction }) => fraction >= MARGIN)
+    .sort((a, b) => b.fraction - a.fraction);
 }
 
-/** Attributes the repeats that reach `callee` along the route `upstream` to the tier that makes them. */
-function repeatsInto(
-  callee: Component,
-  upstream: readonly Component[],
-  window: LoadWindow,
-  fraction: number,
-): Repeater[] {
-  const at = upstream.findLastIndex(({ kind }) => kind !== "load-balancer");
-  if (at < 0) return [];
-  const [caller, balancers] = [upstream[at]!, upstream.slice(at + 1)];
-  const clients = (balancers[0] ?? callee).callers.filter(({ kind }) => kind === "clients");
+/**
+ * Attributes the repeats among a component's arrivals to the callers that make them. Clients and load balancers count
+ * their own. The rest belong to the systems whose policies allow them.
+ *
+ * @param fraction - The fraction of the arrivals that are repeats.
+ */
+function repeatsInto(callee: Component, window: LoadWindow, fraction: number): Repeater[] {
+  const isBalancer = ({ kind }: Component): boolean => kind === "load-balancer";
+  const entries = Array.from(reachable([callee], ({ callers }) => callers.filter(isBalancer)));
+  const origins = Array.from(new Set(entries.flatMap(({ callers }) => callers)));
+  const clients = origins.filter(
+    ({ kind, nodes }) =>
+      kind === "clients" && (!window.has(nodes, "resent") || window.rate(nodes, "resent") > 0),
+  );
   const clientNodes = clients.flatMap(({ nodes }) => nodes);
-  const retrying = balancers.find(
-    ({ nodes }) => window.rate(nodes, "retried") > window.rate(nodes, "offered-retries"),
+  const ofSystem = (system: Component, rate: number) => {
+    const kinds = kindsOf(system, entries);
+    const loop: RepeatKind = kinds[0] === "redeliveries" ? "redeliveries" : "service-retries";
+    return { callers: [system], rate, loop, kinds: kinds.length === 0 ? (["retries"] as const) : kinds };
+  };
+  const ofClients = () => {
+    const total = window.rate(clientNodes, "hedges", "retries");
+    const loop: RepeatKind = window.rate(clientNodes, "hedges") > total / 2 ? "hedging" : "client-retries";
+    const kinds = (["retries", "hedges"] as const).filter(
+      (kind) => window.rate(clientNodes, kind) > MARGIN * total,
+    );
+    return { callers: clients, rate: window.rate(clientNodes, "resent"), loop, kinds };
+  };
+  const counted = [
+    ...(clients.length === 0 ? [] : [ofClients()]),
+    ...origins.filter(isBalancer).map((one) => ofSystem(one, window.rate(one.nodes, "retried"))),
+  ];
+  const systems = origins.filter((one) => one.kind !== "clients" && !isBalancer(one) && !isIdle(one, window));
+  const allowed = systems.filter((one) => kindsOf(one, entries).length > 0);
+  // A `reconfigure` fault can have given a system another policy.
+  const others = allowed.length > 0 ? allowed : systems;
+  const rest = Math.max(
+    0,
+    window.rate(callee.nodes, "offered-retries") - sum(counted.map(({ rate }) => rate)),
   );
-  if (retrying !== undefined)
-    return [{ callers: [retrying], fraction, loop: "service-retries", kinds: kindsOf(retrying) }];
-  if (caller.kind === "queue" || caller.kind === "stream")
-    return [{ callers: [caller], fraction, loop: "redeliveries", kinds: ["redeliveries"] }];
-  if (caller.kind !== "clients")
-    return [{ callers: [caller], fraction, loop: "service-retries", kinds: kindsOf(caller) }];
-  const isHedged = window.rate(clientNodes, "hedges") > window.rate(clientNodes, "retries");
-  const callers = clients.filter(
-    ({ nodes }) => !window.has(nodes, "resent") || window.rate(nodes, "resent") > 0,
-  );
-  const total = window.rate(clientNodes, "hedges", "retries");
-  const kinds = (["retries", "hedges"] as const).filter(
-    (kind) => window.rate(clientNodes, kind) > MARGIN * total,
-  );
-  return [{ callers, fraction, loop: isHedged ? "hedging" : "client-retries", kinds }];
+  const all = [...counted, ...others.map((one) => ofSystem(one, rest / others.length))];
+  const total = sum(all.map(({ rate }) => rate));
+  return all.map(({ rate, ...one }) => ({
+    ...one,
+    fraction: fraction * (total === 0 ? 1 / all.length : rate / total),
+  }));
 }
 
-/** Returns the kinds of repeats that a system's policies allow. */
-function kindsOf({ nodes }: Component): Repeater["kinds"] {
-  const policies = callsOf(nodes[0]!).map(({ policy }) => policy as ClientOptions["policy"] | undefined);
-  if (policies.every((policy) => policy?.hedging === undefined)) return ["retries"];
-  const retries = policies.some((policy) => policy === undefined || (policy.retry?.maxAttempts ?? 1) > 1);
-  return retries ? ["retries", "hedges"] : ["hedges"];
+/** Returns the kinds of repeats that a system's policies allow in its calls to `callees`. */
+function kindsOf({ nodes, kind }: Component, callees: readonly Component[]): Repeater["kinds"] {
+  if (kind === "queue" || kind === "stream") return ["redeliveries"];
+  const policies = callsOf(nodes[0]!)
+    .filter(({ system }) => callees.some(({ name }) => name === system))
+    .map(({ policy }) => policy as ClientOptions["policy"] | undefined);
+  const isAllowed = {
+    retries: policies.some((policy) => policy === undefined || (policy.retry?.maxAttempts ?? 1) > 1),
+    hedges: policies.some((policy) => policy?.hedging !== undefined),
+  };
+  return (["retries", "hedges"] as const).filter((one) => isAllowed[one]);
 }

@@ -6,9 +6,10 @@ import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import {
   admittedWhenBusy,
+  congestionOf,
   findBulkhead,
   findLimit,
-  findQueue,
+  findQueues,
   ownUtilization,
   type BottleneckKind,
   type Bulkhead,
@@ -16,7 +17,7 @@ import {
   type Limit,
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
-import { MARGIN, measureDemand, type Demand } from "./demand.ts";
+import { MARGIN, measureDemand, narrowToOverloaded, type Demand, type Repeater } from "./demand.ts";
 import { findEjections, findFeedback, findRetryLoop, type Feedback, type FeedbackLoop } from "./feedback.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
@@ -46,6 +47,8 @@ export interface Diagnosis {
   readonly loop: FeedbackLoop;
   /** The client groups and systems whose retries add to the load on the bottleneck. */
   readonly retrying: readonly string[];
+  /** The diagnoses of further bottlenecks in the same time span. `detail` mentions them. */
+  readonly others?: readonly Diagnosis[];
 }
 
 interface Bottleneck {
@@ -70,6 +73,11 @@ const MIN_REQUESTS = 50;
 const BASELINE_US = 5_000_000;
 /** The number of latest faults during which congestion is looked for. */
 const MAX_FAULTS = 3;
+/** The number of congested systems that are examined, and of the bottlenecks that are reported. */
+const MAX_QUEUES = 20;
+const MAX_BOTTLENECKS = 4;
+/** A shorter time after the last fault shows little but that fault. */
+const MIN_FINAL_US = 2_000_000;
 
 /**
  * Diagnoses a finished run. Examines the end of the load first. If nothing is congested then, examines the recovery
@@ -107,15 +115,19 @@ export function diagnose(
   const services = system.components.filter(({ kind }) => kind === "service");
   const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
   const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
-    const queue = isSampled && window !== undefined ? findQueue(system.components, window) : undefined;
-    if (window === undefined || queue === undefined) return undefined;
+    if (window === undefined || !isSampled) return undefined;
     const active = faults.filter(
       (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
     );
     const evidence = { window, active, isFinal: window === final, hasDeadlock: deadlock !== undefined };
-    return explain(queue, evidence, baselineOf(system, faults, window), deadlock);
+    const before = baselineOf(system, faults, window);
+    return combine(
+      findQueues(system.components, window)
+        .slice(0, MAX_QUEUES)
+        .flatMap((queue) => explain(queue, evidence, before, deadlock) ?? []),
+    );
   };
-  // If the run ends during a pause or crash, a feedback loop that was already running explains more.
+  // If the run ends during or just after a fault, a feedback loop that was already running explains more.
   const beforeLastFault = (): Diagnosis | undefined => {
     const [previous, last] = [faults.at(-2), faults.at(-1)];
     return previous && last && previous.toUs < last.fromUs
@@ -123,14 +135,21 @@ export function diagnose(
       : undefined;
   };
   const atEnd = examine(final);
-  const earlier = atEnd?.bottleneck?.kind === "unavailable" ? beforeLastFault() : undefined;
+  const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs < MIN_FINAL_US;
+  const earlier = endsInFault ? beforeLastFault() : undefined;
+  const duringRecovery = (): Diagnosis | undefined => {
+    const one = examine(
+      drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
+    );
+    return one?.bottleneck === undefined ? one : { ...one, headline: `${one.headline} before the recovery` };
+  };
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
     (earlier !== undefined && earlier.loop !== "none" && earlier.loop !== "unknown" ? earlier : atEnd) ??
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
-          examine(drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2)),
+          duringRecovery(),
           ...faults
             .slice(-MAX_FAULTS)
             .toReversed()
@@ -142,9 +161,8 @@ export function diagnose(
     totals(final.fromUs, final.toUs, "requests"),
   );
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
-  const hasFault = faults.some(
-    (one) => one.kind !== "load" && one.kind !== "reconfigure" && (one.isLasting || one.toUs > final.fromUs),
-  );
+  const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
+  const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const bulkhead = failed < 0.01 || hasFault ? undefined : findBulkhead(system.components);
   const burst =
     isSampled && recovery?.kind !== "not-recovered"
@@ -157,7 +175,7 @@ export function diagnose(
         ? "No bottleneck at this load"
         : "No bottleneck found",
     detail: isSampled
-      ? describeSpareCapacity(services, final, failed)
+      ? describeSpareCapacity(services, final, failed) + describeFaults(isHealthy ? [] : lasting)
       : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
     fromUs: final.fromUs,
     toUs: final.toUs,
@@ -167,6 +185,23 @@ export function diagnose(
     retrying: [],
     ...(bulkhead ? explainBulkhead(bulkhead) : burst && explainBurst(burst)),
   };
+}
+
+/** Returns the first diagnosis, with the different bottlenecks that the others have found. */
+function combine([first, ...rest]: readonly Diagnosis[]): Diagnosis | undefined {
+  if (first === undefined) return undefined;
+  const others: Diagnosis[] = [];
+  for (const one of rest) {
+    const isKnown = [first, ...others].some(({ path }) => path.at(-1) === one.path.at(-1));
+    if (one.bottleneck !== undefined && !isKnown && others.length < MAX_BOTTLENECKS - 1) others.push(one);
+  }
+  if (others.length === 0) return first;
+  const sentences = others.map(({ headline }) =>
+    headline.startsWith("The bottleneck")
+      ? `${headline.replace("The", first.bottleneck === undefined ? "One" : "Another")}.`
+      : `In addition, ${headline.charAt(0).toLowerCase()}${headline.slice(1)}.`,
+  );
+  return { ...first, detail: [first.detail, ...sentences].join(" "), others };
 }
 
 /** Describes a bulkhead that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
@@ -207,7 +242,7 @@ function baselineOf(
     .filter(({ fromUs }) => fromUs <= window.fromUs)
     .slice(-MAX_FAULTS)
     .map(({ fromUs }) => system.window(fromUs - BASELINE_US, fromUs - 1))
-    .findLast((before) => before !== undefined && findQueue(system.components, before) === undefined);
+    .findLast((before) => before !== undefined && findQueues(system.components, before).length === 0);
 }
 
 function describeSpareCapacity(services: readonly Component[], window: LoadWindow, failed: number): string {
@@ -230,9 +265,13 @@ function explain(
   evidence: Evidence,
   before: LoadWindow | undefined,
   deadlock: string | undefined,
-): Diagnosis {
+): Diagnosis | undefined {
   const { window, isFinal: isOngoing } = evidence;
-  const limit = findLimit(queue, evidence);
+  const found = findLimit(queue, evidence);
+  // With periodic arrivals, every sample can catch a request that waits only briefly.
+  const keepsUp = window.rate(queue.nodes, "served") > (1 - MARGIN) * window.rate(queue.nodes, "offered");
+  if (found === undefined && keepsUp && congestionOf(queue.nodes, window) < 2) return undefined;
+  const limit = found && narrowToOverloaded(found, window);
   const demand = limit && measureDemand(limit, window);
   const tense = (present: string, past: string): string => (isOngoing ? present : past);
   const common = {
@@ -246,7 +285,7 @@ function explain(
       (limit.kind === "cpu" || limit.nodes.length === queue.nodes.length)
         ? demand.throughput
         : Math.max(admittedWhenBusy(queue, window), healthyCapacity(queue, limit, evidence, before)),
-    retrying: demand?.repeaters.flatMap(({ callers }) => callers.map(({ name }) => name)) ?? [],
+    retrying: namesOf(demand?.repeaters ?? []),
     ...(limit !== undefined && { bottleneck: toBottleneck(limit, demand) }),
   };
   const target = limit?.path.at(-1) ?? queue;
@@ -260,26 +299,28 @@ function explain(
       loop: "ejections",
     };
   }
-  if (limit === undefined) return { ...explainQueue(queue, window, tense), ...common };
+  if (limit === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
   const isStopped = limit.kind === "deadlock" || limit.kind === "unavailable";
   const feedback: Feedback = isStopped
     ? { loop: "none" }
     : demand === undefined
       ? findRetryLoop(limit, evidence, before)
       : findFeedback(limit, demand, evidence, before);
+  const repeaters = demand?.repeaters ?? feedback.repeaters ?? [];
   const sentences = [
     limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
     isStopped || demand === undefined ? "" : describeDemand(limit, demand, tense),
-    isStopped ? "" : describeFeedback(feedback, demand, tense),
+    isStopped ? "" : describeFeedback(feedback, demand, repeaters, tense),
     ...describeCircumstances(limit, evidence, tense),
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
-    headline: headlineOf(limit, demand, feedback.loop, tense),
+    headline: headlineOf(limit, demand, feedback.loop, repeaters, tense),
     detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
     ...common,
     loop: feedback.loop,
+    retrying: namesOf(repeaters),
   };
 }
 
@@ -331,7 +372,10 @@ function describeCircumstances(
   const offered = window.rate(all, "offered");
   const share = ratio(window.rate(nodes, "offered"), offered);
   const errors = ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
+  const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   return [
+    expired >= 2 * MARGIN &&
+      `${formatPercent(expired, 0)} of its requests ${tense("expire or are", "expired or were")} canceled.`,
     down.length > 0 &&
       all.length > 1 &&
       `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused.`,
@@ -344,7 +388,7 @@ function describeCircumstances(
 /** Describes a queue whose bottleneck is unknown. */
 function explainQueue(
   queue: Component,
-  window: LoadWindow,
+  { window, active }: Evidence,
   tense: Tense,
 ): Pick<Diagnosis, "headline" | "detail" | "loop"> {
   const consumers = queue.callees.flatMap(({ nodes }) => nodes);
@@ -363,11 +407,25 @@ function explainQueue(
       detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests, although no resource ${tense("is", "was")} saturated. ${backlog}`,
       loop: "unknown",
     };
+  const faults = describeFaults(active);
+  const expired = ratio(window.rate(queue.nodes, "expired"), window.rate(queue.nodes, "offered"));
+  if (expired >= MARGIN && mean(window.backlog(queue.nodes)) < 1)
+    return {
+      headline: `Requests ${tense("expire", "expired")} at ${labelOf(queue, queue.nodes)}`,
+      detail: `${formatPercent(Math.min(1, expired), 0)} of its requests ${tense("expire or are", "expired or were")} canceled, although it ${tense("has", "had")} no lasting queue.${faults}`,
+      loop: "unknown",
+    };
   return {
     headline: `Requests ${tense("back", "backed")} up at ${labelOf(queue, queue.nodes)}; cause unknown`,
-    detail: `${backlog} The measurements do not show which resource is responsible.`,
+    detail: `${backlog} The measurements do not show which resource is responsible.${faults}`,
     loop: "unknown",
   };
+}
+
+/** Returns a sentence with a leading space, or nothing if there are no faults. */
+function describeFaults(faults: readonly Disturbance[]): string {
+  const kinds = Array.from(new Set(faults.map(({ kind }) => kind)));
+  return kinds.length === 0 ? "" : ` Faults in effect: ${formatList(kinds)}.`;
 }
 
 function describeBacklog(queue: Component, window: LoadWindow, tense: Tense): string {
@@ -410,7 +468,13 @@ const RESOURCE_NAMES: Partial<Record<BottleneckKind, string>> = {
   "rate-limit": "rate limit",
 };
 
-function headlineOf(limit: Limit, demand: Demand | undefined, loop: FeedbackLoop, tense: Tense): string {
+function headlineOf(
+  limit: Limit,
+  demand: Demand | undefined,
+  loop: FeedbackLoop,
+  repeaters: readonly Repeater[],
+  tense: Tense,
+): string {
   const { kind, resource } = limit;
   const system = labelOf(limit.path.at(-1)!, limit.nodes);
   const is = tense("is", "was");
@@ -424,14 +488,14 @@ function headlineOf(limit: Limit, demand: Demand | undefined, loop: FeedbackLoop
         ? `"${resource.split(".").at(-1)!}" limit`
         : `${kind} "${resource}"`;
   const name = part === undefined ? system : `the ${part} of ${system}`;
-  const kinds = repeatKindsOf(demand);
+  const kinds = repeatKindsOf(repeaters);
   const isMixed =
     loop !== "cache-misses" && (kinds.length > 1 || (loop === "service-retries" && kinds[0] === "hedges"));
   const subject =
     LOOP_SUBJECTS[loop] && (isMixed ? capitalize(formatList(kinds, " and ")) : LOOP_SUBJECTS[loop]);
   if (subject !== undefined) return `${subject} ${tense("keep", "kept")} ${name} saturated`;
   if (loop === "abandoned-work")
-    return `Saturated ${system} ${tense("works", "worked")} on abandoned requests`;
+    return `The load ${tense("exceeds", "exceeded")} the capacity of ${system} even without ${formatList(kinds, " and ") || "retries"}`;
   if (loop === "none" && demand?.capacity !== undefined) {
     if (demand.offered * (1 - demand.margin) > demand.capacity)
       return `The load ${tense("exceeds", "exceeded")} the capacity of ${system}`;
@@ -450,28 +514,27 @@ function describeDemand(limit: Limit, { offered, capacity, throughput }: Demand,
 }
 
 function describeFeedback(
-  { loop, through, fractions = [] }: Feedback,
+  { loop, through, missRatios = [], isMostlyLate, healthyUtilization }: Feedback,
   demand: Demand | undefined,
+  repeaters: readonly Repeater[],
   tense: Tense,
 ): string {
-  const [first, second] = fractions.map((fraction) => formatPercent(fraction, 0));
-  if (loop === "service-retries" && demand === undefined)
-    return `${first!} of its requests ${tense("are", "were")} retries by its direct callers. Before the fault, its utilization was ${second!}.`;
-  const [repeater] = demand?.repeaters ?? [];
-  const callers = demand?.repeaters.flatMap((one) => one.callers.map(({ name }) => name)) ?? [];
-  const names = Array.from(new Set(callers)).filter((name) => name !== UNNAMED.client);
-  const repeats = formatList(repeatKindsOf(demand), " and ") || "retries";
+  const [first, second] = missRatios.map((fraction) => formatPercent(fraction, 0));
+  const names = namesOf(repeaters).filter((name) => name !== UNNAMED.client);
+  const kinds = formatList(repeatKindsOf(repeaters), " and ") || "retries";
+  const repeats = names.length === 0 ? kinds : `${kinds} from ${formatList(names)}`;
   const without =
-    repeater !== undefined &&
-    `Without ${repeats}${names.length === 0 ? "" : ` from ${formatList(names)}`}, the load would be ${formatFirstAttempts(demand!)}.`;
+    repeaters.length > 0 &&
+    (demand === undefined
+      ? `${capitalize(repeats)} ${tense("add", "added")} to its load.`
+      : `Without ${repeats}, the load would be ${formatFirstAttempts(demand)}.`);
   if (loop === "cache-misses")
     return `${without === false ? "" : `${without} `}The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
   return [
     without,
-    first !== undefined &&
-      (demand === undefined
-        ? `${first} of its requests ${tense("are", "were")} retries.`
-        : `${first} of the responses ${tense("arrive", "arrived")} after their caller's timeout.`),
+    isMostlyLate === true && `Most responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+    healthyUtilization !== undefined &&
+      `Before the fault, its utilization was ${formatPercent(healthyUtilization, 0)}.`,
     through !== undefined &&
       `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`,
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
@@ -480,8 +543,12 @@ function describeFeedback(
     .join(" ");
 }
 
-function repeatKindsOf(demand: Demand | undefined): string[] {
-  return Array.from(new Set(demand?.repeaters.flatMap(({ kinds }) => kinds)));
+function namesOf(repeaters: readonly Repeater[]): string[] {
+  return Array.from(new Set(repeaters.flatMap(({ callers }) => callers.map(({ name }) => name))));
+}
+
+function repeatKindsOf(repeaters: readonly Repeater[]): string[] {
+  return Array.from(new Set(repeaters.flatMap(({ kinds }) => kinds)));
 }
 
 function formatFirstAttempts({ firstAttempts: min, maxFirstAttempts: max }: Demand): string {

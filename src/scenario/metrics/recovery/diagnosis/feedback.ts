@@ -2,9 +2,10 @@
  * Finds the feedback loop that keeps a bottleneck saturated. An effect counts as the loop only if the load would fit
  * the capacity without it. Retries on top of a load that is too high anyway are not the cause.
  */
+import { sum } from "../../../../base/index.ts";
 import { loadOf } from "../load-plan.ts";
 import { ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
-import { MARGIN, type Demand, type RepeatKind } from "./demand.ts";
+import { MARGIN, repeatersOnRoutes, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
 import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 /**
@@ -18,20 +19,24 @@ export interface Feedback {
   readonly loop: FeedbackLoop;
   /** The cache that closes the loop, or that may do so. */
   readonly through?: Component;
-  /**
-   * For `cache-misses`, the miss ratios before the fault and now. From `findRetryLoop`, the fraction of retries and the
-   * utilization before the fault. Otherwise, the fraction of late responses, if most are.
-   */
-  readonly fractions?: readonly number[];
+  /** For `cache-misses`, the miss ratios before the fault and now. */
+  readonly missRatios?: readonly [before: number, now: number];
+  /** Set if most responses arrive after their caller has timed out. */
+  readonly isMostlyLate?: true;
+  /** The callers that repeat requests, if the load on the bottleneck cannot be measured. */
+  readonly repeaters?: readonly Repeater[];
+  /** The utilization of the bottleneck before the fault, if that is the evidence for the loop. */
+  readonly healthyUtilization?: number;
 }
 
 /** @param before - The time before the fault, if the bottleneck was not congested then. */
 export function findFeedback(
   limit: Limit,
   demand: Demand,
-  { window, active }: Evidence,
+  evidence: Evidence,
   before: LoadWindow | undefined,
 ): Feedback {
+  const { window, active } = evidence;
   const bottleneck = limit.path.at(-1)!;
   const {
     offered,
@@ -50,14 +55,14 @@ export function findFeedback(
   const [cache, ...others] = bottleneck.callers;
   if (cache?.kind === "cache" && others.length === 0 && before !== undefined) {
     const [was, is] = [missRatio(cache, before), missRatio(cache, window)];
-    if (
-      is > 2 * was &&
-      fits((maxFirstAttempts * was) / is) &&
-      (!fits(firstAttempts) || fits((offered * was) / is))
-    )
-      return { loop: "cache-misses", through: cache, fractions: [was, is] };
+    const growth = growthThrough(cache, before, window);
+    if (is > 2 * was && fits(maxFirstAttempts / growth) && (!fits(firstAttempts) || fits(offered / growth)))
+      return { loop: "cache-misses", through: cache, missRatios: [was, is] };
   }
   if (repeaters.length > 0 && fits(maxFirstAttempts)) return { loop: repeaters[0]!.loop };
+  // Work that is wasted or unfinished makes the throughput an underestimate of the capacity.
+  if (repeaters.length > 0 && demand.capacity === undefined && ["work", "cores"].includes(limit.kind))
+    return findRetryLoop(limit, evidence, before);
   if (firstAttempts * (1 - margin) <= capacity && repeaters.length > 0) return { loop: "unknown" };
   // A cache whose fetches time out stays empty. Without a healthy time to compare, its miss ratio could be the cause.
   const starved = upstream.find(({ kind, nodes }) => kind === "cache" && lateFraction(nodes, window) >= 0.5);
@@ -77,25 +82,32 @@ export function findFeedback(
   const late = share === 0 ? lateOfAll : Math.min(1, lateOfAll / share);
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
-  return { loop: repeaters.length === 0 ? "none" : "abandoned-work", fractions: [late] };
+  return { loop: repeaters.length === 0 ? "none" : "abandoned-work", isMostlyLate: true };
 }
 
 /**
- * Finds a retry loop if the load on the bottleneck cannot be measured. The time before the fault then shows what that
- * load would be without retries, provided that the clients' request rate and the caches' miss ratios have not risen.
+ * Finds a retry loop if the load or the capacity of the bottleneck cannot be measured. The time before the fault then
+ * shows its utilization without retries, scaled by any rise in the clients' request rates and the caches' miss ratios.
  */
 export function findRetryLoop(
   limit: Limit,
   { window, active }: Evidence,
   before: LoadWindow | undefined,
 ): Feedback {
-  const retried = ratio(window.rate(limit.nodes, "offered-retries"), window.rate(limit.nodes, "offered"));
-  const unknown: Feedback = { loop: "unknown", fractions: retried < MIN_RETRIED ? [] : [retried] };
-  if (before === undefined || active.length > 0 || !["work", "cores"].includes(limit.kind)) return unknown;
+  const repeaters = repeatersOnRoutes(limit.path.at(-1)!, window);
   const involved = Array.from(reachable(limit.path.slice(-1), ({ callers }) => callers));
+  const unknown: Feedback = { loop: "unknown", repeaters };
+  // With contention, the backlog lowers the capacity.
+  const hasContention = (limit.nodes[0]!.spec.options as { contention?: unknown }).contention !== undefined;
+  if (hasContention || !["work", "cores"].includes(limit.kind)) return unknown;
+  const backlogs = involved.map(({ nodes }) => window.backlog(nodes));
+  const isDraining = sum(backlogs.map((one) => one.at(-1)! - (1 - 2 * MARGIN) * one[0]!)) < 0;
+  const isPlain = repeaters.length === 0 && involved.every(({ kind }) => kind !== "cache");
+  if (isPlain && (isDraining || before === undefined)) return { loop: "none" };
+  if (before === undefined || active.length > 0) return unknown;
   const growth = involved.map((one) =>
     one.kind === "cache"
-      ? missRatio(one, window) / Math.max(MARGIN, missRatio(one, before))
+      ? growthThrough(one, before, window)
       : one.kind !== "clients"
         ? 1
         : loadOf(one.nodes[0]!)?.thinkTime === undefined
@@ -103,25 +115,27 @@ export function findRetryLoop(
             Math.max(window.perSecond(1), before.rate(one.nodes, "started"))
           : Infinity,
   );
-  const utilization = growth.reduce(
-    (product, one) => product * Math.max(1, one),
-    ownUtilization(limit.nodes, before),
-  );
-  const callers = involved[0]!.callers.map(({ kind }) => kind);
-  if (
-    utilization >= 1 - MARGIN ||
-    retried < MIN_RETRIED ||
-    !callers.every((kind) => kind === "service" || kind === "cache")
-  )
+  const healthyUtilization = ownUtilization(limit.nodes, before);
+  const utilization = growth.reduce((product, one) => product * Math.max(1, one), healthyUtilization);
+  const margin = Math.max(MARGIN, 2 * Math.sqrt(before.perSecond(1) / before.rate(limit.nodes, "served")));
+  if (!(utilization * (1 + margin) < 1) || isDraining || (repeaters[0]?.fraction ?? 0) < MIN_RETRIED)
     return unknown;
-  return { loop: "service-retries", fractions: [retried, ownUtilization(limit.nodes, before)] };
+  return { loop: repeaters[0]!.loop, repeaters, healthyUtilization };
 }
 
-/** The fraction of a bottleneck's arrivals that must be retries for `findRetryLoop` to blame them. */
+/** The fraction of some tier's arrivals that must be repeats for `findRetryLoop` to blame them. */
 const MIN_RETRIED = 0.25;
 
 function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
   return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
+}
+
+/** Returns the factor by which the fraction of a cache's requests that are misses or writes has grown. */
+function growthThrough({ nodes }: Component, before: LoadWindow, now: LoadWindow): number {
+  const [was, is] = [before, now].map((window) =>
+    ratio(window.rate(nodes, "misses", "writes"), window.rate(nodes, "misses", "writes", "hits", "stale")),
+  );
+  return is === 0 ? 1 : is! / was!;
 }
 
 function missRatio({ nodes }: Component, window: LoadWindow): number {

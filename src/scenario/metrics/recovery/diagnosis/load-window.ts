@@ -1,5 +1,6 @@
 /** Reads the sampled series of a run's systems over one time span. */
 import { addToGroup, groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
+import type { CallPolicy } from "../../../../rpc/index.ts";
 import { UNNAMED, type Cluster, type Node, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 
@@ -59,6 +60,17 @@ export function reachable(
   const found = new Set(start);
   for (const one of found) for (const other of next(one)) found.add(other);
   return found;
+}
+
+/** Returns whether a system responds before it calls its dependencies, as a queue does. */
+export function isAsync({ nodes }: Component): boolean {
+  return nodes[0]!.program.forwarding?.isAsync === true;
+}
+
+/** Returns the initial policy of each of a component's calls. */
+export function policiesOf({ nodes: [first] }: Component): (CallPolicy | undefined)[] {
+  const calls = first!.isReplica ? callsOf(first!) : [first!.spec.options as { policy?: unknown }];
+  return calls.map(({ policy }) => policy as CallPolicy | undefined);
 }
 
 export type Wait = Sample["waits"][number];
