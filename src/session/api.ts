@@ -86,7 +86,14 @@ export interface SessionApi {
    * Like `evaluate`, but gives up if confirming a verdict takes long additional runs, which would block all other calls.
    * It then returns the branch as a saved run, for another session to simulate and evaluate.
    */
-  evaluateOrDefer(branch?: number): Promise<RunReport | { readonly deferred: SavedRun }>;
+  evaluateOrDefer(branch?: number): Promise<RunReport | DeferredEvaluation>;
+  /**
+   * Opens, simulates and evaluates a run that another session has deferred.
+   *
+   * @param onProgress - Receives the fraction of the maximum number of events that has been simulated. An evaluation
+   *   ends as soon as its verdict is confirmed, usually well before the fraction reaches 1.
+   */
+  evaluateDeferred(run: DeferredEvaluation, onProgress: (fraction: number) => void): Promise<RunReport>;
   /**
    * Returns the causes of a check's violation in chronological order. The list is empty if the violation is not tied to
    * an event.
@@ -847,4 +854,11 @@ export interface CheckView {
   readonly witness?: readonly number[];
   /** For a violated delivery check, the times at which the violating updates started. */
   readonly violationTimesUs?: readonly number[];
+}
+
+/** A finished run whose evaluation is left to another session. */
+export interface DeferredEvaluation {
+  readonly deferred: SavedRun;
+  /** The number of events in the run. */
+  readonly events: number;
 }

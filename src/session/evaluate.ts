@@ -22,9 +22,12 @@ import { formatMetric } from "./format-metric.ts";
  * Maximum total number of events in the additional runs that confirm a verdict. The limit is in events because a wall-clock
  * limit would make the verdict depend on the machine's speed.
  */
-const MAX_EXTRA_EVENTS = 10_000_000;
+export const MAX_EXTRA_EVENTS = 10_000_000;
 /** The number of such events after which an evaluation is deferred. They take about half a second. */
 const MAX_BLOCKING_EVENTS = 100_000;
+
+/** The number of such events between two progress reports. */
+const PROGRESS_INTERVAL = 25 * LIMIT_CHECK_INTERVAL;
 
 /** Abandons an evaluation. Unlike `shouldStop`, it leaves no inconclusive result in the run's caches. */
 export class DeferredError extends Error {}
@@ -35,7 +38,12 @@ export class DeferredError extends Error {}
  * @param frontier - The branch's cluster, in its state after the last event simulated so far.
  * @throws DeferredError if `mayDefer` is set and the additional runs are long.
  */
-export function evaluateBranch(branch: Branch, frontier: Cluster, mayDefer: boolean): RunReport {
+export function evaluateBranch(
+  branch: Branch,
+  frontier: Cluster,
+  mayDefer: boolean,
+  onProgress?: (extraEvents: number) => void,
+): RunReport {
   let extraEvents = 0;
   const evaluation = evaluateRun(branch.scenario, frontier, {
     countsDiscarded: true,
@@ -44,6 +52,7 @@ export function evaluateBranch(branch: Branch, frontier: Cluster, mayDefer: bool
     onProgress: () => {
       extraEvents += LIMIT_CHECK_INTERVAL;
       if (mayDefer && extraEvents > MAX_BLOCKING_EVENTS) throw new DeferredError();
+      if (extraEvents % PROGRESS_INTERVAL === 0) onProgress?.(extraEvents);
     },
     shouldStop: () => extraEvents >= MAX_EXTRA_EVENTS,
     limitName: `the web app's limit of ${MAX_EXTRA_EVENTS / 1e6} million events`,

@@ -81,7 +81,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
   };
   const enqueueParse = <T>(read: () => MaybePromise<Read<T>>): Promise<Read<T>> =>
     enqueueExclusive(() => retryAfterFullLoad(read));
-  return {
+  const api: SessionApi = {
     async prepare() {
       // Ignore failures. Any call that needs the module imports it again.
       await import("./change.ts").catch(() => undefined);
@@ -116,6 +116,20 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     samples: (from, branch) => enqueue(() => samplesFrom(current(), shownBranch(branch), from)),
     evaluate: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
     evaluateOrDefer: (branch) => enqueue(() => evaluateOrDefer(current(), shownBranch(branch))),
+    async evaluateDeferred({ deferred, events }, onProgress) {
+      const { MAX_EXTRA_EVENTS } = await import("./evaluate.ts");
+      await api.restore(deferred);
+      const branch = shownBranch(undefined);
+      const timeline = current().branches.timelineOf(branch);
+      const report = (extraEvents: number): void =>
+        onProgress(Math.min(1, (timeline.events + extraEvents) / (events + MAX_EXTRA_EVENTS)));
+      let last: Progress;
+      do {
+        last = await api.advance(Infinity);
+        report(0);
+      } while (!last.done && last.budget === undefined);
+      return evaluate(current(), branch, false, report);
+    },
     story: (of, branch) => enqueue(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
     steps: (of, branch) => enqueue(() => steps(current(), shownBranch(branch), of)),
@@ -137,6 +151,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
       return file;
     },
   };
+  return api;
 }
 
 /**
@@ -413,11 +428,16 @@ function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunIn
 }
 
 /** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
-async function evaluate(open: SessionState, branch: Branch, mayDefer = false): Promise<RunReport> {
+async function evaluate(
+  open: SessionState,
+  branch: Branch,
+  mayDefer = false,
+  onProgress?: (extraEvents: number) => void,
+): Promise<RunReport> {
   const { evaluateBranch } = await import("./evaluate.ts");
   const timeline = open.branches.timelineOf(branch);
   try {
-    return evaluateBranch(branch, timeline.frontier, mayDefer);
+    return evaluateBranch(branch, timeline.frontier, mayDefer, onProgress);
   } finally {
     timeline.pack();
   }
@@ -431,7 +451,8 @@ async function evaluateOrDefer(
   try {
     return await evaluate(open, branch, true);
   } catch (error) {
-    if (error instanceof DeferredError) return { deferred: saveTree(open, branch) };
+    if (error instanceof DeferredError)
+      return { deferred: saveTree(open, branch), events: open.branches.timelineOf(branch).events };
     throw error;
   }
 }

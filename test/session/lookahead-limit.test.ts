@@ -38,9 +38,12 @@ it("defers only a long lookahead, and another session then gives the same report
   await finish(first);
   const result = await first.evaluateOrDefer();
   if (!("deferred" in result)) throw new Error("the evaluation was not deferred");
-  await second.restore(result.deferred);
-  await finish(second);
-  const report = await second.evaluate();
+  const fractions: number[] = [];
+  const report = await second.evaluateDeferred(result, (fraction) => fractions.push(fraction));
+  expect(fractions).toEqual(fractions.toSorted((a, b) => a - b));
+  // The run itself counts, followed by the lookahead, which is limited to 10 million events.
+  for (const extra of [0, 100_000])
+    expect(fractions).toContain((result.events + extra) / (result.events + 1e7));
   expect(report.recovery?.kind).toBe("recovered");
   expect(await first.evaluate()).toEqual(report);
 });

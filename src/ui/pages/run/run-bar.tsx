@@ -1,7 +1,7 @@
-import { useEffect, useState, type ReactNode } from "react";
-import { pump, useStoppedRun } from "../../run/engine/pump.ts";
+import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
+import { pump, useEvaluationProgress, useStoppedRun } from "../../run/engine/pump.ts";
 import { hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
@@ -72,43 +72,47 @@ function selectTab(tab: BarTab): void {
 function Result({ isInLesson }: { readonly isInLesson: boolean }): ReactNode {
   const hasReport = useRun((state) => state.report !== undefined);
   const branch = useRun(({ info, phase }) => (phase === "ready" ? info?.branch : undefined));
+  const isDone = useRun((state) => state.done);
   const isCompared = useCompared((state) => state.info !== undefined);
   const isProjector = useTheme((state) => state.isProjector);
   if (useIsHidden("details")) return null;
-  if (!hasReport) return branch !== undefined && <Progress key={branch} />;
+  if (!hasReport) return branch !== undefined && <Progress key={`${branch} ${isDone}`} />;
   return <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isInLesson} />;
 }
 
-/** The time over which the simulation's speed is measured. A shorter run shows no time left and cannot be stopped. */
+/** The time over which the speed is measured. Shorter work shows no time left and cannot be stopped. */
 const MEASURE_MS = 2_000;
 
 function Progress(): ReactNode {
   const { info, done, budget, computedUs } = useRun((state) => state);
   const isStopped = useStoppedRun() === info;
-  const [[usPerMs, elapsedS], setSpeed] = useState<[number, number]>([0, 0]);
+  const evaluated = useEvaluationProgress((all) => all[info?.branch ?? -1] ?? 0);
+  const fraction = done ? evaluated : computedUs / (info?.untilUs ?? Infinity);
+  const fractionNow = useEffectEvent(() => fraction);
+  const [fractionPerMs, setSpeed] = useState(0);
   useEffect(() => {
-    const [startMs, startUs] = [performance.now(), runNow().computedUs];
-    const measure = (): void => {
-      const elapsedMs = performance.now() - startMs;
-      setSpeed([(runNow().computedUs - startUs) / elapsedMs, Math.round(elapsedMs / 1_000)]);
-    };
+    const [startMs, start] = [performance.now(), fractionNow()];
+    const measure = (): void => setSpeed((fractionNow() - start) / (performance.now() - startMs));
     const timer = isStopped ? undefined : setInterval(measure, MEASURE_MS);
     return () => clearInterval(timer);
   }, [isStopped]);
   if (info === undefined) return null;
   if (budget !== undefined) return <span className="quiet">Stopped: limit of {budget}</span>;
-  // To confirm an outage, the checks continue the run. How far is not known in advance.
-  if (done) return <span className="quiet">Checking… {elapsedS > 0 && `${elapsedS} s so far`}</span>;
-  const percent = Math.floor((computedUs / info.untilUs) * 100);
-  if (usPerMs === 0) return <span className="quiet">Simulating: {percent}%</span>;
-  const leftS = Math.ceil((info.untilUs - computedUs) / usPerMs / 1_000);
+  const percent = Math.floor(fraction * 100);
+  if (fractionPerMs <= 0 && !isStopped)
+    return <span className="quiet">{done ? "Checking…" : `Simulating: ${percent}%`}</span>;
+  const leftS = Math.ceil((1 - fraction) / fractionPerMs / 1_000);
+  // To confirm an outage, the checks continue the run. Only the limit on how far is known in advance.
+  const [running, stopped] = done
+    ? [`Checking… ${percent}%, up to ${leftS} s left`, "Stopped without a verdict"]
+    : [`Simulating: ${percent}%, ${leftS} s left`, `Stopped at ${percent}%`];
   const toggle = (): void => {
     useStoppedRun.setState(isStopped ? undefined : info, true);
     void pump();
   };
   return (
     <span className="quiet">
-      {isStopped ? `Stopped at ${percent}%` : `Simulating: ${percent}%, ${leftS} s left`}{" "}
+      {isStopped ? stopped : running}{" "}
       <TextButton onClick={toggle}>{isStopped ? "Proceed" : "Stop"}</TextButton>
     </span>
   );

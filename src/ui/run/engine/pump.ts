@@ -1,5 +1,6 @@
+import { proxy } from "comlink";
 import { create } from "zustand";
-import type { Frame, Progress, RunInfo, RunReport, SavedRun } from "../../../session/index.ts";
+import type { DeferredEvaluation, Frame, Progress, RunInfo, RunReport } from "../../../session/index.ts";
 import { comparedEvent } from "../state/difference-store.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { settle } from "../state/player.ts";
@@ -115,8 +116,12 @@ let activeGeneration = -1;
  */
 let pendingChanges = 0;
 
-/** The run whose simulation the user has stopped. Any edit replaces `info`, and thus resumes the simulation. */
+/** The run whose simulation or evaluation the user has stopped. Any edit replaces `info`, and thus resumes it. */
 export const useStoppedRun = create<RunInfo | undefined>(() => undefined);
+const isStopped = (): boolean => useStoppedRun.getState() === runNow().info;
+
+/** The completed fraction of each deferred evaluation, by branch. */
+export const useEvaluationProgress = create<Readonly<Record<number, number>>>(() => ({}));
 
 export const requestFrame = frameLoop(useRun, () => {
   // Keep the current frame until the engine reaches the playhead. Intermediate frames are not worth fetching.
@@ -173,13 +178,13 @@ async function compute(branch: number, generation: number): Promise<void> {
 /** Returns whether the playhead is waiting for this branch to be simulated further. */
 function isAwaited(branch: number): boolean {
   const run = runOf(branch);
-  if (useStoppedRun.getState() === runNow().info) return false;
+  if (isStopped()) return false;
   return playheadNow().isProvisional && branch === runNow().info?.branch && run !== undefined && !isOver(run);
 }
 
 /** Returns the next branch to simulate or evaluate. The displayed branch has priority. */
 function nextUnfinishedBranch(): number | undefined {
-  if (pendingChanges > 0 || useStoppedRun.getState() === runNow().info) return undefined;
+  if (pendingChanges > 0 || isStopped()) return undefined;
   return inUse().find((branch) => {
     const run = runOf(branch);
     return run !== undefined && run.report === undefined && !evaluators.has(run);
@@ -203,23 +208,20 @@ async function evaluateBranch(run: BranchRun, generation: number): Promise<void>
   };
   const result = await queryEngine((api) => api.evaluateOrDefer(run.branch));
   if (result === undefined || !("deferred" in result)) show(result);
-  else if (isCurrent(generation) && isInUse(run)) void evaluateElsewhere(run, result.deferred).then(show);
+  else if (isCurrent(generation) && isInUse(run)) void evaluateElsewhere(run, result).then(show);
 }
 
 /** Workers for the evaluations that would block the engine for seconds, and with it every frame and edit. */
 const evaluators = new Map<BranchRun, Engine>();
 
 /** Simulates a run again in a new worker and evaluates it. If that worker fails, the engine evaluates the run. */
-async function evaluateElsewhere(run: BranchRun, saved: SavedRun): Promise<RunReport | undefined> {
+async function evaluateElsewhere(run: BranchRun, job: DeferredEvaluation): Promise<RunReport | undefined> {
   const engine = startEngine(() => {});
   evaluators.set(run, engine);
-  const report = await engine
-    .send(async (api) => {
-      await api.restore(saved);
-      while (!isOver(await api.advance(Infinity)));
-      return api.evaluate();
-    })
-    .catch(() => undefined);
+  const onFraction = proxy((fraction: number) => {
+    if (evaluators.get(run) === engine) useEvaluationProgress.setState({ [run.branch]: fraction });
+  });
+  const report = await engine.send((api) => api.evaluateDeferred(job, onFraction)).catch(() => undefined);
   engine.stop();
   const hasFailed = report === undefined && evaluators.get(run) === engine;
   return hasFailed ? queryEngine((api) => api.evaluate(run.branch)) : report;
@@ -229,6 +231,7 @@ function stopUnusedEvaluators(): void {
   for (const [run, engine] of evaluators) {
     if (isInUse(run)) continue;
     evaluators.delete(run);
+    useEvaluationProgress.setState({ [run.branch]: 0 });
     engine.stop();
   }
 }
@@ -238,7 +241,7 @@ useRun.subscribe((now, before) => {
 });
 
 function isInUse(run: BranchRun): boolean {
-  return runOf(run.branch) === run && inUse().includes(run.branch);
+  return !isStopped() && runOf(run.branch) === run && inUse().includes(run.branch);
 }
 
 /** Caches a branch's data and updates every store that displays it. */

@@ -9,6 +9,7 @@ import {
   openRun,
   undo,
 } from "../../../../src/ui/run/engine/run-controller.ts";
+import { pump, useStoppedRun } from "../../../../src/ui/run/engine/pump.ts";
 import { useNotices } from "../../../../src/ui/shared/notice/notice-store.ts";
 import { seekEvent } from "../../../../src/ui/run/state/player.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
@@ -67,11 +68,11 @@ test("requests frames for a new run after closing one with a pending frame reque
 });
 
 test("evaluates a deferred run in a second worker, and still serves frames", async () => {
-  const deferring: Methods = { ...whole, evaluateOrDefer: () => ({ deferred: {} }), restore: () => ({}) };
-  // The second worker never responds to `evaluate`.
+  const deferring: Methods = { ...whole, evaluateOrDefer: () => ({ deferred: {} }) };
+  // The second worker never responds to `evaluateDeferred`.
   FakeWorker.methods = deferring;
   await openRun(source);
-  await vi.waitFor(() => expect(FakeWorker.started[1]?.asked).toContain("evaluate"));
+  await vi.waitFor(() => expect(FakeWorker.started[1]?.asked).toContain("evaluateDeferred"));
   seekEvent(3);
   await vi.waitFor(() => expect(useRun.getState().frame?.event).toBe(3));
   expect(useRun.getState().report).toBeUndefined();
@@ -79,10 +80,30 @@ test("evaluates a deferred run in a second worker, and still serves frames", asy
   closeRun();
   expect(abandoned.isTerminated).toBe(true);
 
-  FakeWorker.methods = { ...deferring, evaluate: () => ({ verdict: "valid" }) };
+  FakeWorker.methods = { ...deferring, evaluateDeferred: () => ({ verdict: "valid" }) };
   await openRun(source);
   await vi.waitFor(() => expect(useRun.getState().report).toEqual({ verdict: "valid" }));
-  expect(FakeWorker.started.map((one) => one.asked.includes("evaluate"))).toEqual([false, true, false, true]);
+  expect(FakeWorker.started.map((one) => one.asked.includes("evaluateDeferred"))).toEqual([
+    false,
+    true,
+    false,
+    true,
+  ]);
+});
+
+test("terminates a deferred evaluation that the user stops, and restarts it on request", async () => {
+  FakeWorker.methods = { ...whole, evaluateOrDefer: () => ({ deferred: {} }) };
+  await openRun(source);
+  await vi.waitFor(() => expect(worker().asked).toContain("evaluateDeferred"));
+  useStoppedRun.setState(useRun.getState().info, true);
+  await pump();
+  expect(FakeWorker.started.map((one) => one.isTerminated)).toEqual([false, true]);
+
+  FakeWorker.methods = { ...FakeWorker.methods, evaluateDeferred: () => ({ verdict: "valid" }) };
+  useStoppedRun.setState(undefined, true);
+  await pump();
+  await vi.waitFor(() => expect(useRun.getState().report).toEqual({ verdict: "valid" }));
+  expect(FakeWorker.started[0]!.asked).not.toContain("evaluate");
 });
 
 test("computes a new run after closing one during an edit", async () => {
