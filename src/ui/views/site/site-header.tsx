@@ -28,22 +28,20 @@ interface Props {
   /** The section of the site that the page belongs to. */
   readonly place?: keyof typeof PLACES | undefined;
   readonly hidesPlaces?: boolean;
-  /** The page's own menu entries, such as the tabs and buttons that do not fit on a phone. */
-  readonly children?: ReactNode;
 }
 
 /**
  * The header of every page. In class mode, it has no navigation and no search, because both lead to views that the
  * teacher has hidden.
  */
-export function SiteHeader({ place, hidesPlaces = false, children }: Props): ReactNode {
+export function SiteHeader({ place, hidesPlaces = false }: Props): ReactNode {
   const isPhone = useIsPhone();
   const hasRun = useSearch((state) => state.loadCommands !== undefined);
   const isClassMode = useView((state) => state.hide !== undefined) && hasRun;
   const brand = (
     <>
       <Logo />
-      Lightcone
+      <span>Lightcone</span>
     </>
   );
   const places = !isClassMode && !hidesPlaces && (
@@ -60,27 +58,27 @@ export function SiteHeader({ place, hidesPlaces = false, children }: Props): Rea
       {isClassMode ? (
         <span className="site-brand row strong">{brand}</span>
       ) : (
-        <a className="site-brand row strong" href="#/">
+        <a className="site-brand row strong" href="#/" aria-label="Lightcone">
           {brand}
         </a>
       )}
-      {!isPhone && places}
+      {places}
       <span className="site-tools row">
         {isClassMode ? !isPhone && <ClassModeToolbar /> : <Search />}
         <Popover
           trigger={
             <>
               <MenuIcon />
-              Menu
+              <span>Menu</span>
             </>
           }
+          triggerLabel="Menu"
           label="Menu"
           className="site-menu"
           align="end"
           closesOnClick
         >
-          {children !== undefined && children !== false && <div>{children}</div>}
-          {isPhone && (isClassMode ? <ClassModeToolbar /> : places)}
+          {isPhone && isClassMode && <ClassModeToolbar />}
           <MenuEntries hasRun={hasRun} isClassMode={isClassMode} />
         </Popover>
       </span>
