@@ -14,7 +14,7 @@ import {
   openYaml,
   openInspector,
 } from "./run-page-steps.ts";
-import { scenarioUrl } from "./scenario-url.ts";
+import { scenarioUrl, shownBranchIncludes, waitForUrlState } from "./scenario-url.ts";
 
 async function openEditor(page: Page): Promise<Locator> {
   await waitForRun(page);
@@ -132,6 +132,10 @@ describe("the scenario editor", () => {
     await page.keyboard.type("s");
     await page.locator(".cm-lintRange-error").waitFor();
     await setLoss("0.1");
+    await page.locator(".editor-conflict").waitFor();
+    await waitForUrlState(page, "the new loss", (packed) => shownBranchIncludes(packed, "loss: 0.1"));
+    await page.reload();
+    await page.getByRole("tab", { name: "YAML" }).click();
     await page.locator(".editor-conflict").waitFor();
     expect(await editor.textContent()).toContain("heartbeatIntervals");
     await page.getByRole("button", { name: "Take the run’s" }).click();

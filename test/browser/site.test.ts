@@ -78,19 +78,36 @@ browserTest(
   },
 );
 
-browserTest("keeps a course draft across a reload, and reports full storage", async ({ openPage }) => {
+browserTest("keeps a course draft across a reload, even if storage is full", async ({ openPage }) => {
   const { page } = await openPage("#/course");
   await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("caches/stampede");
   await page.reload();
   await page.getByRole("link", { name: "Cache stampede" }).waitFor();
   await page.evaluate(() => {
-    Storage.prototype.setItem = () => {
-      throw new DOMException("full", "QuotaExceededError");
-    };
+    for (let size = 2 ** 23; size >= 1; size /= 2) {
+      try {
+        localStorage.setItem("filler", (localStorage.getItem("filler") ?? "") + "x".repeat(size));
+      } catch {
+        // Try a smaller piece.
+      }
+    }
   });
   await page.getByRole("textbox", { name: "Title", exact: true }).fill("Caching on Monday");
   await page.getByRole("button", { name: "Open My work" }).click();
   await page.getByRole("link", { name: "Caching on Monday (draft)" }).waitFor();
+  await page.reload();
+  await page.getByRole("link", { name: "Caching on Monday (draft)" }).waitFor();
+  await page.evaluate(() => localStorage.removeItem("filler"));
+});
+
+browserTest("a tool is two clicks away on a phone", async ({ openPage }) => {
+  const { page } = await openPage("#/glossary", { viewport: { width: 360, height: 740 } });
+  const places = page.getByRole("navigation", { name: "Main" });
+  await places.getByRole("link", { name: "Analyze" }).click();
+  expect(await places.evaluate((nav) => nav.scrollWidth - nav.clientWidth)).toBe(0);
+  expect(await axeFindings(page.getByRole("banner"))).toEqual([]);
+  await page.getByRole("link", { name: "Check a history" }).click();
+  await page.waitForURL(/#\/history/);
 });
 
 browserTest("saves the course draft when another course is edited", async ({ openPage }) => {

@@ -3,7 +3,7 @@ import { err, ok, type Result } from "../../../base/index.ts";
 import { toLinkJson, type LinkJson } from "../link/write-link.ts";
 import type { LinkState } from "../link/link-state.ts";
 import { runNow } from "../state/run-store.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
+import { notifyStorageProblem } from "../../shared/browser/persisted-store.ts";
 import { historyEntryState } from "../../shared/navigation/url.ts";
 import { currentRunOrigin } from "../link/run-origin.ts";
 
@@ -173,12 +173,7 @@ let hasReportedFailure = false;
 export async function autosaveRun(state: LinkState): Promise<string | undefined> {
   const saved = await storeUnnamedRun(state, historyEntryState().unsaved ?? currentRunOrigin().savedId);
   if (saved.ok) return saved.value;
-  if (!hasReportedFailure)
-    notify({
-      subject: "library",
-      text: saved.error,
-      action: { label: "Open My work", run: () => location.assign("#/work") },
-    });
+  if (!hasReportedFailure) notifyStorageProblem(saved.error);
   hasReportedFailure = true;
   return undefined;
 }

@@ -1,16 +1,10 @@
 import { create, type StoreApi, type UseBoundStore } from "zustand";
 import { isRecord } from "../../../base/index.ts";
-import { notify, type Notice } from "../notice/notice-store.ts";
-
-const STORAGE_FULL: Notice = {
-  subject: "storage",
-  text: "Browser storage is full, so your latest changes last only until you reload or close this tab. Download them, or delete what you no longer need.",
-  action: { label: "Open My work", run: () => location.assign("#/work") },
-};
+import { notify } from "../notice/notice-store.ts";
 
 /**
- * Creates a store that persists in `localStorage` and syncs across tabs. If storage is unavailable, the state lasts
- * until the page unloads.
+ * Creates a store that persists in `localStorage` and syncs across tabs. While that is full, the state is kept in
+ * `sessionStorage`, which has its own quota and survives a reload. Without storage, it lasts until the page unloads.
  *
  * @param migrate - Converts data that an older version stored.
  */
@@ -21,7 +15,8 @@ export function createPersistedStore<T extends object>(
 ): UseBoundStore<StoreApi<T>> {
   const stored = (): Partial<T> => {
     try {
-      const parsed = migrate(JSON.parse(localStorage.getItem(key) ?? "{}"));
+      const text = readStorage("sessionStorage", key) ?? localStorage.getItem(key);
+      const parsed = migrate(JSON.parse(text ?? "{}"));
       return isRecord(parsed) ? (parsed as Partial<T>) : {};
     } catch {
       return {};
@@ -31,15 +26,45 @@ export function createPersistedStore<T extends object>(
   store.subscribe((state) => {
     try {
       localStorage.setItem(key, JSON.stringify(state));
+      sessionStorage.removeItem(key);
     } catch (error) {
       // The state stays in memory. Storage that is blocked, as in a sandboxed frame, is expected and not reported.
-      if (error instanceof DOMException && error.name === "QuotaExceededError") notify(STORAGE_FULL);
+      if (!(error instanceof DOMException) || error.name !== "QuotaExceededError") return;
+      const isKept = writeStorage("sessionStorage", key, JSON.stringify(state));
+      notifyStorageProblem(
+        `Browser storage is full, so your latest changes last only until you ${isKept ? "" : "reload or "}close this tab. Download them, or delete what you no longer need.`,
+      );
     }
   });
   if ("addEventListener" in globalThis)
     addEventListener("storage", (event) => {
+      if (event.key !== key || readStorage("sessionStorage", key) !== null) return;
       // Merging would keep the keys that the other tab has deleted.
-      if (event.key === key) store.setState({ ...initial, ...stored() }, true);
+      store.setState({ ...initial, ...stored() }, true);
     });
   return store;
+}
+
+export function notifyStorageProblem(text: string): void {
+  const action = { label: "Open My work", run: () => location.assign("#/work") };
+  notify({ subject: "storage", text, action });
+}
+
+/** Returns null if the key is missing or storage is unavailable, as it may be in a local file or a sandboxed frame. */
+export function readStorage(storage: "localStorage" | "sessionStorage", key: string): string | null {
+  try {
+    return globalThis[storage].getItem(key);
+  } catch {
+    return null;
+  }
+}
+
+/** Returns false if storage is full or unavailable. */
+export function writeStorage(storage: "localStorage" | "sessionStorage", key: string, text: string): boolean {
+  try {
+    globalThis[storage].setItem(key, text);
+    return true;
+  } catch {
+    return false;
+  }
 }

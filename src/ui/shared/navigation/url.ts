@@ -1,4 +1,5 @@
 import { useSyncExternalStore } from "react";
+import { readStorage, writeStorage } from "../browser/persisted-store.ts";
 
 /** One navigation to a URL. Navigating to the same URL again counts as a new visit. */
 export interface Visit {
@@ -118,17 +119,12 @@ function onVisit(listener: () => void): () => void {
  * between the start of a reload and the load of the new page.
  */
 function preserveStateAcrossReload(): void {
-  try {
-    const saved = sessionStorage.getItem(ENTRY_STATE_KEY);
-    const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
-    if (saved !== null && load?.type === "reload")
-      history.replaceState(history.state ?? JSON.parse(saved), "");
-    addEventListener("pagehide", () =>
-      sessionStorage.setItem(ENTRY_STATE_KEY, JSON.stringify(history.state)),
-    );
-  } catch {
-    // Storage is blocked, so rely on `history.state` alone.
-  }
+  const saved = readStorage("sessionStorage", ENTRY_STATE_KEY);
+  const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
+  if (saved !== null && load?.type === "reload") history.replaceState(history.state ?? JSON.parse(saved), "");
+  addEventListener("pagehide", () =>
+    writeStorage("sessionStorage", ENTRY_STATE_KEY, JSON.stringify(history.state)),
+  );
 }
 
 /** Returns an ID for the user's most recent navigation to a URL. The ID is unique across page loads. */

@@ -1,5 +1,6 @@
 import { flushSync } from "react-dom";
 import { create } from "zustand";
+import { readStorage, writeStorage } from "../browser/persisted-store.ts";
 
 export type Theme = "system" | "light" | "dark";
 
@@ -16,9 +17,9 @@ const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** The color scheme, which follows the system until the user chooses one, and projector mode. */
 export const useTheme = create<ThemeState>(() => {
-  const theme = read("localStorage", KEY);
+  const theme = readStorage("localStorage", KEY);
   // Projector mode is in session storage, so that it survives a reload during a lecture but resets with a new tab.
-  const isProjector = read("sessionStorage", PROJECTOR) === "true";
+  const isProjector = readStorage("sessionStorage", PROJECTOR) === "true";
   return resolve(theme === "light" || theme === "dark" ? theme : "system", isProjector);
 });
 
@@ -60,13 +61,13 @@ function followPrinter(): void {
 export function toggleDark(): void {
   const { isDark, isProjector } = useTheme.getState();
   const theme = isDark ? "light" : "dark";
-  write("localStorage", KEY, theme);
+  writeStorage("localStorage", KEY, theme);
   useTheme.setState(resolve(theme, isProjector));
 }
 
 export function toggleProjector(): void {
   useTheme.setState(({ isProjector }) => ({ isProjector: !isProjector }));
-  write("sessionStorage", PROJECTOR, String(useTheme.getState().isProjector));
+  writeStorage("sessionStorage", PROJECTOR, String(useTheme.getState().isProjector));
 }
 
 function resolve(theme: Theme, isProjector: boolean): ThemeState {
@@ -78,21 +79,4 @@ function apply({ isDark, isProjector }: ThemeState): void {
   root.dataset["theme"] = isDark ? "dark" : "light";
   if (isProjector) root.dataset["mode"] = "projector";
   else delete root.dataset["mode"];
-}
-
-// Storage may be unavailable in a local file or a sandboxed frame. The choice then lasts until the page unloads.
-function read(storage: "localStorage" | "sessionStorage", key: string): string | null {
-  try {
-    return window[storage].getItem(key);
-  } catch {
-    return null;
-  }
-}
-
-function write(storage: "localStorage" | "sessionStorage", key: string, value: string): void {
-  try {
-    window[storage].setItem(key, value);
-  } catch {
-    // Storage is unavailable. See `read`.
-  }
 }

@@ -57,22 +57,25 @@ const MAX_STORED_DRAFTS = 50;
 
 /**
  * Text that has not been applied, with the hash of the scenario it is based on. Applied edits are part of the URL, but
- * without this store, invalid text would be lost on navigation or reload.
+ * without this store, invalid text would be lost on navigation or reload. During a conflict, the text is stored for
+ * both versions of the scenario, and the entry for the changed version includes the original as `base`.
  */
 const storedDrafts = createPersistedStore<{
-  readonly drafts: readonly (readonly [base: string, text: string])[];
+  readonly drafts: readonly (readonly [key: string, text: string, base?: string])[];
 }>("lightcone-drafts", { drafts: [] });
 /** Whether the draft is being replaced because another scenario has opened. The stored draft then stays as it is. */
 let isSwitching = false;
 
-/** A reload opens the run's current text, so that text identifies the stored draft. */
+/** Returns the run's current text, which a reload opens. */
 const runTextOf = ({ base, theirs }: Draft): string => theirs ?? base;
 
 useDraft.subscribe((draft, before) => {
-  if (isSwitching || (draft.text === before.text && runTextOf(draft) === runTextOf(before))) return;
-  const keys = [hashValue(runTextOf(draft)), hashValue(runTextOf(before))];
+  const { text, base, theirs } = draft;
+  if (isSwitching || (text === before.text && base === before.base && theirs === before.theirs)) return;
+  const keys = [base, runTextOf(draft), before.base, runTextOf(before)].map((one) => hashValue(one));
   const others = storedDrafts.getState().drafts.filter(([key]) => !keys.includes(key));
-  const own = draft.text === runTextOf(draft) ? [] : [[keys[0]!, draft.text] as const];
+  const conflict = theirs === undefined ? [] : [[hashValue(theirs), text, base] as const];
+  const own = isSaved(draft) ? [] : [...conflict, [hashValue(base), text] as const];
   storedDrafts.setState({ drafts: [...own, ...others].slice(0, MAX_STORED_DRAFTS) });
 });
 
@@ -117,18 +120,25 @@ export function keepMine(): void {
 }
 
 /** Loads the text of a scenario that has opened or failed to open, or the user's unfinished edit of it. */
-function load({ info, rejectedSource, errors }: RunState): void {
+function load({ info, opened, rejectedSource, errors }: RunState): void {
   const text = (rejectedSource ?? info)?.text;
   if (text === undefined) return;
-  const key = hashValue(text);
-  const [, unfinished = text] = storedDrafts.getState().drafts.find(([base]) => base === key) ?? [];
+  // The run may have changed before this module loaded.
+  const stored = storedDraftOf(text) ?? storedDraftOf((rejectedSource ?? opened)?.text ?? text);
   isSwitching = true;
   adopt(text);
+  if (stored !== undefined && stored.base !== text) useDraft.setState({ base: stored.base, theirs: text });
   isSwitching = false;
   if (rejectedSource !== undefined) useDraft.setState({ errors });
   // The error list may have been dismissed before the editor loaded.
   if (rejectedSource !== undefined && errors.length === 0) void check();
-  write(unfinished);
+  write(stored?.text ?? text);
+}
+
+function storedDraftOf(runText: string): Pick<Draft, "text" | "base"> | undefined {
+  const hash = hashValue(runText);
+  const [, text, base = runText] = storedDrafts.getState().drafts.find(([key]) => key === hash) ?? [];
+  return text === undefined ? undefined : { text, base };
 }
 
 function follow(text: string): void {
