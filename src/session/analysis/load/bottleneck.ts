@@ -68,9 +68,10 @@ export function estimateThroughputLimit(
 
 /** Returns why `system` has no throughput limit at the sample with index `row`, as a phrase. */
 export function explainMissingLimit(load: RunLoad, system: string, row: number): string {
-  if (!limitApplies(load, system, row)) return "replicas are unevenly loaded";
+  if (!limitApplies(load, system, row, false)) return "replicas are unevenly loaded";
   const reached = reachableFrom(load, system, false);
   const hasService = reached.some(({ kind }) => kind === "service");
+  if (reached.length === 0) return "producers do not wait for consumers";
   return obstacleIn(load, reached) ?? (hasService ? "too few completed requests" : "no service is called");
 }
 
@@ -88,8 +89,8 @@ function obstacleIn(load: RunLoad, reached: readonly CallGroup[]): string | unde
  * Returns whether the estimate from `estimateThroughputLimit` is valid at the metrics sample with index `row`. The
  * estimate is invalid while the replicas of the system, or of one of its dependencies, are unevenly loaded.
  */
-export function limitApplies(load: RunLoad, system: string, row: number): boolean {
-  return !reachableFrom(load, system).some(
+export function limitApplies(load: RunLoad, system: string, row: number, includesConsumers = true): boolean {
+  return !reachableFrom(load, system, includesConsumers).some(
     ({ name, kind }) => kind === "service" && load.isUnevenlyLoaded(name, row),
   );
 }

@@ -5,8 +5,8 @@ import { US_PER_UNIT } from "../../shared/format/quantity.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
-import { compareWith, edit } from "../../run/engine/run-controller.ts";
-import { setView } from "../../run/state/view-store.ts";
+import { edit } from "../../run/engine/run-controller.ts";
+import { compareMitigations } from "../experiments/open-experiment.ts";
 import { useSafeLoad } from "../experiments/experiment-memory.ts";
 import { useLoad } from "../services/data/use-load.ts";
 import { LoadBar, RecoveryThresholdButton } from "../services/load-dial.tsx";
@@ -82,11 +82,6 @@ export function Trial(): ReactNode {
       <EditError at="trial" />
     </section>
   );
-}
-
-function compareMitigations(): void {
-  compareWith(undefined);
-  setView({ workspace: "compare" });
 }
 
 const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;

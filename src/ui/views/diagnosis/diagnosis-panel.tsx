@@ -1,11 +1,10 @@
 import type { ReactNode } from "react";
 import { formatInstant, formatNumber } from "../../../base/index.ts";
 import { loadOf, type Diagnosis } from "../../../session/index.ts";
-import { compareWith } from "../../run/engine/run-controller.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { setView, useView } from "../../run/state/view-store.ts";
+import { useView } from "../../run/state/view-store.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
-import { openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
+import { compareMitigations, openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
 import { IncidentEvents } from "../services/incident-list.tsx";
 import { incidentTimeline } from "../services/incident-timeline.ts";
 import { Facts } from "../../shared/components/facts.tsx";
@@ -17,9 +16,10 @@ export function DiagnosisPanel(): ReactNode {
   const diagnosis = useRun((state) => state.report?.diagnosis);
   if (diagnosis === undefined) return null;
   const { headline, detail, bottleneck, path, fromUs, toUs } = diagnosis;
+  const capacity = bottleneck?.capacity;
   const facts = [
     { label: "Path", value: path.length > 1 ? path.join(" → ") : undefined },
-    { label: "Capacity", value: bottleneck?.capacity && `${formatNumber(bottleneck.capacity)} req/s` },
+    { label: `Capacity of ${bottleneck?.system}`, value: capacity && `${formatNumber(capacity)} req/s` },
     { label: "Measured", value: `${formatInstant(fromUs)} to ${formatInstant(toUs)}` },
   ];
   return (
@@ -56,16 +56,12 @@ function Actions(): ReactNode {
   const isRestricted = useView((state) => state.hide !== undefined);
   const hasThreshold = useOffersSearch("threshold");
   if (isEmbedded || isRestricted) return null;
-  const compare = (): void => {
-    compareWith(undefined);
-    setView({ workspace: "compare" });
-  };
   return (
     <p className="diagnosis-actions">
       {hasThreshold && (
         <OutlineButton onClick={() => openExperiment("threshold")}>Find the recovery threshold</OutlineButton>
       )}
-      <PrimaryButton onClick={compare}>Compare mitigations</PrimaryButton>
+      <PrimaryButton onClick={compareMitigations}>Compare mitigations</PrimaryButton>
     </p>
   );
 }

@@ -1,5 +1,6 @@
+import { compareWith } from "../../run/engine/run-controller.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { useView } from "../../run/state/view-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import type { ExperimentKind } from "./experiment-memory.ts";
@@ -8,6 +9,11 @@ import type { ExperimentKind } from "./experiment-memory.ts";
 export function useOffersSearch(kind: "threshold" | "fuzz"): boolean {
   const isRestricted = useView((state) => state.hide !== undefined);
   return useRun(({ info }) => info?.searches?.includes(kind) === true) && !isEmbedded && !isRestricted;
+}
+
+export function compareMitigations(): void {
+  compareWith(undefined);
+  setView({ workspace: "compare" });
 }
 
 /**

@@ -96,7 +96,8 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
   const isComputed = useRun(({ done, budget }) => done || budget !== undefined);
   const limit = isComputed ? limitAt(row) : undefined;
   const has = (kind: string): boolean => load.groups.some((group) => group.kind === kind);
-  const capacity = limit !== undefined && limitApplies(load, clients.calls[0]!, row) ? limit : undefined;
+  const capacity =
+    limit !== undefined && limitApplies(load, clients.calls[0]!, row, false) ? limit : undefined;
   const percentOf = (perSecond: number): string => `${Math.min(100, (perSecond / top) * 100)}%`;
   const zones = { "--safe": percentOf(safe ?? 0), "--capacity": percentOf(capacity?.perSecond ?? top) };
   const shown = draftRate ?? rate;
@@ -136,10 +137,10 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
       />
       <p className="load-scale second">
         <span>{safe === undefined ? 0 : `Safe load ${formatMean(safe)}`}</span>
-        <span>
+        <span className="load-limit">
           {capacity === undefined
-            ? `No capacity estimate${isComputed ? `: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}` : " yet"}`
-            : `Capacity ${formatMean(capacity.perSecond)} (${capacity.service})`}
+            ? `No maximum load estimate${isComputed ? `: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}` : " yet"}`
+            : `Estimated maximum load ${row < 0 ? "before faults" : "now"}: ${formatMean(capacity.perSecond)} req/s, limited by ${capacity.service}`}
           {capacity !== undefined && has("cache") && " at this hit ratio"}
           {capacity !== undefined && (has("stream") || has("queue")) && ", excluding consumers"}
         </span>

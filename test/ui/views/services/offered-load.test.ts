@@ -706,3 +706,16 @@ test("fires an alert late in a run between two samples, at the same time as the 
   // The alert needs 14.4 × 0.1% × 3600 = 51.84 failures. The samples are 10 s apart.
   expect(load.alerts.firings[0]!.fromUs).toBeCloseTo(6111.6e6, -6.1);
 });
+
+test("estimates the maximum load of a producer although a stream loads its consumers unevenly", async () => {
+  const { load } = await run(
+    "",
+    `s: { concurrency: 4, serviceTime: 18ms, calls: log }, w: { replicas: 2, concurrency: 1, serviceTime: 50ms },
+      log: { program: stream, partitions: 1, consumerGroups: { g: { maxPollRecords: 20, consumer: w } } }`,
+    "p: { calls: s, rate: 100/s, arrivals: constant, mix: { write: 1 } }",
+  );
+  const row = load.rowAt(8e6);
+  expect([limitApplies(load, "s", row), limitApplies(load, "s", row, false)]).toEqual([false, true]);
+  // A request holds one of four slots for its service time and a round trip to the stream.
+  expect(estimateThroughputLimit(load, "s", row, false)!.perSecond).toBeCloseTo(4 / 0.02, 0);
+});
