@@ -119,6 +119,7 @@ browserTest("edits endpoints, consumer groups and the load without the YAML edit
   const buy = settings(page).getByRole("group", { name: "buy" });
   await buy.waitFor();
   await panel(page).getByRole("button", { name: "Stream" }).click();
+  await page.locator(".notice").getByText("A new service, workers, consumes events.").waitFor();
   const workers = settings(page).getByRole("group", { name: "workers" });
   await workers.getByLabel("Add a setting to workers").selectOption("commit");
   await workers.getByLabel("commit", { exact: true }).fill("sometimes");
@@ -141,7 +142,7 @@ browserTest("edits endpoints, consumer groups and the load without the YAML edit
   for (const text of [
     "rate: 20/s",
     "commit: before",
-    "buy: [{ call: events, probability: 50% }, { serviceTime: 1ms }]",
+    "buy: [{ call: events, probability: 50% }, { serviceTime: 0ms }]",
   ])
     await expectInYaml(page, text);
   expect(problems).toEqual([]);
@@ -195,7 +196,9 @@ browserTest(
       });
     await page.locator('.call-group.selected[data-group="events"]').waitFor();
     await panel(page)
-      .getByText(/^Capacity [\d.]+ \(orders\), excluding consumers/)
+      .getByText(
+        /^Estimated maximum load before faults: [\d.]+ req\/s, limited by orders, excluding consumers/,
+      )
       .waitFor();
     await mark(page, "orders").click();
     await settings(page).getByText("No response: fails within 2 s").waitFor();

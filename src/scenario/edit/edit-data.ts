@@ -72,7 +72,13 @@ function nestedSplices(
   before: unknown,
   after: unknown,
 ): readonly Splice[] | undefined {
-  if (isMap(node) && isRecord(before) && isRecord(after) && Object.keys(after).length > 0)
+  if (
+    isMap(node) &&
+    isRecord(before) &&
+    isRecord(after) &&
+    node.items.length > 0 &&
+    Object.keys(after).length > 0
+  )
     return mapSplices(yaml, node, before, after);
   return isSeq(node) && Array.isArray(before) && Array.isArray(after) && after.length > 0
     ? listSplices(yaml, node, before, after)

@@ -8,7 +8,7 @@ import { ICONS } from "../topology/graph/group-mark.tsx";
 import { BaseLoad, Trial } from "./trial.tsx";
 import { setPreview } from "../topology/editing/edit-store.ts";
 import { Button } from "../../shared/components/controls.tsx";
-import { componentsOf, hasEditableCalls, type Data, type Kind } from "./systems.ts";
+import { componentsOf, hasEditableCalls, type Data, type Kind, type Warn } from "./systems.ts";
 import "./build.css";
 
 const COMPONENT_TYPES: readonly (readonly [kind: Kind, title: string, description: string])[] = [
@@ -65,20 +65,20 @@ export function BuildPanel(): ReactNode {
 export async function addAndSelect(kind: Kind): Promise<void> {
   const [, title] = COMPONENT_TYPES.find(([one]) => one === kind)!;
   let name = "";
-  const change = (before: Data): Data => {
-    const added = add(before, kind);
+  const change = (before: Data, warn?: Warn): Data => {
+    const added = add(before, kind, warn);
     name = added.name;
     return added.data;
   };
   if (await applyBuilderEdit("add", change, `${title} added`)) select({ kind: "group", name });
 }
 
-function add(data: Data, kind: Kind): ReturnType<typeof addComponent> {
+function add(data: Data, kind: Kind, warn?: Warn): ReturnType<typeof addComponent> {
   const selection = selectionNow();
   const selected = selection.kind === "group" ? selection.name : undefined;
   const nodes = runNow().info?.nodes ?? [];
   const stores = nodes.flatMap(({ displayKind, group }) => (displayKind === "store" ? (group ?? []) : []));
-  return addComponent(data, kind, selected, stores);
+  return addComponent(data, kind, selected, stores, warn);
 }
 
 /** Shows where a new component would go: in the topology view, and in words such as `Adds orders → cache → store`. */
@@ -166,7 +166,7 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
     show(undefined);
     if (done?.to === undefined) return;
     const { from, to } = done;
-    void applyBuilderEdit("add", (data) => connect(data, from, to), `${from} calls ${to}`);
+    void applyBuilderEdit("add", (data, warn) => connect(data, from, to, warn), `${from} calls ${to}`);
   };
   const controller = new AbortController();
   const { signal } = controller;

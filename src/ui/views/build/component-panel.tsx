@@ -72,11 +72,12 @@ function Wiring({ component, all }: { component: Component; all: readonly Compon
       select({ kind: "group", name: next });
   };
   const remove = async (): Promise<void> => {
-    if (await apply((data) => removeComponent(data, name), `${name} removed`)) select({ kind: "none" });
+    if (await apply((data, warn) => removeComponent(data, name, warn), `${name} removed`))
+      select({ kind: "none" });
   };
   const wire = (to: string): void => {
     if (calls.includes(to)) void apply((data) => disconnect(data, name, to), `${name} no longer calls ${to}`);
-    else void apply((data) => connect(data, name, to), `${name} calls ${to}`);
+    else void apply((data, warn) => connect(data, name, to, warn), `${name} calls ${to}`);
   };
   return (
     <section className="build-component" aria-label={`${name} in the scenario`}>
@@ -108,7 +109,7 @@ function Wiring({ component, all }: { component: Component; all: readonly Compon
           label="new endpoint"
           value=""
           defaultValue="name"
-          commit={(next) => void apply((data) => addEndpoint(data, name, next), `${next} added`)}
+          commit={(next) => void apply((data, warn) => addEndpoint(data, name, next, warn), `${next} added`)}
         />
       )}
       <EditError at="component" />

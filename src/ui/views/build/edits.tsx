@@ -4,6 +4,8 @@ import { isDeepEqual } from "../../../base/index.ts";
 import { editScenarioData } from "../editor/edit-data.ts";
 import { formatProblem } from "../editor/format-problem.ts";
 import { announce } from "../../shared/components/announcer.tsx";
+import { dismiss, notify } from "../../shared/notice/notice-store.ts";
+import { undo } from "../../run/engine/run-controller.ts";
 import { play, seek } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
@@ -18,15 +20,16 @@ const useRejectedEdit = create<{ readonly at: BuilderSection; readonly why: stri
   why: "",
 }));
 
-/** Applies a builder edit and reruns the simulation. Resolves to false if the edit is rejected. */
+/** Applies a builder edit, reruns the simulation, and shows any side effects. Resolves to false if it is rejected. */
 export async function applyBuilderEdit(
   at: BuilderSection,
   change: Change,
   announcement: string,
 ): Promise<boolean> {
   let [why, isChanged] = ["", false];
+  const sideEffects = new Set<string>();
   const [error] = await editScenarioData((before) => {
-    const data = change(before);
+    const data = change(before, (text) => sideEffects.add(text));
     if (typeof data === "string") why = data;
     else isChanged = !isDeepEqual(data, before);
     return typeof data === "string" ? before : data;
@@ -35,6 +38,8 @@ export async function applyBuilderEdit(
   useRejectedEdit.setState({ at, why });
   if (why !== "" || !isChanged) return why === "";
   announce(announcement);
+  const text = [...sideEffects].join(" ");
+  if (text !== "") notify({ subject: "edit", text, action: { label: "Revert", run: () => void undo() } });
   resumePlayback(at === "add" || at === "component");
   return true;
 }
@@ -50,8 +55,9 @@ function resumePlayback(shouldRestart: boolean): void {
   play();
 }
 
-// An error does not apply once the scenario text has changed.
+// An error does not apply once the scenario text has changed, and a notice must not undo a later edit.
 useRun.subscribe(({ info }, before) => {
+  if (info !== before.info) dismiss("edit");
   if (info?.text !== before.info?.text) useRejectedEdit.setState({ why: "" });
 });
 

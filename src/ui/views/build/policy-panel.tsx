@@ -6,6 +6,7 @@ import {
   explicitPolicyValue,
   POLICY_FIELDS,
   policyOf,
+  policySideEffects,
   presetNames,
   presetOf,
   retriesOfBudget,
@@ -23,12 +24,14 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
   const policy = policyOf(caller);
   const preset = presetOf(policy);
   const retries = retriesOfBudget(policy);
-  const change = (next: (before: Data) => Data, announcement: string): void =>
+  const change = (next: (before: Data) => Data, announcement: string, edited?: string): void =>
     void applyBuilderEdit(
       "policy",
-      (data) => {
+      (data, warn) => {
         const current = componentNamed(data, name) ?? caller;
-        return withChanges(data, current, { policy: next(policyOf(current)) });
+        const changed = next(policyOf(current));
+        for (const text of policySideEffects(policyOf(current), changed, edited)) warn?.(text);
+        return withChanges(data, current, { policy: changed });
       },
       announcement,
     );
@@ -41,9 +44,9 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         Policy preset
         <Select
           value={preset}
-          options={[["", "custom"], ...new Set([...presetNames, preset].filter(Boolean))]}
+          options={[["", "none"], ...new Set([...presetNames, preset].filter(Boolean))]}
           onChange={(value) =>
-            change((before) => withPreset(before, value), `${name} uses the ${value || "custom"} policy`)
+            change((before) => withPreset(before, value), `Policy preset of ${name}: ${value || "none"}`)
           }
         />
       </label>
@@ -59,6 +62,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
             change(
               (before) => withValue(before, field, text),
               `${field.label} of ${name}: ${text || "default"}`,
+              field.label,
             )
           }
         />

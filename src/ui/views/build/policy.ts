@@ -66,6 +66,17 @@ export function defaultPolicyValue(policy: Data, { path, defaults }: PolicyField
   return textOf(valueAtPath(preset, path)) || defaults[hasLayer ? 1 : 0];
 }
 
+/** Describes the changes to all fields but the one labeled `edited`. For example, setting a backoff enables retries. */
+export function policySideEffects(before: Data, after: Data, edited?: string): string[] {
+  return POLICY_FIELDS.flatMap((field) => {
+    const valueIn = (one: Data): string => explicitPolicyValue(one, field) || defaultPolicyValue(one, field);
+    const [from, to] = [valueIn(before), valueIn(after)];
+    return field.label === edited || from === to
+      ? []
+      : [`Also changed ${field.label} from ${from} to ${to}.`];
+  });
+}
+
 /**
  * The timing of a call's attempts if none gets a response, for display in the policy panel. `timeoutsUs` and
  * `backoffsUs` cover only the first `MAX_DRAWN_ATTEMPTS` attempts.

@@ -3,8 +3,11 @@ import { isRecord, pluralize } from "../../../base/index.ts";
 /** Untyped scenario data, as edited by the builder. */
 export type Data = Readonly<Record<string, unknown>>;
 
+/** Receives a sentence about an effect of an edit that the user did not ask for. */
+export type Warn = (sideEffect: string) => void;
+
 /** An edit that returns the new data or an error message. */
-export type Change = (data: Data) => Data | string;
+export type Change = (data: Data, warn?: Warn) => Data | string;
 
 export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "stream" | "store";
 

@@ -12,6 +12,15 @@ const CLUSTER_WORKLOAD = `network: { latency: "lognormal(5ms, 0.4)" }
 workload: { clients: 2, rate: 4/s, keys: 1 }
 run: { until: 10s }`;
 
+const webUsers = (keys: number): string => `clients:
+  users:
+    count: 10
+    rate: 100/s
+    keys: ${keys}
+    mix: { read: 90, write: 10 }
+    calls: ingress
+    policy: { timeout: 1s, retry: { maxAttempts: 3 } }`;
+
 const DEFINITIONS: readonly Template[] = [
   {
     name: "single-service",
@@ -36,14 +45,7 @@ run: { until: 60s }`,
     kind: "architecture",
     title: "Web application",
     summary: "A load balancer, three application replicas, a cache, and a database.",
-    text: `clients:
-  users:
-    count: 10
-    rate: 100/s
-    keys: 200
-    mix: { read: 90, write: 10 }
-    calls: ingress
-    policy: { timeout: 1s, retry: { maxAttempts: 3 } }
+    text: `${webUsers(200)}
 services:
   ingress: { program: load-balancer, calls: app }
   app: { replicas: 3, concurrency: 8, serviceTime: 10ms, calls: cache }
@@ -56,14 +58,7 @@ run: { until: 30s }`,
     kind: "architecture",
     title: "Online shop",
     summary: "Eight components behind one frontend, with a shared database and a slow payment service.",
-    text: `clients:
-  users:
-    count: 10
-    rate: 100/s
-    keys: 500
-    mix: { read: 90, write: 10 }
-    calls: ingress
-    policy: { timeout: 1s, retry: { maxAttempts: 3 } }
+    text: `${webUsers(500)}
 services:
   ingress: { program: load-balancer, calls: frontend }
   frontend: { replicas: 3, concurrency: 8, serviceTime: 10ms, calls: [auth, catalog, checkout] }

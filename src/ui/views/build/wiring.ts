@@ -1,4 +1,4 @@
-import { isRecord } from "../../../base/index.ts";
+import { isRecord, pluralize } from "../../../base/index.ts";
 import {
   componentNamed,
   componentsOf,
@@ -15,18 +15,20 @@ import {
   type Component,
   type Data,
   type Kind,
+  type Warn,
 } from "./systems.ts";
 
 /**
  * Edits the call graph of a scenario. A service may call several systems in sequence; clients and load balancers call
- * exactly one. The engine validates the result (no cycles, no unused components).
+ * exactly one. The engine validates the result (no cycles, no unused components). An edit preserves all other
+ * behavior, or reports the difference to `warn`.
  */
 
 /**
  * Makes `from` call `to`. A service gains a call, or a step in its first endpoint, and a stream gains a consumer group.
  * Any other component has its call replaced.
  */
-export function connect(data: Data, from: string, to: string): Data {
+export function connect(data: Data, from: string, to: string, warn?: Warn): Data {
   const [caller, callee] = [from, to].map((name) => componentNamed(data, name));
   if (caller === undefined || callee === undefined || caller.calls.includes(to)) return data;
   const { kind, settings } = caller;
@@ -35,41 +37,56 @@ export function connect(data: Data, from: string, to: string): Data {
     called.length > 1 && kind !== "load-balancer" && kind !== "cache" ? `${to}.${called[0]}` : to;
   const set = (key: string, value: unknown): Data =>
     withSettings(data, caller, withKey(settings, key, value));
+  if (target !== to) warn?.(`${from} calls only the first endpoint, ${target}.`);
+  if (kind !== "service" && kind !== "stream" && caller.calls.length > 0)
+    warn?.(`${from} no longer calls ${caller.calls[0]}.`);
   if (kind === "queue") return set("consumer", target);
   if (kind === "stream")
     return set("consumerGroups", withKey(mapAt(settings, "consumerGroups"), to, { consumer: target }));
   if (own !== undefined) {
     const endpoints = mapAt(settings, "endpoints");
-    return set("endpoints", withKey(endpoints, own, [endpoints[own], stepTarget(data, target)].flat()));
+    const step = stepTarget(data, target);
+    warn?.(`${from}.${own} now ends with a call to ${step}.`);
+    return set("endpoints", withKey(endpoints, own, [endpoints[own], step].flat()));
   }
   // Queues and streams accept only updates.
   const call = callee.kind === "queue" || callee.kind === "stream" ? { to, only: "writes" } : target;
-  return set(
-    "calls",
-    kind !== "service" ? target : "calls" in settings ? [settings["calls"], call].flat() : call,
-  );
+  if (kind !== "service") return set("calls", target);
+  if (call !== target) warn?.(`${from} calls ${to} only for writes.`);
+  return set("calls", "calls" in settings ? [settings["calls"], call].flat() : call);
 }
+
+/** The default for a service without endpoints. With endpoints, the default is 0. */
+const DEFAULT_SERVICE_TIME = "exponential(10ms)";
 
 /**
  * Adds an endpoint to a service. The first one takes over the service's `calls`. With a second one, callers must name
  * their endpoint, so they keep to the first.
  */
-export function addEndpoint(data: Data, serviceName: string, name: string): Data | string {
+export function addEndpoint(data: Data, serviceName: string, name: string, warn?: Warn): Data | string {
   const service = componentNamed(data, serviceName);
   if (service === undefined) return data;
   const existing = endpointsOf(service);
   if (existing.includes(name)) return `the name "${name}" is already in use`;
-  const { calls, ...settings } = service.settings;
+  const { calls, ...settings }: Record<string, unknown> = service.settings;
+  if (existing.length === 0) settings["serviceTime"] ??= DEFAULT_SERVICE_TIME;
+  const [first = name] = existing;
+  for (const { name: caller, kind, settings: own } of requestersOf(data, serviceName))
+    if (existing.length === 1 || (existing.length === 0 && kind === "clients" && !("mix" in own)))
+      warn?.(`${caller} now requests only ${first}, which counts as a write unless all its calls are reads.`);
   const stepOf = (call: unknown): unknown => {
     if (Array.isArray(call)) return { parallel: call.map(stepOf) };
-    if (!isRecord(call)) return stepTarget(data, String(call));
-    const { to, only, ...modifiers } = call;
-    return { call: stepTarget(data, String(to), only === "writes" ? "write" : "read"), ...modifiers };
+    const { to, only, ...modifiers } = isRecord(call) ? call : { to: call };
+    const target = stepTarget(data, String(to), only === "writes" ? "write" : "read");
+    if (typeof only === "string") warn?.(`The call to ${target} is no longer limited to ${only}.`);
+    else if (target !== to)
+      warn?.(`${serviceName} calls ${target} and no longer writes to ${systemOf(target)}.`);
+    return isRecord(call) ? { call: target, ...modifiers } : target;
   };
-  const steps = calls === undefined ? [{ serviceTime: "1ms" }] : [calls].flat().map(stepOf);
+  const steps = calls === undefined ? [{ serviceTime: "0ms" }] : [calls].flat().map(stepOf);
   const endpoints = withKey(mapAt(settings, "endpoints"), name, steps);
   const added = withSettings(data, service, { ...settings, endpoints });
-  return existing.length === 1 ? withEndpointNamed(added, service.name, existing[0]!) : added;
+  return existing.length === 1 ? withEndpointNamed(added, service.name, first) : added;
 }
 
 /** Returns the target for a step, which must say whether it reads or writes if the request reaches a store. */
@@ -84,11 +101,17 @@ function stepTarget(data: Data, target: string, operation = "read"): string {
   return reachesStore(target) ? `${target}.${operation}` : target;
 }
 
-/** Makes the callers of a system name an endpoint. Load balancers and caches pass it on, so their callers name it. */
-function withEndpointNamed(data: Data, system: string, endpoint: string): Data {
-  return callersOf(data, system).reduce((all, caller) => {
-    if (caller.kind === "load-balancer" || caller.kind === "cache")
-      return withEndpointNamed(all, caller.name, endpoint);
+/** Returns the callers that choose a system's endpoint. Load balancers and caches pass it on from their own callers. */
+function requestersOf(data: Data, system: string): (Component & { readonly system: string })[] {
+  return callersOf(data, system).flatMap((one) =>
+    one.kind === "load-balancer" || one.kind === "cache" ? requestersOf(data, one.name) : { ...one, system },
+  );
+}
+
+/** Makes the callers of a service name an endpoint. */
+function withEndpointNamed(data: Data, service: string, endpoint: string): Data {
+  return requestersOf(data, service).reduce((all, { name, system }) => {
+    const caller = componentNamed(all, name)!;
     const named =
       caller.kind === "clients" && caller.settings["calls"] === system
         ? { ...caller.settings, mix: { [endpoint]: 1 } }
@@ -115,7 +138,7 @@ export function disconnect(data: Data, from: string, to: string): Data {
  * Removes a component and the faults that reference it. Its callers are redirected to the first system that the removed
  * component called. Returns an error message if a caller other than a service would be left with nothing to call.
  */
-export function removeComponent(data: Data, name: string): Data | string {
+export function removeComponent(data: Data, name: string, warn?: Warn): Data | string {
   const removed = componentNamed(data, name);
   if (removed === undefined) return data;
   const callers = callersOf(data, name);
@@ -133,8 +156,14 @@ export function removeComponent(data: Data, name: string): Data | string {
     withSettings(redirect(data, name, removed.calls[0]), removed, undefined),
     refersToIt,
   );
+  const [next] = removed.calls;
+  for (const caller of callers)
+    if (next !== undefined && !caller.calls.includes(next)) warn?.(`${caller.name} now calls ${next}.`);
+  const faults = [data["faults"] ?? []].flat().filter(refersToIt).length;
+  if (faults > 0) warn?.(`Also removed ${pluralize(faults, "fault")} that referred to ${name}.`);
   // The default key figure takes the place of one that shows the component.
   const { figure, ...view } = mapAt(data, "view");
+  if (refersToIt(figure)) warn?.("The key figure is reset to the default.");
   return refersToIt(figure) ? { ...rest, view } : rest;
 }
 
@@ -217,9 +246,6 @@ const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   store: ["store", "ledger", "archive"],
 };
 
-/** The replicas of a service that gets a new load balancer, which would be pointless with one. */
-const DEFAULT_BALANCED_REPLICAS = 3;
-
 interface Added {
   readonly data: Data;
   readonly name: string;
@@ -241,6 +267,7 @@ export function addComponent(
   kind: Kind,
   selected?: string,
   stores: readonly string[] = [],
+  warn?: Warn,
 ): Added {
   const all = componentsOf(data);
   const name = unusedName(NAMES[kind], all);
@@ -252,7 +279,7 @@ export function addComponent(
     name,
     data: put(redirect(into, to, name), { calls: to }),
   });
-  if (kind === "clients") return { name, data: connect(put(data), name, entryPoint(all, chosen)) };
+  if (kind === "clients") return { name, data: connect(put(data), name, entryPoint(all, chosen), warn) };
   if (kind === "cache") {
     const isStore = (one: Component): boolean => one.kind === "store" || stores.includes(one.name);
     const isBackend = chosen !== undefined && (chosen.kind === "service" || isStore(chosen));
@@ -263,18 +290,19 @@ export function addComponent(
       (one) => one.kind === "service" && callersOf(data, one.name).every((caller) => caller.kind !== kind),
     );
     const target = unbalanced.find((one) => one === chosen) ?? unbalanced[0];
-    if (target === undefined) return inFrontOf(entryPoint(all, chosen));
-    const replicated = { replicas: DEFAULT_BALANCED_REPLICAS, ...target.settings };
-    return inFrontOf(target.name, withSettings(data, target, replicated));
+    return inFrontOf(target?.name ?? entryPoint(all, chosen));
   }
   if (service === undefined) {
     // No service could call the new component, so put one in front of the system that the clients call.
     if (kind === "service") return inFrontOf(entryPoint(all, undefined));
-    return addComponent(addComponent(data, "service").data, kind);
+    const caller = addComponent(data, "service");
+    warn?.(`Requests now pass through a new service, ${caller.name}, which calls ${name}.`);
+    return addComponent(caller.data, kind, undefined, stores, warn);
   }
-  const added = connect(put(data), service.name, name);
+  const added = connect(put(data), service.name, name, warn);
   if (kind !== "queue" && kind !== "stream") return { name, data: added };
   const consumer = unusedName(["workers", "consumers"], all);
+  warn?.(`A new service, ${consumer}, consumes ${name}.`);
   // A higher concurrency than the queue or stream can use would cause a warning.
   return {
     name,

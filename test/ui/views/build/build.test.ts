@@ -11,6 +11,8 @@ import {
   removeComponent,
   renameComponent,
 } from "../../../../src/ui/views/build/wiring.ts";
+import { createSession } from "../../../../src/session/index.ts";
+import { finish } from "../../../session/small-run.ts";
 import { sample } from "../../../thorough.ts";
 import { TEMPLATES } from "../../../../src/ui/views/build/templates.ts";
 import { componentsOf, type Change, type Data, type Kind } from "../../../../src/ui/views/build/systems.ts";
@@ -163,7 +165,7 @@ describe("a new endpoint", () => {
     expect(dataOf(text)).toMatchObject({
       clients: { people: { calls: "gateway", mix: { buy: 1 } } },
       services: {
-        orders: { endpoints: { buy: ["store.read", { call: "jobs" }], browse: [{ serviceTime: "1ms" }] } },
+        orders: { endpoints: { buy: ["store.read", { call: "jobs" }], browse: [{ serviceTime: "0ms" }] } },
       },
     });
   });
@@ -185,6 +187,66 @@ describe("a new endpoint", () => {
     expect(after(START, add("service"), endpoint("stock", "count"), endpoint("stock", "reserve"))).toContain(
       "calls: stock.count",
     ));
+});
+
+describe("side effects", () => {
+  it("do not include more replicas behind a new load balancer", () =>
+    expect(after(START, add("load-balancer"))).not.toContain("replicas"));
+
+  it.each(["{}", "{ serviceTime: 7ms }"])(
+    "do not include latency from a first endpoint of %s",
+    async (api) => {
+      const text = `lightcone: 2
+title: T
+services: { api: ${api} }
+clients: { users: { calls: api, rate: 10/s, arrivals: constant } }
+network: { latency: 1ms }
+metrics: [latency mean]
+run: { until: 5s }`;
+      const [before, edited] = await Promise.all(
+        [text, after(text, (data) => addEndpoint(data, "api", "buy"))].map(async (one) => {
+          const session = createSession(() => 0);
+          await session.open({ text: one, file: "f.yaml" });
+          await finish(session);
+          return (await session.evaluate()).metrics.find(([name]) => name === "latency mean")![1];
+        }),
+      );
+      expect(edited).toBe(before);
+    },
+  );
+
+  it.each<[string, Change, string[]]>([
+    [
+      "a first endpoint",
+      (data, warn) => addEndpoint(data, "orders", "buy", warn),
+      [
+        "people now requests only buy, which counts as a write unless all its calls are reads.",
+        "orders calls store.read and no longer writes to store.",
+        "The call to jobs is no longer limited to writes.",
+      ],
+    ],
+    [
+      "a new stream",
+      (data, warn) => addComponent(data, "stream", "orders", [], warn).data,
+      ["orders calls events only for writes.", "A new service, consumers, consumes events."],
+    ],
+    [
+      "a replaced call",
+      (data, warn) => connect(data, "people", "store", warn),
+      ["people no longer calls orders."],
+    ],
+    [
+      "a removal",
+      (data, warn) => removeComponent(data, "jobs", warn),
+      ["orders now calls workers.", "Also removed 1 fault that referred to jobs."],
+    ],
+    ["a new service", (data, warn) => addComponent(data, "service", "orders", [], warn).data, []],
+  ])("of %s are reported", (_, change, expected) => {
+    const effects: string[] = [];
+    const data = dataOf(after(START, add("store"), add("queue")));
+    change({ ...data, faults: [{ pause: "jobs" }, { pause: "store" }] }, (text) => effects.push(text));
+    expect(effects).toEqual(expected);
+  });
 });
 
 it("puts a new cache in front of a store, not a stream", () => {

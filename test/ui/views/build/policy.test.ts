@@ -4,6 +4,7 @@ import {
   explicitPolicyValue,
   POLICY_FIELDS,
   policyOf,
+  policySideEffects,
   retriesOfBudget,
   defaultPolicyValue,
   withPreset,
@@ -25,6 +26,13 @@ it("sets a policy key, and removes a layer together with its last key", () => {
   expect(explicitPolicyValue(counting, breaker!)).toBe("5");
   expect(withValue(counting, breaker!, "50%")).toEqual({ circuitBreaker: { failureRateThreshold: "50%" } });
   expect(withValue(counting, breaker!, "")).toEqual({});
+});
+
+it("reports that a backoff enables retries", () => {
+  const effectsOn = (policy: Partial<typeof written>): string[] =>
+    policySideEffects(policy, withValue(policy, pause!, "1s"), "backoff");
+  expect(effectsOn({})).toEqual(["Also changed attempts from 1 to 3."]);
+  expect(effectsOn(written)).toEqual([]);
 });
 
 it("shows the default of an omitted setting", () => {
