@@ -22,7 +22,7 @@ import { modelCheckCommand, modelCheckFields, withBounds } from "./model-check-f
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
 import { visitRun } from "../../views/experiments/visit-run.ts";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 
 const MODEL_CHECKING: FormExperiment = {
   kind: "model-check",
@@ -147,26 +147,22 @@ function Counterexample({ text, steps, engine, isInvariant }: CounterexampleProp
     );
   return (
     <>
-      <table>
-        <caption>Shortest counterexample</caption>
-        <TableHead columns={["Step", "Event", "Sends"]} />
-        <tbody>
-          {steps.map(({ node, action, sends }, index) => (
-            // oxlint-disable-next-line react/no-array-index-key
-            <tr key={index}>
-              <th scope="row">
-                <TextButton title="Open the run at this step" onClick={() => void open(index + 1)}>
-                  Step {index + 1}
-                </TextButton>
-              </th>
-              <td>
-                <b>{node}</b> {action}
-              </td>
-              <td>{sends === "" ? "–" : sends}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <DataTable caption="Shortest counterexample" columns={["Step", "Event", "Sends"]}>
+        {steps.map(({ node, action, sends }, index) => (
+          // oxlint-disable-next-line react/no-array-index-key
+          <tr key={index}>
+            <th scope="row">
+              <TextButton title="Open the run at this step" onClick={() => void open(index + 1)}>
+                Step {index + 1}
+              </TextButton>
+            </th>
+            <td>
+              <b>{node}</b> {action}
+            </td>
+            <td>{sends === "" ? "–" : sends}</td>
+          </tr>
+        ))}
+      </DataTable>
       <p className="actions">
         <OutlineButton onClick={() => void open(steps.length)}>Open as a run</OutlineButton>
         <DownloadButton text={text} fileName={file}>
@@ -191,28 +187,25 @@ function Properties({
   readonly fields: readonly Field[];
 }): ReactNode {
   return (
-    <table aria-label="Properties">
-      <TableHead columns={["Property", "Result"]} />
-      <tbody>
-        {properties.map((property, index) => {
-          const { finding, why, steps } = property;
-          const [verdict, label] = MARKS[finding];
-          const note = why ?? (steps === undefined ? undefined : `first true after step ${steps}`);
-          return (
-            // Two systems can have the same invariant.
-            // oxlint-disable-next-line react/no-array-index-key
-            <tr key={index}>
-              <th scope="row">{formatPropertyName(property)}</th>
-              <td>
-                <VerdictMark {...{ verdict, label }} />{" "}
-                {finding !== "violated" && note !== undefined && (
-                  <span className="quiet">{withLabels(note, fields)}</span>
-                )}
-              </td>
-            </tr>
-          );
-        })}
-      </tbody>
-    </table>
+    <DataTable aria-label="Properties" columns={["Property", "Result"]}>
+      {properties.map((property, index) => {
+        const { finding, why, steps } = property;
+        const [verdict, label] = MARKS[finding];
+        const note = why ?? (steps === undefined ? undefined : `first true after step ${steps}`);
+        return (
+          // Two systems can have the same invariant.
+          // oxlint-disable-next-line react/no-array-index-key
+          <tr key={index}>
+            <th scope="row">{formatPropertyName(property)}</th>
+            <td>
+              <VerdictMark {...{ verdict, label }} />{" "}
+              {finding !== "violated" && note !== undefined && (
+                <span className="quiet">{withLabels(note, fields)}</span>
+              )}
+            </td>
+          </tr>
+        );
+      })}
+    </DataTable>
   );
 }

@@ -4,6 +4,7 @@ import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
 import { ErrorList } from "../run/error-list.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { saveFile } from "../../shared/browser/save-file.ts";
+import { useAsync } from "../../shared/browser/use-async.ts";
 import { isFile, linkTo, replaceUrl } from "../../shared/navigation/url.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { CheckOptionsForm } from "./check-options-form.tsx";
@@ -85,18 +86,10 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
 
 /** Encodes the history and options in the current URL so that they survive a reload. Returns the URL fragment. */
 function useHash(request: LinkedHistory): string | undefined {
-  const [hash, setHash] = useState<string>();
+  const hash = useAsync(request, historyHash);
   useEffect(() => {
-    let isCurrent = true;
-    void historyHash(request).then((found) => {
-      if (!isCurrent) return;
-      setHash(found);
-      if (found !== undefined) replaceUrl(found, {});
-    });
-    return () => {
-      isCurrent = false;
-    };
-  }, [request]);
+    if (hash !== undefined) replaceUrl(hash, {});
+  }, [hash]);
   return hash;
 }
 

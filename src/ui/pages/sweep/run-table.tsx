@@ -25,7 +25,7 @@ import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 
 interface Props {
   readonly document: SweepScenario;
@@ -87,56 +87,53 @@ export function RunTable(props: Props): ReactNode {
         )}
       </p>
       <div className="experiment-table">
-        <table>
-          <TableHead
-            columns={[
-              ["seed", "number"],
-              ["fingerprint", "wide-only"],
-              [measure.kind === "claim" ? "condition" : measure.name, isBoolean ? "" : "number"],
-              !isBoolean && ["relative size and coverage", "visually-hidden"],
-              ...checks.map(({ name }) => [name.slice(name.indexOf("/") + 1), "wide-only"] as const),
-              ["the run itself", "visually-hidden"],
-            ]}
-          />
-          <tbody>
-            {shown.map((row) => (
-              <tr key={row.seed}>
-                <th scope="row" className="number">
-                  {row.seed}
-                </th>
-                <td className="wide-only mono">{row.fingerprint}</td>
-                <td className={isBoolean ? "" : "number"}>
-                  <RunValue {...{ row, measure, units }} />
-                </td>
-                {!isBoolean && (
-                  <td>
-                    <span className="wide-only bar">
-                      <i
-                        style={{
-                          width: `${maxValue > 0 ? ((observedValue(row, measure) ?? 0) / maxValue) * 100 : 0}%`,
-                        }}
-                      />
-                    </span>
-                    <span className="quiet">{formatCoverage(row.coverage?.[measure.name])}</span>
-                  </td>
-                )}
-                {checks.map(({ name }) => (
-                  <td key={name} className="wide-only">
-                    <CheckVerdict {...{ row, name }} />
-                  </td>
-                ))}
+        <DataTable
+          columns={[
+            ["seed", "number"],
+            ["fingerprint", "wide-only"],
+            [measure.kind === "claim" ? "condition" : measure.name, isBoolean ? "" : "number"],
+            !isBoolean && ["relative size and coverage", "visually-hidden"],
+            ...checks.map(({ name }) => [name.slice(name.indexOf("/") + 1), "wide-only"] as const),
+            ["the run itself", "visually-hidden"],
+          ]}
+        >
+          {shown.map((row) => (
+            <tr key={row.seed}>
+              <th scope="row" className="number">
+                {row.seed}
+              </th>
+              <td className="wide-only mono">{row.fingerprint}</td>
+              <td className={isBoolean ? "" : "number"}>
+                <RunValue {...{ row, measure, units }} />
+              </td>
+              {!isBoolean && (
                 <td>
-                  <TextButton onClick={() => open(row)}>
-                    {openingTimes.has(row.index)
-                      ? `Open at ${formatSeconds(openingTimes.get(row.index)!.atUs)} s`
-                      : "Open"}
-                    <span className="visually-hidden">, the run with seed {row.seed}</span>
-                  </TextButton>
+                  <span className="wide-only bar">
+                    <i
+                      style={{
+                        width: `${maxValue > 0 ? ((observedValue(row, measure) ?? 0) / maxValue) * 100 : 0}%`,
+                      }}
+                    />
+                  </span>
+                  <span className="quiet">{formatCoverage(row.coverage?.[measure.name])}</span>
                 </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+              )}
+              {checks.map(({ name }) => (
+                <td key={name} className="wide-only">
+                  <CheckVerdict {...{ row, name }} />
+                </td>
+              ))}
+              <td>
+                <TextButton onClick={() => open(row)}>
+                  {openingTimes.has(row.index)
+                    ? `Open at ${formatSeconds(openingTimes.get(row.index)!.atUs)} s`
+                    : "Open"}
+                  <span className="visually-hidden">, the run with seed {row.seed}</span>
+                </TextButton>
+              </td>
+            </tr>
+          ))}
+        </DataTable>
       </div>
     </section>
   );

@@ -38,7 +38,7 @@ import {
   formatTestedLoad,
   summarizeThreshold,
 } from "./threshold-labels.ts";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 import "./threshold.css";
 
 /**
@@ -160,29 +160,26 @@ function RunList({ searchState: { runs }, onOpen }: ComponentProps<typeof RunsCh
     <details className="experiment-table" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>All runs as a list</summary>
       {isOpen && (
-        <table>
-          <TableHead
-            columns={["requests/s", "recovered: seeds", "not recovered: seeds", "inconclusive: seeds"]}
-          />
-          <tbody>
-            {runColumns(runs).map((column) => (
-              <tr key={column.at}>
-                <th scope="row">{formatTestedLoad(column.at)}</th>
-                {[true, false, undefined].map((hasRecovered) => (
-                  <td key={String(hasRecovered)}>
-                    {column.runs
-                      .filter(({ didHold }) => didHold === hasRecovered)
-                      .map((run) => (
-                        <ToolButton key={run.seed} onClick={() => onOpen(run)}>
-                          {run.seed}
-                        </ToolButton>
-                      ))}
-                  </td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
+        <DataTable
+          columns={["requests/s", "recovered: seeds", "not recovered: seeds", "inconclusive: seeds"]}
+        >
+          {runColumns(runs).map((column) => (
+            <tr key={column.at}>
+              <th scope="row">{formatTestedLoad(column.at)}</th>
+              {[true, false, undefined].map((hasRecovered) => (
+                <td key={String(hasRecovered)}>
+                  {column.runs
+                    .filter(({ didHold }) => didHold === hasRecovered)
+                    .map((run) => (
+                      <ToolButton key={run.seed} onClick={() => onOpen(run)}>
+                        {run.seed}
+                      </ToolButton>
+                    ))}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </DataTable>
       )}
     </details>
   );

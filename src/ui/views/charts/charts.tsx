@@ -21,7 +21,7 @@ import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
 import { useTraceCharts, type Chart } from "./trace-charts.ts";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
 import { Button, Select, ToolButton } from "../../shared/components/controls.tsx";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 import "./charts.css";
 
 const DEFAULT_CHARTS = 3;
@@ -146,28 +146,25 @@ function ChartTable({ title, unit, timesUs, series, onPick }: Chart): ReactNode 
   };
   return (
     <div className="table-scroll">
-      <table>
-        <caption>{unit === "" ? title : `${title} (${unit})`}</caption>
-        <TableHead
-          columns={["Time (s)", ...series.map(({ label }) => label)].map((label) => [label, "number"])}
-        />
-        <tbody>
-          {shown.map((timeUs, point) => (
-            <tr key={timeUs}>
-              <td className="number">
-                <Button className="row-button" onClick={() => pick(point)}>
-                  {timeUs / 1e6}
-                </Button>
+      <DataTable
+        caption={unit === "" ? title : `${title} (${unit})`}
+        columns={["Time (s)", ...series.map(({ label }) => label)].map((label) => [label, "number"])}
+      >
+        {shown.map((timeUs, point) => (
+          <tr key={timeUs}>
+            <td className="number">
+              <Button className="row-button" onClick={() => pick(point)}>
+                {timeUs / 1e6}
+              </Button>
+            </td>
+            {series.map(({ label, values }) => (
+              <td key={label} className="number">
+                {values[point] === undefined ? "–" : formatValue(values[point])}
               </td>
-              {series.map(({ label, values }) => (
-                <td key={label} className="number">
-                  {values[point] === undefined ? "–" : formatValue(values[point])}
-                </td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+            ))}
+          </tr>
+        ))}
+      </DataTable>
     </div>
   );
 }

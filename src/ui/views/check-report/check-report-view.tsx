@@ -20,7 +20,7 @@ import { useIsNarrow } from "../../shared/browser/use-media.ts";
 import { Button, Select, TextButton } from "../../shared/components/controls.tsx";
 import { levelsOf, weakerThan } from "../../../checkers/index.ts";
 import { OperationChart } from "./operation-chart.tsx";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 import "./check-report.css";
 
 /** Returns the consistency level to show first: the level that determined the report's overall verdict. */
@@ -217,24 +217,24 @@ function OperationList({ witness, read, selected, onSelect }: OperationListProps
       {hidden > 0 && (
         <TextButton onClick={() => setExpanded(true)}>Show {hidden} earlier operations</TextButton>
       )}
-      <table aria-label="Operations of the witness">
-        <TableHead columns={["Operation", "By", "Lines", isTimed && ["Time", "list-time"]]} />
-        <tbody>
-          {operations.slice(hidden).map((operation) => (
-            <tr key={operation.index} className={operation.index === selected ? "selected" : ""}>
-              <td>
-                <Button aria-pressed={operation.index === selected} onClick={() => onSelect(operation.index)}>
-                  <span className="strong">{witnessTransactionName(witness, operation.index)}</span>{" "}
-                  {operation.text}
-                </Button>
-              </td>
-              <td>{operation.caller}</td>
-              <td>{formatOperationLines(operation).replace(/^lines? /, "")}</td>
-              {isTimed && <td className="list-time">{formatOperationTimes(operation, read.startUs)}</td>}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <DataTable
+        aria-label="Operations of the witness"
+        columns={["Operation", "By", "Lines", isTimed && ["Time", "list-time"]]}
+      >
+        {operations.slice(hidden).map((operation) => (
+          <tr key={operation.index} className={operation.index === selected ? "selected" : ""}>
+            <td>
+              <Button aria-pressed={operation.index === selected} onClick={() => onSelect(operation.index)}>
+                <span className="strong">{witnessTransactionName(witness, operation.index)}</span>{" "}
+                {operation.text}
+              </Button>
+            </td>
+            <td>{operation.caller}</td>
+            <td>{formatOperationLines(operation).replace(/^lines? /, "")}</td>
+            {isTimed && <td className="list-time">{formatOperationTimes(operation, read.startUs)}</td>}
+          </tr>
+        ))}
+      </DataTable>
     </div>
   );
 }

@@ -6,7 +6,7 @@ import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { isHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 import "./compare.css";
 
 /** Shows how a node's state differs between the two runs at the playhead. Renders nothing outside a comparison. */
@@ -98,17 +98,14 @@ function Table({ subject, rows }: { readonly subject: string; readonly rows: rea
   const uniqueKey = createUniqueKeys();
   if (rows.length === 0) return null;
   return (
-    <table className="compare-table xs">
-      <TableHead columns={[subject, `A: ${nameA}`, `B: ${nameB}`]} />
-      <tbody>
-        {rows.map(({ label, a = "–", b = "–", differs }) => (
-          <tr key={uniqueKey(label)} className={differs ? "differs" : ""}>
-            <th scope="row">{label}</th>
-            <td>{a}</td>
-            <td>{b}</td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
+    <DataTable className="compare-table xs" columns={[subject, `A: ${nameA}`, `B: ${nameB}`]}>
+      {rows.map(({ label, a = "–", b = "–", differs }) => (
+        <tr key={uniqueKey(label)} className={differs ? "differs" : ""}>
+          <th scope="row">{label}</th>
+          <td>{a}</td>
+          <td>{b}</td>
+        </tr>
+      ))}
+    </DataTable>
   );
 }

@@ -9,7 +9,7 @@ import { StatusMark } from "./status-mark.tsx";
 import { resolveWitness, witnessLines, type ResolvedWitness } from "./witness/resolve-witness.ts";
 import { useKnownLevels } from "./check-run.ts";
 import { measureCost, type AvailabilityStats, type Latency, type Operation } from "../../../session/index.ts";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 import { showWindow } from "../diagram/view.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goToEvent } from "../../run/state/player.ts";
@@ -153,13 +153,10 @@ function CostFacts(): ReactNode {
   return (
     <section>
       <h3>Cost to the clients of this run, the same for every model</h3>
-      <table className="cost">
-        <TableHead columns={["completed", ["p50", "number"], ["p99", "number"]]} />
-        <tbody>
-          {row(isTransactional ? "reading transaction" : "read", reads)}
-          {row(isTransactional ? "writing transaction" : "write", writes)}
-        </tbody>
-      </table>
+      <DataTable className="cost" columns={["completed", ["p50", "number"], ["p99", "number"]]}>
+        {row(isTransactional ? "reading transaction" : "read", reads)}
+        {row(isTransactional ? "writing transaction" : "write", writes)}
+      </DataTable>
       <p className="second">{formatAvailability("", all, noun)}</p>
       <p className="second">
         {partitioned === undefined

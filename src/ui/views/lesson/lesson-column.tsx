@@ -1,5 +1,6 @@
 import { EllipsisIcon } from "lucide-react";
-import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
+import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 import { hasLoad } from "../../../session/index.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { askedAtUs, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
@@ -218,7 +219,7 @@ function useCourse(isAtEnd: boolean): {
 
 /** Moves between steps on PageUp and PageDown, which presentation remotes send. */
 function useRemote(back: () => void, forward: () => void): void {
-  const onKeyDown = useEffectEvent((event: KeyboardEvent): void => {
+  const onKeyDown = (event: KeyboardEvent): void => {
     const move = { PageUp: back, PageDown: forward }[event.key];
     const target = event.target instanceof Element ? event.target : document.body;
     const isTimeline = target.closest("[data-keys]") !== null;
@@ -227,10 +228,7 @@ function useRemote(back: () => void, forward: () => void): void {
     event.preventDefault();
     event.stopPropagation();
     move();
-  });
-  useEffect(() => {
-    // Capturing takes precedence over the playback shortcuts, which use these keys for key events.
-    addEventListener("keydown", onKeyDown, true);
-    return () => removeEventListener("keydown", onKeyDown, true);
-  }, []);
+  };
+  // Capturing takes precedence over the playback shortcuts, which use these keys for key events.
+  useWindowEvent("keydown", onKeyDown, true);
 }

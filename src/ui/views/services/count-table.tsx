@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
-import { TableHead } from "../../shared/components/table-head.tsx";
+import { DataTable } from "../../shared/components/data-table.tsx";
 
 interface Props {
   readonly label: string;
@@ -19,19 +19,16 @@ const MAX_ROWS = 16;
 export function CountTable({ label, columns, rows }: Props): ReactNode {
   return (
     <>
-      <table className="replicas" aria-label={label}>
-        <TableHead columns={columns} />
-        <tbody>
-          {rows.slice(0, MAX_ROWS).map(({ key, name, counts }) => (
-            <tr key={key}>
-              <th scope="row">{name}</th>
-              {columns.slice(1).map((title, index) => (
-                <td key={title}>{counts[index]}</td>
-              ))}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <DataTable className="replicas" aria-label={label} columns={columns}>
+        {rows.slice(0, MAX_ROWS).map(({ key, name, counts }) => (
+          <tr key={key}>
+            <th scope="row">{name}</th>
+            {columns.slice(1).map((title, index) => (
+              <td key={title}>{counts[index]}</td>
+            ))}
+          </tr>
+        ))}
+      </DataTable>
       {rows.length > MAX_ROWS && <p className="quiet">and {formatInteger(rows.length - MAX_ROWS)} more</p>}
     </>
   );

@@ -4,7 +4,7 @@ import { TextInput } from "../../shared/components/controls.tsx";
 import type { MatchResults } from "./use-matches.ts";
 import { scrollTopFor, visibleRowRange } from "./virtual-rows.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
-import { TableHead, type Column } from "../../shared/components/table-head.tsx";
+import { DataTable, type Column } from "../../shared/components/data-table.tsx";
 import "./tables.css";
 
 const ROW_HEIGHT = 28;
@@ -54,14 +54,11 @@ export function VirtualTable({ label, count, shown, renderRow, onKeyDown, column
     // The scroll container handles the arrow keys, which move the selection.
     // oxlint-disable-next-line jsx-a11y/no-static-element-interactions
     <div ref={scroller} className="table-scroll" onKeyDown={onKeyDown} onScroll={onScroll}>
-      <table aria-label={label} aria-rowcount={count + 1}>
-        <TableHead columns={columns} />
-        <tbody>
-          {above > 0 && <tr aria-hidden="true" style={{ height: above }} />}
-          {Array.from({ length: last - first }, (_, index) => renderRow(first + index))}
-          {below > 0 && <tr aria-hidden="true" style={{ height: below }} />}
-        </tbody>
-      </table>
+      <DataTable aria-label={label} aria-rowcount={count + 1} columns={columns}>
+        {above > 0 && <tr aria-hidden="true" style={{ height: above }} />}
+        {Array.from({ length: last - first }, (_, index) => renderRow(first + index))}
+        {below > 0 && <tr aria-hidden="true" style={{ height: below }} />}
+      </DataTable>
     </div>
   );
 }

@@ -26,7 +26,7 @@ import { commandLine } from "../../../views/experiments/command-line.ts";
 import { Command, Warnings } from "../../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
 import { visitRun } from "../../../views/experiments/visit-run.ts";
-import { TableHead } from "../../../shared/components/table-head.tsx";
+import { DataTable } from "../../../shared/components/data-table.tsx";
 
 interface Props {
   readonly document: SweepScenario;
@@ -116,42 +116,40 @@ function CandidateTable({
       .then((hash) => visitRun(hash, `A run of the optimization, with ${formatCombination(set)}.`));
   return (
     <div className="sweep-runs experiment-table">
-      <table aria-label="Combinations, cheapest first">
-        <TableHead
-          columns={[
-            "combination",
-            ["cost", "number"],
-            "constraint",
-            ["runs that met it", "number wide-only"],
-            ["a run", "visually-hidden"],
-          ]}
-        />
-        <tbody>
-          {tried.slice(from, from + MAX_ROWS).map((one) => (
-            <tr key={formatCombination(one.set)} className={one.set === result?.best?.set ? "best" : ""}>
-              <th scope="row">{formatCombination(one.set)}</th>
-              <td className="number">
-                {formatCostValue(one.cost)}
-                {formatCostNote(one) !== "" && (
-                  <div>
-                    <small>{formatCostNote(one)}</small>
-                  </div>
-                )}
-              </td>
-              <td>
-                <VerdictMark verdict={VERDICTS[one.verdict]} label={VERDICT_LABELS[one.verdict]} />
-              </td>
-              <td className="number wide-only">{formatPassCount(one)}</td>
-              <td>
-                <TextButton onClick={() => open(one)}>
-                  {failed.has(JSON.stringify(one.set)) ? "Open one that failed" : "Open one"}
-                  <span className="visually-hidden">, with {formatCombination(one.set)}</span>
-                </TextButton>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+      <DataTable
+        aria-label="Combinations, cheapest first"
+        columns={[
+          "combination",
+          ["cost", "number"],
+          "constraint",
+          ["runs that met it", "number wide-only"],
+          ["a run", "visually-hidden"],
+        ]}
+      >
+        {tried.slice(from, from + MAX_ROWS).map((one) => (
+          <tr key={formatCombination(one.set)} className={one.set === result?.best?.set ? "best" : ""}>
+            <th scope="row">{formatCombination(one.set)}</th>
+            <td className="number">
+              {formatCostValue(one.cost)}
+              {formatCostNote(one) !== "" && (
+                <div>
+                  <small>{formatCostNote(one)}</small>
+                </div>
+              )}
+            </td>
+            <td>
+              <VerdictMark verdict={VERDICTS[one.verdict]} label={VERDICT_LABELS[one.verdict]} />
+            </td>
+            <td className="number wide-only">{formatPassCount(one)}</td>
+            <td>
+              <TextButton onClick={() => open(one)}>
+                {failed.has(JSON.stringify(one.set)) ? "Open one that failed" : "Open one"}
+                <span className="visually-hidden">, with {formatCombination(one.set)}</span>
+              </TextButton>
+            </td>
+          </tr>
+        ))}
+      </DataTable>
     </div>
   );
 }

@@ -28,7 +28,7 @@ import { commandLine } from "../../../views/experiments/command-line.ts";
 import { Command, SettingList, Warnings } from "../../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../../views/experiments/experiment-progress.tsx";
 import { OutlineButton, Select } from "../../../shared/components/controls.tsx";
-import { TableHead } from "../../../shared/components/table-head.tsx";
+import { DataTable } from "../../../shared/components/data-table.tsx";
 
 interface SensitivityViewProps {
   readonly document: SweepScenario;
@@ -136,46 +136,42 @@ function Effects({ factors, result, metric, units }: EffectsProps): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <div className="experiment-table">
-      <table className="effects" aria-label={`What changes ${metric}`}>
-        <caption>{measureTitle(measure, units)}: largest change over the values of each setting</caption>
-        <TableHead
-          columns={[
-            "setting",
-            "change",
-            ["direction", "wide-only"],
-            hasSobolIndices && ["first-order index", "number wide-only"],
-            hasSobolIndices && ["total-order index", "number wide-only"],
-          ]}
-        />
-        <tbody>
-          {rows.map(({ name, size, finding, firstOrder, total }) => (
-            <tr key={name}>
-              <th scope="row">{name}</th>
-              <td>
-                {size === undefined ? (
-                  finding.charAt(0).toUpperCase() + finding.slice(1)
-                ) : (
-                  <span
-                    className="effect"
-                    title={formatEnds(size.low, size.high, measure, units).join(" to ")}
-                  >
-                    <i style={{ width: `${scale * size.value}%` }} />
-                    <b style={{ left: `${scale * size.low}%`, right: `${100 - scale * size.high}%` }} />
-                    <span>{format(size.value)}</span>
-                  </span>
-                )}
-              </td>
-              <td className="wide-only">{size === undefined ? "" : finding}</td>
-              {hasSobolIndices && (
-                <>
-                  <td className="number wide-only">{formatVarianceFraction(firstOrder)}</td>
-                  <td className="number wide-only">{formatVarianceFraction(total)}</td>
-                </>
+      <DataTable
+        className="effects"
+        aria-label={`What changes ${metric}`}
+        caption={`${measureTitle(measure, units)}: largest change over the values of each setting`}
+        columns={[
+          "setting",
+          "change",
+          ["direction", "wide-only"],
+          hasSobolIndices && ["first-order index", "number wide-only"],
+          hasSobolIndices && ["total-order index", "number wide-only"],
+        ]}
+      >
+        {rows.map(({ name, size, finding, firstOrder, total }) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td>
+              {size === undefined ? (
+                finding.charAt(0).toUpperCase() + finding.slice(1)
+              ) : (
+                <span className="effect" title={formatEnds(size.low, size.high, measure, units).join(" to ")}>
+                  <i style={{ width: `${scale * size.value}%` }} />
+                  <b style={{ left: `${scale * size.low}%`, right: `${100 - scale * size.high}%` }} />
+                  <span>{format(size.value)}</span>
+                </span>
               )}
-            </tr>
-          ))}
-        </tbody>
-      </table>
+            </td>
+            <td className="wide-only">{size === undefined ? "" : finding}</td>
+            {hasSobolIndices && (
+              <>
+                <td className="number wide-only">{formatVarianceFraction(firstOrder)}</td>
+                <td className="number wide-only">{formatVarianceFraction(total)}</td>
+              </>
+            )}
+          </tr>
+        ))}
+      </DataTable>
       {hasSobolIndices && (
         <p className="sweep-estimate">
           {pairs.length === 0

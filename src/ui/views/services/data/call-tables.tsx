@@ -5,7 +5,7 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger, formatRate } from "../../../shared/format/time.ts";
 import { StaleNote } from "../../common/stale-frame.tsx";
 import { CountTable } from "../count-table.tsx";
-import { TableHead } from "../../../shared/components/table-head.tsx";
+import { TableHead } from "../../../shared/components/data-table.tsx";
 
 interface Row extends Omit<NonNullable<Frame["edges"]>[number], "caller" | "callee" | "attempts"> {
   readonly name: string;
