@@ -102,9 +102,9 @@ function Progress(): ReactNode {
   if (fractionPerMs <= 0 && !isStopped)
     return <span className="quiet">{done ? "Checking…" : `Simulating: ${percent}%`}</span>;
   const leftS = Math.ceil((1 - fraction) / fractionPerMs / 1_000);
-  // To confirm an outage, the checks continue the run. Only the limit on how far is known in advance.
+  // To confirm an outage, the checks continue the run. They usually end well before the limit, at an unknown time.
   const [running, stopped] = done
-    ? [`Checking… ${percent}%, up to ${leftS} s left`, "Stopped without a verdict"]
+    ? [`Checking… ${percent}% of the event limit`, "Stopped without a verdict"]
     : [`Simulating: ${percent}%, ${leftS} s left`, `Stopped at ${percent}%`];
   const toggle = (): void => {
     useStoppedRun.setState(isStopped ? undefined : info, true);
