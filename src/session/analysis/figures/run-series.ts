@@ -77,6 +77,19 @@ export function seriesValues(
   return values;
 }
 
+/** The gauges of the series that add up their nodes' peaks. */
+const SUMMED_GAUGES: Partial<Record<Quantity, ChartedGauge>> = {
+  "queue-length": "queued",
+  "consumer-lag": "consumer-lag",
+  "cache-size": "entries",
+};
+
+/** Returns whether a series adds the peaks of several nodes. They need not coincide, so the sum can exceed the peak total. */
+export function isSumOfPeaks({ info, data }: RunSoFar, name: Quantity, nodes: readonly number[]): boolean {
+  const gauge = SUMMED_GAUGES[name];
+  return gauge !== undefined && loadOf(info, data).levels(gauge, nodes, 0).length > 1;
+}
+
 function readerOf(name: Quantity, source: Source): Reader {
   return READERS[name](source);
 }

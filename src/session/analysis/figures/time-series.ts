@@ -12,7 +12,14 @@ import type { RunInfo } from "../../api.ts";
 import { isMeasured, type CallGroup } from "../load/call-graph.ts";
 import { loadOf, type RunLoad } from "../load/run-load.ts";
 import type { FaultMark, Limit, Series, SeriesValues, TimeSeries } from "./figure-data.ts";
-import { intervalFor, pointTimes, seriesValues, type Quantity, type RunSoFar } from "./run-series.ts";
+import {
+  intervalFor,
+  isSumOfPeaks,
+  pointTimes,
+  seriesValues,
+  type Quantity,
+  type RunSoFar,
+} from "./run-series.ts";
 
 export type TimeSeriesSpec = Omit<Figure, "kind">;
 
@@ -112,10 +119,14 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
       ? "Load"
       : lines.map(({ name }) => SERIES[name].label).join(", ");
   const limits = Object.entries(spec.limits ?? {}).map(([name, value]) => ({ label: name, value }));
+  const title =
+    spec.title ??
+    (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject);
+  const hasUnlabeledSum = lines.some(
+    (one) => one.label !== SUM_LABEL && isSumOfPeaks(run, one.name, one.nodes),
+  );
   return {
-    title:
-      spec.title ??
-      (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject),
+    title: hasUnlabeledSum ? `${title}, sum of node peaks` : title,
     unit: cumulative ? "total" : unit === "requests" && isQueue ? "messages" : unit,
     timesUs: inRange(allTimesUs, Infinity),
     series: withRetries(series),
@@ -143,6 +154,7 @@ export function chartedWindow(
 }
 
 const LOAD_TITLE = "Load and goodput";
+const SUM_LABEL = "Sum of peaks";
 
 interface Request {
   readonly name: SeriesName;
@@ -242,10 +254,11 @@ export function standardCharts(
   const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({
     title: `${title} at ${system!.name}`,
     // The topology shows a backlog at the playhead, and the chart its peak in each interval.
-    series: names.map(
-      (name) =>
-        `${name} of ${system!.name}${["queue-length", "consumer-lag"].includes(name) ? " as Peak" : ""}`,
-    ),
+    series: names.map((name) => {
+      const series = `${name} of ${system!.name}`;
+      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as ${SUM_LABEL}`;
+      return ["queue-length", "consumer-lag"].includes(name) ? `${series} as Peak` : series;
+    }),
   });
   const queue =
     system === undefined

@@ -259,3 +259,13 @@ test("counts delivery violations by start time once the verdicts are known", asy
   expect(totals({ ...paused, checks: [] })).toEqual([]);
   expect(totals({ ...paused, checks: [check] })).toEqual([0, 2, 3, 3]);
 });
+
+test.each([
+  [1, "Peak", "Queue length"],
+  [2, "Sum of peaks", "Queue length, sum of node peaks"],
+])("labels the queue length of %i replicas as %s", async (replicas, label, title) => {
+  const paused = await run(PAUSED.replace("concurrency: 2", `replicas: ${replicas}, concurrency: 2`));
+  const standard = timeSeriesOf(paused, standardCharts(paused).main[2]!, Infinity);
+  expect([standard.title, standard.series[0]!.label]).toEqual(["Queue length at s", label]);
+  expect(timeSeriesOf(paused, { series: ["queue-length as Waiting"] }, Infinity).title).toBe(title);
+});
