@@ -1,7 +1,7 @@
 import { OBJECT_LEVELS, weakerThan } from "../checkers/index.ts";
 import { toOperations, type Operation } from "../history/index.ts";
 import { createRun, parseScenario, type CheckResult, type Run } from "../scenario/index.ts";
-import { assert, formatInputError, formatPercent, valueAt, valuesOf } from "../base/index.ts";
+import { assert, formatInputError, formatAvailability, valueAt, valuesOf } from "../base/index.ts";
 
 /** The behavior of one store under one fault. */
 export interface MatrixCell {
@@ -150,7 +150,7 @@ export function classifyCap(
     (faultFree.writeP50Ms ?? 0) > MAX_LOCAL_WRITE_RATIO * (singleNode.writeP50Ms ?? 0) ? "C" : "L";
   const consistencyText = isConsistent ? "stayed linearizable" : "did not stay linearizable";
   const why =
-    `During the partition it ${consistencyText} and answered ${formatPercent(minAvailability, 0, Math.floor)} of operations. Without faults a write took ` +
+    `During the partition it ${consistencyText} and answered ${formatAvailability(minAvailability, 0)} of operations. Without faults a write took ` +
     `${Math.round(faultFree.writeP50Ms ?? 0)} ms; on a single node it took ${Math.round(singleNode.writeP50Ms ?? 0)} ms.`;
   return { partitioned, otherwise, why };
 }

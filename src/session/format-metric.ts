@@ -1,5 +1,5 @@
 /** Formats numbers and metric values for people. JSON and CSV have the exact values, in the metric's own unit. */
-import { formatNumber, formatTime, groupDigits, toPercent } from "../base/index.ts";
+import { formatAvailability, formatNumber, formatTime, groupDigits, toPercent } from "../base/index.ts";
 import { isFractionMetric, metricNameOf, unitOfMetric } from "../scenario/index.ts";
 
 /** The unit in which a value is printed: the value is multiplied by `factor` and followed by `suffix`. */
@@ -16,19 +16,22 @@ export function displayUnitOf(metric: string, value: number): DisplayUnit {
   return { factor: 1, suffix: unit === "" ? "" : ` ${unit}` };
 }
 
+/** A fraction that is closer than this to 0 or 1 needs more than one decimal place as a percentage. */
+const NEAR_END = 0.001;
+
 /** Formats the value of a metric with about three significant digits, such as `11.2 s`, `87.3%` or `4,258`. */
 export function formatMetric(metric: string, value: number): string {
-  if (isFractionMetric(metric))
-    // Round availability down, as the run summary does, so that both show the same digits.
-    return formatFraction(value, metricNameOf(metric) === "availability" ? Math.floor : Math.round);
+  if (metricNameOf(metric) === "availability" && value >= NEAR_END)
+    return formatAvailability(value, 1 - value < NEAR_END ? decimalPlacesFor(100 * Math.abs(1 - value)) : 1);
+  if (isFractionMetric(metric)) return formatFraction(value);
   const { factor, suffix } = displayUnitOf(metric, value);
   return withSeparators(formatNumber(value * factor)) + suffix;
 }
 
 /** Formats a fraction as a percentage. Only exactly 0 and 1 are printed as 0% and 100%. */
-function formatFraction(fraction: number, round: (value: number) => number): string {
-  const isNearEnd = Math.min(fraction, 1 - fraction) < 0.001;
-  return `${isNearEnd ? formatEstimateValue(100 * fraction, 0) : toPercent(fraction, 1, round)}%`;
+function formatFraction(fraction: number): string {
+  const isNearEnd = Math.min(fraction, 1 - fraction) < NEAR_END;
+  return `${isNearEnd ? formatEstimateValue(100 * fraction, 0) : toPercent(fraction, 1)}%`;
 }
 
 /** Formats an elapsed wall-clock time, such as `14 ms` or `2.4 s`. */

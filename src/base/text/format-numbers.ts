@@ -22,19 +22,26 @@ export function formatNumber(value: number): string {
   return String(value >= 100 ? Math.round(value) : Number(value.toPrecision(3)));
 }
 
-type Decimals = 0 | 1 | 2;
-
 /**
  * Converts a fraction to a percentage with at most `decimals` decimal places. Pass `Math.floor` as `round` if a
  * fraction below 1 must never be shown as 100%.
  */
-export function toPercent(fraction: number, decimals: Decimals = 2, round = Math.round): number {
-  const scale = [1, 10, 100][decimals]!;
+export function toPercent(fraction: number, decimals = 2, round = Math.round): number {
+  const scale = Number(`1e${decimals}`);
   // Remove floating-point error first: 0.29 * 100 is 28.999999999999996.
   return round(Number((fraction * 100 * scale).toPrecision(15))) / scale;
 }
 
 /** Formats a fraction as a percentage, such as "99.5%". The parameters are those of `toPercent`. */
-export function formatPercent(fraction: number, decimals: Decimals = 2, round = Math.round): string {
+export function formatPercent(fraction: number, decimals = 2, round = Math.round): string {
   return `${toPercent(fraction, decimals, round)}%`;
+}
+
+/**
+ * Formats an availability as a percentage. It rounds to the nearest value, but never up to 100% or to another nine
+ * (90%, 99%, 99.9% and so on), which would claim a level that was missed.
+ */
+export function formatAvailability(fraction: number, decimals = 1): string {
+  const nearest = formatPercent(fraction, decimals);
+  return /^(90|99(\.9+)?|100)%$/.test(nearest) ? formatPercent(fraction, decimals, Math.floor) : nearest;
 }

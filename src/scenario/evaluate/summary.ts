@@ -3,12 +3,12 @@ import {
   pluralize,
   formatInstant,
   formatList,
+  formatAvailability,
   formatPercent,
   formatTime,
   groupBy,
   groupDigits,
   MAX_LISTED,
-  toPercent,
 } from "../../base/index.ts";
 import { formatLevelVerdict, LEVEL_NAMES } from "../../checkers/index.ts";
 import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../../metrics/index.ts";
@@ -655,12 +655,11 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
     facts.recovery?.kind !== "not-recovered";
   const severity = fraction >= MIN_DEGRADED_AVAILABILITY ? "degraded" : "failed";
   const status = isOk ? "ok" : isCensored ? "unknown" : severity;
-  // Round down, so that 100% is shown only if every completed request succeeded.
-  const percent = toPercent(succeeded / completed, 1, Math.floor);
+  const percent = formatAvailability(succeeded / completed);
   const amount =
-    completed < 100 || percent === 0
+    completed < 100 || percent === "0%"
       ? `${groupDigits(succeeded)} of ${groupDigits(completed)}`
-      : `${percent}% of`;
+      : `${percent} of`;
   const qualifier = mayBeStuck || inFlight > started / 100 ? "completed " : "";
   const title = `${amount} ${qualifier}${completed === 1 ? "request" : "requests"} succeeded`;
   if (mayBeStuck)

@@ -9,7 +9,7 @@ import {
   runExperiment,
   type MatrixCell,
 } from "../../../experiments/index.ts";
-import { formatPercent, validateSeed } from "../../../base/index.ts";
+import { formatAvailability, formatPercent, validateSeed } from "../../../base/index.ts";
 import { formatMetric } from "../../../session/index.ts";
 import { OBJECT_LEVELS } from "../../../checkers/index.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
@@ -254,7 +254,7 @@ function formatCellLabels(cell: MatrixCell): CellLabels {
   const first = titles[0] ?? (hasUnknownVerdict ? "unknown" : "none of them");
   const strongest =
     abbreviateModels(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
-  const availability = `${formatPercent(cell.availabilityDuringFault, 0, Math.floor)} available`;
+  const availability = `${formatAvailability(cell.availabilityDuringFault, 0)} available`;
   const p99 =
     cell.latencyP99Ms === null
       ? "no response"

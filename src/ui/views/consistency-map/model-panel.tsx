@@ -1,5 +1,5 @@
 import { useMemo, type ReactNode } from "react";
-import { formatPercent, formatTime, pluralize } from "../../../base/index.ts";
+import { formatAvailability, formatTime, pluralize } from "../../../base/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { useRun } from "../../run/state/run-store.ts";
@@ -160,11 +160,11 @@ function CostFacts(): ReactNode {
           {row(isTransactional ? "writing transaction" : "write", writes)}
         </tbody>
       </table>
-      <p className="second">{formatAvailability("", all, noun)}</p>
+      <p className="second">{describeAvailability("", all, noun)}</p>
       <p className="second">
         {partitioned === undefined
           ? "No request was made during a partition."
-          : formatAvailability("While the network was partitioned, ", partitioned, noun)}
+          : describeAvailability("While the network was partitioned, ", partitioned, noun)}
       </p>
       <p>
         <a href="#/matrix">Compare with other stores</a>
@@ -174,8 +174,8 @@ function CostFacts(): ReactNode {
 }
 
 /** Formats availability as a sentence, optionally prefixed with `when`. */
-function formatAvailability(when: string, { ratio, operations }: AvailabilityStats, noun: string): string {
-  const percent = formatPercent(ratio === 1 ? 1 : Math.min(0.999, ratio), 1);
+function describeAvailability(when: string, { ratio, operations }: AvailabilityStats, noun: string): string {
+  const percent = formatAvailability(ratio);
   return `${when}${percent} of ${pluralize(operations, noun)} ${operations === 1 ? "was" : "were"} completed.`;
 }
 
