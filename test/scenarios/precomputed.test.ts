@@ -24,7 +24,7 @@ import {
   type RareResult,
 } from "../../src/experiments/index.ts";
 import { createSession } from "../../src/session/index.ts";
-import { loadVariantFigure } from "../../src/ui/pages/concept/variant-figure.ts";
+import { conceptCharts } from "../../src/ui/pages/concept/concept-charts.ts";
 import { readValues } from "../../src/ui/pages/form-experiments/fields.ts";
 import { rareEventFields, runRareEvent } from "../../src/ui/pages/form-experiments/run-rare-event.ts";
 import { parseSweepPlan } from "../../src/ui/pages/sweep/form/parse-plan.ts";
@@ -104,7 +104,7 @@ test.each(Object.entries(EXAMPLES))("precomputed/%s.js is up to date", async (na
 test.each(concepts.map(({ name }) => name))("precomputed/concept-%s.js is up to date", async (name) => {
   const table = await openSample(`concept-${name}`);
   const text = (await readConcept(name))!;
-  for (const variant of text.variants) await loadVariantFigure(variant, text, table, startInlineEngine);
+  for await (const chart of conceptCharts(text, table, startInlineEngine)) expect(chart).toBeDefined();
   await expectFile(`concept-${name}`, table);
 });
 

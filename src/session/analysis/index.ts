@@ -65,7 +65,7 @@ export {
 } from "./trace/find-record.ts";
 export { EventClasses, type EventClass } from "./trace/event-classes.ts";
 export { flightOf, flightsAt, progressOf, type Flight } from "./trace/in-flight.ts";
-export { overlayVariants } from "./figures/variants.ts";
+export { declaredVariants, overlayVariants, runChartOf, type RunChart } from "./figures/variants.ts";
 export { isStaleRead, isStaleReplica } from "./trace/staleness.ts";
 export { contactOf, isAboutRoles, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";
@@ -95,6 +95,7 @@ export {
   faultMarksOf,
   figureOf,
   hasLoad,
+  intervalOf,
   standardCharts,
   timeSeriesOf,
 } from "./figures/time-series.ts";

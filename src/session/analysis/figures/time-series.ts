@@ -78,11 +78,16 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
 
 const LOAD_SERIES = ["offered-load", "capacity", "new-requests", "goodput"];
 
+/** Returns the time per point of a chart, in microseconds. */
+export function intervalOf(info: RunInfo, { from = 0, to = Infinity, interval }: TimeSeriesSpec): number {
+  return interval ?? intervalFor(Math.min(to, info.untilUs) - from);
+}
+
 /** Computes a time series chart. Points after `seenUs` are left out. */
 export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number): TimeSeries {
   const { info } = run;
   const { from = 0, to = info.untilUs, cumulative = false } = spec;
-  const { interval = intervalFor(Math.min(to, info.untilUs) - from) } = spec;
+  const interval = intervalOf(info, spec);
   const allTimesUs = pointTimes(info.untilUs, interval);
   const inRange = <T>(all: readonly T[], untilUs: number): T[] =>
     all.filter((_, at) => allTimesUs[at]! >= from && allTimesUs[at]! <= Math.min(to, untilUs));
@@ -148,8 +153,7 @@ export function chartedWindow(
   isKeyFigure: boolean,
 ): readonly [fromRow: number, toRow: number] {
   const spec: TimeSeriesSpec = isKeyFigure && info.figure?.kind === "time-series" ? info.figure : {};
-  const { from = 0, to = Infinity, interval = intervalFor(Math.min(to, info.untilUs) - from) } = spec;
-  const ends = pointTimes(info.untilUs, interval).filter((endUs) => endUs <= timeUs);
+  const ends = pointTimes(info.untilUs, intervalOf(info, spec)).filter((endUs) => endUs <= timeUs);
   return [load.rowAt(ends.at(-2) ?? 0), load.rowAt(ends.at(-1) ?? timeUs)];
 }
 

@@ -1,35 +1,71 @@
-/** Draws the `variants` of a key figure: runs with other settings, on the axes of the open run. */
+/** Builds the figure of one run, and overlays the figures of its variants: runs with other settings. */
 import type { Figure } from "../../../scenario/index.ts";
-import type { Series, TimeSeries } from "./figure-data.ts";
-import { intervalFor, type RunSoFar } from "./run-series.ts";
-import { timeSeriesOf } from "./time-series.ts";
+import type { FaultMark, History, Series, TimeSeries } from "./figure-data.ts";
+import { historyOf } from "./history.ts";
+import type { RunSoFar } from "./run-series.ts";
+import { faultMarksOf, timeSeriesOf } from "./time-series.ts";
+
+/** The figure of one run, as the props of its chart. */
+export type RunChart = { readonly faults: readonly FaultMark[] } & (
+  | History
+  | (TimeSeries & { readonly fromUs: number; readonly untilUs: number })
+);
+
+/** The label and look of a variant's line. The line is empty until the variant has a chart. */
+export interface VariantLine extends Omit<Series, "values"> {
+  readonly chart: RunChart | undefined;
+}
+
+/** Computes a history or a time series. Results after `seenUs` are left out. */
+export function runChartOf(run: RunSoFar, figure: Figure, seenUs: number): RunChart {
+  const faults = faultMarksOf(run);
+  if (figure.kind === "history") return { ...historyOf(run, figure, seenUs, run.checks), faults };
+  const { from = 0, to = Infinity } = figure;
+  const untilUs = Math.min(to, run.info.untilUs);
+  return { ...timeSeriesOf(run, figure, seenUs), fromUs: from < untilUs ? from : 0, untilUs, faults };
+}
 
 /**
- * Returns a chart with one line per variant. The open run is shaded. It takes the place of the variant that has its
- * settings, or else gets a line of its own.
- *
- * @param others - The runs of the variants, in their order. The line of a missing run is empty.
+ * Replaces the line of a chart with one line per variant, each no longer than the line that it replaces. Returns the
+ * chart unchanged unless it has a single line and the variants fit its axes.
  */
-export function overlayVariants(
-  run: RunSoFar,
-  others: readonly RunSoFar[],
-  figure: Figure,
-  seenUs: number,
-): TimeSeries {
-  const { from = 0, to = Infinity, interval = intervalFor(Math.min(to, run.info.untilUs) - from) } = figure;
-  const chartOf = (one: RunSoFar): TimeSeries => timeSeriesOf(one, { ...figure, interval }, seenUs);
-  const valuesOf = ({ series }: TimeSeries): Series["values"] =>
-    series.find(({ isLimit }) => isLimit !== true)!.values;
-  const chart = chartOf(run);
-  const lines: Series[] = figure.variants!.map(({ name }, index) => ({
+export function overlayVariants(chart: RunChart, variants: readonly VariantLine[]): RunChart {
+  if ("lanes" in chart) return chart;
+  const [own, ...others] = chart.series.filter(isLine);
+  if (own === undefined || others.length > 0) return chart;
+  const lines: Series[] = [];
+  for (const { chart: other, ...look } of variants) {
+    if (other !== undefined && ("lanes" in other || !hasSameAxes(chart, other))) return chart;
+    lines.push({ ...look, values: other?.series.find(isLine)?.values.slice(0, own.values.length) ?? [] });
+  }
+  return { ...chart, series: [...lines, ...chart.series.filter((one) => one !== own)] };
+}
+
+/**
+ * Returns the lines of the `variants` that a scenario declares. The open run is shaded. It takes the place of the variant
+ * that has its settings, or else gets a line of its own.
+ *
+ * @param others - The charts of the variants that have finished, in their order.
+ */
+export function declaredVariants(
+  { info }: RunSoFar,
+  chart: RunChart,
+  others: readonly RunChart[],
+): VariantLine[] {
+  const lines = (info.figure?.variants ?? []).map(({ name }, index) => ({
     label: name,
-    values:
-      others[index] === undefined ? [] : valuesOf(chartOf(others[index])).slice(0, chart.timesUs.length),
+    chart: others[index],
   }));
-  const same = (run.info.variantSettings ?? []).findIndex(
-    (set) => JSON.stringify(set) === JSON.stringify(run.info.set),
+  const same = (info.variantSettings ?? []).findIndex(
+    (set) => JSON.stringify(set) === JSON.stringify(info.set),
   );
-  const own = { label: lines[same]?.label ?? "This run", values: valuesOf(chart), area: {} };
-  const limits = chart.series.filter(({ isLimit }) => isLimit === true);
-  return { ...chart, series: [...(same < 0 ? [...lines, own] : lines.with(same, own)), ...limits] };
+  const own = { label: lines[same]?.label ?? "This run", chart, area: {} };
+  return same < 0 ? [...lines, own] : lines.with(same, own);
+}
+
+const isLine = ({ isLimit }: Series): boolean => isLimit !== true;
+
+/** Points are evenly spaced, so the first two determine the rest. The runs may differ in length. */
+function hasSameAxes(a: TimeSeries, b: TimeSeries): boolean {
+  return a.unit === b.unit && a.timesUs[0] === b.timesUs[0] && a.timesUs[1] === b.timesUs[1];
 }

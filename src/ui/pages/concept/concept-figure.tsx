@@ -1,13 +1,13 @@
-import { useEffect, useState, type ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import type { ConceptText } from "virtual:concepts";
-import type { Series } from "../../../session/index.ts";
-import { startEngine, type Engine } from "../../run/engine/engine.ts";
+import { overlayVariants, type RunChart } from "../../../session/index.ts";
 import { openResultTable } from "../../run/worker-pool/result-cache.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { Button, OutlineButton } from "../../shared/components/controls.tsx";
 import { HistoryChart } from "../../views/charts/kit/history-chart.tsx";
 import { TimeSeriesChart } from "../../views/charts/kit/time-series-chart.tsx";
-import { loadVariantFigure, type VariantFigure } from "./variant-figure.ts";
+import { useVariantCharts } from "../../views/charts/variant-charts.ts";
+import { conceptCharts } from "./concept-charts.ts";
 
 interface Props {
   readonly concept: string;
@@ -19,24 +19,10 @@ interface Props {
 /** Shows the key figure of the run without the pattern, or of the run with it. */
 export function ConceptFigure({ concept, text, children }: Props): ReactNode {
   const [shown, setShown] = useState<0 | 1>(0);
-  const [figures, setFigures] = useState<readonly VariantFigure[] | Error>();
-  const isMissing = figures === undefined;
-  useEffect(() => {
-    if (!isMissing) return undefined;
-    const engines: Engine[] = [];
-    let show = setFigures;
-    const start = (): Engine => engines[engines.push(startEngine((why) => show(new Error(why)))) - 1]!;
-    openResultTable(`concept-${concept}`)
-      .then((table) => Promise.all(text.variants.map((one) => loadVariantFigure(one, text, table, start))))
-      .then(
-        (loaded) => show(loaded),
-        (error: Error) => show(error),
-      );
-    return () => {
-      show = () => {};
-      for (const engine of engines) engine.stop();
-    };
-  }, [concept, text, isMissing]);
+  const [attempt, setAttempt] = useState(0);
+  const { charts, error } = useVariantCharts(`${concept} ${attempt}`, async function* (getEngine) {
+    yield* conceptCharts(text, await openResultTable(`concept-${concept}`), getEngine);
+  });
   const { variants } = text;
   const { name, set, result } = variants[shown];
   return (
@@ -57,17 +43,17 @@ export function ConceptFigure({ concept, text, children }: Props): ReactNode {
         {result}
       </p>
       <div className="concept-drawing">
-        {figures === undefined ? (
+        {error === undefined && charts.length < variants.length ? (
           <div className="concept-status">
             <progress aria-label="Loading both runs" />
           </div>
-        ) : figures instanceof Error ? (
+        ) : error !== undefined ? (
           <div className="concept-status" role="alert">
-            The runs could not be computed: {figures.message}
-            <OutlineButton onClick={() => setFigures(undefined)}>Try again</OutlineButton>
+            The runs could not be computed: {error}
+            <OutlineButton onClick={() => setAttempt(attempt + 1)}>Try again</OutlineButton>
           </div>
         ) : (
-          <Drawing {...{ figures, variants, shown }} />
+          <Drawing {...{ charts, variants, shown }} />
         )}
       </div>
       <figcaption>{children}</figcaption>
@@ -76,26 +62,16 @@ export function ConceptFigure({ concept, text, children }: Props): ReactNode {
 }
 
 interface DrawingProps extends Pick<ConceptText, "variants"> {
-  readonly figures: readonly VariantFigure[];
+  readonly charts: readonly RunChart[];
   readonly shown: number;
 }
 
 /** Draws the shown run. If that is a single line, the other run's line is drawn on the same axes. */
-function Drawing({ figures, variants, shown }: DrawingProps): ReactNode {
-  const [chart, other] = [figures[shown]!, figures[1 - shown]!];
-  if ("lanes" in chart) return <HistoryChart {...chart} />;
-  const [line, ...moreLines] = chart.series.filter(isLine);
-  const isSameAxis =
-    "series" in other && chart.unit === other.unit && chart.timesUs.join() === other.timesUs.join();
-  if (line === undefined || moreLines.length > 0 || !isSameAxis) return <TimeSeriesChart {...chart} />;
-  const { values = [] } = other.series.find(isLine) ?? {};
-  const look = shown === 0 ? ({ tone: "fault" } as const) : ({ tone: "ok", area: {} } as const);
-  const series: Series[] = [
-    ...chart.series.filter((one) => one !== line),
-    { label: variants[1 - shown]!.label, values, tone: "muted", dash: "dashed" },
-    { label: variants[shown]!.label, values: line.values, ...look },
-  ];
-  return <TimeSeriesChart {...chart} series={series} />;
+function Drawing({ charts, variants, shown }: DrawingProps): ReactNode {
+  const lineOf = (index: number) => ({ label: variants[index]!.label, chart: charts[index] });
+  const chart = overlayVariants(charts[shown]!, [
+    { ...lineOf(1 - shown), tone: "muted", dash: "dashed" },
+    { ...lineOf(shown), ...(shown === 0 ? { tone: "fault" } : { tone: "ok", area: {} }) },
+  ]);
+  return "lanes" in chart ? <HistoryChart {...chart} /> : <TimeSeriesChart {...chart} />;
 }
-
-const isLine = ({ isLimit }: Series): boolean => isLimit !== true;

@@ -2,11 +2,14 @@ import { useEffect, type ReactNode } from "react";
 import {
   BIN_US,
   figureOf,
+  intervalOf,
   timeSeriesOf,
   type CheckView,
   type HistoryBar,
+  type RunInfo,
   type RunSoFar,
 } from "../../../session/index.ts";
+import { saveRun } from "../../run/engine/run-controller.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { selectOn, useSide } from "../../run/state/sides.ts";
@@ -14,7 +17,7 @@ import { onDemand } from "../../shared/components/on-demand.tsx";
 import { peakOf } from "./kit/lines.tsx";
 import { RunFigure } from "./run-figure.tsx";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
-import { useVariantRuns } from "./use-variant-runs.ts";
+import { computeChart, useVariantCharts } from "./variant-charts.ts";
 import { pauseAt } from "../../run/state/player.ts";
 import "./charts.css";
 
@@ -36,10 +39,10 @@ export function KeyFigure(): ReactNode {
   const figure = run && figureOf(run.info);
   const seenUs = useSeenUs(figure?.kind === "history" ? run!.info.untilUs / HISTORY_STEPS : BIN_US);
   const minTop = useOriginalPeak(run, seenUs, isHidden ? undefined : checks);
-  const { runs, error } = useVariantRuns(run?.info);
+  const { charts, error } = useDeclaredVariants(run?.info);
   if (run === undefined || figure === undefined) return null;
   const count = figure.variants?.length ?? 0;
-  const progress = runs.length < count ? `Simulating: ${runs.length} of ${count} runs` : undefined;
+  const progress = charts.length < count ? `Simulating: ${charts.length} of ${count} runs` : undefined;
   const note = error === undefined ? progress : `The other runs cannot be computed: ${error}`;
   const onSeek = (timeUs: number, bar?: HistoryBar): void => {
     pauseAt(timeUs);
@@ -51,7 +54,7 @@ export function KeyFigure(): ReactNode {
         <RunFigure
           {...{ run, figure, seenUs, minTop, onSeek }}
           checks={isHidden ? undefined : (checks ?? [])}
-          {...(count > 0 && !isHidden && { variants: runs, note })}
+          {...(count > 0 && !isHidden && { variants: charts, note })}
           playhead={side.playhead}
         />
       ) : (
@@ -59,6 +62,21 @@ export function KeyFigure(): ReactNode {
       )}
     </div>
   );
+}
+
+/** Computes the charts of the key figure's `variants`. Only a setting that changes the axes runs them again. */
+function useDeclaredVariants(info: RunInfo | undefined): ReturnType<typeof useVariantCharts> {
+  const sets = info?.variantSettings ?? [];
+  const figure = info?.figure && { ...info.figure, interval: intervalOf(info, info.figure) };
+  const key = JSON.stringify([info?.file, info?.seed, info?.isEdited && info.text, sets, figure]);
+  return useVariantCharts(key, async function* (getEngine) {
+    if (info === undefined || sets.length === 0) return;
+    const engine = getEngine();
+    // The text of the open run includes its settings.
+    const text = (info.isEdited ? info : await saveRun())?.text ?? info.text;
+    for (const set of sets)
+      yield computeChart(engine, { file: info.file, seed: info.seed, text, set }, figure);
+  });
 }
 
 /** The highest value shown for the last run with its original settings. It outlives the change to a variant. */

@@ -1,12 +1,12 @@
 import type { ReactNode } from "react";
 import {
-  faultMarksOf,
-  historyOf,
+  declaredVariants,
   overlayVariants,
-  timeSeriesOf,
+  runChartOf,
   type CheckView,
   type Figure,
   type HistoryBar,
+  type RunChart,
   type RunSoFar,
 } from "../../../session/index.ts";
 import type { Clock } from "./kit/axes.tsx";
@@ -21,8 +21,8 @@ interface Props {
   readonly seenUs: number;
   /** The verdicts, if violations may be marked. */
   readonly checks: readonly CheckView[] | undefined;
-  /** The runs of the figure's `variants`. Without them, only `run` is drawn. */
-  readonly variants?: readonly RunSoFar[] | undefined;
+  /** The charts of the figure's `variants`. Without them, only `run` is drawn. */
+  readonly variants?: readonly RunChart[] | undefined;
   readonly note?: string | undefined;
   /** The minimum extent of the y axis of a time series. */
   readonly minTop?: number | undefined;
@@ -33,21 +33,8 @@ interface Props {
 
 /** Draws a figure of a single run. It reads no store, so the run need not be the open one. */
 export function RunFigure({ run, figure, seenUs, checks, variants, minTop = 0, ...rest }: Props): ReactNode {
-  const faults = faultMarksOf(run);
-  if (figure.kind === "history")
-    return <HistoryChart {...historyOf(run, figure, seenUs, checks)} {...rest} faults={faults} />;
-  const untilUs = Math.min(run.info.untilUs, figure.to ?? Infinity);
-  const chart =
-    variants === undefined
-      ? timeSeriesOf({ ...run, checks }, figure, seenUs)
-      : overlayVariants({ ...run, checks }, variants, figure, seenUs);
-  const fromUs = (figure.from ?? 0) < untilUs ? figure.from : 0;
-  return (
-    <TimeSeriesChart
-      {...chart}
-      top={Math.max(minTop, chart.top ?? 0)}
-      {...rest}
-      {...{ faults, fromUs, untilUs }}
-    />
-  );
+  const own = runChartOf({ ...run, checks }, figure, seenUs);
+  const chart = variants === undefined ? own : overlayVariants(own, declaredVariants(run, own, variants));
+  if ("lanes" in chart) return <HistoryChart {...chart} {...rest} />;
+  return <TimeSeriesChart {...chart} top={Math.max(minTop, chart.top ?? 0)} {...rest} />;
 }

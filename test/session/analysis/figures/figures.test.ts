@@ -2,14 +2,17 @@ import { expect, test } from "vitest";
 import { bucketLowerBoundUs, bucketOf } from "../../../../src/session/analysis/figures/latency-grid.ts";
 import {
   createSession,
+  declaredVariants,
   figureOf,
   historyOf,
   latencyGridOf,
   overlayVariants,
+  runChartOf,
   RunData,
   standardCharts,
   timeSeriesOf,
   type RunSoFar,
+  type TimeSeries,
 } from "../../../../src/session/index.ts";
 
 const open = async (body: string) => {
@@ -59,10 +62,16 @@ test("draws one line per variant, and shades the open run", async () => {
   const variants = "[{ name: Full }, { name: Half, with: { rate: 50/s } }]";
   const text = `${PAUSED}\nview: { figure: { kind: time-series, series: [goodput], variants: ${variants} } }`;
   const [full, half] = [await run(text), await run(text.replace("100/s", "50/s"))];
-  const linesOf = (set: RunSoFar["info"]["set"], others: RunSoFar[]) =>
-    overlayVariants({ ...full, info: { ...full.info, set } }, others, figureOf(full.info), 2e6).series.map(
-      ({ label, values, area }) => [label, values.length, values[7], area !== undefined],
-    );
+  const figure = figureOf(full.info);
+  const own = runChartOf(full, figure, 2e6);
+  const linesOf = (set: RunSoFar["info"]["set"], others: RunSoFar[]) => {
+    const charts = others.map((other) => runChartOf(other, figure, Infinity));
+    const lines = declaredVariants({ ...full, info: { ...full.info, set } }, own, charts);
+    const { series } = overlayVariants(own, lines) as TimeSeries;
+    return series.map(({ label, values, area }) => [label, values.length, values[7], area !== undefined]);
+  };
+  const coarse = runChartOf(half, { ...figure, interval: 1e6 }, Infinity);
+  expect(overlayVariants(own, [{ label: "Other axis", chart: coarse }])).toBe(own);
   expect(linesOf([], [full, half])).toEqual([
     ["Full", 10, 100, true],
     ["Half", 10, 50, false],
