@@ -33,4 +33,8 @@ lesson: ./poison-message.md
 next: messages/retry-reordering
 view:
   result: "Queued orders: up to {queue-length max}"
-  figure: { kind: time-series, series: [queue-length of orders as Waiting orders] }
+  figure:
+    kind: time-series
+    title: Deliveries to the worker
+    series: [redeliveries of orders as Same order again, throughput of orders as Orders processed]
+    interval: 500ms

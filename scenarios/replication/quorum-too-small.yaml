@@ -43,5 +43,5 @@ view:
   figure:
     kind: time-series
     title: Stale reads
-    series: [goodput as Operations, stale-reads]
+    series: [reads as All reads, stale-reads]
     cumulative: true

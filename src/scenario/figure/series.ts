@@ -42,6 +42,7 @@ export const SERIES = {
   "stale-hits": define("Stale hits", RATE_UNIT, "replicas", "Reads served with an expired value.", "hits"),
   evictions: define("Evictions", RATE_UNIT, "replicas", "Entries evicted.", "hits"),
   redeliveries: define("Redeliveries", RATE_UNIT, "replicas", "Messages delivered again.", "redelivered"),
+  reads: define("Reads", RATE_UNIT, "clients", "Reads that succeeded."),
   "stale-reads": define("Stale reads", RATE_UNIT, "clients", "Reads that missed an acknowledged write."),
   "delivery-violations": define(
     "Delivery violations",

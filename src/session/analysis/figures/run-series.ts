@@ -117,6 +117,7 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   "stale-hits": (source) => source.rate("stale") ?? NONE,
   evictions: (source) => source.rate("evicted") ?? NONE,
   redeliveries: (source) => source.rate("redelivered") ?? NONE,
+  reads: (source) => source.completionRate(({ f, outcome }) => f === "read" && outcome === "ok"),
   "stale-reads": (source) =>
     source.completionRate((one) => isStaleRead(source.run.info, source.run.data, one)),
   "delivery-violations"({ run }) {

@@ -59,6 +59,7 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
   throughput: { tone: "blue", dash: "dashed" },
   errors: { tone: "fault", dash: "dash-dot" },
   "server-errors": { tone: "fault", dash: "dash-dot" },
+  reads: { tone: "ink" },
   "stale-reads": { tone: "fault", area: {} },
   "delivery-violations": { tone: "fault", area: {} },
   rejected: { tone: "retry", dash: "dotted", area: {} },

@@ -278,3 +278,10 @@ test.each([
   expect([standard.title, standard.series[0]!.label]).toEqual(["Queue length at s", label]);
   expect(timeSeriesOf(paused, { series: ["queue-length as Waiting"] }, Infinity).title).toBe(title);
 });
+
+test("counts reads without the writes", async () => {
+  const scripted = await run(`cluster: { nodes: 1, program: single-node }
+workload: { clients: 1, script: [{ at: 100ms, client: c1, write: [x, 1] }, { at: 200ms, client: c1, read: x }] }
+run: { until: 2s }`);
+  expect(valuesAt(scripted, ["goodput", "reads"], 1)).toEqual([2, 1]);
+});
