@@ -28,7 +28,7 @@ export function useVariantCharts(
 ): VariantCharts {
   const [state, setState] = useState<VariantCharts & { readonly key?: string }>({ charts: [] });
   useEffect(() => {
-    let charts: readonly RunChart[] = [];
+    const charts: RunChart[] = [];
     let engine: Engine | undefined;
     let isActive = true;
     const stop = (): void => {
@@ -42,8 +42,8 @@ export function useVariantCharts(
     const work = async (): Promise<void> => {
       for await (const chart of load(() => (engine ??= startEngine(fail)))) {
         if (!isActive) return;
-        charts = [...charts, chart];
-        setState({ key, charts });
+        charts.push(chart);
+        setState({ key, charts: [...charts] });
       }
     };
     work().then(stop, (error: Error) => fail(error.message));
