@@ -1,7 +1,7 @@
 /**
  * Runs in the page, so it cannot use anything outside its body. Returns one line for each violation of the layout rules:
  * no text overlaps other text, no label is cut to fewer than 12 characters, the page does not scroll sideways, and every
- * chart has marks, axes and a unit.
+ * chart has marks, axes and a unit. In projector mode, the text of a lesson's topology is at least 20 px high.
  */
 export function findLayoutProblems(): string[] {
   const MIN_NAME_LENGTH = 12;
@@ -16,6 +16,14 @@ export function findLayoutProblems(): string[] {
   }
   const problems: string[] = [];
   const lines: { text: string; element: Element; box: Box; layer: Element | undefined }[] = [];
+
+  for (const text of document.querySelectorAll<SVGTextElement>(
+    '[data-mode="projector"] .lesson-topology text',
+  )) {
+    const { a, b } = text.getScreenCTM()!;
+    const sizePx = (Number.parseFloat(getComputedStyle(text).fontSize) * Math.hypot(a, b)).toFixed(1);
+    if (Number(sizePx) < 20) problems.push(`"${text.textContent}" is ${sizePx} px high`);
+  }
 
   const intersect = (a: Box, b: Box): Box => ({
     left: Math.max(a.left, b.left),

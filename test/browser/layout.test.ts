@@ -20,7 +20,12 @@ const SIZES = [
   { width: 1920, height: 1080 },
   { width: 390, height: 844 },
 ] as const;
-const SAMPLE = new Set(["pairs/cap", "overload/retry-storm", "replication/what-is-a-replica"]);
+const SAMPLE = new Set([
+  "pairs/cap",
+  "overload/retry-storm",
+  "replication/what-is-a-replica",
+  "messages/projection-lag",
+]);
 
 const scenarios = listYamlFiles("scenarios")
   .filter((file) => "lightcone" in readYaml(file))

@@ -50,7 +50,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const everyGroup = useMemo(() => callGraphOf(info), [info]);
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const all = useMemo(() => abridgeGroups(everyGroup, selected), [everyGroup, selected]);
-  const layouts = useMemo(() => {
+  const [layouts, fallback] = useMemo(() => {
     const groups = all.map((group): GraphGroup => ({
       ...group,
       title:
@@ -73,12 +73,17 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
     const names = new Set([...groups, ...added].map(({ name }) => name));
     const edges = direct.filter(({ from, to }) => names.has(from) && names.has(to));
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
-    return graphLayouts([...groups, ...added], distinct);
-  }, [info, all, preview, toggled, isFigure, isEditing]);
+    const layoutsOf = (shown: GraphGroup[]) => graphLayouts([...shown, ...added], distinct, isProjector);
+    // A projected lesson collapses its clients before it shrinks its text.
+    const collapsed = groups.map((one) => (one.kind === "clients" ? { ...one, isExpanded: false } : one));
+    return [layoutsOf(groups), isProjector && isFigure ? layoutsOf(collapsed) : undefined] as const;
+  }, [info, all, preview, toggled, isFigure, isEditing, isProjector]);
   const layout = useMemo(() => {
-    const found = layouts.fit(width, height, partitions);
+    const full = layouts.fit(width, height, partitions);
+    const found =
+      full.width > width && fallback !== undefined ? fallback.fit(width, height, partitions) : full;
     return { ...found, places: info.nodes.map((_, node) => found.places[node] ?? OMITTED) };
-  }, [info, layouts, width, height, partitions]);
+  }, [info, layouts, fallback, width, height, partitions]);
   const groups = useMemo(() => {
     const toggle = (name: string): void =>
       setToggled((names) => (names.includes(name) ? names.filter((one) => one !== name) : [...names, name]));

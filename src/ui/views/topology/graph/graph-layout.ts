@@ -48,6 +48,7 @@ interface Style {
   /** The space between two ranks. */
   readonly gap: number;
   readonly isVertical: boolean;
+  readonly cell?: typeof CELL;
 }
 
 /** Sizes of the marks, in order of preference. Text keeps its size, so a large graph drops captions instead. */
@@ -68,6 +69,14 @@ const STYLES: readonly Style[] = [
     minWidth: Math.max(style.minWidth, style.captions > 0 ? 112 : 0),
   },
 ]);
+/** The cell of one node in an expanded group that is not a ring. */
+const CELL = { width: 136, height: 96, storeHeight: 124 };
+/** The last resorts on a projector, where text must not shrink: smaller cells and gaps. */
+const COMPACT_STYLES: readonly Style[] = [
+  { gap: 24, isVertical: false, cell: { ...CELL, width: 110 } },
+  { gap: 24, isVertical: false, cell: { ...CELL, storeHeight: 86 } },
+  { gap: 30, isVertical: true },
+].map((style) => ({ ...style, r: 18, captions: 0, minWidth: 56 }));
 /** Height of a group's name. */
 export const TITLE_HEIGHT = 18;
 /** Width of the queue to the left of a group. */
@@ -104,12 +113,19 @@ interface GraphLayouts {
 }
 
 /** Lays out a call graph for any view. Dagre ranks and orders the groups once, so resizing is cheap. */
-export function graphLayouts(groups: readonly GraphGroup[], all: readonly Call[]): GraphLayouts {
+export function graphLayouts(
+  groups: readonly GraphGroup[],
+  all: readonly Call[],
+  isProjector = false,
+): GraphLayouts {
   // Dagre detaches a self-loop from its node (findings/dagre-self-loop-detached.sh), so loops are routed separately.
   const calls = all.filter(({ from, to }) => from !== to);
   const loops = all.filter(({ from, to }) => from === to);
   const ranks = rankWithDagre(groups, calls, loops);
-  const options = STYLES.map((style) => ({ style, size: measure(ranks, style) }));
+  const options = (isProjector ? [...STYLES, ...COMPACT_STYLES] : STYLES).map((style) => ({
+    style,
+    size: measure(ranks, style),
+  }));
   const choose = (width: number, height: number) => {
     const scaled = options.map((one) => ({
       ...one,
@@ -197,11 +213,9 @@ function measure(ranks: readonly Slot[][], style: Style): Size {
   return style.isVertical ? { width: across, height: along } : { width: along, height: across };
 }
 
-/** The cell of one node in an expanded group that is not a ring. */
-const CELL = { width: 136, height: 96 };
 const MAX_LABELED_NODES = 12;
 
-function sizeOf(group: GraphGroup, { r, captions, minWidth }: Style): Size {
+function sizeOf(group: GraphGroup, { r, captions, minWidth, cell = CELL }: Style): Size {
   const { title, kind, nodes, isExpanded } = group;
   const titleWidth = textWidth(title, 14) + 6;
   if (!isExpanded)
@@ -214,9 +228,9 @@ function sizeOf(group: GraphGroup, { r, captions, minWidth }: Style): Size {
     return { width: Math.max(side * 1.15, titleWidth + 40), height: side };
   }
   const { columns, rows } = gridOf(group);
-  const cellHeight = CELL.height + (kind === "store" ? 28 : 0);
+  const cellHeight = kind === "store" ? cell.storeHeight : cell.height;
   return {
-    width: Math.max(columns * CELL.width, titleWidth + 40),
+    width: Math.max(columns * cell.width, titleWidth + 40),
     height: rows * cellHeight + TITLE_HEIGHT + 8,
   };
 }
@@ -402,7 +416,8 @@ function placeNodes(at: GroupPlace, partitions: readonly Partition[], places: Pl
   }
   const { columns, rows } = gridOf(group);
   const [cellWidth, cellHeight] = [width / columns, (box.y1 - box.y0) / rows];
-  const radius = kind === "store" ? 32 : 18;
+  // A store leaves space for two lines, its role and its value.
+  const radius = kind === "store" ? Math.min(32, cellHeight / 2 - LINE_HEIGHT - 6) : 18;
   nodes.forEach((node, index) => {
     places[node] = {
       x: box.x0 + (Math.floor(index / rows) + 0.5) * cellWidth,
