@@ -1,4 +1,5 @@
 import { expect } from "vitest";
+import { formatAvailability } from "../../src/base/index.ts";
 import { MATRIX_FAULTS, MATRIX_STORES, runCell } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
 import { browserTest, screenshot } from "./browser.ts";
@@ -12,7 +13,7 @@ browserTest("the matrix computes the same result as Node, and a cell opens its r
   const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
   const cell = runCell({ store: raft.id, fault: crash.id, seed: "4" });
-  const share = `${Math.floor(cell.availabilityDuringFault * 100)}% available`;
+  const share = `${formatAvailability(cell.availabilityDuringFault, 0)} available`;
   const button = page.getByRole("button", { name: /^Raft, Node crash: / });
   await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));
   expect(await button.textContent()).toContain(share);

@@ -5,7 +5,8 @@ import { formatMetric } from "../../src/session/index.ts";
 const { run, write } = createCliSandbox();
 
 it.each([
-  ["availability", 0.8729, "87.2%"],
+  ["availability", 0.8729, "87.3%"],
+  ["availability", 0.999896, "99.989%"],
   ["availability from 5s", 0.29, "29%"],
   ["availability", 0.9999, "99.99%"],
   ["availability", 1, "100%"],
