@@ -2,14 +2,17 @@ import { expect, test } from "vitest";
 import { bucketLowerBoundUs, bucketOf } from "../../../../src/session/analysis/figures/latency-grid.ts";
 import {
   createSession,
+  declaredVariants,
   figureOf,
   historyOf,
   latencyGridOf,
   overlayVariants,
+  runChartOf,
   RunData,
   standardCharts,
   timeSeriesOf,
   type RunSoFar,
+  type TimeSeries,
 } from "../../../../src/session/index.ts";
 
 const open = async (body: string) => {
@@ -59,10 +62,16 @@ test("draws one line per variant, and shades the open run", async () => {
   const variants = "[{ name: Full }, { name: Half, with: { rate: 50/s } }]";
   const text = `${PAUSED}\nview: { figure: { kind: time-series, series: [goodput], variants: ${variants} } }`;
   const [full, half] = [await run(text), await run(text.replace("100/s", "50/s"))];
-  const linesOf = (set: RunSoFar["info"]["set"], others: RunSoFar[]) =>
-    overlayVariants({ ...full, info: { ...full.info, set } }, others, figureOf(full.info), 2e6).series.map(
-      ({ label, values, area }) => [label, values.length, values[7], area !== undefined],
-    );
+  const figure = figureOf(full.info);
+  const own = runChartOf(full, figure, 2e6);
+  const linesOf = (set: RunSoFar["info"]["set"], others: RunSoFar[]) => {
+    const charts = others.map((other) => runChartOf(other, figure, Infinity));
+    const lines = declaredVariants({ ...full, info: { ...full.info, set } }, own, charts);
+    const { series } = overlayVariants(own, lines) as TimeSeries;
+    return series.map(({ label, values, area }) => [label, values.length, values[7], area !== undefined]);
+  };
+  const coarse = runChartOf(half, { ...figure, interval: 1e6 }, Infinity);
+  expect(overlayVariants(own, [{ label: "Other axis", chart: coarse }])).toBe(own);
   expect(linesOf([], [full, half])).toEqual([
     ["Full", 10, 100, true],
     ["Half", 10, 50, false],
@@ -258,4 +267,21 @@ test("counts delivery violations by start time once the verdicts are known", asy
   expect(totals(paused)).toEqual([0, 0, 0, 0]);
   expect(totals({ ...paused, checks: [] })).toEqual([]);
   expect(totals({ ...paused, checks: [check] })).toEqual([0, 2, 3, 3]);
+});
+
+test.each([
+  [1, "Peak", "Queue length"],
+  [2, "Sum of peaks", "Queue length, sum of node peaks"],
+])("labels the queue length of %i replicas as %s", async (replicas, label, title) => {
+  const paused = await run(PAUSED.replace("concurrency: 2", `replicas: ${replicas}, concurrency: 2`));
+  const standard = timeSeriesOf(paused, standardCharts(paused).main[2]!, Infinity);
+  expect([standard.title, standard.series[0]!.label]).toEqual(["Queue length at s", label]);
+  expect(timeSeriesOf(paused, { series: ["queue-length as Waiting"] }, Infinity).title).toBe(title);
+});
+
+test("counts reads without the writes", async () => {
+  const scripted = await run(`cluster: { nodes: 1, program: single-node }
+workload: { clients: 1, script: [{ at: 100ms, client: c1, write: [x, 1] }, { at: 200ms, client: c1, read: x }] }
+run: { until: 2s }`);
+  expect(valuesAt(scripted, ["goodput", "reads"], 1)).toEqual([2, 1]);
 });
