@@ -239,6 +239,11 @@ export interface RunInfo {
   /** Whether the settings, faults or seed differ from those in the text of the scenario that was opened. */
   readonly differsFromFile?: boolean;
   /**
+   * The scenario text after the last edit that added, removed or renamed a component, if there was one. In earlier
+   * texts, the same name may refer to another component.
+   */
+  readonly restructuredText?: string | undefined;
+  /**
    * Identifies the run that the quiz question (`predict`) was written for. Set only if the settings or the seed have
    * changed since then. In that case, the answer that the question marks as correct may be wrong for the current run.
    */
@@ -765,6 +770,8 @@ export interface RunReport {
   /** The scenario's `view.result`, with the values of this run. */
   readonly lessonResult?: string;
   readonly done: boolean;
+  /** The client requests by outcome, from which the summary computes the success rate. */
+  readonly requests: Readonly<Record<"started" | "succeeded" | "failed", number>>;
   readonly operations: {
     readonly invoke: number;
     readonly ok: number;

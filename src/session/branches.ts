@@ -246,6 +246,13 @@ export class Branches {
     return before ?? (branch.parent === undefined ? undefined : this.get(branch.parent));
   }
 
+  /** Returns the latest branch in the undo history of `branch` that added, removed or renamed a component. */
+  lastRestructured(branch: Branch): Branch | undefined {
+    const before = this.before(branch);
+    if (before === undefined) return undefined;
+    return componentNames(before) === componentNames(branch) ? this.lastRestructured(before) : branch;
+  }
+
   after(branch: Branch): Branch | undefined {
     return branch.after === undefined ? undefined : this.get(branch.after);
   }
@@ -358,6 +365,10 @@ export class Branches {
  */
 function countingFor(scenario: Scenario): TimelineOptions["counting"] {
   return scenario.document.run.record === "metrics" ? (spec) => countingOnly(scenario, spec) : undefined;
+}
+
+function componentNames({ scenario: { document } }: Branch): string {
+  return Object.keys({ ...document.services, ...document.clients }).join();
 }
 
 /** Number of events per step when recomputing an evicted run. */

@@ -32,7 +32,9 @@ export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPref
   const isOpen = at === end && !(left.length > at ? b.isOver : right.length > at ? a.isOver : false);
   if (isOpen) return undefined;
   const timeUs = Math.min(timeAt(a, at), timeAt(b, at));
-  return { event: at, timeUs, a: textAt(a, at), b: textAt(b, at) };
+  // A message's fields matter only if the events would otherwise read the same.
+  const showsPayload = textAt(a, at) === textAt(b, at);
+  return { event: at, timeUs, a: textAt(a, at, showsPayload), b: textAt(b, at, showsPayload) };
 }
 
 /**
@@ -80,6 +82,6 @@ function timeAt({ trace }: Timeline, index: number): number {
   return index < trace.length ? trace.timeUs(index) : Infinity;
 }
 
-function textAt({ frontier, trace }: Timeline, index: number): string {
-  return index < trace.length ? formatTraceEvent(frontier, trace, index) : "the run is over";
+function textAt({ frontier, trace }: Timeline, index: number, showsPayload = false): string {
+  return index < trace.length ? formatTraceEvent(frontier, trace, index, showsPayload) : "the run is over";
 }

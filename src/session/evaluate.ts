@@ -71,6 +71,7 @@ export function evaluateBranch(branch: Branch, frontier: Cluster, mayDefer: bool
   const baselineEndUs = evaluation.recovery === undefined ? Infinity : endOfBaseline(frontier);
   return {
     ...evaluation,
+    requests: evaluation.requests!,
     ...(baselineEndUs < Infinity && { baselineEndUs }),
     checks,
     metrics,

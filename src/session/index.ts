@@ -34,3 +34,4 @@ export {
   formatMetric,
   formatWallTime,
 } from "./format-metric.ts";
+export { formatRequestCounts } from "./request-counts.ts";

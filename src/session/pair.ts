@@ -19,9 +19,13 @@ export function pairOutcome(
 ): PairOutcome {
   if (check !== undefined) return checkOutcome(check, report);
   if (metric === "availability") {
-    const { ok, invoke } = report.operations;
-    const count = `${groupDigits(ok)} of ${groupDigits(invoke)}`;
-    return { holds: ok === invoke, text: `${count} operations succeeded`, brief: `${count} succeeded` };
+    const { succeeded, started } = report.requests;
+    const count = `${groupDigits(succeeded)} of ${groupDigits(started)}`;
+    return {
+      holds: succeeded === started,
+      text: `${count} operations succeeded`,
+      brief: `${count} succeeded`,
+    };
   }
   const value = metricValue(metric, report);
   const text = value === undefined ? "No value" : formatMetric(metric, value);

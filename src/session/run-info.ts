@@ -29,6 +29,7 @@ import { editedFileName } from "./run-name.ts";
 /** Session-level information about a run that its branch and cluster do not provide. */
 export interface RunInfoContext {
   readonly main: Branch;
+  readonly restructuredText: RunInfo["restructuredText"];
   readonly questionWrittenFor: RunInfo["questionWrittenFor"];
   readonly file: string;
   readonly engine: string;

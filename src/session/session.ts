@@ -401,6 +401,7 @@ function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunIn
   const { branches, source, notice } = open;
   return runInfo(branch, branches.timelineOf(branch).frontier, {
     main: branches.main,
+    restructuredText: branches.lastRestructured(branch)?.scenario.text,
     questionWrittenFor: questionWrittenFor(branch, branches.all),
     file: source.file,
     engine: ENGINE,

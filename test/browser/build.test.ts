@@ -198,7 +198,10 @@ browserTest(
       .getByText(/^Capacity [\d.]+ \(orders\), excluding consumers/)
       .waitFor();
     await mark(page, "orders").click();
-    await settings(page).getByText("No response: fails within 2 s").waitFor();
+    await settings(page).getByText("No response: fails within 2 s, the deadline for all attempts").waitFor();
+    await settings(page).getByLabel("title").fill("Tickets");
+    await page.keyboard.press("Enter");
+    await page.getByRole("heading", { name: "Tickets" }).waitFor();
     expect(await limit.inputValue()).toBe("77");
     await limit.fill("");
     await limit.press("Enter");

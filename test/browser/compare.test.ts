@@ -186,6 +186,15 @@ browserTest(
       expect(await page.locator(`.compare-overlay [data-series="${name}"]`).count()).toBe(2);
     await page.getByRole("button", { name: "Back to mitigations" }).click();
     await page.getByRole("button", { name: "Resume" }).waitFor();
+
+    await page.getByRole("button", { name: "Apply: Load shedding" }).click();
+    await page
+      .getByRole("rowheader", { name: /^shop › / })
+      .first()
+      .waitFor();
+    await openTab(page, "Run");
+    await page.getByRole("slider", { name: "Latency at clients over time" }).waitFor();
+    expect(await page.locator(".compare-stage").count()).toBe(0);
     expect(problems).toEqual([]);
   },
 );

@@ -97,7 +97,7 @@ metrics: [recovery-time]
 `;
     const { page, problems } = await visit(await scenarioUrl("paused.yaml", source, 2_000_000));
     await waitForFingerprint(page);
-    await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
+    await page.locator(".facts", { hasText: /^requests\s*2\s*succeeded\s*1\s*in flight\s*1$/ }).waitFor();
     expect(await page.locator(".facts > div", { hasText: "recovery-time" }).textContent()).toMatch(
       /none.+\w+ \w+/,
     );
@@ -118,7 +118,7 @@ browserTest("reports that a run with services does not recover, and why", async 
   await openInspector(page, "Selection");
   expect(await axeFindings(inspector(page))).toEqual([]);
   const why = inspector(page).getByRole("list", { name: "Why does it not recover?" });
-  await why.getByRole("button", { name: "alert: 14.4× over 1 h" }).waitFor();
+  await why.getByRole("button", { name: "SLO alert: 14.4× burn rate over 1 h" }).waitFor();
   await why.getByRole("button", { name: /crash store.leader$/ }).click();
   await waitForClock(page, 4);
   expect(problems).toEqual([]);
@@ -127,7 +127,7 @@ browserTest("reports that a run with services does not recover, and why", async 
 browserTest("navigates the charts by keyboard and expands a store", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
   await scrubTo(page, 0.9);
-  const charts = page.getByRole("slider", { name: "Load and goodput over time" });
+  const charts = page.getByRole("slider", { name: "Load and goodput at clients over time" });
   await charts.focus();
   const before = await timeline(page).getAttribute("aria-valuenow");
   for (let count = 0; count < 3; count++) await page.keyboard.press("ArrowLeft");

@@ -58,7 +58,7 @@ run: { until: 20s }
 `;
   const { page, problems } = await visit(await scenarioUrl("rates.yaml", source, 7_300_000));
   await waitForRun(page);
-  const chart = page.getByRole("slider", { name: "Load and goodput over time" });
+  const chart = page.getByRole("slider", { name: "Load and goodput at clients over time" });
   await expect.poll(() => chart.getAttribute("aria-valuetext")).toMatch(/^7 s/);
   const [, offered, goodput] = /Offered load (\d+).*Goodput (\d+)/.exec(
     (await chart.getAttribute("aria-valuetext"))!,

@@ -117,7 +117,7 @@ export interface RunReport {
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /** See `RunResult.metricBounds`. */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
-  /** The outcomes of all client requests. Set only with `EvaluateOptions.isObjective`. */
+  /** The outcomes of all client requests. Set only with `EvaluateOptions.isObjective` or `isInteractive`. */
   readonly requests?: Outcomes;
   /**
    * The queues, streams and caches that discarded messages or lost writes. Set only if the run is one of the trials of
@@ -417,7 +417,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     ...(metricNotes.length === 0 ? {} : { metricNotes: recordOf(metricNotes) }),
     ...(unbounded.length === 0 ? {} : { whyUnbounded: recordOf(unbounded) }),
     ...(metricBounds.length === 0 ? {} : { metricBounds: recordOf(metricBounds) }),
-    ...(options.isObjective === true && { requests }),
+    ...((options.isObjective === true || options.isInteractive === true) && { requests }),
     ...(options.isObjective === true && losses.length > 0 && { discards: losses }),
     verdict: worstVerdict(verdicts),
     ...(isDiscardedRequested || lost === null || lost === 0 ? {} : { discarded: lost }),

@@ -100,3 +100,5 @@ export {
   timeSeriesOf,
 } from "./figures/time-series.ts";
 export { overlayRuns } from "./compare/overlay.ts";
+export { comparedName } from "./compare/compared-name.ts";
+export { differingSettings } from "./compare/differing-settings.ts";

@@ -1,5 +1,5 @@
 /** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
-import { formatFaultName } from "../../../base/index.ts";
+import { formatFaultName, formatTime } from "../../../base/index.ts";
 import {
   LIMIT_SERIES,
   parseSeries,
@@ -129,7 +129,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     spec.title ??
     (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject);
   const hasUnlabeledSum = lines.some(
-    (one) => one.label !== SUM_LABEL && isSumOfPeaks(run, one.name, one.nodes),
+    (one) => one.label?.startsWith(SUM_PREFIX) !== true && isSumOfPeaks(run, one.name, one.nodes),
   );
   return {
     title: hasUnlabeledSum ? `${title}, sum of node peaks` : title,
@@ -159,7 +159,7 @@ export function chartedWindow(
 }
 
 const LOAD_TITLE = "Load and goodput";
-const SUM_LABEL = "Sum of peaks";
+const SUM_PREFIX = "Sum of";
 
 interface Request {
   readonly name: SeriesName;
@@ -246,29 +246,34 @@ const SYSTEM_CHARTS: Partial<Record<CallGroup["kind"], readonly (readonly [strin
 /**
  * Returns the standard charts of a run with load: the three that are shown by default, and the others.
  *
- * @param selected - The system to chart. Default: all clients, and the system with the longest queue.
+ * @param selected - The system to chart. Default: all clients, and the queue of the bottleneck.
+ * @param bottleneck - The system that the diagnosis names. Default: the system with the longest queue.
  */
 export function standardCharts(
   run: RunSoFar,
   selected?: CallGroup,
+  bottleneck?: string,
 ): Record<"main" | "more", TimeSeriesSpec[]> {
   const { info, data } = run;
   const load = loadOf(info, data);
   const longest = ({ name }: CallGroup): number => load.maxQueueLength(name, load.rowAt(load.sampledUs));
-  const system = selected ?? load.groups.filter(isMeasured).toSorted((a, b) => longest(b) - longest(a))[0];
+  const systems = load.groups.filter(isMeasured).toSorted((a, b) => longest(b) - longest(a));
+  const system = selected ?? systems.find(({ name }) => name === bottleneck) ?? systems[0];
+  // The label is followed by the value at the playhead, so "Peak" alone would read as the peak of the whole run.
+  const peak = `${formatTime(intervalOf(info, {}))} peak`;
   const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({
     title: `${title} at ${system!.name}`,
     // The topology shows a backlog at the playhead, and the chart its peak in each interval.
     series: names.map((name) => {
       const series = `${name} of ${system!.name}`;
-      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as ${SUM_LABEL}`;
-      return ["queue-length", "consumer-lag"].includes(name) ? `${series} as Peak` : series;
+      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as ${SUM_PREFIX} ${peak}s`;
+      return ["queue-length", "consumer-lag"].includes(name) ? `${series} as ${peak}` : series;
     }),
   });
   const queue =
     system === undefined
       ? {
-          title: "Queue length",
+          title: "Queue length at servers",
           series: [data.samples ? "queue-length" : "queue-length as Queued or in transit"],
         }
       : system.kind === "stream"
@@ -277,20 +282,23 @@ export function standardCharts(
   const [own, ...others] = (system === undefined ? [] : (SYSTEM_CHARTS[system.kind] ?? [])).map((chart) =>
     at(...chart),
   );
-  const overall = { title: LOAD_TITLE, series: ["offered-load", "capacity", "goodput"] };
-  const latency = { series: info.isCounted ? ["latency-mean"] : ["latency-p99", "latency-p50"] };
+  const overall = atClients(LOAD_TITLE, ["offered-load", "capacity", "goodput"]);
+  const latency = atClients("Latency", info.isCounted ? ["latency-mean"] : ["latency-p99", "latency-p50"]);
   const [first, second] = selected !== undefined && own !== undefined ? [own, overall] : [overall, own];
   const isSampled = data.samples !== undefined;
-  const hasSlo = info.nodes.some(({ slo, sloLatencyUs }) => (slo ?? sloLatencyUs) !== undefined);
   return {
     main: [first, latency, queue],
     more: [
-      { series: ["errors"] },
-      { series: ["availability"] },
-      ...(isSampled ? [{ series: ["attempts"] }] : []),
-      ...(isSampled && hasSlo ? [{ title: "Error budget burn rate", series: ["burn-rate"] }] : []),
+      atClients(SERIES.errors.label, ["errors"]),
+      atClients(SERIES.availability.label, ["availability"]),
+      ...(isSampled ? [atClients(SERIES.attempts.label, ["attempts"])] : []),
+      ...(isSampled && load.hasSlo ? [atClients("Error budget burn rate", ["burn-rate"])] : []),
       ...(second === undefined ? [] : [second]),
       ...others,
     ],
   };
+}
+
+function atClients(title: string, series: SeriesName[]): TimeSeriesSpec {
+  return { title: `${title} at clients`, series };
 }

@@ -164,7 +164,7 @@ export class RunLoad {
       }
       if (kind === "service" || kind === "queue" || kind === "stream") this.#maxQueueLengths.set(name, []);
     }
-    const clients = this.groups.filter(({ kind }) => kind === "clients");
+    const clients = this.hasSlo ? this.groups.filter(({ kind }) => kind === "clients") : [];
     this.alerts = new Alerts(
       clients.map((group) => ({
         series: this.series(group.name),
@@ -273,6 +273,11 @@ export class RunLoad {
     const all = clients.flatMap(({ name }) => this.latencies(name).between(from, to));
     all.sort((a, b) => a - b);
     return all.length === 0 ? undefined : percentile(all, fraction);
+  }
+
+  /** Whether any client declares an SLO. Otherwise, there is no error budget to chart or alert on. */
+  get hasSlo(): boolean {
+    return this.#info.nodes.some(({ slo, sloLatencyUs }) => (slo ?? sloLatencyUs) !== undefined);
   }
 
   /** Returns the strictest SLO in a client group. */

@@ -4,6 +4,8 @@ import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { BuildPanel } from "../../views/build/build-panel.tsx";
 import { ComponentPanel } from "../../views/build/component-panel.tsx";
+import { ValueField } from "../../views/build/value-field.tsx";
+import { editScenarioData } from "../../views/editor/edit-data.ts";
 import { ScenarioView } from "../../views/editor/on-demand.tsx";
 import { UndoRedo } from "../../views/inject/fault-tools.tsx";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
@@ -47,6 +49,7 @@ export function EditTab(): ReactNode {
       {isDiagram && info !== undefined && (
         <aside className="inspector stack" aria-label="Settings">
           <section className="inspector-body panel">
+            <ValueField label="title" value={info.title} commit={setTitle} />
             {hasServices ? <ComponentPanel /> : <Parameters />}
           </section>
         </aside>
@@ -54,6 +57,10 @@ export function EditTab(): ReactNode {
       <PlaybackBar compact />
     </div>
   );
+}
+
+function setTitle(title: string): void {
+  if (title !== "") void editScenarioData((data) => ({ ...data, title }));
 }
 
 /** Switches to adding, removing, and moving single nodes. That is how a cluster is edited, so it starts that way. */

@@ -105,7 +105,7 @@ function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
       </svg>
       <figcaption className="xs second">
         {limitUs < Infinity
-          ? `No response: fails within ${formatTime(limitUs)}`
+          ? `No response: fails within ${formatTime(limitUs)}${limitUs === deadlineUs ? ", the deadline for all attempts" : ""}`
           : maxAttempts === Infinity
             ? "No response: retries indefinitely"
             : `No response: fails after ${pluralize(maxAttempts, "attempt")}`}

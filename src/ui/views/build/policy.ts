@@ -21,6 +21,7 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
     defaults: ["none", "none"],
     choices: ["200ms", "500ms", "1s", "3s"],
   },
+  { label: "deadline", path: ["deadline"], defaults: ["none", "none"], choices: ["1s", "2s", "5s", "10s"] },
   { label: "attempts", path: ["retry", "maxAttempts"], defaults: ["1", "3"], choices: ["1", "2", "3", "5"] },
   {
     label: "backoff",

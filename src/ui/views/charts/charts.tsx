@@ -12,6 +12,7 @@ import {
   type RunSoFar,
 } from "../../../session/index.ts";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
+import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { HeatMap } from "./kit/heat-map.tsx";
@@ -46,15 +47,16 @@ function RunCharts({ run }: { readonly run: RunSoFar }): ReactNode {
       : selection.kind === "node" && nodes.includes(selection.node),
   );
   const isLoad = systems.length > 0 || (hasLoad(info) && (data.samples !== undefined || !info.isCounted));
+  const bottleneck = useRun((state) => state.report?.diagnosis?.bottleneck?.system);
   const traced = useTraceCharts(isExpanded || !isLoad);
-  const { main = [], more = [] } = isLoad ? standardCharts(run, selected) : {};
+  const { main = [], more = [] } = isLoad ? standardCharts(run, selected, bottleneck) : {};
   const all: readonly Chart[] = [
     ...main.map((spec) => timeSeriesOf(run, spec, seenUs)),
     // A further chart is left out if it stays at zero, such as that of the pools of a service without any.
     ...(isExpanded ? more : [])
       .filter((spec) => timeSeriesOf(run, spec, Infinity).series.some(({ values }) => values.some(Boolean)))
       .map((spec) => timeSeriesOf(run, spec, seenUs)),
-    ...(traced ?? []),
+    ...(traced ?? []).map((one) => (systems.length > 0 ? { ...one, title: `${one.title}, all nodes` } : one)),
   ];
   const charts = isExpanded ? all : all.slice(0, DEFAULT_CHARTS);
   if (charts.length === 0)
@@ -125,7 +127,7 @@ function LatencyDistribution({
   const counts = cells.flat().flatMap(({ length }) => length || []);
   return (
     <HeatMap
-      title="Latency distribution"
+      title="Latency distribution at clients"
       unit="operations"
       columns={{ title: "Time (s)", labels: times, tickEvery: times.length > 60 ? 20 : 10 }}
       rows={{ title: "Latency", labels: latencies }}

@@ -113,7 +113,11 @@ function chartsOf(bins: RunBins, untilUs: number): Chart[] {
       ),
       onPick: goToFirst(Object.values(sent)),
     },
-    { title: "Messages in flight or queued", unit: "messages", series: gauge("Peak", bins.peakInFlight()) },
+    {
+      title: "Messages in flight or queued",
+      unit: "messages",
+      series: gauge("Interval peak", bins.peakInFlight()),
+    },
     {
       title: "Messages dropped",
       unit: "per s",

@@ -1,10 +1,16 @@
 import type { ReactNode } from "react";
 import { formatCoverage } from "../../../metrics/index.ts";
-import { differingRows, formatMetric, type RunReport } from "../../../session/index.ts";
+import {
+  comparedName,
+  differingRows,
+  formatMetric,
+  formatRequestCounts,
+  type RunReport,
+} from "../../../session/index.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
-import { isHidden } from "../../run/state/view-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useIsHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { TableHead } from "../../shared/components/table-head.tsx";
 import "./compare.css";
@@ -17,7 +23,7 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   const { rows, same } = differingRows(a, b);
   return (
     <>
-      {rows.length > 0 && <Table subject="differs" rows={rows.map((row) => ({ ...row, differs: true }))} />}
+      {rows.length > 0 && <CompareTable subject="differs" rows={rows} />}
       <p className="quiet xs">
         {rows.length === 0 ? "The same in A and B." : same > 0 && `${same} more are identical.`}
       </p>
@@ -25,11 +31,11 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   );
 }
 
-export function branchNameOf({ info }: RunState): string {
-  const name = info?.branches.find(({ id }) => id === info.branch)?.name ?? "";
-  // The first run of a pair has no branch with its name.
-  const isFirstSide = name === "main" || (isHidden("branches") && name !== info?.pair?.sides[1].name);
-  return isFirstSide ? (info?.pair?.sides[0].name ?? name) : name;
+/** Returns the names of runs A and B. */
+export function useComparedNames(): readonly [string, string] {
+  const [a, b] = [useRun((state) => state.info), useCompared((state) => state.info)];
+  const hidesBranches = useIsHidden("branches");
+  return a && b ? [comparedName(a, b, hidesBranches), comparedName(b, a, hidesBranches)] : ["", ""];
 }
 
 /** Shows the verdicts, metrics and counts of both runs and highlights the differences. */
@@ -52,8 +58,8 @@ export function CompareVerdicts(): ReactNode {
       <h2 id="verdicts" className="panel-label" tabIndex={-1}>
         A and B over the whole run {reports.includes(undefined) && <span>still computing</span>}
       </h2>
-      <Table subject="check" rows={rowsOf(verdictsOf)} />
-      <Table subject="metric" rows={rowsOf(numbersOf)} />
+      <CompareTable subject="check" rows={rowsOf(verdictsOf)} />
+      <CompareTable subject="metric" rows={rowsOf(numbersOf)} />
     </>
   );
 }
@@ -74,15 +80,13 @@ function verdictsOf({ summary, diagnosis, checks }: RunReport): Cell[] {
   ];
 }
 
-function numbersOf({ metrics, coverage, operations }: RunReport): Cell[] {
-  const { invoke, ok, fail, info, inFlight } = operations;
-  const counts = { "operations invoked": invoke, ok, fail, unknown: info - inFlight, "in flight": inFlight };
+function numbersOf(report: RunReport): Cell[] {
   return [
-    ...metrics.map(([name, value]): Cell => {
-      const covered = formatCoverage(coverage[name]);
+    ...report.metrics.map(([name, value]): Cell => {
+      const covered = formatCoverage(report.coverage[name]);
       return [name, `${value === null ? "none" : formatMetric(name, value)}${covered && ` (${covered})`}`];
     }),
-    ...Object.entries(counts).map(([name, value]): Cell => [name, String(value)]),
+    ...formatRequestCounts(report).map(({ label, value }): Cell => [label, value]),
   ];
 }
 
@@ -90,18 +94,18 @@ interface Row {
   readonly label: string;
   readonly a?: ReactNode;
   readonly b?: ReactNode;
-  readonly differs: boolean;
+  readonly differs?: boolean;
 }
 
-function Table({ subject, rows }: { readonly subject: string; readonly rows: readonly Row[] }): ReactNode {
-  const [nameA, nameB] = [useRun(branchNameOf), useCompared(branchNameOf)];
+export function CompareTable({ subject, rows }: { subject: string; rows: readonly Row[] }): ReactNode {
+  const [nameA, nameB] = useComparedNames();
   const uniqueKey = createUniqueKeys();
   if (rows.length === 0) return null;
   return (
     <table className="compare-table xs">
       <TableHead columns={[subject, `A: ${nameA}`, `B: ${nameB}`]} />
       <tbody>
-        {rows.map(({ label, a = "–", b = "–", differs }) => (
+        {rows.map(({ label, a = "–", b = "–", differs = true }) => (
           <tr key={uniqueKey(label)} className={differs ? "differs" : ""}>
             <th scope="row">{label}</th>
             <td>{a}</td>

@@ -1,13 +1,13 @@
-import { useState, type ReactNode } from "react";
-import { hasLoad, overlayRuns } from "../../../session/index.ts";
+import { useMemo, useState, type ReactNode } from "react";
+import { pluralize } from "../../../base/index.ts";
+import { differingSettings, hasLoad, overlayRuns } from "../../../session/index.ts";
 import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { PlaybackBar } from "../playback/playback-bar.tsx";
 import { CompareHead, Overlay } from "./compare-parts.tsx";
 import { Mitigations } from "./mitigations.tsx";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
-import { shortName } from "../../shared/components/fit-text.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
-import { branchNameOf, CompareVerdicts } from "./compare-panels.tsx";
+import { CompareTable, CompareVerdicts, useComparedNames } from "./compare-panels.tsx";
 import { CompareTopology } from "./compare-topology.tsx";
 import { hasMitigations } from "./mitigation-store.ts";
 import { CompareDiagram } from "./compare-diagram.tsx";
@@ -56,24 +56,30 @@ const MAX_LABEL_LENGTH = 24;
 function CompareBranches({ onBack }: { readonly onBack: (branch: number) => void }): ReactNode {
   const runs = [useRun((state) => state), useCompared()] as const;
   const [hasDiagram, setHasDiagram] = useState(false);
-  const sides = runs.flatMap((run) => {
-    const { info, data } = run;
-    return info === undefined || data === undefined
-      ? []
-      : { ...run, info, data, label: shortName(branchNameOf(run), MAX_LABEL_LENGTH) };
-  });
+  const names = useComparedNames();
+  const a = useRun((state) => state.info);
+  const b = useCompared((state) => state.info);
+  const differences = useMemo(() => (a && b ? differingSettings(a, b) : []), [a, b]);
+  const labels = names.some(({ length }) => length > MAX_LABEL_LENGTH) ? ["Run A", "Run B"] : names;
+  const sides = runs.flatMap(({ info, data, ...run }, side) =>
+    info === undefined || data === undefined ? [] : { ...run, info, data, label: labels[side]! },
+  );
   const overlay = sides.length < 2 ? undefined : overlayRuns(sides);
   const ranked = runs.findLast(({ info }) => info !== undefined && hasMitigations(info))?.info;
   const hasEvents = runs.every(({ info }) => info?.isCounted !== true);
   return (
     <>
       <CompareHead
-        headline={headlineOf(runs)}
+        headline={headlineOf(runs, names)}
         actions={
           ranked && <OutlineButton onClick={() => onBack(ranked.branch)}>Back to mitigations</OutlineButton>
         }
       />
       {overlay !== undefined && <Overlay {...overlay} />}
+      <details open>
+        <summary>A and B differ in {pluralize(differences.length, "setting")}</summary>
+        <CompareTable subject="setting" rows={differences} />
+      </details>
       <div className={runs[0].data?.samples === undefined ? "compare-runs" : "compare-runs with-services"}>
         <section className="panel">
           <CompareVerdicts />
@@ -90,9 +96,8 @@ function CompareBranches({ onBack }: { readonly onBack: (branch: number) => void
   );
 }
 
-function headlineOf(runs: readonly RunState[]): string {
+function headlineOf(runs: readonly RunState[], [first, second]: readonly [string, string]): string {
   const [a, b] = runs.map(({ report }) => report?.summary.title);
-  const [first, second] = runs.map(branchNameOf);
   if (a === undefined || b === undefined) return `Simulating ${first} and ${second}…`;
   return a === b ? `${first} and ${second}: ${a}` : `${first}: ${a}. ${second}: ${b}`;
 }

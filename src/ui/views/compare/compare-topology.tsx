@@ -17,7 +17,7 @@ import {
   type DifferingOperation,
   type LaneSide,
 } from "../../../session/index.ts";
-import { branchNameOf } from "./compare-panels.tsx";
+import { useComparedNames } from "./compare-panels.tsx";
 import { ComparedRunProvider, syncComparedStores } from "./compared-run-provider.tsx";
 import { requestComparedFrame } from "../../run/engine/pump.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
@@ -26,12 +26,9 @@ import { isOver } from "../../run/engine/branch-runs.ts";
 import "./compare.css";
 
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
-export function CompareTopology({
-  hidesDivergence = false,
-}: {
-  readonly hidesDivergence?: boolean;
-}): ReactNode {
+export function CompareTopology({ hidesDivergence = false }): ReactNode {
   const [isHidden, setHidden] = useState(hidesDivergence);
+  const [nameA, nameB] = useComparedNames();
   const hidesDetails = useIsHidden("details");
   useEffect(() => {
     const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct()];
@@ -49,9 +46,9 @@ export function CompareTopology({
         )}
       </TopologyHeader>
       <div className="compare-pair">
-        <RunTopology side="A" />
+        <RunTopology side="A" name={nameA} />
         <ComparedRunProvider>
-          <RunTopology side="B">
+          <RunTopology side="B" name={nameB}>
             <CompareActions />
           </RunTopology>
         </ComparedRunProvider>
@@ -62,14 +59,15 @@ export function CompareTopology({
 
 interface RunTopologyProps {
   readonly side: "A" | "B";
+  readonly name: string;
   readonly children?: ReactNode;
 }
 
-function RunTopology({ side, children }: RunTopologyProps): ReactNode {
+function RunTopology({ side, name, children }: RunTopologyProps): ReactNode {
   return (
     <figure className="compare-stage stack">
       <figcaption className="actions xs">
-        <RunName side={side} />
+        <RunName side={side} name={name} />
         {children}
         <p className="compare-result">
           <RunResult />
@@ -116,43 +114,35 @@ function DivergenceSummary(): ReactNode {
   const divergenceText = `${seeds === undefined ? "They diverge" : `Seeds ${seeds} give different random values from the start; the runs diverge`} at ${time} s`;
   return (
     <p className="compare-parting">
-      {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{divergenceText}</b>}{" "}
+      {isFromStart ? (
+        <Sides label={`They differ from the start; for ${outcome.client}:`} {...outcome} />
+      ) : (
+        <b>{divergenceText}</b>
+      )}{" "}
       <TextButton onClick={goToDivergence}>Go to the first divergence</TextButton>
       <br />
-      <span>
-        <b>A</b> {divergence.a}
-      </span>
-      {" · "}
-      <span>
-        <b>B</b> {divergence.b}
-      </span>
+      <Sides {...divergence} />
       {outcome !== undefined && !isFromStart && (
         <>
           <br />
-          <OtherOutcome {...outcome} />
+          <Sides label={`First differing outcome, for ${outcome.client}:`} {...outcome} />
         </>
       )}
     </p>
   );
 }
 
-interface OutcomeProps extends DifferingOperation {
-  readonly client: string;
-  /** Whether this is the first line of the summary. */
-  readonly isFirst?: boolean;
-}
-
-function OtherOutcome({ client, a, b, isFirst = false }: OutcomeProps): ReactNode {
+/** Shows what happens in each of the two runs. */
+function Sides({ label, a, b }: { label?: string; a: string; b: string }): ReactNode {
   return (
     <span>
-      {isFirst ? `They differ from the start; for ${client}:` : `First differing outcome, for ${client}:`}{" "}
-      <b>A</b> {a} · <b>B</b> {b}
+      {label} <b>A</b> {a} · <b>B</b> {b}
     </span>
   );
 }
 
 /** Returns the first operation with a different outcome, which is how clients observe the divergence. */
-function useOtherOutcome(): OutcomeProps | undefined {
+function useOtherOutcome(): (DifferingOperation & { readonly client: string }) | undefined {
   const a = useRun((state) => (state.done ? state.data?.operations : undefined));
   const b = useCompared((state) => (state.done ? state.data?.operations : undefined));
   const names = useRun((state) => state.info?.nodes);
@@ -187,8 +177,7 @@ function keepRunsDistinct(): () => void {
 }
 
 /** Shows a compared run's letter, line style and name. A uses a solid line and B a double line. */
-function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
-  const name = useRun(branchNameOf);
+function RunName({ side, name }: RunTopologyProps): ReactNode {
   const seed = useRun((state) => state.info?.seed);
   return (
     <span className="run-name row">

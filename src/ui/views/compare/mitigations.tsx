@@ -7,8 +7,9 @@ import {
   type MitigationRanking,
 } from "../../../experiments/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
-import { compareWith, edit, renameBranch } from "../../run/engine/run-controller.ts";
-import { runNow } from "../../run/state/run-store.ts";
+import { compareWith, edit } from "../../run/engine/run-controller.ts";
+import { runNow, useCompared } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { lineClass, lineStyleOf } from "../charts/kit/line-style.ts";
@@ -201,12 +202,14 @@ function Estimate({
   );
 }
 
-/** Creates a branch with the mitigation, and compares it with the baseline. */
+/** Creates a branch with the mitigation, and compares it with the baseline until the user opens the Run tab. */
 async function apply({ name, set }: MitigationOutcome): Promise<void> {
-  const { branch: baseline, branches = [] } = runNow().info ?? {};
-  // Next to a mitigation, this default name would seem to mean the mitigation.
-  const edited = branches.find((one) => one.id === baseline && one.name === "edited scenario");
-  if (edited !== undefined) await renameBranch(edited.id, "Baseline");
+  const baseline = runNow().info;
   await edit({ do: "variant", name, set });
-  if (runNow().info?.branch !== baseline) compareWith(baseline);
+  if (runNow().info?.branch !== baseline?.branch) compareWith(baseline?.branch);
+  const unsubscribe = useView.subscribe(({ workspace }) => {
+    if (workspace !== "run") return;
+    unsubscribe();
+    if (useCompared.getState().info?.text === baseline?.text) compareWith(undefined);
+  });
 }

@@ -4,12 +4,13 @@ import { formatCoverage } from "../../../metrics/index.ts";
 import {
   formatClientOperation,
   formatMetric,
+  formatRequestCounts,
   type CheckView,
   type Operation,
   type RunReport,
 } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
-import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 import { openExperiment, useOffersSearch } from "../experiments/open-experiment.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
@@ -53,18 +54,6 @@ export function Verdicts(): ReactNode {
   );
 }
 
-function Operations({ operations }: { readonly operations: RunReport["operations"] }): ReactNode {
-  const { invoke, ok, fail, info, inFlight } = operations;
-  if (invoke === 0) return null;
-  return (
-    <p className="operation-counts">
-      {formatInteger(invoke)} {invoke === 1 ? "operation" : "operations"}: {formatInteger(ok)} ok,{" "}
-      {formatInteger(fail)} fail, {formatInteger(info - inFlight)} unknown
-      {inFlight > 0 && `, ${formatInteger(inFlight)} in flight`}
-    </p>
-  );
-}
-
 function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
   const { summary } = report;
@@ -93,7 +82,7 @@ function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
       <StrongestLine />
       <Claims claims={report.claims} />
       <KeyEvents />
-      <Operations operations={report.operations} />
+      <Facts facts={formatRequestCounts(report).filter(({ value }) => value !== "0")} />
       {report.untriggered !== undefined && <Untriggered settings={report.untriggered} />}
       {report.metrics.length > 0 && <Metrics {...report} />}
     </>

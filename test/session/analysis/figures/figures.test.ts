@@ -270,13 +270,25 @@ test("counts delivery violations by start time once the verdicts are known", asy
 });
 
 test.each([
-  [1, "Peak", "Queue length"],
-  [2, "Sum of peaks", "Queue length, sum of node peaks"],
+  [1, "200 ms peak", "Queue length"],
+  [2, "Sum of 200 ms peaks", "Queue length, sum of node peaks"],
 ])("labels the queue length of %i replicas as %s", async (replicas, label, title) => {
   const paused = await run(PAUSED.replace("concurrency: 2", `replicas: ${replicas}, concurrency: 2`));
   const standard = timeSeriesOf(paused, standardCharts(paused).main[2]!, Infinity);
   expect([standard.title, standard.series[0]!.label]).toEqual(["Queue length at s", label]);
   expect(timeSeriesOf(paused, { series: ["queue-length as Waiting"] }, Infinity).title).toBe(title);
+});
+
+test("says whose data each standard chart shows, and prefers the bottleneck to the longest queue", async () => {
+  const chain = await run(PAUSED.replace("constant(10ms) }", "1ms, calls: db }, db: { serviceTime: 1ms }"));
+  expect(standardCharts(chain).main[2]!.title).toBe("Queue length at s");
+  const { main, more } = standardCharts(chain, undefined, "db");
+  expect(main.map(({ title }) => title)).toEqual([
+    "Load and goodput at clients",
+    "Latency at clients",
+    "Queue length at db",
+  ]);
+  for (const { title } of more) expect(title).toMatch(/ at (clients|db)$/);
 });
 
 test("counts reads without the writes", async () => {

@@ -16,6 +16,7 @@ data.append({
 const reportWith = (...events: number[]): RunReport => ({
   summary: { status: "failed", title: "", detail: "", others: [] },
   done: true,
+  requests: { started: 0, succeeded: 0, failed: 0 },
   operations: { invoke: 0, ok: 0, fail: 0, info: 0, inFlight: 0 },
   checks: events.map((event) => ({
     name: "linearizable",

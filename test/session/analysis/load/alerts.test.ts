@@ -5,10 +5,11 @@ import { incidentTimeline } from "../../../../src/ui/views/services/incident-tim
 import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
 import { CLOSED_LOOP, loadInfo, samplesOf } from "./load-info.ts";
 
-const info = loadInfo([
+const withoutSlo = loadInfo([
   { name: "shop", kind: "service" },
   { name: "people", kind: "clients", nodes: 2, calls: ["shop"] },
 ]);
+const info = { ...withoutSlo, nodes: withoutSlo.nodes.map((node) => ({ ...node, slo: 0.999 })) };
 
 /** Each client has 100 successes per 10 s sample, except in two periods in which it has 100 failures instead. */
 const ROWS = 500;
@@ -39,8 +40,11 @@ test("fires the same alerts from chunked samples as from the whole run, and list
     priorRateOf([CLOSED_LOOP], []),
   );
   expect(load.alerts.firings).toEqual(whole);
+  const unmonitored = new RunLoad(withoutSlo, data);
+  unmonitored.extend();
+  expect(unmonitored.alerts.firings).toEqual([]);
   expect(whole.map(({ alert }) => alert.name)).toEqual(["1h", "6h", "3d", "1h", "6h"]);
   expect(incidentTimeline(load, data, "shop", load.timeAt(100)).map(({ text }) => text)).toContain(
-    "alert: 14.4× over 1 h",
+    "SLO alert: 14.4× burn rate over 1 h",
   );
 });

@@ -10,7 +10,7 @@ import {
   withValue,
 } from "../../../../src/ui/views/build/policy.ts";
 
-const [timeout, tries, pause, budget, breaker] = POLICY_FIELDS;
+const [timeout, , tries, pause, budget, breaker] = POLICY_FIELDS;
 const written = { timeout: "1s", retry: { maxAttempts: 3 } };
 
 it("sets a policy key, and removes a layer together with its last key", () => {

@@ -599,7 +599,7 @@ test("takes the baseline latency from after a warm-up of the load, as the verdic
 });
 
 test("does not use a surge to estimate the traffic before the run", async () => {
-  const clients = "p: { calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 50ms } }";
+  const clients = "p: { calls: s, rate: 10/s, arrivals: constant, slo: 99.9%, policy: { timeout: 50ms } }";
   const { load } = await run("{ at: 2s, pause: s1 }, { at: 2s, load: p, to: 100/s }", undefined, clients);
   // 1.44% of an hour at 10/s, plus the surge itself, is 525 requests, which fail within 5.3 s.
   expect(Math.abs(load.alerts.firings[0]!.fromUs - 7.3e6)).toBeLessThan(150_000);
@@ -700,7 +700,7 @@ test("fires an alert late in a run between two samples, at the same time as the 
   const { load } = await run(
     "{ at: 6060s, crash: s1, for: 120s }",
     undefined,
-    "p: { calls: s, count: 1, rate: 1/s, arrivals: constant, from: 2000s, policy: { timeout: 100ms } }",
+    "p: { calls: s, count: 1, rate: 1/s, arrivals: constant, from: 2000s, slo: 99.9%, policy: { timeout: 100ms } }",
     "6300s",
   );
   // The alert needs 14.4 × 0.1% × 3600 = 51.84 failures. The samples are 10 s apart.

@@ -58,7 +58,7 @@ const EXCLUDED_KEYS = new Set(["program", "kind", "calls", "consumer"]);
  * Builds the settings form from the schema. Sections that do not apply to the scenario are omitted.
  *
  * @param data - The current scenario.
- * @param opened - The scenario as it was opened.
+ * @param opened - The scenario as it was opened, or as of the last change to its list of components.
  * @param shown - Paths to skip, such as those already shown as parameters.
  * @param component - Limits the form to the system or client group of this name.
  */
@@ -87,15 +87,11 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
   const now = valueAtPath(data, path);
   if (scalar === undefined || (typeof now === "object" && now !== null)) return undefined;
   const value = formatScenarioValue(now ?? defaultAt(declared, path, data));
-  // A component that was added later has no earlier settings.
-  const isNew = /^(services|clients)$/.test(path[0]!) && valueAtPath(opened, path.slice(0, 2)) === undefined;
   return {
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    initialValue: isNew
-      ? value
-      : formatScenarioValue(valueAtPath(opened, path) ?? defaultAt(declared, path, opened)),
+    initialValue: formatScenarioValue(valueAtPath(opened, path) ?? defaultAt(declared, path, opened)),
     description: declared.description,
     range: rangeOf(scalar, value),
     choices: choicesOf(scalar, () => replicasOf(root, data, path).map(({ name }) => name)),

@@ -14,9 +14,8 @@ export function ParameterSettings({ component }: { readonly component?: string }
   const root = useScenarioSchema();
   const text = useRun((state) => state.info?.text ?? "");
   const params = useRun((state) => state.info?.params);
-  const source = useRun(
-    (state) => (state.info?.isLessonDetached === true ? baselineOf(state) : state.source)?.text ?? text,
-  );
+  const opened = useRun((state) => (state.info?.isLessonDetached ? baselineOf(state) : state.source));
+  const source = useRun((state) => state.info?.restructuredText) ?? opened?.text ?? text;
   const isUnsolved = useIsUnsolvedExercise();
   useEffect(loadScenarioSchema, []);
   // Skip parsing while the schema (`root`) is still loading, which keeps the component's first render fast. React

@@ -18,7 +18,7 @@ export function describeStopped(load: RunLoad, nodes: readonly number[], timeUs:
   });
 }
 
-/** Formats an alert, such as `alert: 14.4× over 1 h`. */
+/** Formats an alert, such as `SLO alert: 14.4× burn rate over 1 h`. */
 export function formatAlertLabel({ alert }: Firing): string {
-  return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
+  return `SLO alert: ${alert.burnRate}× burn rate over ${alert.name.replace(/\D/, " $&")}`;
 }
