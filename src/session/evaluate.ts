@@ -80,6 +80,7 @@ export function evaluateBranch(
   const baselineEndUs = evaluation.recovery === undefined ? Infinity : endOfBaseline(frontier);
   return {
     ...evaluation,
+    requests: evaluation.requests!,
     ...(baselineEndUs < Infinity && { baselineEndUs }),
     checks,
     metrics,
