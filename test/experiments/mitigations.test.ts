@@ -338,6 +338,34 @@ test("applies each mitigation at every bottleneck", () => {
   });
 });
 
+test("gives no credit for postponing failures past the end", async () => {
+  const text = system(
+    "db: { concurrency: 10, serviceTime: 10ms, rateLimit: 50/s }",
+    "calls: db, rate: 80/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }",
+  ).replace("40s", "8s");
+  const { baseline, mitigations } = await mitigate(text, { seeds: 1 });
+  const backoff = mitigations.find(({ name }) => name === "Backoff with jitter")!;
+  expect(backoff.availability!.value).toBeCloseTo(baseline!.availability!.value, 2);
+  expect(mitigations[0]).toMatchObject({
+    set: [["services.db.rateLimit", "100/s"]],
+    availability: { value: 1 },
+  });
+});
+
+test("raises a timeout and a limit on requests in flight that are too low", () => {
+  const db = "db: { concurrency: 50, serviceTime: constant(200ms)";
+  expect(
+    settingsOf(planOf(system(`${db} }`, "calls: db, rate: 5/s, policy: { timeout: 100ms }"))),
+  ).toMatchObject({
+    "Longer timeouts": { "clients.u.policy.timeout": "400ms" },
+  });
+  expect(
+    settingsOf(planOf(system(`${db}, maxInFlight: 1 }`, "calls: db, rate: 9/s, policy: {}"))),
+  ).toMatchObject({
+    "More capacity": { "services.db.maxInFlight": "2" },
+  });
+});
+
 test("skips what is already in place", () => {
   const { skipped } = planOf(
     SMALL.replace("(20ms)", "(20ms), queueTimeout: 100ms").replace("400ms,", "400ms, retryBudget: {},"),

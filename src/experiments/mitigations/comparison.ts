@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatList, formatPercent, formatTime } from "../../base/index.ts";
+import { formatAvailability, formatList, formatTime } from "../../base/index.ts";
 import type { Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -147,6 +147,9 @@ const TYPICAL_VARIANTS = 10;
 /** With fewer seeds, the intervals are so wide that a lead that is not significant says nothing about a tie. */
 const MIN_TIE_SEEDS = 5;
 
+/** A lead in availability of this size is named beside the fastest recovery. */
+const MIN_TRADE_OFF = 0.03;
+
 interface Entry {
   /** By seed. Undefined for a run that stopped early. */
   readonly runs: readonly (MitigationRun | undefined)[];
@@ -203,12 +206,14 @@ function recoveryTimeOf({ recovery }: MitigationRun): number | undefined {
 /** Counts a run that stopped early as not recovered, because an outage is what makes a run exceed its limits. */
 const recoveredFraction = ({ outcome, runs }: Entry): number => (outcome.recovered?.count ?? 0) / runs.length;
 
+const availabilityOf = ({ availability }: MitigationOutcome): number => availability?.value ?? 0;
+
 function compareEntries(one: Entry, other: Entry): number {
   const [a, b] = [one.outcome, other.outcome];
   return (
     recoveredFraction(other) - recoveredFraction(one) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
-    (b.availability?.value ?? 0) - (a.availability?.value ?? 0) ||
+    availabilityOf(b) - availabilityOf(a) ||
     (a.backlog?.value ?? 0) - (b.backlog?.value ?? 0)
   );
 }
@@ -275,15 +280,16 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const caveat =
       (hasFasterRival ? " of those that recovered in every run" : "") +
       (open.length === 0 ? "" : "; others with inconclusive runs may be as fast");
-    return say(winners, `recovers fastest${caveat}`, `recover fastest${caveat}`);
+    const [leader] = leadersOf([baseline, ...ranked], best, availabilityOf, isMoreAvailable);
+    const isTradeOff =
+      leader !== undefined &&
+      !winners.includes(leader) &&
+      availabilityOf(leader.outcome) > availabilityOf(best.outcome) + MIN_TRADE_OFF;
+    const rest = `fastest${caveat}${isTradeOff ? `; ${leader.outcome.name} has the highest availability` : ""}`;
+    return say(winners, `recovers ${rest}`, `recover ${rest}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
-  const leaders = leadersOf(
-    eligible,
-    baseline,
-    ({ availability }) => availability?.value ?? 0,
-    isMoreAvailable,
-  );
+  const leaders = leadersOf(eligible, baseline, availabilityOf, isMoreAvailable);
   const { notWithinUs } = baseline.outcome;
   if (fraction === 0 && recoveredFraction(baseline) === 0 && notWithinUs !== undefined) {
     const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
@@ -291,7 +297,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       : `No mitigation recovers within ${formatTime(notWithinUs)}`;
     if (leaders.length === 0) return verdict;
     const [from, to] = [baseline, leaders[0]!].map(({ outcome }) =>
-      formatPercent(outcome.availability!.value, 1),
+      formatAvailability(outcome.availability!.value),
     );
     return `${verdict}; ${leaders[0]!.outcome.name} raises availability from ${from!} to ${to!}`;
   }

@@ -1,5 +1,13 @@
 /** Formats the results of a comparison of mitigations for the CLI and the web app. */
-import { formatNumber, formatPercent, formatTime, groupBy, pluralize, toPercent } from "../../base/index.ts";
+import {
+  formatAvailability,
+  formatNumber,
+  formatPercent,
+  formatTime,
+  groupBy,
+  pluralize,
+  toPercent,
+} from "../../base/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import type { MitigationOutcome, MitigationRanking } from "./comparison.ts";
 
@@ -10,7 +18,6 @@ export function formatMitigationCells(
   outcome: MitigationOutcome,
 ): Readonly<Record<"recovered" | "recoveryTime" | "availability" | "backlog", Cell>> {
   const { runs, recovered, recoveryTimeUs, notWithinUs, availability, backlog } = outcome;
-  const percent = (fraction: number, round = Math.round): string => toPercent(fraction, 1, round).toFixed(1);
   const unknown =
     recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
   return {
@@ -30,9 +37,7 @@ export function formatMitigationCells(
     availability:
       availability === undefined
         ? [runs === 0 ? "Exceeds the limits of a run" : "–", ""]
-        : toCell(availability, "%", (fraction) =>
-            percent(fraction, fraction > 0.999 ? Math.floor : Math.round),
-          ),
+        : toCell(availability, "%", (fraction) => Number.parseFloat(formatAvailability(fraction)).toFixed(1)),
     backlog:
       backlog === undefined ? ["–", ""] : toCell(backlog, "", (count) => formatNumber(Math.round(count))),
   };
@@ -63,7 +68,9 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
       : `Means over the same ${seeds} seeds, with ${formatPercent(confidence)} confidence intervals.`,
     ...(baseline.recovered === undefined ? [] : ["Time to recovery covers only the runs that recovered."]),
     ...([baseline, ...mitigations].some(({ recovered }) => (recovered?.inconclusive ?? 0) > 0)
-      ? ["A longer run.until may decide the inconclusive runs."]
+      ? [
+          "Inconclusive runs rank as not recovered, so compare those mitigations by availability. Run one on its own to see what would decide it.",
+        ]
       : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
     ...(idle.length === 0

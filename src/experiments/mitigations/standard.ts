@@ -112,7 +112,14 @@ export function standardMitigations(
 ): (Mitigation | SkippedMitigation)[] {
   const site = siteOf(scenario, diagnosis);
   const others = (diagnosis?.others ?? []).map((one) => siteOf(scenario, one));
-  const proposers = { ...STANDARD, ...(site.path.length > 1 && AT_BOTTLENECK) };
+  // Timeouts that are too short cause failures without a fault, or without any congestion.
+  const isUnprovoked =
+    diagnosis?.loop !== "none" && (scenario.document.faults.length === 0 || site.path.length === 0);
+  const proposers = {
+    ...STANDARD,
+    ...(site.path.length > 1 && AT_BOTTLENECK),
+    ...(isUnprovoked && { "Longer timeouts": longerTimeouts }),
+  };
   return Object.entries(proposers).map(([name, propose]) => {
     const proposal = others.map(propose).reduce(extend, propose(site));
     return typeof proposal === "string"
@@ -282,6 +289,15 @@ function backoff(site: Site): Proposal {
       ...(retry!.maxBackoffUs < 8 * backoffUs && { "retry.maxBackoff": formatDuration(8 * backoffUs) }),
     }),
   );
+}
+
+function longerTimeouts(site: Site): Proposal {
+  const calls = site.calls.filter(({ policy }) => timeoutOf(policy) < Infinity);
+  if (calls.length === 0) return "no caller has a timeout";
+  return changePolicies(site, calls, "4× timeouts and deadlines", ({ timeoutUs, deadlineUs }) => ({
+    ...(timeoutUs < Infinity && { timeout: formatDuration(4 * timeoutUs) }),
+    ...(deadlineUs < Infinity && { deadline: formatDuration(4 * deadlineUs) }),
+  }));
 }
 
 /** Puts the breaker in front of an unavailable dependency, and otherwise at the callers that add the load. */
@@ -510,13 +526,16 @@ function doubleResource(site: Site): Proposal {
   const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
   const bottleneck = path.at(-1);
   if (bottleneck === undefined || kind === undefined) return "no bottleneck was found";
-  const { cores, pools, connections, contention } = optionsOf(bottleneck);
+  const { cores, pools, connections, contention, maxInFlight } = optionsOf(bottleneck);
   const { cpuPerEvent } = bottleneck.settings;
   const double = (key: string, value: number | undefined, change: string): Proposal => ({
     change: change + at([bottleneck]),
     set: doubled(scenario, bottleneck, key, value),
   });
   if (kind === "cores") return double("cores", cores, "2× cores");
+  if (kind === "in-flight" && typeof maxInFlight === "number")
+    return double("maxInFlight", maxInFlight, "2× requests in flight");
+  if (kind === "rate-limit") return doubleRateLimit(scenario, bottleneck);
   if (kind === "pool")
     return double(`pools.${resource}.size`, pools?.[resource]?.size, `2× size of pool ${resource}`);
   if (kind === "connections" && connections !== undefined)
@@ -551,6 +570,20 @@ function doubleResource(site: Site): Proposal {
       ),
     ),
   };
+}
+
+function doubleRateLimit({ written }: Scenario, system: System): Proposal {
+  for (const key of ["rateLimit", "rateLimit.rate"]) {
+    const rate = valueAtPath(written, [...system.optionsAt, ...key.split(".")]);
+    if (typeof rate === "string")
+      return changeOption(
+        system,
+        key,
+        rate.replace(/^[\d.]+/, (count) => String(2 * Number(count))),
+        "2× rate limit",
+      );
+  }
+  return "the rate limit is not set for the whole system";
 }
 
 /** Doubles an option of a system, whose current value is `value`, and the values that its `nodeOptions` give it. */

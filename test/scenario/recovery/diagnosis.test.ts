@@ -184,6 +184,7 @@ it.each([
   ["concurrency", "concurrency: 1, serviceTime: 0, calls: db"],
   ["pool", "concurrency: 50, pools: { p: 1 }, endpoints: { e: { pool: p, call: db } }"],
   ["lock", "concurrency: 50, locks: { p: { perKey: false } }, endpoints: { e: { lock: p, call: db } }"],
+  ["in-flight", "concurrency: 50, serviceTime: constant(50ms), maxInFlight: 5"],
   ["rate-limit", "concurrency: 50, serviceTime: 1ms, rateLimit: 100/s"],
 ])("names the limit of a service: %s", (kind, options) => {
   const db = options.includes("db") ? ", db: { concurrency: 100, serviceTime: constant(10ms) }" : "";
@@ -252,7 +253,7 @@ it("names both retries and hedges if a caller makes both", () => {
 it("reports a retry storm that precedes the pause in which the run ends", () => {
   const faults = `${PAUSE}, { at: 18s, pause: db, for: 5s }`;
   expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults)).toMatchObject({
-    headline: "Retries kept db saturated",
+    headline: "Retries kept db saturated before the last fault",
     bottleneck: { offered: near(180) },
   });
 });
@@ -327,6 +328,22 @@ it("follows a blocked caller through a service that does not block", () => {
   });
 });
 
+it("names a crashed server, and does not count requests in flight as successes", () => {
+  expect(diagnosisOf(DB, `calls: db, rate: 30/s, ${RETRIES}`, "{ at: 4s, crash: db }", 12)).toMatchObject({
+    headline: "No bottleneck, but db is unavailable",
+    detail: expect.stringContaining("100% of the completed requests fail"),
+  });
+});
+
+it("names a dependency that a fault has slowed down", () => {
+  const services = `${tier("api", "db", "concurrency: 4")}, db: { concurrency: 100, serviceTime: constant(20ms) }`;
+  const slow = "{ at: 2s, slow-node: db, factor: 20 }";
+  expect(diagnosisOf(services, "calls: api, rate: 20/s, policy: {}", slow, 10)).toMatchObject({
+    headline: "The bottleneck is the concurrency limit of api",
+    detail: expect.stringContaining("mostly for db, which takes 400 ms"),
+  });
+});
+
 it("names only the callers that can retry", () => {
   const services = `${tier("web", "db", "concurrency: 10000")}, api: { concurrency: 10000, serviceTime: 0, calls: db, ${RETRIES} }`;
   const [first, second] = ["web", "api"].map((name) => `calls: ${name}, rate: 35/s, policy: {}`);
@@ -336,7 +353,7 @@ it("names only the callers that can retry", () => {
 it("reports a retry storm that a fault interrupts just before the end", () => {
   const faults = `${PAUSE}, { at: 19s, crash: db, for: 200ms }`;
   expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults).headline).toBe(
-    "Retries kept db saturated",
+    "Retries kept db saturated before the last fault",
   );
 });
 

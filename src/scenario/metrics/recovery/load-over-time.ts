@@ -13,7 +13,7 @@ export interface LoadOverTime {
   readonly offered: readonly number[];
   /**
    * The fraction of requests that succeeded. A request that is still in flight counts as failed, unless it started in
-   * the last second. Undefined without requests.
+   * the last second and is likely to be on its first attempt. Undefined without requests.
    */
   readonly availability: number | undefined;
   /** The messages that queues and streams still hold at the end, or have dropped or dead-lettered. Undefined if there is neither. */
@@ -32,24 +32,35 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
     ({ timeUs }, at) =>
       at === all.length - 1 || Math.floor(timeUs / stepUs) > Math.floor((all[at - 1]?.timeUs ?? 0) / stepUs),
   );
-  const rates = (measure: string): number[] => {
+  const totalsAt = (measure: string, rows: typeof points): number[] => {
     const columns = samples.columns.flatMap(({ node, name }, at) =>
       name === measure && !nodes[node]!.isReplica ? at : [],
     );
-    const totals = points.map(({ values }) => sum(columns.map((at) => values[at]!)));
+    return rows.map(({ values }) => sum(columns.map((at) => values[at]!)));
+  };
+  const rates = (measure: string): number[] => {
+    const totals = totalsAt(measure, points);
     return points.map(
       ({ timeUs }, at) =>
         ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
     );
   };
-  let [succeeded, counted] = [0, 0];
+  let [succeeded, counted, inFlight, failedLate] = [0, 0, 0, 0];
   for (const operations of requestLog(cluster).values())
     for (const { byStart } of operations.values()) {
       const early = sumBins(byStart, 0, spec.untilUs - GRACE_US);
       const late = sumBins(byStart, spec.untilUs - GRACE_US, Infinity);
       succeeded += early.succeeded + late.succeeded;
       counted += early.requests + late.succeeded + late.failed;
+      inFlight += late.requests - late.succeeded - late.failed;
+      failedLate += late.failed;
     }
+  // Otherwise a long backoff would raise the availability by postponing failures past the end.
+  const retries = totalsAt(
+    "retries",
+    all.filter(({ timeUs }) => timeUs >= spec.untilUs - GRACE_US),
+  );
+  counted += Math.min(inFlight, failedLate + (retries.at(-1) ?? 0) - (retries[0] ?? 0));
   const backlogs = samples.columns.flatMap(({ node, name }, at) => {
     const { forwarding, metrics } = nodes[node]!.program;
     const { role, outcome } = metrics?.measures?.[name] ?? {};

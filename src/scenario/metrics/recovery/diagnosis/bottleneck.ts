@@ -23,7 +23,8 @@ import {
  * - `work`: the service's slots are busy with its own service time.
  * - `cores`, `cpu`, `disk`, `network`: its `cores`, its time for `cpuPerEvent`, its disk or its outgoing link.
  * - `pool`, `lock`, `deadlock`: requests wait for a pool or local lock, or for each other.
- * - `concurrency`: its slots or `maxInFlight` are used up by requests that wait for unsaturated dependencies.
+ * - `concurrency`: its slots are used up by requests that wait for unsaturated dependencies.
+ * - `in-flight`: its `maxInFlight` rejects requests while slots are free.
  * - `connections`: a load balancer's `connections` or a bulkhead.
  * - `deliveries`: a queue's or stream's limit on the messages in flight at its consumers, such as `prefetch`.
  * - `rate-limit`: its `rateLimit`.
@@ -39,6 +40,7 @@ export type BottleneckKind =
   | "lock"
   | "deadlock"
   | "concurrency"
+  | "in-flight"
   | "connections"
   | "deliveries"
   | "rate-limit"
@@ -50,7 +52,7 @@ export interface Limit {
   readonly path: readonly Component[];
   /** The saturated nodes of the bottleneck. */
   readonly nodes: readonly Node[];
-  /** The name of the pool or lock, or of the option that limits deliveries. */
+  /** The name of the pool or lock, or of the option that sets the limit. */
   readonly resource?: string;
   /** The fraction of the resource that is in use. */
   readonly utilization: number;
@@ -83,6 +85,15 @@ const LONG_QUEUE = 5;
 
 /** A replica is not part of the bottleneck if another's long queue exceeds its own by this factor. */
 const UNEVEN_QUEUES = 10;
+
+const KEEPS_CALLS_FLOWING: readonly Disturbance["kind"][] = [
+  "load",
+  "reconfigure",
+  "slow-node",
+  "slow-link",
+  "disk-slow",
+  "clock-step",
+];
 
 const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
 
@@ -165,7 +176,8 @@ export function findLimit(queue: Component, evidence: Evidence): Limit | undefin
     );
     const configured = isCongested(component, window) ? configuredLimit(component, evidence) : undefined;
     // A busy service explains its callers' queues, but not the requests that wait at its own pools or rate limit.
-    const busy = configured === undefined || configured.kind === "concurrency" ? own : undefined;
+    const busy =
+      configured === undefined || ["concurrency", "in-flight"].includes(configured.kind) ? own : undefined;
     const [busiest] = [...behind, ...(busy === undefined ? [] : [{ ...busy, path }])].sort(
       (a, b) => b.utilization - a.utilization,
     );
@@ -294,8 +306,7 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   const ids = new Set(involved.flatMap((one) => one.nodes.map(({ id }) => id)));
   const isFaulty = active.some(
     (one) =>
-      one.kind !== "load" &&
-      one.kind !== "reconfigure" &&
+      !KEEPS_CALLS_FLOWING.includes(one.kind) &&
       (one.nodes.length === 0 || one.nodes.some((id) => ids.has(id))),
   );
   if (isFaulty) return undefined;
@@ -316,7 +327,14 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
       ratio(window.rate([node], "busy-slot-time"), window.rate([node], "available-slot-time")) >= SATURATED,
   );
   const isBlocked = blockedSlots(nodes, window) >= MIN_BLOCKED * window.mean(nodes, "active");
-  return isFull && isBlocked ? limit("concurrency") : undefined;
+  if (isFull && isBlocked) return limit("concurrency");
+  const { maxInFlight, queueSize } = nodes[0]!.spec.options as { maxInFlight?: unknown; queueSize?: number };
+  const isCapped =
+    maxInFlight !== undefined &&
+    (queueSize === undefined || window.mean(nodes, "limit") < window.mean(nodes, "concurrency"));
+  return isCapped && fractionOf("rejected") >= MIN_REJECTED
+    ? { ...limit("in-flight"), resource: "maxInFlight" }
+    : undefined;
 }
 
 /** Returns the option whose limit on deliveries in flight held back the most messages of a queue or stream. */

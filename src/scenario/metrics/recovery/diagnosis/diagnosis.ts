@@ -1,5 +1,5 @@
 /** Explains an overload: where requests queue, which resource is the bottleneck, and what keeps it saturated. */
-import { formatInstant, formatList, formatNumber, formatPercent, mean } from "../../../../base/index.ts";
+import { formatInstant, formatList, formatNumber, formatPercent, mean, sum } from "../../../../base/index.ts";
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
 import { hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
 import { requestLog } from "../../request-log.ts";
@@ -57,7 +57,7 @@ interface Bottleneck {
   /** The names of the saturated nodes. */
   readonly nodes: readonly string[];
   readonly kind: BottleneckKind;
-  /** The name of the pool or lock, or of the option that limits deliveries. */
+  /** The name of the pool or lock, or of the option that sets the limit. */
   readonly resource?: string;
   /** The throughput at full utilization. Absent if it cannot be measured. */
   readonly capacity?: number;
@@ -92,9 +92,7 @@ export function diagnose(
   deadlock: string | undefined,
 ): Diagnosis | undefined {
   const series = Array.from(requestLog(cluster).values()).flatMap((group) => Array.from(group.values()));
-  const totals = (fromUs: number, toUs: number, key: "requests" | "failed"): number =>
-    series.reduce((total, { byStart }) => total + sumBins(byStart, fromUs, toUs)[key], 0);
-  if (totals(0, Infinity, "requests") < MIN_REQUESTS) return undefined;
+  if (sum(series.map(({ byStart }) => sum(byStart.requests))) < MIN_REQUESTS) return undefined;
   const { untilUs } = cluster.spec;
   const lastStartUs = Math.max(...series.map(({ byStart }) => byStart.timesUs.at(-1) ?? 0));
   // Clients that wait for a response stop sending in an outage, so only an idle system ends the load early.
@@ -127,45 +125,44 @@ export function diagnose(
         .flatMap((queue) => explain(queue, evidence, before, deadlock) ?? []),
     );
   };
+  const examineBefore = (event: string, window: LoadWindow | undefined): Diagnosis | undefined => {
+    const one = examine(window);
+    return one?.bottleneck === undefined ? one : { ...one, headline: `${one.headline} before ${event}` };
+  };
   // If the run ends during or just after a fault, a feedback loop that was already running explains more.
   const beforeLastFault = (): Diagnosis | undefined => {
     const [previous, last] = [faults.at(-2), faults.at(-1)];
     return previous && last && previous.toUs < last.fromUs
-      ? examine(secondHalf(previous.toUs, last.fromUs - 1))
+      ? examineBefore("the last fault", secondHalf(previous.toUs, last.fromUs - 1))
       : undefined;
   };
   const atEnd = examine(final);
   const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs < MIN_FINAL_US;
   const earlier = endsInFault ? beforeLastFault() : undefined;
-  const duringRecovery = (): Diagnosis | undefined => {
-    const one = examine(
-      drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
-    );
-    return one?.bottleneck === undefined ? one : { ...one, headline: `${one.headline} before the recovery` };
-  };
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
     (earlier !== undefined && earlier.loop !== "none" && earlier.loop !== "unknown" ? earlier : atEnd) ??
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
-          duringRecovery(),
+          examineBefore(
+            "the recovery",
+            drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
+          ),
           ...faults
             .slice(-MAX_FAULTS)
             .toReversed()
             .map(({ fromUs, toUs }) => examine(secondHalf(fromUs, Math.min(toUs - 1, endUs)))),
         ]));
   if (found !== undefined || final === undefined || !hasServices(cluster.nodes)) return found;
-  const failed = ratio(
-    totals(final.fromUs, final.toUs, "failed"),
-    totals(final.fromUs, final.toUs, "requests"),
-  );
+  const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
+  const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const bulkhead = failed < 0.01 || hasFault ? undefined : findBulkhead(system.components);
   const burst =
-    isSampled && recovery?.kind !== "not-recovered"
+    isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, endUs)!)
       : undefined;
   return {
@@ -173,7 +170,7 @@ export function diagnose(
       ? "Bottleneck unknown"
       : isHealthy
         ? "No bottleneck at this load"
-        : "No bottleneck found",
+        : (describeStopped(system.components) ?? "No bottleneck found"),
     detail: isSampled
       ? describeSpareCapacity(services, final, failed) + describeFaults(isHealthy ? [] : lasting)
       : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
@@ -185,6 +182,16 @@ export function diagnose(
     retrying: [],
     ...(bulkhead ? explainBulkhead(bulkhead) : burst && explainBurst(burst)),
   };
+}
+
+/** Names the servers that end the run down or paused. */
+function describeStopped(components: readonly Component[]): string | undefined {
+  const names = components.flatMap((one) => {
+    const stopped = one.nodes.filter(({ isReplica, status }) => isReplica && status !== "up");
+    return stopped.length === 0 ? [] : labelOf(one, stopped);
+  });
+  if (names.length === 0) return undefined;
+  return `No bottleneck, but ${formatList(names)} ${names.length === 1 ? "is" : "are"} unavailable`;
 }
 
 /** Returns the first diagnosis, with the different bottlenecks that the others have found. */
@@ -249,7 +256,7 @@ function describeSpareCapacity(services: readonly Component[], window: LoadWindo
   const [busiest] = services
     .map(({ name, nodes }) => ({ name, utilization: utilizationOf(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
-  const sentence = `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the requests fail`}.`;
+  const sentence = `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the completed requests fail`}.`;
   if (busiest === undefined) return sentence;
   return `${sentence} The busiest service is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
 }
@@ -404,7 +411,7 @@ function explainQueue(
   if (rejected >= MARGIN)
     return {
       headline: `Requests ${tense("are", "were")} rejected at ${labelOf(queue, queue.nodes)}`,
-      detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests, although no resource ${tense("is", "was")} saturated. ${backlog}`,
+      detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests, although it ${tense("has", "had")} spare capacity on average. ${backlog}`,
       loop: "unknown",
     };
   const faults = describeFaults(active);
@@ -484,7 +491,7 @@ function headlineOf(
   const part =
     resource === undefined
       ? RESOURCE_NAMES[kind]
-      : kind === "deliveries"
+      : kind === "deliveries" || kind === "in-flight"
         ? `"${resource.split(".").at(-1)!}" limit`
         : `${kind} "${resource}"`;
   const name = part === undefined ? system : `the ${part} of ${system}`;

@@ -20,7 +20,7 @@ export interface Feedback {
   /** The cache that closes the loop, or that may do so. */
   readonly through?: Component;
   /** For `cache-misses`, the miss ratios before the fault and now. */
-  readonly missRatios?: readonly [before: number, now: number];
+  readonly missRatios?: readonly number[];
   /** Set if most responses arrive after their caller has timed out. */
   readonly isMostlyLate?: true;
   /** The callers that repeat requests, if the load on the bottleneck cannot be measured. */
