@@ -12,7 +12,14 @@ import type { RunInfo } from "../../api.ts";
 import { isMeasured, type CallGroup } from "../load/call-graph.ts";
 import { loadOf, type RunLoad } from "../load/run-load.ts";
 import type { FaultMark, Limit, Series, SeriesValues, TimeSeries } from "./figure-data.ts";
-import { intervalFor, pointTimes, seriesValues, type Quantity, type RunSoFar } from "./run-series.ts";
+import {
+  intervalFor,
+  isSumOfPeaks,
+  pointTimes,
+  seriesValues,
+  type Quantity,
+  type RunSoFar,
+} from "./run-series.ts";
 
 export type TimeSeriesSpec = Omit<Figure, "kind">;
 
@@ -52,6 +59,7 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
   throughput: { tone: "blue", dash: "dashed" },
   errors: { tone: "fault", dash: "dash-dot" },
   "server-errors": { tone: "fault", dash: "dash-dot" },
+  reads: { tone: "ink" },
   "stale-reads": { tone: "fault", area: {} },
   "delivery-violations": { tone: "fault", area: {} },
   rejected: { tone: "retry", dash: "dotted", area: {} },
@@ -71,11 +79,16 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
 
 const LOAD_SERIES = ["offered-load", "capacity", "new-requests", "goodput"];
 
+/** Returns the time per point of a chart, in microseconds. */
+export function intervalOf(info: RunInfo, { from = 0, to = Infinity, interval }: TimeSeriesSpec): number {
+  return interval ?? intervalFor(Math.min(to, info.untilUs) - from);
+}
+
 /** Computes a time series chart. Points after `seenUs` are left out. */
 export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number): TimeSeries {
   const { info } = run;
   const { from = 0, to = info.untilUs, cumulative = false } = spec;
-  const { interval = intervalFor(Math.min(to, info.untilUs) - from) } = spec;
+  const interval = intervalOf(info, spec);
   const allTimesUs = pointTimes(info.untilUs, interval);
   const inRange = <T>(all: readonly T[], untilUs: number): T[] =>
     all.filter((_, at) => allTimesUs[at]! >= from && allTimesUs[at]! <= Math.min(to, untilUs));
@@ -112,10 +125,14 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
       ? "Load"
       : lines.map(({ name }) => SERIES[name].label).join(", ");
   const limits = Object.entries(spec.limits ?? {}).map(([name, value]) => ({ label: name, value }));
+  const title =
+    spec.title ??
+    (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject);
+  const hasUnlabeledSum = lines.some(
+    (one) => one.label !== SUM_LABEL && isSumOfPeaks(run, one.name, one.nodes),
+  );
   return {
-    title:
-      spec.title ??
-      (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject),
+    title: hasUnlabeledSum ? `${title}, sum of node peaks` : title,
     unit: cumulative ? "total" : unit === "requests" && isQueue ? "messages" : unit,
     timesUs: inRange(allTimesUs, Infinity),
     series: withRetries(series),
@@ -137,12 +154,12 @@ export function chartedWindow(
   isKeyFigure: boolean,
 ): readonly [fromRow: number, toRow: number] {
   const spec: TimeSeriesSpec = isKeyFigure && info.figure?.kind === "time-series" ? info.figure : {};
-  const { from = 0, to = Infinity, interval = intervalFor(Math.min(to, info.untilUs) - from) } = spec;
-  const ends = pointTimes(info.untilUs, interval).filter((endUs) => endUs <= timeUs);
+  const ends = pointTimes(info.untilUs, intervalOf(info, spec)).filter((endUs) => endUs <= timeUs);
   return [load.rowAt(ends.at(-2) ?? 0), load.rowAt(ends.at(-1) ?? timeUs)];
 }
 
 const LOAD_TITLE = "Load and goodput";
+const SUM_LABEL = "Sum of peaks";
 
 interface Request {
   readonly name: SeriesName;
@@ -242,10 +259,11 @@ export function standardCharts(
   const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({
     title: `${title} at ${system!.name}`,
     // The topology shows a backlog at the playhead, and the chart its peak in each interval.
-    series: names.map(
-      (name) =>
-        `${name} of ${system!.name}${["queue-length", "consumer-lag"].includes(name) ? " as Peak" : ""}`,
-    ),
+    series: names.map((name) => {
+      const series = `${name} of ${system!.name}`;
+      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as ${SUM_LABEL}`;
+      return ["queue-length", "consumer-lag"].includes(name) ? `${series} as Peak` : series;
+    }),
   });
   const queue =
     system === undefined
