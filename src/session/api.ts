@@ -236,8 +236,8 @@ export interface RunInfo {
    * instead of coming from the scenario as it was opened.
    */
   readonly hasOwnQuestion?: boolean;
-  /** Whether the settings, faults or seed differ from those in the text of the scenario that was opened. */
-  readonly differsFromFile?: boolean;
+  /** The names of the parameters that have the value in the scenario's file, even if `set` overrides them. */
+  readonly unchangedParams?: readonly string[];
   /**
    * Identifies the run that the quiz question (`predict`) was written for. Set only if the settings or the seed have
    * changed since then. In that case, the answer that the question marks as correct may be wrong for the current run.

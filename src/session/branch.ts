@@ -173,22 +173,36 @@ export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
 }
 
 /**
- * Checks whether a branch's quiz question (`predict`) was written for different settings or another seed, so that its
- * answer may no longer be correct. If so, returns the branch ID, scenario text and seed that the question was written
- * for. Otherwise, returns undefined.
+ * Returns whether an edit gives the lesson a new run, by replacing the scenario or by changing the question, its
+ * choices or its answer. The explanation and the times do not count, because they leave the answer key as it was.
+ */
+export function redefinesLesson(before: Scenario, after: Scenario): boolean {
+  const keyOf = ({ document: { predict } }: Scenario): string =>
+    JSON.stringify([predict?.question, predict?.choices, predict?.answer]);
+  return isLessonDetached(before, after) || (hasOwnQuestion(before, after) && keyOf(before) !== keyOf(after));
+}
+
+/**
+ * Returns the run that a branch's lesson and question were written for, or undefined if the branch has that run's
+ * settings and seed. The result is the nearest ancestor that has them, so that it includes later edits of the wording.
+ * If there is none, it is the main branch, whose overrides must then be removed.
  */
 export function questionWrittenFor(
   branch: Branch,
   all: ReadonlyMap<number, Branch>,
 ): RunInfo["questionWrittenFor"] {
+  const path = [branch];
   let first = branch;
-  while (first.parent !== undefined && !hasOwnQuestion(all.get(first.parent)!.scenario, first.scenario))
+  while (first.parent !== undefined && !redefinesLesson(all.get(first.parent)!.scenario, first.scenario)) {
     first = all.get(first.parent)!;
-  const { original, written, text } = first.scenario;
-  const differs =
-    branch.seed !== first.seed ||
-    hasOtherSettings(branch.scenario.written, first.parent === undefined ? original : written);
-  return differs ? { branch: first.id, text, seed: first.seed } : undefined;
+    path.push(first);
+  }
+  const settings = first.parent === undefined ? first.scenario.original : first.scenario.written;
+  const nearest = path.find(
+    ({ seed, scenario }) => seed === first.seed && !hasOtherSettings(scenario.written, settings),
+  );
+  const { id, scenario, seed } = nearest ?? first;
+  return nearest === branch ? undefined : { branch: id, text: scenario.text, seed };
 }
 
 function sharesLesson({ document: { lesson } }: Scenario, after: Scenario): boolean {

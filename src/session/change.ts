@@ -17,7 +17,7 @@ import {
   type Scenario,
 } from "../scenario/index.ts";
 import type { Change } from "./api.ts";
-import { hasOwnQuestion, isReplacement, settingsOf } from "./branch.ts";
+import { hasOwnQuestion, isReplacement, redefinesLesson, settingsOf } from "./branch.ts";
 import { seedError } from "./saved.ts";
 
 /** The inputs that determine a run: a scenario and a seed. */
@@ -113,8 +113,9 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
  */
 export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {
   if (change.do !== "text" || !hasOwnQuestion(parent.scenario, recipe.scenario)) return false;
+  if (!redefinesLesson(parent.scenario, recipe.scenario)) return false;
   const changed = applyChange(recipe, change);
-  return changed.ok && !hasOwnQuestion(recipe.scenario, changed.value.scenario);
+  return changed.ok && !redefinesLesson(recipe.scenario, changed.value.scenario);
 }
 
 /**

@@ -11,14 +11,15 @@ import {
   calledReplicas,
   callsBetween,
   clientGroupsOf,
-  hasOtherSettings,
   historyMismatchOf,
   historyModelOf,
   isQueueingCluster,
   loadPlansOf,
+  parsePath,
   plannedFaults,
   programs,
   toSettingTexts,
+  valueAtPath,
   type CallPolicy,
   type TimelineFault,
 } from "../scenario/index.ts";
@@ -93,9 +94,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     claimsElsewhere: scenario.variantClaims,
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),
-    ...(seed !== main.scenario.seed || hasOtherSettings(scenario.written, main.scenario.original)
-      ? { differsFromFile: true }
-      : {}),
+    unchangedParams: unchangedParamsOf(scenario),
     ...predictOf(scenario.document),
     ...lessonVariantsOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
@@ -110,6 +109,14 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     fileName: fileNameOf(branch, context.file, context.branches),
     command: commandFor(branch, context),
   };
+}
+
+function unchangedParamsOf({ params, written, original }: Branch["scenario"]): string[] {
+  const valueIn = (data: unknown, path: string): string =>
+    JSON.stringify(valueAtPath(data, parsePath(path) ?? []));
+  return params
+    .filter(({ path }) => valueIn(written, path) === valueIn(original, path))
+    .map(({ name }) => name);
 }
 
 function lessonVariantsOf({

@@ -175,6 +175,43 @@ for (const [lesson, value, result] of [
     expect(problems).toEqual([]);
   });
 
+for (const [choice, tried, result] of [
+  ["Show the original run", /^200\sms$/, /CP: not available · AP: not consistent/],
+  ["Use the changed run", undefined, /CP: available and consistent · AP: available and consistent/],
+] as const)
+  browserTest(`after Try and "${choice}", the class link and handout have that run`, async ({ openPage }) => {
+    const { page, problems } = await openPage(`${SHORT_PARTITION}&step=try`, STILL);
+    await page.getByRole("button", { name: "Reset" }).waitFor();
+    await chooseLessonOption(page, "Edit lesson");
+    await page.getByRole("button", { name: choice }).click();
+    await page.getByLabel("Explanation").fill("Reworded.");
+    await page.getByRole("button", { name: "Done" }).click();
+    await waitForStep(page, "Try");
+    await page.locator(".run-result", { hasText: result }).waitFor();
+    if (tried !== undefined) {
+      await lessonColumn(page).getByRole("button", { name: tried }).click();
+      await page.locator(".run-result", { hasText: /CP: available.*AP: available/ }).waitFor();
+    }
+    const copy = (await openShare(page)).getByRole("button", { name: "Copy link for a class" });
+    await until("there is a link", async () => (await copy.getAttribute("title"))?.includes("#/x/") === true);
+    const link = new URL((await copy.getAttribute("title"))!).hash;
+    await page.keyboard.press("Escape");
+    await chooseLessonOption(page, "Handout");
+    await page.getByRole("checkbox", { name: "With answers" }).check();
+    await page.getByText("Reworded.").waitFor();
+    await until(
+      "the handout has the run's stale reads",
+      async () => (await page.locator(".history-bar.violation").count()) === (tried ? 2 : 0),
+    );
+
+    const { page: student } = await openPage(link, STILL);
+    await answerQuestion(student, "Both return 2");
+    await goToStep(student, "Explain");
+    await student.getByText("Reworded.").waitFor();
+    await student.locator(".run-result", { hasText: result }).waitFor();
+    expect(problems).toEqual([]);
+  });
+
 browserTest("a reload keeps a prediction that is not submitted", async ({ openPage }) => {
   const { page } = await openPage(`${FIRST}?step=predict`, STILL);
   await page.getByRole("radio", { name: "2, the latest value" }).check();

@@ -58,6 +58,12 @@ test.each([
 
 test.each([
   ["metric: availability }", "metric: elections }", '"elections" must be listed in `metrics`'],
+  ["primaries, with: { ", "primaries, with: { mode: async, ", 'parameter "mode" cannot change both sides'],
+  [
+    "primaries, with: { cluster.options.fencing: true",
+    "primaries, with: { cluster.options: {}",
+    "cannot change both sides",
+  ],
   ["check: linearizable }", "check: causal }", '"causal" must be listed in `checks`'],
   [", check: linearizable }", " }", "an outcome requires either `check` or `metric`"],
   ["primaries, with: { cluster.options", "primaries, with: { clutser.options", "clutser"],

@@ -2,10 +2,14 @@ import type { Diagnostic } from "../parse/diagnostic.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
 import { validateSettingNames } from "../claims/validate-claims.ts";
+import { findSetting } from "../settings/settings.ts";
 
-/** Checks that a pair overrides existing settings, and that the run computes every outcome in its table. */
+/**
+ * Checks that a pair overrides existing settings that no parameter controls, and that the run computes every outcome in
+ * its table.
+ */
 export function checkPair(
-  { pair, metrics = [] }: Sections,
+  { pair, metrics = [], params = {} }: Sections,
   yaml: DataToValidate,
   checks: readonly string[],
 ): Diagnostic[] {
@@ -15,5 +19,22 @@ export function checkPair(
     if (listed.includes(name)) return [];
     return [{ path: ["pair", "outcomes", index, key], problem: `"${name}" must be listed in \`${key}s\`` }];
   });
-  return [...validateSettingNames(yaml, pair.sides[1].with, ["pair", "sides", 1]), ...outcomes];
+  const collisions = Object.keys(params).flatMap((param): Diagnostic[] => {
+    const setting = Object.keys(pair.sides[1].with).find((name) => overlap(yaml, name, param));
+    if (setting === undefined) return [];
+    const problem = `parameter "${param}" cannot change both sides of the pair, because "${pair.sides[1].name}" overrides ${setting}. Remove the parameter`;
+    return [{ path: ["params", param], problem }];
+  });
+  return [
+    ...validateSettingNames(yaml, pair.sides[1].with, ["pair", "sides", 1]),
+    ...outcomes,
+    ...collisions,
+  ];
+}
+
+/** Returns whether two settings are the same, or one contains the other. */
+function overlap(yaml: DataToValidate, one: string, other: string): boolean {
+  const [a, b] = [findSetting(yaml, one), findSetting(yaml, other)];
+  if ("problem" in a || "problem" in b) return false;
+  return a.slice(0, b.length).every((key, index) => key === b[index]);
 }

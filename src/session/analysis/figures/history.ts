@@ -104,8 +104,10 @@ function operationBar(
     shortLabel,
     kind,
   });
+  // An update with an unknown outcome may be the source of a later read, so even its short label has the value.
+  const uncertain = outcome === "info" && operation.f !== "read" ? `${label}?` : undefined;
   if (outcome === "info" || (outcome === "fail" && isTimeout))
-    return noted(isTimeout ? "timeout" : "unknown", "pending");
+    return noted(isTimeout ? "timeout" : "unknown", "pending", uncertain);
   if (outcome === "fail") return noted("failed", "failed");
   if (violations !== undefined && isStaleRead(info, data, operation))
     return noted("stale", "violation", label.replace(/^read/, "stale"));

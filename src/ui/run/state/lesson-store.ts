@@ -53,6 +53,12 @@ const none: LessonState = {
 export const useLesson = create<LessonState>(() => none);
 
 useRun.subscribe(({ info }, before) => {
+  // An edited question belongs to its branch, so the lesson follows edits of the YAML, undo and redo.
+  const isEdited = info?.hasOwnQuestion === true || before.info?.hasOwnQuestion === true;
+  if (isEdited && info !== before.info && !useLesson.getState().isOpening) {
+    useLesson.setState({ predict: info?.predict });
+    updateGate();
+  }
   if (info?.isLessonDetached !== before.info?.isLessonDetached) setDetached(info?.isLessonDetached === true);
 });
 

@@ -8,13 +8,14 @@ import { findParam } from "../../../scenario/migrate/v1-params.ts";
  * @param originalSeed - The seed in the scenario's file. Unknown for scenarios outside the gallery.
  */
 export function describeUserChanges(
-  { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,
+  { params, unchangedParams, set, seed, branch, branches }: RunInfo,
   originalSeed?: string,
 ): readonly string[] {
   const values = set
     .filter(([path]) => path !== "predict")
-    .map(([path, value]) => {
+    .flatMap(([path, value]) => {
       const param = params.find((one) => one.path === path) ?? findParam(params, path);
+      if (param !== undefined && unchangedParams?.includes(param.name) === true) return [];
       const name = param?.label === undefined ? `the ${param?.name ?? path}` : `“${param.label}”`;
       return /^[[{]/.test(value) ? name : `${name} to ${value}`;
     });
@@ -24,7 +25,7 @@ export function describeUserChanges(
     const { description, parent } = at;
     if (description === "edited scenario") edits.push("the scenario's text");
     // Settings and named variants, such as "Retry budget", are already in `set`.
-    else if (!/^(\S+: |[A-Z]|seed )/.test(description)) edits.push("the faults");
+    else if (!/^(\S+: |[A-Z]|seed |edited question)/.test(description)) edits.push("the faults");
     at = branches.find(({ id }) => id === parent);
   }
   const isOtherSeed = originalSeed === undefined ? seed !== branches[0]?.seed : seed !== originalSeed;

@@ -41,7 +41,7 @@ type Settings = RunInfo["claimsElsewhere"][number]["set"];
  * that opened the run may have overridden the seed or other settings, and a new branch would inherit those. In that
  * case, this navigates to a new URL that contains only the overrides in `set`.
  */
-export async function runWithSettings(set: Settings): Promise<void> {
+async function runWithSettings(set: Settings): Promise<void> {
   await showBranch(0);
   const { entry } = currentRunOrigin();
   const { info } = runNow();

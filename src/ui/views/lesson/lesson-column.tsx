@@ -2,7 +2,7 @@ import { EllipsisIcon } from "lucide-react";
 import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
 import { hasLoad } from "../../../session/index.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
-import { askedAtUs, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+import { askedAtUs, hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useIsHidden, useView } from "../../run/state/view-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
@@ -44,6 +44,8 @@ export function LessonColumn(): ReactNode {
   const isAsking = useLesson(isWithheld) && step === "predict";
   const isProjector = useTheme((state) => state.isProjector);
   const end = useView((state) => (state.hide === undefined ? MORE_LESSONS : YOUR_ANSWERS));
+  // The steps of a lesson from a link or file are unknown until its run has opened.
+  const isUnknown = useLesson((state) => state.isOpening && !hasLesson(state));
   const back = (): void => previous && goToStep(previous);
   const forward = (): void => {
     if (isAsking) submitPrediction();
@@ -57,6 +59,7 @@ export function LessonColumn(): ReactNode {
     if (step === "predict") document.querySelector(".lesson-text")?.scrollIntoView({ block: "nearest" });
     else document.querySelector(".lesson-tab")?.scrollTo(0, 0);
   }, [step]);
+  if (isUnknown) return <p className="lesson table-empty quiet">Loading the lesson…</p>;
   return (
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-head quiet actions">

@@ -7,12 +7,14 @@ import { goTo } from "../../shared/navigation/url.ts";
 export async function openHandout(): Promise<void> {
   const { entry } = currentRunOrigin();
   if (entry !== undefined && runNow().info?.hasOwnQuestion !== true) return goTo(`#/handout/${entry.name}`);
-  const [{ captureEditedState, resetLinkPosition }, { linkHash }] = await Promise.all([
+  const [{ captureEditedState, resetLinkPosition }, { linkHash }, { withLessonRun }] = await Promise.all([
     import("../../run/link/capture-state.ts"),
     import("../../run/link/write-link.ts"),
+    import("../share/shown-branch.ts"),
   ]);
   const state = await captureEditedState();
   if (state === undefined) return;
-  const hash = await linkHash(resetLinkPosition(state), await galleryText(state.run.file));
+  const printed = withLessonRun(state, runNow().info!) ?? state;
+  const hash = await linkHash(resetLinkPosition(printed), await galleryText(state.run.file));
   goTo(hash.replace("#/", "#/handout/"));
 }

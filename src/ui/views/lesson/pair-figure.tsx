@@ -12,7 +12,7 @@ import { useTheme } from "../../shared/theme/theme-store.ts";
 import { KeyFigure } from "../charts/key-figure.tsx";
 import { ComparedRunProvider, syncComparedStores } from "../compare/compared-run-provider.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
-import { reopenPair, secondSideOf } from "./open-pair.ts";
+import { isPairInSync, reopenPair, secondSideOf } from "./open-pair.ts";
 import "./pair-figure.css";
 
 /** Shows both runs of a pair in two columns: the nodes, the key figure and the outcomes. */
@@ -107,6 +107,8 @@ function Outcome({ row }: { readonly row: PairInfo["outcomes"][number] }): React
 /** Makes the pair's second run the compared run, at the same time as the first. Returns whether it is loaded. */
 function useSecondRun(): boolean {
   const second = useRun((state) => secondSideOf(state.info));
+  const first = useRun(({ info }) => info?.branches.find(({ id }) => id === second)?.parent ?? 0);
+  const isInSync = useRun((state) => isPairInSync(state.info));
   const shown = useRun((state) => state.info?.branch);
   const opened = useRun((state) => state.opened);
   const compared = useCompared((state) => state.info?.branch);
@@ -122,9 +124,9 @@ function useSecondRun(): boolean {
   }, []);
   useEffect(() => {
     if (isOpening || opened === undefined) return;
-    if (second === undefined) void reopenPair();
-    else if (second === shown) void showBranch(0);
+    if (second === shown) void showBranch(first);
+    else if (!isInSync) void reopenPair();
     else if (second !== compared) compareWith(second);
-  }, [second, shown, compared, opened, isOpening]);
-  return second !== undefined && second === compared;
+  }, [first, second, isInSync, shown, compared, opened, isOpening]);
+  return isInSync && second === compared;
 }

@@ -1,11 +1,12 @@
 import { useId, useState, type ReactNode } from "react";
+import { formatVariantName } from "../../../base/index.ts";
 import type { ParamInfo, RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";
-import { runWithSettings } from "../inspector/variant-claims.tsx";
 import { Button, OutlineButton, Select, TextButton } from "../../shared/components/controls.tsx";
+import { differsFromLesson, showLessonRun } from "./lesson-run.ts";
 import { Markdown } from "./markdown.tsx";
 import { reopenPair } from "./open-pair.ts";
 
@@ -45,11 +46,11 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
   const { params, pair, set, thingsToTry = [] } = info;
   // A text that links to claims has chosen its own controls.
   const { knobs, buttons } = text.includes("](claim:") ? { knobs: [], buttons: [] } : chooseControls(info);
-  // Both sides of a pair must get the change, and a branch would change only one.
-  const run = (settings: Settings): void =>
-    void (pair === undefined ? runWithSettings : reopenPair)(settings);
+  // An unedited pair takes the settings as overrides, which change both sides at once and keep the URL readable.
+  const usesOverrides = pair !== undefined && info.branch === 0;
+  const run = (settings: Settings): void => void (usesOverrides ? reopenPair : varyLessonRun)(settings);
   const change = (name: string, value: string): void => {
-    if (pair !== undefined) run([...set.filter(([other]) => other !== name), [name, value]]);
+    if (usesOverrides) run([...set.filter(([other]) => other !== name), [name, value]]);
     else
       void edit({ do: "set", path: name, value }, false).then(([first]) => setProblem(first?.problem ?? ""));
   };
@@ -97,14 +98,19 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
             {thing.description}
           </OutlineButton>
         ))}
-        {set.length > 0 && (
-          <TextButton className="second" disabled={disabled} onClick={() => run([])}>
+        {differsFromLesson(info) && (
+          <TextButton className="second" disabled={disabled} onClick={() => void showLessonRun()}>
             Reset
           </TextButton>
         )}
       </section>
     </>
   );
+}
+
+async function varyLessonRun(set: Settings): Promise<void> {
+  await showLessonRun();
+  await edit({ do: "variant", name: formatVariantName(set), set });
 }
 
 interface KnobProps {

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit, openRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
@@ -10,7 +10,9 @@ import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
+import { ChangedRunNotice } from "./changed-run.tsx";
 import { lessonFiles } from "./lesson-files.ts";
+import { differsFromLesson } from "./lesson-run.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
 
@@ -34,10 +36,12 @@ const fileOf = ({ info, source }: RunState): string | undefined =>
 export function WriteLesson(): ReactNode {
   const text = useLesson((state) => state.text);
   const file = useRun(fileOf);
+  const isChanged = useRun(({ info }) => differsFromLesson(info));
   // The author needs the whole run, including the part after the question.
   useEffect(() => {
     if (useLesson.getState().answer === undefined) commitPrediction("skipped", "");
   }, []);
+  if (isChanged) return <ChooseRun />;
   return (
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
@@ -63,10 +67,36 @@ export function WriteLesson(): ReactNode {
   );
 }
 
-/** Returns to the first step, from which a link asks the question. */
+/** Replaces the editor while a changed run is shown, so that no edit ties the lesson to that run by accident. */
+function ChooseRun(): ReactNode {
+  return (
+    <aside className="lesson stack" aria-label="Lesson">
+      <div className="lesson-text write-lesson">
+        <h2 className="lesson-headline">Which run is the lesson about?</h2>
+        <ChangedRunNotice />
+        <p>
+          If you use the changed run, it replaces the original run and all branches. Check that the correct
+          answer, the text and the claims still apply.
+        </p>
+      </div>
+      <div className="lesson-foot row">
+        <OutlineButton onClick={finish}>Cancel</OutlineButton>
+        <OutlineButton onClick={() => void adoptRun()}>Use the changed run</OutlineButton>
+      </div>
+    </aside>
+  );
+}
+
+/** Makes the run shown the lesson's run, by opening it as a file of its own. */
+async function adoptRun(): Promise<void> {
+  await edit({ do: "set", path: "seed", value: JSON.stringify(runNow().info!.seed) });
+  const { file, text } = runNow().info!;
+  write(useLesson.getState().text);
+  await openRun({ file, text }, playheadNow().timeUs);
+}
+
 function finish(): void {
-  useLesson.setState({ isEditing: false });
-  setView({ step: undefined });
+  useLesson.setState({ isEditing: false, predict: runNow().info?.predict });
 }
 
 /**
@@ -88,7 +118,7 @@ function download(): void {
 /** Writes the draft of a file's question to the scenario. Returns what keeps it from being used, or an empty string. */
 async function saveQuestion(file = ""): Promise<string> {
   const draft = useQuestionDrafts.getState()[file];
-  if (draft === undefined || fileOf(runNow()) !== file) return "";
+  if (draft === undefined || fileOf(runNow()) !== file || differsFromLesson(runNow().info)) return "";
   const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");
   if (draft.question.trim() === "" || choices.length < 2) return "a question and two answers are required";
   const filled = Object.entries({ ...draft, choices }).filter(([, value]) => value !== "");

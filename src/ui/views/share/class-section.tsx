@@ -67,7 +67,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
           </Checkbox>
           <p className="problem second" aria-live="polite">
             {keepsChanges
-              ? `${dropsQuestion(state.run, info) ? "Students will not get the question" : "Answers will not be graded or stored"}, because the lesson was written for the original run. Use Edit lesson to update its question and text.`
+              ? `${dropsQuestion(state.run, info) ? "Students will not get the question" : "Answers will not be graded or stored"}, because the lesson was written for the original run. Use Edit lesson to make this the lesson's run.`
               : "The link opens the lesson's original run, without your changes."}
           </p>
         </>

@@ -2,23 +2,20 @@ import type { RunInfo, SavedRun } from "../../../session/index.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { scenarioName } from "../../shared/catalog/scenarios.ts";
+import { differsFromLesson, toLessonRun } from "../lesson/lesson-run.ts";
 
 type Branches = SavedRun["branches"];
 
 /** Returns the state with the run that the lesson was written for, or undefined if it already shows that run. */
 export function withLessonRun(state: LinkState, info: RunInfo): LinkState | undefined {
-  const entry =
-    info.hasOwnQuestion === true || info.isLessonDetached === true ? undefined : currentRunOrigin().entry;
-  const base = info.predict && info.questionWrittenFor;
-  if (entry === undefined ? base === undefined : info.differsFromFile !== true) return undefined;
-  const shown = info.branches.findIndex(({ id }) => id === (base?.branch ?? 0));
-  const { fingerprint: _, ...saved } = state.run;
-  const run = { ...saved, shown, seed: entry?.seed ?? saved.seed, set: shown === 0 ? [] : saved.set };
+  const hasLesson = (info.predict ?? state.lesson ?? currentRunOrigin().entry) !== undefined;
+  if (!hasLesson || !differsFromLesson(info)) return undefined;
+  const run = toLessonRun(state.run, info);
   // Events are numbered differently in that run, so only the time carries over.
   const { timeUs, view } = state.position;
   return withoutOtherBranches(
     { ...state, run, position: { timeUs, view, selection: { kind: "none" } } },
-    info,
+    { ...info, ...info.questionWrittenFor },
   );
 }
 

@@ -19,7 +19,10 @@ export function formatValues(
   const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
   const lines = visible.map(({ key, value }) => {
     const text = formatValue(value, maxChars - key.length - 3);
-    return shortName(`${key} = ${text}`, maxChars);
+    const shortKey = shortName(key, maxChars - text.length - 4);
+    // The key gives way first. A value is shown whole or not at all, because a part of it can read as another value.
+    const forms = [`${key} = ${text}`, `${key}=${text}`, only ? text : `${shortKey} = ${text}`, `${key} = …`];
+    return forms.find((form) => form.length <= maxChars) ?? "…";
   });
   const more = otherKeys + shown.length - visible.length;
   return more > 0 && lines.length < maxLines ? [...lines, `+${more} ${more === 1 ? "key" : "keys"}`] : lines;

@@ -1,6 +1,8 @@
 import { assert, describe, expect, test } from "vitest";
 import { createSession, type Change } from "../../../../src/session/index.ts";
-import { onlyShownBranch } from "../../../../src/ui/views/share/shown-branch.ts";
+import { DEFAULT_SAVED_VIEW } from "../../../../src/ui/run/link/link-state.ts";
+import { describeUserChanges } from "../../../../src/ui/views/inspector/user-changes.ts";
+import { onlyShownBranch, withLessonRun } from "../../../../src/ui/views/share/shown-branch.ts";
 import { applyValidEdit, finish, openSmallSession, smallText } from "../../../session/small-run.ts";
 
 const QUESTION = "predict: { question: Why?, choices: [A, B], answer: 2 }\n";
@@ -77,4 +79,36 @@ describe.each([
     expect(student.value).toMatchObject({ text: teacher.text, seed: teacher.seed });
     if (changes.includes(pasted)) expect(JSON.stringify(shared)).not.toContain("Backlog");
   });
+});
+
+test.each([[[]], [[["clients.users.rate", "120/s"]]]] as const)(
+  "shares the lesson's run after any three changes, rewordings or reloads, with the overrides %j",
+  async (overrides) => {
+    const session = createSession(() => performance.now());
+    const source = { file: "backlog.yaml", text: OWN };
+    const position = { timeUs: 0, view: DEFAULT_SAVED_VIEW, selection: { kind: "none" } } as const;
+    await session.open(source);
+    const { fingerprint } = (await finish(session)).last;
+    const explain = set("predict.explanation", "Reworded");
+    const actions = [load, crash, seed, explain, "reload"] as const;
+    for (const order of actions.flatMap((a) => actions.flatMap((b) => actions.map((c) => [a, b, c])))) {
+      let teacher = await session.open({ ...source, set: overrides });
+      for (const action of order)
+        teacher = await (action === "reload" ? session.restore(await session.save()) : session.edit(action));
+      assert(teacher.ok);
+      const state = { run: await session.save(), position };
+      const student = await session.restore((withLessonRun(state, teacher.value) ?? state).run);
+      assert(student.ok);
+      expect(student.value.questionWrittenFor).toBeUndefined();
+      expect((await finish(session)).last.fingerprint, JSON.stringify(order)).toBe(fingerprint);
+    }
+  },
+);
+
+test("names neither a restored parameter nor an edited question as a change", async () => {
+  const session = createSession(() => performance.now());
+  const text = `${OWN}params: { load: { path: clients.users.rate, choices: [80/s, 150/s] } }`;
+  await session.open({ file: "backlog.yaml", text, set: [["load", "80/s"]] });
+  await applyValidEdit(session, set("predict", "{ question: How?, choices: [A, B], answer: 1 }"));
+  expect(describeUserChanges(await applyValidEdit(session, seed))).toEqual(["the seed"]);
 });

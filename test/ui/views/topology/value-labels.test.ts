@@ -18,6 +18,16 @@ test("abbreviates sets and many keys", () => {
   expect(format({ k7: 1 }, 12, 99)).toEqual(["k7 = 1", "+99 keys"]);
 });
 
+test("shows a number whole or not at all", () => {
+  expect([11, 9, 6, 2].flatMap((chars) => format({ seats: 119 }, chars))).toEqual([
+    "seats = 119",
+    "seats=119",
+    "119",
+    "…",
+  ]);
+  expect(format({ x: 123_456_789, reservations: 120 }, 10)).toEqual(["x = …", "r…s = 120"]);
+});
+
 test("gives a long text its own line, and truncates it only if that is not enough", () => {
   expect(format({ note: "hi" }, 12)).toEqual(["note = hi"]);
   expect(format({ note: "Hello world!" }, 12)).toEqual(["note =", "Hello world!"]);
