@@ -33,21 +33,6 @@ export function describeUserChanges(
 }
 
 /**
- * Returns whether the run has changes that would remain after applying the setting overrides in `wanted`. There are two
- * kinds:
- *
- * - The run's seed is not `originalSeed`.
- * - The run already overrides a setting whose path is not in `wanted`.
- */
-export function hasOtherChanges(
-  { set, seed }: Pick<RunInfo, "set" | "seed">,
-  originalSeed: string,
-  wanted: RunInfo["set"],
-): boolean {
-  return seed !== originalSeed || set.some(([path]) => !wanted.some(([other]) => other === path));
-}
-
-/**
  * Returns the run whose settings count as the originals, so that the UI can show which ones the user has changed.
  *
  * Normally, this is the run as it was first opened. If the user has since replaced the whole scenario, the old settings

@@ -13,13 +13,16 @@ import { differsFromLesson, showLessonRun } from "./lesson-run.ts";
 /** Warns that the lesson's text was written for another run, and offers that run. */
 export function ChangedRunNotice(): ReactNode {
   const info = useRun((state) => state.info);
+  const isOpening = useLesson((state) => state.isOpening);
   const { entry } = currentRunOrigin();
   if (info === undefined || !differsFromLesson(info)) return null;
   return (
     <p className="lesson-changed" role="note">
       This text describes the original run. The run shown changes{" "}
       {formatWordList(describeUserChanges(info, entry?.seed))}.{" "}
-      <TextButton onClick={() => void showOriginalRun()}>Show the original run</TextButton>
+      <TextButton disabled={isOpening} onClick={() => void showOriginalRun()}>
+        Show the original run
+      </TextButton>
     </p>
   );
 }

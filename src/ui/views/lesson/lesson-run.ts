@@ -1,6 +1,7 @@
 /** A lesson describes one run. Its editor, handout and class link all find that run through this module. */
+import { formatVariantName } from "../../../base/index.ts";
 import type { RunInfo, SavedRun } from "../../../session/index.ts";
-import { openSaved, saveRun, showBranch } from "../../run/engine/run-controller.ts";
+import { edit, openSaved, saveRun, showBranch } from "../../run/engine/run-controller.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -26,6 +27,12 @@ export async function showLessonRun(): Promise<void> {
   if (run.seed === saved.seed && run.set.length === saved.set.length)
     await showBranch(info.branches[run.shown]!.id);
   else await openSaved(run, playheadNow().timeUs);
+}
+
+/** Shows the lesson's run with the overrides in `set`, leaving out the user's other changes. */
+export async function varyLessonRun(set: RunInfo["set"]): Promise<void> {
+  await showLessonRun();
+  if (set.length > 0) await edit({ do: "variant", name: formatVariantName(set), set });
 }
 
 /** Returns the seed of a gallery lesson, which a URL may have overridden. */

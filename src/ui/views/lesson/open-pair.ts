@@ -1,5 +1,5 @@
 import { pairBranch, type RunInfo, type SavedRun } from "../../../session/index.ts";
-import { openSaved, saveRun } from "../../run/engine/run-controller.ts";
+import { openSaved, saveRun, whenEdited } from "../../run/engine/run-controller.ts";
 import { settle } from "../../run/state/player.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
@@ -26,7 +26,9 @@ export function isPairInSync(info: RunInfo | undefined): boolean {
 export async function reopenPair(set?: RunInfo["set"]): Promise<void> {
   const { info } = runNow();
   const saved = await saveRun();
-  if (saved === undefined || info?.pair === undefined) return;
+  // Reopening would discard an edit made in the meantime.
+  await whenEdited();
+  if (saved === undefined || info?.pair === undefined || info.branch !== runNow().info?.branch) return;
   const { fingerprint: _, ...run } = saved;
   const second = pairBranch(info.pair);
   const { branches, shown } = withoutBranch(run, second.name);

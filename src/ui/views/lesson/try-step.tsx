@@ -1,12 +1,11 @@
 import { useId, useState, type ReactNode } from "react";
-import { formatVariantName } from "../../../base/index.ts";
 import type { ParamInfo, RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";
 import { Button, OutlineButton, Select, TextButton } from "../../shared/components/controls.tsx";
-import { differsFromLesson, showLessonRun } from "./lesson-run.ts";
+import { differsFromLesson, showLessonRun, varyLessonRun } from "./lesson-run.ts";
 import { Markdown } from "./markdown.tsx";
 import { reopenPair } from "./open-pair.ts";
 
@@ -106,11 +105,6 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
       </section>
     </>
   );
-}
-
-async function varyLessonRun(set: Settings): Promise<void> {
-  await showLessonRun();
-  await edit({ do: "variant", name: formatVariantName(set), set });
 }
 
 interface KnobProps {

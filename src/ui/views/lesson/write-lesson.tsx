@@ -69,6 +69,7 @@ export function WriteLesson(): ReactNode {
 
 /** Replaces the editor while a changed run is shown, so that no edit ties the lesson to that run by accident. */
 function ChooseRun(): ReactNode {
+  const isOpening = useLesson((state) => state.isOpening);
   return (
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson">
@@ -81,7 +82,9 @@ function ChooseRun(): ReactNode {
       </div>
       <div className="lesson-foot row">
         <OutlineButton onClick={finish}>Cancel</OutlineButton>
-        <OutlineButton onClick={() => void adoptRun()}>Use the changed run</OutlineButton>
+        <OutlineButton disabled={isOpening} onClick={() => void adoptRun()}>
+          Use the changed run
+        </OutlineButton>
       </div>
     </aside>
   );

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { BranchInfo } from "../../../../src/session/index.ts";
-import { describeUserChanges, hasOtherChanges } from "../../../../src/ui/views/inspector/user-changes.ts";
+import { describeUserChanges } from "../../../../src/ui/views/inspector/user-changes.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const branch = (id: number, description: string, parent?: number, seed = "1"): BranchInfo => ({
@@ -41,12 +41,4 @@ test("lists faults, text and seed once each across all ancestor branches", () =>
     branch: 4,
   });
   expect(describeUserChanges(info)).toEqual(["the seed", "the scenario's text", "the faults"]);
-});
-
-test("detects settings and seeds from a link that a lesson's suggestion would inherit", () => {
-  const set = [["stall", "4s"]] as const;
-  expect(hasOtherChanges({ set, seed: "1" }, "1", [])).toBe(true);
-  expect(hasOtherChanges({ set, seed: "1" }, "1", [["load", "60/s"]])).toBe(true);
-  expect(hasOtherChanges({ set: [], seed: "2" }, "1", [])).toBe(true);
-  expect(hasOtherChanges({ set, seed: "1" }, "1", [["stall", "1s"]])).toBe(false);
 });
