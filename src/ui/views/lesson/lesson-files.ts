@@ -9,12 +9,14 @@ export function lessonFiles(
   lesson: string,
 ): readonly (readonly [name: string, content: string])[] {
   const lessonName = fileName.replace(/\.ya?ml$/, "") + ".md";
-  const line = `lesson: ./${lessonName}`;
-  const named = /^lesson:.*$/m.test(text)
-    ? text.replace(/^lesson:.*$/m, () => line)
-    : `${text.trimEnd()}\n${line}\n`;
   return [
-    [fileName, named],
+    [fileName, withKey(text, "lesson", `./${lessonName}`)],
     [lessonName, lesson],
   ];
+}
+
+/** Sets a top-level key of a scenario's text to a one-line value. */
+export function withKey(text: string, key: string, value: string): string {
+  const [pattern, line] = [new RegExp(`^${key}:.*$`, "m"), `${key}: ${value}`];
+  return pattern.test(text) ? text.replace(pattern, () => line) : `${text.trimEnd()}\n${line}\n`;
 }

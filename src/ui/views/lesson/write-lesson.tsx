@@ -11,7 +11,7 @@ import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { ChangedRunNotice } from "./changed-run.tsx";
-import { lessonFiles } from "./lesson-files.ts";
+import { lessonFiles, withKey } from "./lesson-files.ts";
 import { differsFromLesson } from "./lesson-run.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
@@ -92,10 +92,9 @@ function ChooseRun(): ReactNode {
 
 /** Makes the run shown the lesson's run, by opening it as a file of its own. */
 async function adoptRun(): Promise<void> {
-  await edit({ do: "set", path: "seed", value: JSON.stringify(runNow().info!.seed) });
-  const { file, text } = runNow().info!;
+  const { file, text, seed } = runNow().info!;
   write(useLesson.getState().text);
-  await openRun({ file, text }, playheadNow().timeUs);
+  await openRun({ file, text: withKey(text, "seed", JSON.stringify(seed)) }, playheadNow().timeUs);
 }
 
 function finish(): void {
