@@ -13,7 +13,8 @@ export function differsFromLesson(info: RunInfo | undefined): boolean {
 }
 
 /** Makes a saved tree show the lesson's run. `info` describes the branch that it shows now. */
-export function toLessonRun({ fingerprint: _, ...run }: SavedRun, info: RunInfo): SavedRun {
+export function toLessonRun(saved: SavedRun, info: RunInfo): SavedRun {
+  const { fingerprint: _, ...run } = saved;
   const shown = info.branches.findIndex(({ id }) => id === (info.questionWrittenFor ?? info).branch);
   return { ...run, shown, seed: gallerySeedOf(info) ?? run.seed, set: shown === 0 ? [] : run.set };
 }
