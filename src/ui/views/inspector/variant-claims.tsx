@@ -6,7 +6,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
-import { varyLessonRun } from "../lesson/lesson-run.ts";
+import { varyLessonRun } from "../common/lesson-run.ts";
 
 /**
  * A lesson can make claims about what happens with settings that differ from the current run's. Renders a list item for

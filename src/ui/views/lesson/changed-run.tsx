@@ -8,7 +8,7 @@ import { formatWordList } from "../../shared/format/list.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { describeUserChanges } from "../inspector/user-changes.ts";
-import { differsFromLesson, showLessonRun } from "./lesson-run.ts";
+import { differsFromLesson, showLessonRun } from "../common/lesson-run.ts";
 
 /** Warns that the lesson's text was written for another run, and offers that run. */
 export function ChangedRunNotice(): ReactNode {

@@ -5,7 +5,7 @@ import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";
 import { Button, OutlineButton, Select, TextButton } from "../../shared/components/controls.tsx";
-import { differsFromLesson, showLessonRun, varyLessonRun } from "./lesson-run.ts";
+import { differsFromLesson, showLessonRun, varyLessonRun } from "../common/lesson-run.ts";
 import { Markdown } from "./markdown.tsx";
 import { reopenPair } from "./open-pair.ts";
 

@@ -12,7 +12,7 @@ import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../share
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { ChangedRunNotice } from "./changed-run.tsx";
 import { lessonFiles, withKey } from "./lesson-files.ts";
-import { differsFromLesson } from "./lesson-run.ts";
+import { differsFromLesson } from "../common/lesson-run.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
 

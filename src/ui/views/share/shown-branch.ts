@@ -2,7 +2,7 @@ import type { RunInfo, SavedRun } from "../../../session/index.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { scenarioName } from "../../shared/catalog/scenarios.ts";
-import { differsFromLesson, toLessonRun } from "../lesson/lesson-run.ts";
+import { differsFromLesson, toLessonRun } from "../common/lesson-run.ts";
 
 type Branches = SavedRun["branches"];
 
