@@ -243,8 +243,8 @@ export interface RunInfo {
    * instead of coming from the scenario as it was opened.
    */
   readonly hasOwnQuestion?: boolean;
-  /** Whether the settings, faults or seed differ from those in the text of the scenario that was opened. */
-  readonly differsFromFile?: boolean;
+  /** The names of the parameters that have the value in the scenario's file, even if `set` overrides them. */
+  readonly unchangedParams?: readonly string[];
   /**
    * The scenario text after the last edit that added, removed or renamed a component, if there was one. In earlier
    * texts, the same name may refer to another component.
