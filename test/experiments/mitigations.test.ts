@@ -366,6 +366,38 @@ test("raises a timeout and a limit on requests in flight that are too low", () =
   });
 });
 
+test.each([
+  ["prefetched messages", "program: queue, consumer: db, prefetch: 1000"],
+  ["the changes in an outbox", "program: single-node, nodes: 1, options: { cdc: db }"],
+])("counts %s as undelivered", async (_, options) => {
+  const text = system(
+    `s: { ${options} }, db: { concurrency: 1, serviceTime: constant(200ms) }`,
+    "calls: s, rate: 10/s, arrivals: constant, mix: { write: 1 }",
+  ).replace("40s", "10s");
+  // 100 writes arrive, and 50 are processed.
+  expect((await mitigate(text, { seeds: 1 })).baseline!.backlog!.value).toBeCloseTo(50, -1);
+});
+
+test("gives every variant the same availability in an outage that none of them ends", async () => {
+  const text = system(
+    "db: { serviceTime: 1ms }",
+    "calls: db, rate: 20/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }",
+    "{ at: 4s, isolate: db }",
+  ).replace("40s", "12s");
+  const { baseline, mitigations } = await mitigate(text, { seeds: 1 });
+  expect(new Set(mitigations.map(({ availability }) => availability!.value))).toEqual(
+    new Set([baseline!.availability!.value]),
+  );
+});
+
+test("sheds the requests that wait for a pool", () => {
+  const api = "api: { concurrency: 50, pools: { p: 1 }, endpoints: { e: { pool: p, serviceTime: 200ms } } }";
+  expect(settingsOf(planOf(system(api, "calls: api.e, rate: 8/s, policy: { timeout: 2s }")))).toMatchObject({
+    "Load shedding": { "services.api.pools.p": "{ size: 1, acquireTimeout: 500ms }" },
+    "More capacity": { "services.api.pools.p.size": "2" },
+  });
+});
+
 test("skips what is already in place", () => {
   const { skipped } = planOf(
     SMALL.replace("(20ms)", "(20ms), queueTimeout: 100ms").replace("400ms,", "400ms, retryBudget: {},"),

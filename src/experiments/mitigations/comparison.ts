@@ -41,7 +41,7 @@ export interface MitigationOutcome extends Mitigation {
   readonly notWithinUs?: number;
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
-  /** The messages that queues and streams still hold at the end, or have dropped or dead-lettered. Absent if there is neither. */
+  /** See `LoadOverTime.backlog`. */
   readonly backlog?: SampleMean;
   readonly goodput: MeanSeries;
   readonly offered: MeanSeries;

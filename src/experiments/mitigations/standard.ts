@@ -83,7 +83,11 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "Fewer attempts": fewerAttempts,
   "Backoff with jitter": backoff,
   "Circuit breaker": circuitBreaker,
-  "Load shedding": (site) => atGuarded(site, (one) => loadShedding(one, site)),
+  "Load shedding": (site) =>
+    extend(
+      atGuarded(site, (one) => loadShedding(one, site)),
+      acquireTimeout(site),
+    ),
   "Bounded queue": (site) => atGuarded(site, (one) => boundedQueue(one, site)),
   "Deadline propagation": deadlinePropagation,
   "LIFO queue": (site) => atGuarded(site, lifo),
@@ -327,6 +331,20 @@ function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal
   return changeOption(queue, "queueTimeout", formatDuration(waitUs), `Queue timeout ${formatTime(waitUs)}`);
 }
 
+/** Requests that wait for a pool or lock have left the service's queue, so its timeout does not shed them. */
+function acquireTimeout({ scenario, path, diagnosis, timeoutUs }: Site): Proposal {
+  const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
+  if (kind !== "pool" && kind !== "lock") return NO_OPTION;
+  const service = path.at(-1)!;
+  const written = valueAtPath(scenario.written, [...service.optionsAt, `${kind}s`, resource]);
+  // A number is shorthand for a pool's size.
+  const current = typeof written === "number" ? { size: written } : ((written ?? {}) as object);
+  if ("acquireTimeout" in current) return PRESENT;
+  const waitUs = Math.ceil(timeoutUs / 4);
+  const value = { ...current, acquireTimeout: formatDuration(waitUs) };
+  return changeOption(service, `${kind}s.${resource}`, value, `Acquire timeout ${formatTime(waitUs)}`);
+}
+
 /** By Little's law, a queue of this length drains in half of the timeout. */
 function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs }: Site): Proposal {
   if (!["service", "queue"].includes(kindOf(queue))) return NO_OPTION;
@@ -400,6 +418,8 @@ function rateLimit(site: Site): Proposal {
   if (clientCalls.length === 0 || clientCalls.some(({ to }) => to !== queue))
     return "the system with the queue has no rate limit";
   const groups = new Set(clientCalls.map(({ from }) => from));
+  if (groups.size > 1)
+    return "the system with the queue has no rate limit, and several client groups share it";
   const rate = rateOf(Array.from(groups).flatMap((from) => (isSystem(from) ? [] : from.clients)).length);
   const calls = clientCalls.filter(({ policy }) => policy.rateLimit === undefined);
   return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));

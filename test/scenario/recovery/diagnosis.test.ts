@@ -344,6 +344,24 @@ it("names a dependency that a fault has slowed down", () => {
   });
 });
 
+it.each([
+  ["No bottleneck, but the policy of c rejects requests", DB, "calls: db, policy: { rateLimit: 10/s }", ""],
+  [
+    "The outbox of s is behind",
+    `s: { program: single-node, nodes: 1, options: { cdc: db } }, ${DB}`,
+    "calls: s, mix: { write: 1 }",
+    "",
+  ],
+  [
+    "Requests back up at api while part of s is unavailable",
+    `${tier("api", "s", "concurrency: 2")}, s: { program: raft, nodes: 3 }`,
+    "calls: api",
+    "{ at: 2s, crash: [s1, s2] }",
+  ],
+])("reports what it can without a bottleneck: %s", (headline, services, clients, faults) => {
+  expect(diagnosisOf(services, `rate: 70/s, ${clients}`, faults, 8).headline).toBe(headline);
+});
+
 it("names only the callers that can retry", () => {
   const services = `${tier("web", "db", "concurrency: 10000")}, api: { concurrency: 10000, serviceTime: 0, calls: db, ${RETRIES} }`;
   const [first, second] = ["web", "api"].map((name) => `calls: ${name}, rate: 35/s, policy: {}`);

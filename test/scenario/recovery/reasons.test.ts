@@ -167,11 +167,11 @@ it.each([
 });
 
 it("reports two measurements instead of a trend for a noisy, slowly growing backlog", () => {
-  // Three attempts at 69/s exceed the capacity of 200/s by only 7/s.
+  // Three attempts at 67/s and one at 6/s exceed the capacity of 200/s by only 7/s.
   expect(
     verdictOf(
       "portal: { serviceTime: 20ms, concurrency: 4 }",
-      "students: { calls: portal, rate: 69/s, policy: { timeout: 500ms, retry: { maxAttempts: 3 } } }",
+      "students: { calls: portal, rate: 67/s, policy: { timeout: 500ms, retry: { maxAttempts: 3 } } }, staff: { calls: portal, rate: 6/s, policy: {} }",
       "{ at: 10s, pause: portal1, for: 3s }",
       40,
     ),

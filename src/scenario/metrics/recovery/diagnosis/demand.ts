@@ -14,6 +14,8 @@ export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "red
 
 /** The load on a bottleneck, in its own requests per second. */
 export interface Demand {
+  /** The requests that reach the bottleneck. */
+  readonly arrivals: number;
   /** The arrivals, plus those that the tiers in front hold back or reject. */
   readonly offered: number;
   /** What `offered` would be without retries, hedges and redeliveries. With closed-loop clients, a lower bound. */
@@ -72,6 +74,7 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   ];
   const requests = Math.min(...rates) / window.perSecond(1);
   return {
+    arrivals: own.offered,
     offered: own.offered * scale.offered,
     firstAttempts: own.offered * scale.firstAttempts * minFactor,
     maxFirstAttempts: own.offered * scale.firstAttempts * maxFactor,

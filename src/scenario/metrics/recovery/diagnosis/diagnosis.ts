@@ -19,7 +19,7 @@ import {
 import { explainBurst, findBurst } from "./burst.ts";
 import { MARGIN, measureDemand, narrowToOverloaded, type Demand, type Repeater } from "./demand.ts";
 import { findEjections, findFeedback, findRetryLoop, type Feedback, type FeedbackLoop } from "./feedback.ts";
-import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {
@@ -161,6 +161,7 @@ export function diagnose(
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const bulkhead = failed < 0.01 || hasFault ? undefined : findBulkhead(system.components);
+  const cause = describeStopped(system.components) ?? describeLocalRejections(system.components, final);
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, endUs)!)
@@ -170,7 +171,9 @@ export function diagnose(
       ? "Bottleneck unknown"
       : isHealthy
         ? "No bottleneck at this load"
-        : (describeStopped(system.components) ?? "No bottleneck found"),
+        : cause === undefined
+          ? "No bottleneck found"
+          : `No bottleneck, but ${cause}`,
     detail: isSampled
       ? describeSpareCapacity(services, final, failed) + describeFaults(isHealthy ? [] : lasting)
       : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
@@ -191,7 +194,15 @@ function describeStopped(components: readonly Component[]): string | undefined {
     return stopped.length === 0 ? [] : labelOf(one, stopped);
   });
   if (names.length === 0) return undefined;
-  return `No bottleneck, but ${formatList(names)} ${names.length === 1 ? "is" : "are"} unavailable`;
+  return `${formatList(names)} ${names.length === 1 ? "is" : "are"} unavailable`;
+}
+
+/** Names a client group whose own rate limit, circuit breaker or other policy rejects requests. */
+function describeLocalRejections(components: readonly Component[], window: LoadWindow): string | undefined {
+  const group = components.find(
+    ({ nodes }) => ratio(window.rate(nodes, "rejected-locally"), window.rate(nodes, "started")) >= MARGIN,
+  );
+  return group && `the policy of ${group.name} rejects requests`;
 }
 
 /** Returns the first diagnosis, with the different bottlenecks that the others have found. */
@@ -369,7 +380,11 @@ function describeCircumstances(
         : `, which ${tense("takes", "took")} ${formatNumber(latencyUs / 1e3)} ms per request`;
     return [`${waits}, mostly for ${slowest.name}${latency}.`];
   }
-  if (kind === "deliveries") return [`Its consumers ${tense("are", "were")} not saturated.`];
+  if (kind === "deliveries") {
+    const [used, allowed] = [window.mean(nodes, "active"), window.mean(nodes, "concurrency")];
+    const skew = `Only ${formatNumber(used)} of ${formatNumber(allowed)} possible deliveries ${tense("are", "were")} in flight on average, so a higher limit may not help.`;
+    return [`Its consumers ${tense("are", "were")} not saturated.`, ...(used < allowed / 2 ? [skew] : [])];
+  }
   if (kind !== "work" && kind !== "cores") return [];
   const { name, nodes: all } = path.at(-1)!;
   const down = all.filter(({ id }) =>
@@ -395,7 +410,7 @@ function describeCircumstances(
 /** Describes a queue whose bottleneck is unknown. */
 function explainQueue(
   queue: Component,
-  { window, active }: Evidence,
+  { window, active, isFinal }: Evidence,
   tense: Tense,
 ): Pick<Diagnosis, "headline" | "detail" | "loop"> {
   const consumers = queue.callees.flatMap(({ nodes }) => nodes);
@@ -415,6 +430,20 @@ function explainQueue(
       loop: "unknown",
     };
   const faults = describeFaults(active);
+  const dependencies = Array.from(reachable(queue.callees, ({ callees }) => callees));
+  const stopped = isFinal ? describeStopped(dependencies) : undefined;
+  if (stopped !== undefined)
+    return {
+      headline: `Requests back up at ${labelOf(queue, queue.nodes)} while ${stopped}`,
+      detail: backlog + faults,
+      loop: "unknown",
+    };
+  if (window.mean(queue.nodes, "unpublished") >= 1)
+    return {
+      headline: `The outbox of ${queue.name} ${tense("is", "was")} behind`,
+      detail: backlog + faults,
+      loop: "unknown",
+    };
   const expired = ratio(window.rate(queue.nodes, "expired"), window.rate(queue.nodes, "offered"));
   if (expired >= MARGIN && mean(window.backlog(queue.nodes)) < 1)
     return {
@@ -512,12 +541,21 @@ function headlineOf(
   return `The bottleneck ${is} ${name}`;
 }
 
-function describeDemand(limit: Limit, { offered, capacity, throughput }: Demand, tense: Tense): string {
+function describeDemand(
+  limit: Limit,
+  { arrivals, offered, capacity, throughput }: Demand,
+  tense: Tense,
+): string {
   const supply =
     capacity === undefined
       ? `${tense("serves", "served")} ${formatNumber(throughput)}`
       : `${tense("can", "could")} serve ${formatNumber(capacity)}`;
-  return `The offered load ${tense("is", "was")} ${formatNumber(offered)} req/s; ${labelOf(limit.path.at(-1)!, limit.nodes)} ${supply}.`;
+  const heldBack =
+    offered > (1 + 2 * MARGIN) * arrivals
+      ? `, of which upstream tiers let ${formatNumber(arrivals)} through`
+      : "";
+  const estimate = heldBack === "" ? "" : "an estimated ";
+  return `The offered load ${tense("is", "was")} ${estimate}${formatNumber(offered)} req/s${heldBack}; ${labelOf(limit.path.at(-1)!, limit.nodes)} ${supply}.`;
 }
 
 function describeFeedback(

@@ -65,7 +65,12 @@ export function findFeedback(
     return findRetryLoop(limit, evidence, before);
   if (firstAttempts * (1 - margin) <= capacity && repeaters.length > 0) return { loop: "unknown" };
   // A cache whose fetches time out stays empty. Without a healthy time to compare, its miss ratio could be the cause.
-  const starved = upstream.find(({ kind, nodes }) => kind === "cache" && lateFraction(nodes, window) >= 0.5);
+  const starved = upstream.find(
+    ({ kind, nodes }) =>
+      kind === "cache" &&
+      window.rate(nodes, "misses") > window.rate(nodes, "writes") &&
+      lateFraction(nodes, window) >= 0.5,
+  );
   if (starved !== undefined) return { loop: "unknown", through: starved };
   // If the same load was served before the fault and the fault is over, something has reduced the capacity.
   const wasServed = before !== undefined && before.rate(limit.nodes, "served") > (1 + 2 * MARGIN) * capacity;
