@@ -134,7 +134,12 @@ export class Branches {
     if (amends) this.#replace(from, branch);
     parent.isReplaced = false;
     from.after = branch.id;
-    branch.timeline = this.timelineOf(from).branch(specOf(branch), branch.seed, divergeUs(from, branch));
+    branch.timeline = this.timelineOf(from).branch(
+      specOf(branch),
+      branch.seed,
+      divergeUs(from, branch),
+      countingFor(branch.scenario),
+    );
     branch.sent = sharedWith(from, branch.timeline);
     this.show(branch);
     return ok({ branch, keepFrom: from.id });

@@ -148,22 +148,23 @@ export class Timeline {
 
   /**
    * Creates a timeline for a `spec` that differs from this one only from `divergeUs` onward. It shares this timeline's
-   * past up to the last checkpoint before that time.
+   * past up to the last checkpoint before that time. `counting` is not inherited, because the metrics may differ.
    */
-  branch(spec: ClusterSpec, seed: string, divergeUs: number): Timeline {
+  branch(
+    spec: ClusterSpec,
+    seed: string,
+    divergeUs: number,
+    counting?: TimelineOptions["counting"],
+  ): Timeline {
     const shared = this.#checkpoints.filter(
       (checkpoint) => checkpoint.events === 0 || checkpoint.timeUs < divergeUs,
     );
     const last = shared[shared.length - 1]!;
-    const options = {
-      interval: this.#interval,
-      largeRunEvents: this.#largeRunEvents,
-      counting: this.#counting,
-    };
+    const options = { interval: this.#interval, largeRunEvents: this.#largeRunEvents, counting };
     if (last.events === 0) return Timeline.start(spec, seed, options);
     const ticks = this.#ticks?.fork(last.events);
     const trace = ticks === undefined ? this.trace.fork(last.events) : new Trace("off");
-    const frontier = Cluster.restore(spec, seed, last, trace, this.#counting?.(spec));
+    const frontier = Cluster.restore(spec, seed, last, trace, counting?.(spec));
     return new Timeline(spec, seed, frontier, shared, options, ticks);
   }
 

@@ -1,7 +1,7 @@
 import { hashValue } from "../../base/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
-import { callWindowsOf, samplingOf, trackedGaugesOf } from "../compile/recording.ts";
+import { callWindowsOf, requestedMetrics, samplingOf, trackedGaugesOf } from "../compile/recording.ts";
 import { planOf, enabledFaults } from "../compile/plan.ts";
 import { isEndpointCheck } from "../evaluate/checks.ts";
 import type { Scenario } from "../scenario.ts";
@@ -42,6 +42,7 @@ function hashInputs({ scenario }: SeededScenario): string {
     samplingOf(scenario),
     trackedGaugesOf(scenario),
     callWindowsOf(scenario),
+    document.run.record === "metrics" && requestedMetrics(scenario),
     checksReferencedBy(claims).filter(isEndpointCheck),
   ]);
   const { lightcone, cluster, services, network, workload, clients, run } = document;
