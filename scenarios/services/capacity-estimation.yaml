@@ -23,7 +23,7 @@ claims:
   - { description: "Five of six workers are busy on average, and about 53% of requests wait.", expect: "metric(utilization) > 0.79 and metric(utilization) < 0.87 and metric(requests-queued) > 0.52 * metric(requests) and metric(requests-queued) < 0.545 * metric(requests)" }
   - { description: "With eight workers, about 15% of requests wait.", with: { workers: 8 }, expect: "metric(requests-queued) > 0.145 * metric(requests) and metric(requests-queued) < 0.16 * metric(requests)" }
   - { description: "With ten workers, about 4% of requests wait, and half of the workers are idle on average.", with: { workers: 10 }, expect: "metric(requests-queued) > 0.035 * metric(requests) and metric(requests-queued) < 0.045 * metric(requests) and metric(utilization) > 0.47 and metric(utilization) < 0.53" }
-  - { description: "With ten times the load and 64 workers, fewer than 5% of requests wait, and utilization is above 75%.", with: { workers: 64, rate: 1000/s, run.until: 8s }, expect: "metric(requests-queued) < 0.05 * metric(requests) and metric(utilization) > 0.75" }
+  - { description: "With ten times the load and 64 workers, fewer than 5% of requests wait, and utilization averages more than 75% over the run.", with: { workers: 64, rate: 1000/s, run.until: 8s, view.figure.vary.workers: [52, 56, 60, 64, 70] }, expect: "metric(requests-queued) < 0.05 * metric(requests) and metric(utilization) > 0.75" }
 lesson: ./capacity-estimation.md
 next: services/availability-chain
 view:

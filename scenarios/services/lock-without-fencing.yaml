@@ -34,7 +34,7 @@ predict:
   explanation: "The worker is unaware of its pause, and the database knows nothing about the lock."
 claims:
   - { description: "Both increments succeed, but their critical sections overlap, and one increment is lost.", expect: "metric(operations-ok) == 2 and violated(mutual-exclusion) and violated(no-lost-updates)" }
-  - { description: "With fencing, the late write fails, and no acknowledged increment is lost.", with: { fencing: true }, expect: "metric(operations-ok) == 1 and metric(operations-fail) == 1 and check(mutual-exclusion) == valid and check(no-lost-updates) == valid" }
+  - { description: "With fencing, both workers still believe that they hold the lock, but the late write fails, and no acknowledged increment is lost.", with: { fencing: true }, expect: "metric(operations-ok) == 1 and metric(operations-fail) == 1 and check(mutual-exclusion) == valid and check(no-lost-updates) == valid" }
   - { description: "Even if the holder renews its lease, an increment is lost.", with: { renew: 500ms }, expect: "violated(no-lost-updates)" }
   - { description: "A 10 s lease outlasts this pause, but the second request waits for more than four seconds.", with: { ttl: 10s }, expect: "check(no-lost-updates) == valid and metric(latency min) > 4s" }
 lesson: ./lock-without-fencing.md
@@ -42,7 +42,7 @@ next: services/orchestrated-saga
 view:
   figure:
     kind: time-series
-    title: Workers that hold the lease
+    title: Workers that believe they hold the lock
     series: [resource-holders of workers]
     interval: 100ms
-    limits: { Mutual exclusion: 1 }
+    limits: { Lease limit: 1 }

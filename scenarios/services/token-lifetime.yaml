@@ -30,7 +30,7 @@ predict:
   revealAt: 21min
   explanation: "The share of expired tokens grows from zero to a third, so it averages a sixth."
 claims:
-  - { description: "About a sixth of the requests fail during the outage, and the error rate reaches about a third by the end.", expect: "metric(error-rate from 16min to 21min) > 0.14 and metric(error-rate from 16min to 21min) < 0.2 and metric(error-rate from 1240s to 21min) > 0.3 and metric(error-rate from 1240s to 21min) < 0.37" }
+  - { description: "About a sixth of the requests fail with 15-minute tokens and a five-minute outage, and the error rate reaches about a third by the end.", expect: "metric(error-rate from 16min to 21min) > 0.14 and metric(error-rate from 16min to 21min) < 0.2 and metric(error-rate from 1240s to 21min) > 0.3 and metric(error-rate from 1240s to 21min) < 0.37" }
   - { description: "If tokens are refreshed at half of their lifetime, no request fails.", with: { refresh: 50% }, expect: "metric(error-rate) == 0" }
   - { description: "With one-minute tokens, about 90% of requests fail during the outage.", with: { lifetime: 1min }, expect: "metric(error-rate from 16min to 21min) > 0.87 and metric(error-rate from 16min to 21min) < 0.95" }
   - { description: "If the provider stops issuing tokens, the last token is accepted for almost 15 more minutes.", with: { outage: 20min }, expect: "metric(operations-ok from 30min to 31min) > 0 and metric(operations-ok from 31min to 36min) == 0" }

@@ -1,5 +1,6 @@
 import { PersistentMap } from "../base/index.ts";
 import {
+  FENCE_KEY_PREFIX,
   FENCED_READ,
   operationName,
   toCanonicalJson,
@@ -60,7 +61,7 @@ export function execute(store: KeyValue, request: ClientRequest, result: Outcome
 
 /** Records a fencing token. Returns false if the store has seen a higher one. */
 function raiseFence(store: KeyValue, { lock, token }: Fence): boolean {
-  const key = `fence:${lock}`;
+  const key = FENCE_KEY_PREFIX + lock;
   if (token < ((store.get(key) ?? 0) as number)) return false;
   store.set(key, token);
   return true;

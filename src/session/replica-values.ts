@@ -1,6 +1,6 @@
 import { isLeadingRole, take, valuesOf } from "../base/index.ts";
 import { toCanonicalJson, type Value } from "../history/index.ts";
-import type { Cluster, Node } from "../runtime/index.ts";
+import { FENCE_KEY_PREFIX, type Cluster, type Node } from "../runtime/index.ts";
 import type { ReplicaValues } from "./api.ts";
 
 /** A store with more keys than this shows only those that a script uses, or else the one that was updated last. */
@@ -36,12 +36,20 @@ export function replicaValuesOf(cluster: Cluster): ReadonlyMap<number, ReplicaVa
 
 function shownKeys(replicas: readonly Replica[], { history, nodes }: Cluster): readonly string[] {
   const keys = [...new Set(replicas.flatMap(({ contents }) => take(contents.keys(), MAX_KEYS + 1)))].sort();
+  // A label may have room for only one key, so the data comes before the fencing tokens.
+  keys.sort((a, b) => Number(a.startsWith(FENCE_KEY_PREFIX)) - Number(b.startsWith(FENCE_KEY_PREFIX)));
+  const recent = valuesOf(history, Math.max(0, history.length - RECENT_ENTRIES));
+  if (keys.length === 0 && replicas[0]!.node.spec.group === undefined) {
+    // The run's only system is empty. If it has acknowledged a write, show that the key is missing.
+    const key = recent.findLast(({ type, f }) => type === "ok" && f === "write")?.key;
+    return key === undefined ? [] : [key];
+  }
   if (keys.length <= MAX_KEYS) return keys;
   const scripted = [...new Set(nodes.map(({ program }) => program.display))]
     .flatMap(({ scriptedKeys = [] }) => scriptedKeys)
     .filter((key) => replicas.some(({ contents }) => contents.has(key)));
   if (scripted.length > 0) return take(new Set(scripted).values(), MAX_KEYS);
-  const latest = valuesOf(history, Math.max(0, history.length - RECENT_ENTRIES)).findLast(
+  const latest = recent.findLast(
     ({ type, f, key = "" }) =>
       type === "ok" && f !== "read" && replicas.some(({ contents }) => contents.has(key)),
   );

@@ -5,7 +5,8 @@
  * Computing everything takes minutes, so only THOROUGH=1 does. Otherwise, the test computes the results that a file
  * lacks and a sample of those that it has. If one of the sample differs, run `THOROUGH=1 npm run precompute`.
  */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { concepts, readConcept } from "virtual:concepts";
 import { expect, test } from "vitest";
 import type { Result } from "../../src/base/index.ts";
@@ -19,6 +20,7 @@ import {
   matrixJobs,
   MitigationComparison,
   mitigationJobs,
+  planFigureSweep,
   runExperiment,
   scenarioJobs,
   type RareResult,
@@ -91,13 +93,23 @@ const EXAMPLES: Readonly<Record<string, (pool: WorkerPool) => Promise<unknown>>>
   matrix: (pool) => runExperiment(fixedExperiment([matrixJobs("1")]), pool.executor(MATRIX_JOBS)),
 };
 
-test.each(Object.entries(EXAMPLES))("precomputed/%s.js is up to date", async (name, run) => {
+/** The scenarios whose key figure is a curve or a heat map, by the name of their table. An example can share it. */
+const SWEEP_FIGURES = new Map(
+  readdirSync("scenarios", { recursive: true, encoding: "utf8" })
+    .filter((file) => file.endsWith(".yaml") && /kind: (curve|heat-map)/.test(readFileSync(`scenarios/${file}`, "utf8")))
+    .map((file) => [`run-${basename(file, ".yaml")}`, file.replace(/\.yaml$/, "").replaceAll("\\", "/")]),
+);
+
+const JOB_TABLES = [...new Set([...Object.keys(EXAMPLES), ...SWEEP_FIGURES.keys()])];
+
+test.each(JOB_TABLES)("precomputed/%s.js is up to date", async (name) => {
   const table = await openSample(name);
   const pool = createInlineWorkerPool([worker], async (opened) => {
     expect(opened).toBe(name);
     return table;
   });
-  expect(await run(pool)).toBeUndefined();
+  expect(await EXAMPLES[name]?.(pool)).toBeUndefined();
+  if (SWEEP_FIGURES.has(name)) await runSweepFigure(pool, SWEEP_FIGURES.get(name)!);
   await expectFile(name, table);
 });
 
@@ -109,7 +121,7 @@ test.each(concepts.map(({ name }) => name))("precomputed/concept-%s.js is up to 
 });
 
 test("precomputed/ has no other files", () => {
-  const names = [...Object.keys(EXAMPLES), ...concepts.map(({ name }) => `concept-${name}`)];
+  const names = [...JOB_TABLES, ...concepts.map(({ name }) => `concept-${name}`)];
   expect(readdirSync("precomputed").filter((file) => !names.includes(file.replace(/\.js$/, "")))).toEqual([]);
 });
 
@@ -137,6 +149,14 @@ async function exampleOf(title: string) {
   const [, of = "", query = ""] = /^#\/[\w-]+\/([^?]+)\?(.*)$/.exec(example)!;
   const url = parseSweepUrl(of, query);
   return { url, query, source: unwrap(await loadRunSource(url)).source };
+}
+
+async function runSweepFigure(pool: WorkerPool, scenario: string): Promise<void> {
+  const opened = await createSession(() => 0).open(unwrap(await loadRunSource({ of: scenario })).source);
+  const { file, text, figure, params } = unwrap(opened);
+  const { vary, metrics, jobs } = planFigureSweep(figure!, params);
+  const { source } = unwrap(worker.prepareSweep({ file, text, set: [] }, vary, metrics));
+  await runExperiment(fixedExperiment([jobs]), pool.executor(scenarioJobs(source)));
 }
 
 function startInlineEngine(): Engine {

@@ -156,3 +156,8 @@ export function formatVariantName(set: readonly (readonly [name: string, value: 
     "Variant"
   );
 }
+
+/** Converts the first character to uppercase. */
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

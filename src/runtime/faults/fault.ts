@@ -136,6 +136,9 @@ export function operationName(f: string): string {
   return f === FENCED_READ ? "read" : f;
 }
 
+/** A store keeps the highest fencing token of a lock under this prefix and the lock's name. */
+export const FENCE_KEY_PREFIX = "fence:";
+
 export interface Fence {
   readonly lock: string;
   readonly token: number;

@@ -1,3 +1,4 @@
+import { capitalize } from "../../base/index.ts";
 import type { JsonSchema } from "./schema-walk.ts";
 
 const HEADER = ["key", "description", "syntax", "default"];
@@ -165,8 +166,4 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
 
 export function code(text: string): string {
   return `\`${text}\``;
-}
-
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -182,3 +182,31 @@ run: { until: 5s }`);
     blocked: expect.closeTo(0.36),
   });
 });
+
+test("averages the retry loop's utilization over the same window as its rates", async () => {
+  const { info, data } = await run(`lightcone: 2
+title: A step in the load
+clients: { p: { calls: a, count: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { maxAttempts: 2 } } } }
+services: { a: { serviceTime: constant(1ms) } }
+network: { latency: 1ms }
+faults: [{ at: 3s, load: p, to: 800/s }]
+run: { until: 5s }`);
+  const load = loadOf(info, data);
+  const window = [load.rowAt(3.1e6), load.rowAt(3.5e6)] as const;
+  const loop = retryLoopAt(info, load, retryChainOf(info, load.groups)!, window[1], window);
+  expect(loop.utilization).toBeCloseTo(0.8);
+});
+
+test("shows a store's data before its fencing tokens", async () => {
+  const text = readFileSync("scenarios/services/lock-without-fencing.yaml", "utf8");
+  const { session, info, data } = await run(text.replace("fencing: false", "fencing: true"));
+  const { nodes } = await session.frame({ event: data.columns.lastAt(7e6) });
+  const { values } = nodes[info.nodes.findIndex(({ name }) => name === "db1")]!;
+  expect(values!.shown[0]).toMatchObject({ key: "x", value: 1 });
+});
+
+test("shows the key of an acknowledged write that every replica lacks", async () => {
+  const { session, data } = await gallery("known-bad/chain-respond-before-tail");
+  const { nodes } = await session.frame({ event: data.columns.lastAt(2e6) });
+  expect(nodes[3]!.values!.shown).toMatchObject([{ key: "x", value: null }]);
+});

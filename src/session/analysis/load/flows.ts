@@ -68,14 +68,14 @@ interface Utilization {
   readonly blocked: number;
 }
 
-/** Returns a service's mean utilization over the `meanUs` microseconds up to the sample with index `row`. */
+/** Returns a service's mean utilization over `window`, at the sample with index `row`. */
 export function utilizationOf(
   load: RunLoad,
   service: string,
   row: number,
-  meanUs = RATE_WINDOW_US,
+  window: RateWindow = RATE_WINDOW_US,
 ): Utilization {
-  const rate = (measure: string): number => load.rate(service, measure, row, meanUs) ?? 0;
+  const rate = (measure: string): number => load.rate(service, measure, row, window) ?? 0;
   const [slots, cores] = [rate("available-slot-time"), rate("available-core-time")];
   if (slots === 0 || cores === 0) return { working: 0, blocked: 0 };
   const working = Math.min(1, rate("busy-core-time") / cores);
@@ -116,11 +116,10 @@ export function retryLoopAt(
   const recent =
     load.series(clients.name).between("attempts", from, row) -
     (exchange.rejected * (load.timeAt(row) - load.timeAt(from))) / 1e6;
-  const { working, blocked } = utilizationOf(load, server.name, row, LOOP_WINDOW_US);
+  const { working, blocked } = utilizationOf(load, server.name, row, window);
   // A store has no slots. Each response has cost it the CPU time of one event.
   const responses =
-    (load.rate(clients.name, "timely", row, LOOP_WINDOW_US) ?? 0) +
-    load.clients(clients.name, row, LOOP_WINDOW_US).late;
+    (load.rate(clients.name, "timely", row, window) ?? 0) + load.clients(clients.name, row, window).late;
   const cpu = (responses * (info.nodes[server.nodes[0]!]!.cpuPerEventUs ?? 0)) / 1e6;
   return {
     ...exchange,

@@ -73,5 +73,5 @@ function Drawing({ charts, variants, shown }: DrawingProps): ReactNode {
     { ...lineOf(1 - shown), tone: "muted", dash: "dashed" },
     { ...lineOf(shown), ...(shown === 0 ? { tone: "fault" } : { tone: "ok", area: {} }) },
   ]);
-  return "lanes" in chart ? <HistoryChart {...chart} /> : <TimeSeriesChart {...chart} />;
+  return "lanes" in chart ? <HistoryChart {...chart} /> : <TimeSeriesChart {...chart} hidesLastValues />;
 }

@@ -1,7 +1,7 @@
 /** Results by `resultKey`. Runs are deterministic, so a result stays valid for as long as its key does. */
 export type ResultTable = Map<string, unknown>;
 
-/** The results behind the tools' examples and the concepts' figures. `npm run precompute` writes these files. */
+/** The results behind the tools' examples and the key figures. `npm run precompute` writes these files. */
 const PRECOMPUTED = import.meta.glob<Record<string, unknown>>("/precomputed/*.js", { import: "default" });
 
 /** The most results that a table keeps. It is more than any search needs to resume. */

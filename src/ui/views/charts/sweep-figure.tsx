@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from "react";
-import { pluralize } from "../../../base/index.ts";
+import { capitalize, pluralize } from "../../../base/index.ts";
 import {
   estimateFigure,
   fixedExperiment,
@@ -15,7 +15,7 @@ import { CurveChart } from "./kit/curve-chart.tsx";
 import { HeatMap } from "./kit/heat-map.tsx";
 import { heatScale } from "./kit/heat-scale.ts";
 import { formatValue } from "./kit/labels.ts";
-import { axisPositions, isNumericAxis, needsLogScale } from "./kit/parameter-axis.ts";
+import { axisPositions, extendAxis, isNumericAxis, needsLogScale } from "./kit/parameter-axis.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 
 interface Props {
@@ -27,12 +27,15 @@ interface Props {
 
 /** Draws a key figure that varies parameters. The run's own values are selected until the user selects others. */
 export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
-  const sweep = planFigureSweep(figure, info.params);
+  const paramOf = (name: string) => info.params.find((param) => param.name === name)!;
+  const axes = Object.entries(figure.vary!).map(
+    ([name, values]) => [name, extendAxis(values.map(String), paramOf(name).value)] as const,
+  );
+  const sweep = planFigureSweep({ ...figure, vary: Object.fromEntries(axes) }, info.params);
   const { rows, units, error } = useRows(info, sweep);
   const [picked, setPicked] = useState<{ readonly info: RunInfo; readonly at: readonly number[] }>();
-  const [x, y] = Object.keys(figure.vary!).map((name, index) => {
-    const { label = name, value } = info.params.find((param) => param.name === name)!;
-    const values = sweep.vary[index]![1];
+  const [x, y] = axes.map(([name, values], index) => {
+    const { label = name, value } = paramOf(name);
     // The parameter's label names the key of a value such as `{ delay: 5ms }`.
     const labels = values.map((text) => text.replace(/^\{\s*\w+: ([^,{}]+?)\s*\}$/, "$1"));
     const selected = picked?.info === info ? picked.at[index]! : values.indexOf(value);
@@ -99,10 +102,6 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
       description={selected < 0 ? "none" : `${labels[selected]}: ${readings.join(", ")}`}
     />
   );
-}
-
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 interface Results {

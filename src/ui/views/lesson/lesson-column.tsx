@@ -122,6 +122,8 @@ function StepContent({ sections, step }: Steps): ReactNode {
   const isLoading = useLesson((state) => state.status === "loading");
   const title = useRun((state) => state.info?.title);
   const showsGoodput = useRun(({ info }) => info !== undefined && info.measures.length > 0 && hasLoad(info));
+  const claims = useRun((state) => state.report?.claims);
+  const facts = claims?.filter((claim) => claim.verdict === "valid" && claim.isForOtherSettings !== true);
   if (step === "predict") return <PredictionForm />;
   if (isLoading) return <p className="quiet">Loading the lesson…</p>;
   const { headline = "", text } = sections[step];
@@ -146,6 +148,12 @@ function StepContent({ sections, step }: Steps): ReactNode {
           {currentRunOrigin().entry?.view?.opening ?? "Look at the system, and then predict what it will do."}
           {askedAtUs(predict) > 0 &&
             ` The run stops at ${formatTimestamp(askedAtUs(predict))} for a question.`}
+        </p>
+      )}
+      {step === "watch" && text === "" && (
+        <p className="prose">
+          Play the run, or drag the playhead, and follow the requests.{" "}
+          {predict === undefined && facts?.map(({ description }) => description).join(" ")}
         </p>
       )}
       {step === "explain" && text === "" && predict === undefined && (

@@ -1,4 +1,5 @@
 import { useId, useState, type ReactNode } from "react";
+import { capitalize } from "../../../base/index.ts";
 import type { ParamInfo, RunInfo } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
@@ -202,7 +203,7 @@ export function renderValueButton(
 
 function labelOf({ name, label }: ParamInfo): string {
   const text = label ?? name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-  return text.charAt(0).toUpperCase() + text.slice(1);
+  return capitalize(text);
 }
 
 function formatValue(value: string): string {

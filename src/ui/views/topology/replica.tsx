@@ -1,5 +1,5 @@
 import { memo, useContext, type ReactNode } from "react";
-import { clamp, sum } from "../../../base/index.ts";
+import { capitalize, clamp, sum } from "../../../base/index.ts";
 import {
   isAboutRoles,
   isStaleReplica,
@@ -183,9 +183,7 @@ function statusLines(
   const queued = sum(Object.values(frame?.queuedFrom ?? {}));
   const isQueued = phase.status !== "down" && queued >= (phase.status === "paused" ? 1 : MIN_BUSY_QUEUE);
   return [
-    ...(text === ""
-      ? []
-      : [[text.charAt(0).toUpperCase() + text.slice(1), flaw ? "tf tb" : phaseTextClass(phase)] as const]),
+    ...(text === "" ? [] : [[capitalize(text), flaw ? "tf tb" : phaseTextClass(phase)] as const]),
     ...(isQueued ? [[`${formatInteger(queued)} queued`, "tf"] as const] : []),
   ];
 }

@@ -16,6 +16,12 @@ export function formatValues(
   const [only] = shown.length + otherKeys === 1 ? shown : [];
   if (maxLines > 1 && typeof only?.value === "string" && `${only.key} = ${only.value}`.length > maxChars)
     return [`${only.key} =`, only.value].map((text) => shortName(text, maxChars));
+  if (Array.isArray(only?.value)) {
+    // The items of a set say more than its key or its braces.
+    const set = formatValue(only.value, Infinity);
+    const whole = [`${only.key} = ${set}`, set, set.slice(1, -1)].find((form) => form.length <= maxChars);
+    if (whole !== undefined) return [whole];
+  }
   const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
   const lines = visible.map(({ key, value }) => {
     const text = formatValue(value, maxChars - key.length - 3);

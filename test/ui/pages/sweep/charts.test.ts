@@ -9,7 +9,11 @@ import {
   worstFirst,
 } from "../../../../src/ui/pages/sweep/measure.ts";
 import { cellAt, valueIndicesOf } from "../../../../src/ui/pages/sweep/charts/layout.ts";
-import { axisPositions, needsLogScale } from "../../../../src/ui/views/charts/kit/parameter-axis.ts";
+import {
+  axisPositions,
+  extendAxis,
+  needsLogScale,
+} from "../../../../src/ui/views/charts/kit/parameter-axis.ts";
 
 it("uses geometric or linear steps in a heat map scale", () => {
   const scale = heatScale([53, 679, 100], false);
@@ -133,4 +137,11 @@ it("uses a log scale only for a wide range of positive numbers", () => {
     ["fifo", "lifo"],
   ];
   expect(axes.map(needsLogScale)).toEqual([true, false, false, false]);
+});
+
+it("extends a numeric axis only to a value beyond its ends", () => {
+  const extended = ["10ms", "80ms", "0.2s", "1s", ""].map((value) =>
+    extendAxis(["60ms", "200ms"], value).join(),
+  );
+  expect(extended).toEqual(["10ms,60ms,200ms", "60ms,200ms", "60ms,200ms", "60ms,200ms,1s", "60ms,200ms"]);
 });

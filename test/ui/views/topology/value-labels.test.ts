@@ -13,7 +13,9 @@ const format = (values: Record<string, Value>, maxChars: number, otherKeys = 0):
 test("abbreviates sets and many keys", () => {
   expect(format({ x: 2, y: null }, 12)).toEqual(["x = 2", "y = ∅"]);
   expect(format({ cart: ["milk", "eggs", "tea"] }, 30)).toEqual(["cart = {milk, eggs, tea}"]);
-  expect(format({ cart: ["milk", "eggs", "tea"] }, 18)).toEqual(["cart = {milk, +2}"]);
+  expect(format({ cart: ["milk", "eggs", "tea"] }, 18)).toEqual(["{milk, eggs, tea}"]);
+  expect(format({ cart: ["bread", "milk"] }, 12)).toEqual(["bread, milk"]);
+  expect(format({ cart: ["milk", "eggs", "tea", "jam"] }, 18)).toEqual(["cart = {milk, +3}"]);
   expect(format({ x: 1, y: 2, z: 3 }, 12)).toEqual(["x = 1", "+2 keys"]);
   expect(format({ k7: 1 }, 12, 99)).toEqual(["k7 = 1", "+99 keys"]);
 });

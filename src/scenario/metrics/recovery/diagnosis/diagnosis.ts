@@ -1,5 +1,13 @@
 /** Explains an overload: where requests queue, which resource is the bottleneck, and what keeps it saturated. */
-import { formatInstant, formatList, formatNumber, formatPercent, mean, sum } from "../../../../base/index.ts";
+import {
+  capitalize,
+  formatInstant,
+  formatList,
+  formatNumber,
+  formatPercent,
+  mean,
+  sum,
+} from "../../../../base/index.ts";
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
 import { hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
 import { requestLog } from "../../request-log.ts";
@@ -567,8 +575,4 @@ function formatFirstAttempts({ firstAttempts: min, maxFirstAttempts: max }: Dema
 
 function formatSpan({ fromUs, toUs }: LoadWindow): string {
   return `from ${formatInstant(fromUs)} to ${formatInstant(toUs)}`;
-}
-
-function capitalize(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }

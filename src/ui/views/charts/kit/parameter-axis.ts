@@ -43,3 +43,8 @@ export function sortedUniqueValues(values: readonly string[]): string[] {
     ? unique
     : unique.sort((one, other) => sizes.get(one)! - sizes.get(other)!);
 }
+
+/** Adds `value` to a numeric axis if it is beyond either end. */
+export function extendAxis(values: string[], value: string): string[] {
+  return [[value, ...values], values.concat(value)].find(isNumericAxis) ?? values;
+}

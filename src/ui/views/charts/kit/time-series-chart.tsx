@@ -32,6 +32,8 @@ export interface TimeSeriesChartProps extends TimeSeries {
   readonly remarks?: readonly string[] | undefined;
   /** Draws a playhead. The labels then show the values at that time. */
   readonly playhead?: Clock | undefined;
+  /** Whether the lines' labels omit their values until the user points at a time. */
+  readonly hidesLastValues?: boolean;
   /** Called with the time of a point when the user clicks it or moves to it with the keyboard. */
   readonly onSeek?: ((timeUs: number) => void) | undefined;
   /** Called with the index of a point when the user clicks it or presses Enter, after `onSeek`. */
@@ -140,12 +142,9 @@ function Drawing(props: DrawingProps): ReactNode {
     const ends = one.values.flatMap((_, at) => readingOf(one, at).value ?? []);
     // A label inside the plot must clear the part of its line that passes under it.
     const end = Math.max(low, ...ends.slice(layout.place === "inside" ? -Math.ceil(xs.length / 3) : -1));
-    return {
-      name,
-      value: value === undefined ? "" : format(value),
-      style: lineStyleOf(one, index),
-      y: y(end),
-    };
+    const isHidden = props.hidesLastValues === true && pointed === undefined && one.isLimit !== true;
+    const text = value === undefined || isHidden ? "" : format(value);
+    return { name, value: text, style: lineStyleOf(one, index), y: y(end) };
   });
   const pointAt = (event: MouseEvent<SVGElement>): number => bisectCenter(xs, pointOf(event).x);
   return (

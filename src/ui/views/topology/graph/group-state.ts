@@ -38,7 +38,7 @@ const MIN_QUEUE = 5;
 const SATURATED = 0.9;
 
 export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: string): GroupState {
-  const { load, row, timeUs } = now;
+  const { load, row, window, timeUs } = now;
   const group = load.group(name);
   if (group === undefined)
     return {
@@ -68,7 +68,7 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
       : group.kind === "stream"
         ? streamLoad(load, group, row).lag
         : (load.series(name).at("queued", row) ?? 0);
-  const { working, blocked } = utilizationOf(load, name, row);
+  const { working, blocked } = utilizationOf(load, name, row, window);
   const isBusy =
     group.kind === "service"
       ? working >= SATURATED

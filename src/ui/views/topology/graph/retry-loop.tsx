@@ -87,6 +87,7 @@ export function RetryLoopFigure({
   const name = first.group ?? (server.nodes.length === 1 ? `Server ${first.name}` : "Server");
   const repeats = load.repeatsOf(clients.name);
   const summary = `${name}: ${formatMean(loop.first)} new requests and ${formatMean(loop.retries)} ${repeats} per second, ${formatInteger(loop.queued)} queued, goodput ${formatMean(loop.inTime)} per second`;
+  const serverBox = { x: serverLeft, y: top, width: width - serverLeft - 1, height: boxBottom - top };
   const serverX = (serverLeft + width) / 2;
   const middle = (top + boxBottom) / 2;
   const offset = `${((view.width - width * fit) / 2) * unit} ${((view.height - height * fit) / 2) * unit}`;
@@ -116,24 +117,8 @@ export function RetryLoopFigure({
           <text className="tb loop-title" x={serverLeft} y={top - 10}>
             {name}
           </text>
-          <rect
-            className="loop-box"
-            x={serverLeft}
-            y={top}
-            width={width - serverLeft - 1}
-            height={boxBottom - top}
-            rx="4"
-          />
-          {stopped !== "" && (
-            <rect
-              x={serverLeft}
-              y={top}
-              width={width - serverLeft - 1}
-              height={boxBottom - top}
-              fill="url(#hatch)"
-              opacity="0.45"
-            />
-          )}
+          <rect className="loop-box" {...serverBox} rx="4" />
+          {stopped !== "" && <rect {...serverBox} fill="url(#hatch)" opacity="0.45" />}
           <text
             className={stopped.length > 6 ? "mid tb loop-state" : "mid tb loop-state loop-large"}
             x={serverX}
@@ -258,13 +243,11 @@ function Flows({ frame, loop, scale, repeats }: PartProps & { scale: number; rep
           <text className="mid tc tb loop-large" x={center.x} y={center.y - 1}>
             {title} {perSecond(loop.retries)}
           </text>
-          {loop.first > 0 && (
-            <Lines
-              lines={[[`${formatMean(loop.retries / loop.first)} per new request`, "t2"]]}
-              x={center.x}
-              y={center.y + 18}
-            />
-          )}
+          <Lines
+            lines={[[`${formatWholePercent(loop.retries / loop.sent)} of all attempts`, "t2"]]}
+            x={center.x}
+            y={center.y + 18}
+          />
         </>
       )}
       {!isNarrow && limited !== undefined && /limited|forwarded/.test(limited) && (
