@@ -33,5 +33,5 @@ view:
   figure:
     kind: heat-map
     title: Runs that recover
-    vary: { load: [60/s, 70/s, 80/s, 120/s, 180/s], stall: [400ms, 600ms, 800ms, 1s, 2s, 4s] }
+    vary: { load: [60/s, 70/s, 80/s, 120/s, 180/s], stall: [400ms, 600ms, 1s, 2s, 4s] }
     metrics: [recovered]
