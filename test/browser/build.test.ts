@@ -197,7 +197,7 @@ browserTest(
     await page.locator('.call-group.selected[data-group="events"]').waitFor();
     await panel(page)
       .getByText(
-        /^Estimated maximum load before faults: [\d.]+ req\/s, limited by orders, excluding consumers/,
+        /^Estimated maximum load without faults: about [\d.]+ req\/s, limited by orders, excluding consumers/,
       )
       .waitFor();
     await mark(page, "orders").click();

@@ -48,3 +48,17 @@ browserTest("opens a comparison of two runs from the gallery in one click", asyn
     await page.getByRole("region", { name, exact: true }).locator(".node").first().waitFor();
   expect(problems).toEqual([]);
 });
+
+browserTest("a gallery lesson that a course lists by its link stays in that course", async ({ openPage }) => {
+  const { page } = await openPage("#/course", { reducedMotion: "reduce" });
+  await page.getByText("Add a lesson of your own").click();
+  await page.getByLabel("Lesson link").fill("#/lesson/replication/what-is-a-replica?hide=changes");
+  await page.getByLabel("Lesson title").fill("My replicas");
+  await page.getByRole("button", { name: "Add it" }).click();
+  await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("pairs/cap");
+  await page.getByRole("link", { name: /^Start with lesson 1/ }).click();
+  await waitForRun(page);
+  await goToStep(page, "Explain");
+  await page.getByText("Lesson 1 of 2").waitFor();
+  expect(await page.getByRole("link", { name: "Next lesson" }).getAttribute("href")).toContain("pairs/cap");
+});

@@ -528,7 +528,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   }
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
   const symptoms = Array.from(
-    new Set([(blamed?.finding ?? degraded[0]!).description!, degraded.at(-1)!.description!]),
+    new Set([(blamed?.finding ?? degraded[0]!).description!, lastSymptom(degraded, evidence).description!]),
   );
   const cause = describeOutage(blamed?.outage);
   if (!isBlocked && pendingAction !== undefined)
@@ -555,6 +555,13 @@ function isTotalOutage(evidence: RecoveryEvidence): boolean {
   return (
     halfUs >= MIN_OBSERVATION_US && late("failed") >= FAILURES_PER_SUCCESS * Math.max(1, late("succeeded"))
   );
+}
+
+/** Returns the last of some findings, unless its system's backlog is small compared with that of an earlier one. */
+function lastSymptom(findings: readonly Finding[], { systems }: RecoveryEvidence): Finding {
+  const sizes = new Map(systems.map(({ name, backlog }) => [name, backlog.at(-1) ?? 0]));
+  const largest = maximum(findings.map(({ owner }) => sizes.get(owner!) ?? 0));
+  return findings.findLast(({ owner }) => (sizes.get(owner!) || Infinity) >= largest / 10)!;
 }
 
 function describeOutage(outage: Outage | undefined): string[] {

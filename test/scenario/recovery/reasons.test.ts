@@ -395,3 +395,14 @@ claims:
   // The message in flight at the crash is redelivered after the visibility timeout of 30 s.
   expect(resultUntil("120s").metrics["recovery-time"]).toBeCloseTo(30_000, -3);
 });
+
+it("cites the long queue of a blocked caller instead of the short one at its dependency", () => {
+  expect(
+    verdictOf(
+      "api: { concurrency: 12, serviceTime: 0, calls: db, maxInFlight: 300 }, db: { concurrency: 2, serviceTime: 50ms }",
+      "c: { calls: api, rate: 25/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } } }",
+      "{ at: 8s, pause: db, for: 3s }",
+      30,
+    ),
+  ).toMatch(/^No recovery.*the backlog of "api" is 2\d\d/);
+});

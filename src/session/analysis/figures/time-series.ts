@@ -246,19 +246,19 @@ const SYSTEM_CHARTS: Partial<Record<CallGroup["kind"], readonly (readonly [strin
 /**
  * Returns the standard charts of a run with load: the three that are shown by default, and the others.
  *
- * @param selected - The system to chart. Default: all clients, and the queue of the bottleneck.
- * @param bottleneck - The system that the diagnosis names. Default: the system with the longest queue.
+ * @param selected - The system to chart. Default: all clients, and the queue of `congested`.
+ * @param congested - The system whose queue the diagnosis explains. Default: the system with the longest queue.
  */
 export function standardCharts(
   run: RunSoFar,
   selected?: CallGroup,
-  bottleneck?: string,
+  congested?: string,
 ): Record<"main" | "more", TimeSeriesSpec[]> {
   const { info, data } = run;
   const load = loadOf(info, data);
   const longest = ({ name }: CallGroup): number => load.maxQueueLength(name, load.rowAt(load.sampledUs));
   const systems = load.groups.filter(isMeasured).toSorted((a, b) => longest(b) - longest(a));
-  const system = selected ?? systems.find(({ name }) => name === bottleneck) ?? systems[0];
+  const system = selected ?? systems.find(({ name }) => name === congested) ?? systems[0];
   // The label is followed by the value at the playhead, so "Peak" alone would read as the peak of the whole run.
   const peak = `${formatTime(intervalOf(info, {}))} peak`;
   const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({

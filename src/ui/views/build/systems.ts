@@ -14,7 +14,7 @@ export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" |
 /** The settings of a new component of each kind. */
 export const PALETTE: Readonly<Record<Kind, Data>> = {
   clients: { count: 20, rate: "50/s", policy: { timeout: "1s" } },
-  "load-balancer": { program: "load-balancer", algorithm: "least-connections" },
+  "load-balancer": { program: "load-balancer" },
   service: { concurrency: 16, serviceTime: "lognormal(10ms, 0.5)", maxInFlight: 500 },
   cache: { program: "cache" },
   queue: { program: "queue", prefetch: 10 },

@@ -47,9 +47,9 @@ function RunCharts({ run }: { readonly run: RunSoFar }): ReactNode {
       : selection.kind === "node" && nodes.includes(selection.node),
   );
   const isLoad = systems.length > 0 || (hasLoad(info) && (data.samples !== undefined || !info.isCounted));
-  const bottleneck = useRun((state) => state.report?.diagnosis?.bottleneck?.system);
+  const congested = useRun((state) => state.report?.diagnosis?.path[0]);
   const traced = useTraceCharts(isExpanded || !isLoad);
-  const { main = [], more = [] } = isLoad ? standardCharts(run, selected, bottleneck) : {};
+  const { main = [], more = [] } = isLoad ? standardCharts(run, selected, congested) : {};
   const all: readonly Chart[] = [
     ...main.map((spec) => timeSeriesOf(run, spec, seenUs)),
     // A further chart is left out if it stays at zero, such as that of the pools of a service without any.

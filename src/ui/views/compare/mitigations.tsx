@@ -202,13 +202,13 @@ function Estimate({
   );
 }
 
-/** Creates a branch with the mitigation, and compares it with the baseline until the user opens the Run tab. */
+/** Creates a branch with the mitigation, and compares it with the baseline until the user opens another tab. */
 async function apply({ name, set }: MitigationOutcome): Promise<void> {
   const baseline = runNow().info;
   await edit({ do: "variant", name, set });
   if (runNow().info?.branch !== baseline?.branch) compareWith(baseline?.branch);
   const unsubscribe = useView.subscribe(({ workspace }) => {
-    if (workspace !== "run") return;
+    if (workspace === "compare") return;
     unsubscribe();
     if (useCompared.getState().info?.text === baseline?.text) compareWith(undefined);
   });

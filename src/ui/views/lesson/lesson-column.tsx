@@ -9,7 +9,7 @@ import { useIsHidden, useView } from "../../run/state/view-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatTimestamp } from "../../shared/format/time.ts";
-import { goTo, visitNow } from "../../shared/navigation/url.ts";
+import { goTo, historyEntryState, visitNow } from "../../shared/navigation/url.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { Button, OutlineButton, PrimaryButton } from "../../shared/components/controls.tsx";
 import { Assumptions } from "../common/assumptions.tsx";
@@ -213,7 +213,9 @@ function useCourse(isAtEnd: boolean): {
   // The origin is not a store, but it changes only together with the lesson.
   const isReady = useLesson((state) => state.status !== "loading");
   const name = useLesson(() => currentRunOrigin().entry?.name);
-  const lesson = name ?? visitNow().hash;
+  // A course can list an edited copy of a gallery lesson by its URL.
+  const url = historyEntryState().classHash ?? visitNow().hash;
+  const lesson = coursePositionOfUrl(url) === undefined ? (name ?? url) : url;
   const followed =
     positionInCourse(findCourse(useView((state) => state.course)), lesson) ?? coursePositionOfUrl(lesson);
   const position = followed ?? positionInCourse(findCourse(name?.split("/")[0]), lesson);

@@ -140,7 +140,7 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
         <span className="load-limit">
           {capacity === undefined
             ? `No maximum load estimate${isComputed ? `: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}` : " yet"}`
-            : `Estimated maximum load ${row < 0 ? "before faults" : "now"}: ${formatMean(capacity.perSecond)} req/s, limited by ${capacity.service}`}
+            : `Estimated maximum load ${row < 0 ? "without faults" : "now"}: about ${formatMean(capacity.perSecond)} req/s, limited by ${capacity.service}`}
           {capacity !== undefined && has("cache") && " at this hit ratio"}
           {capacity !== undefined && (has("stream") || has("queue")) && ", excluding consumers"}
         </span>

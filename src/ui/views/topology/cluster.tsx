@@ -65,12 +65,27 @@ export function Cluster(props: DrawingProps & { readonly partitions: readonly Pa
   const scene = useMemo(() => ({ ...layout, places, links }), [layout, places, links]);
   return (
     <Canvas {...props} scene={scene}>
+      {layout.isRow && partitioned.sides.map((side) => <RowArcs key={side[0]} {...{ info, side, places }} />)}
       {layout.stacks.map((nodes) => (
         <Stack key={nodes[0]} nodes={nodes} place={places[nodes[0]!]!} />
       ))}
       {scene.walls.length > 0 && <SideCaptions {...{ info, data, scene, partitions, ...partitioned }} />}
     </Canvas>
   );
+}
+
+/** Links the replicas of a long row that are not neighbors. Otherwise the row would look like a chain. */
+function RowArcs({
+  info,
+  side,
+  places,
+}: Pick<Scene, "places"> & { readonly info: RunInfo; readonly side: readonly number[] }): ReactNode {
+  const arcs = meshOf(side.length > 3 ? side : []).flatMap(([from, to]) => {
+    const [a, b, distance] = [places[from]!, places[to]!, Math.abs(side.indexOf(to) - side.indexOf(from))];
+    if (distance === 1 || info.nodes[from]!.group !== info.nodes[to]!.group) return [];
+    return `M${a.x} ${a.y + a.r}q${(b.x - a.x) / 2} ${8 * distance} ${b.x - a.x} ${b.y - a.y}`;
+  });
+  return arcs.length > 0 && <path d={arcs.join("")} fill="none" stroke="var(--rule)" />;
 }
 
 /** Number of operations from which the size of the replicas' values is estimated. */

@@ -6,6 +6,7 @@ import {
   type ReplicaValues,
 } from "../../../session/index.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
 
 /** Formats a replica's values, such as `x = 2` or `cart = {milk, +2}`, in lines of at most `maxChars` characters. */
 export function formatValues(
@@ -67,8 +68,10 @@ export function describeResult(operation: Operation, event: number, isStale: boo
   if (outcome === "open") return { headline: text, detail: "pending", tone: "pending" };
   if (outcome === "ok") {
     const headline = text.replace(/^read /, "Reads ").replace(/^write /, "Writes ");
-    if (isStale) return { headline, detail: "stale read", tone: "stale" };
-    return { headline, detail: f === "read" ? "" : "acknowledged", tone: "ok" };
+    // The replica may hold another value by now.
+    const time = `at ${formatSeconds(operation.completeUs, operation.completeUs < 1e6 ? 2 : 1)} s`;
+    if (isStale) return { headline, detail: `stale, ${time}`, tone: "stale" };
+    return { headline, detail: f === "read" ? time : "acknowledged", tone: "ok" };
   }
   if (TIMEOUTS.includes(error ?? "")) return { headline: "Times out", detail: text, tone: "timeout" };
   if (outcome === "info") return { headline: "Outcome unknown", detail: text, tone: "timeout" };

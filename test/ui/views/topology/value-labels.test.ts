@@ -44,10 +44,11 @@ test("labels a client's stale read, but not before it completes", () => {
     output: 1,
     invokeEvent: 1,
     completeEvent: 5,
+    completeUs: 4_712_000,
   } as Operation;
   expect(describeResult(read, 5, true)).toEqual({
     headline: "Reads x = 1",
-    detail: "stale read",
+    detail: "stale, at 4.7 s",
     tone: "stale",
   });
   expect(describeResult(read, 5, false).tone).toBe("ok");
