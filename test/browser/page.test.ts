@@ -3,6 +3,7 @@ import { expect } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { browserTest, screenshot } from "./browser.ts";
 import {
+  chooseFiles,
   escape,
   openFaults,
   clock,
@@ -167,6 +168,18 @@ browserTest("reports an invalid scenario and keeps the current run", async ({ vi
   expect(problems).toEqual([]);
 });
 
+browserTest("restores an invalid file and its unfinished repair after a reload", async ({ visit }) => {
+  const { page, problems } = await visit("#/teach");
+  await chooseFiles(page, { name: "cut.yaml", mimeType: "text/yaml", buffer: Buffer.from("titel: typo") });
+  const editor = page.locator(".cm-content");
+  await editor.press("ControlOrMeta+End");
+  await editor.pressSequentially(" 123");
+  await page.reload();
+  await editor.getByText("titel: typo 123").waitFor();
+  expect(await page.getByRole("alert").textContent()).toContain("cut.yaml");
+  expect(problems).toEqual([]);
+});
+
 browserTest("reports an engine crash and offers a restart", async ({ openPage }) => {
   const { page } = await openPage("#/build", { reducedMotion: "reduce" });
   await page.getByRole("link", { name: "Raft cluster" }).waitFor();
@@ -228,6 +241,13 @@ run: { until: 100h }`;
   await bar.getByRole("button", { name: "Stop" }).click();
   await bar.getByText(/^Stopped at \d+%/).waitFor();
   const computed = (): Promise<string | null> => page.locator("line.computed").getAttribute("x2");
+  const timeline = page.locator(".timeline");
+  await timeline.click({ position: { x: (await timeline.boundingBox())!.width * 0.9, y: 30 } });
+  const endOf = async (line: string): Promise<number> => Number(await page.locator(line).getAttribute("x2"));
+  await expect
+    .poll(async () => (await endOf("line.played")) - (await endOf("line.computed")))
+    .toBeCloseTo(0, 0);
+  expect(await page.getByText("Computing the run").count()).toBe(0);
   const before = await computed();
   await bar.getByRole("button", { name: "Proceed" }).click();
   await until("it continues", async () => (await computed()) !== before);

@@ -1,7 +1,7 @@
 import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
-import { pump, useEvaluationProgress, useStoppedRun } from "../../run/engine/pump.ts";
+import { setStopped, useEvaluationProgress } from "../../run/engine/pump.ts";
 import { hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { isStopped as isRunStopped, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
@@ -85,7 +85,7 @@ const MEASURE_MS = 2_000;
 
 function Progress(): ReactNode {
   const { info, done, budget, computedUs } = useRun((state) => state);
-  const isStopped = useStoppedRun() === info;
+  const isStopped = useRun(isRunStopped);
   const evaluated = useEvaluationProgress((all) => all[info?.branch ?? -1] ?? 0);
   const fraction = done ? evaluated : computedUs / (info?.untilUs ?? Infinity);
   const fractionNow = useEffectEvent(() => fraction);
@@ -106,14 +106,10 @@ function Progress(): ReactNode {
   const [running, stopped] = done
     ? [`Checking… ${percent}% of the event limit`, "Stopped without a verdict"]
     : [`Simulating: ${percent}%, ${leftS} s left`, `Stopped at ${percent}%`];
-  const toggle = (): void => {
-    useStoppedRun.setState(isStopped ? undefined : info, true);
-    void pump();
-  };
   return (
     <span className="quiet">
       {isStopped ? stopped : running}{" "}
-      <TextButton onClick={toggle}>{isStopped ? "Proceed" : "Stop"}</TextButton>
+      <TextButton onClick={() => setStopped(!isStopped)}>{isStopped ? "Proceed" : "Stop"}</TextButton>
     </span>
   );
 }

@@ -1,10 +1,10 @@
 import { proxy } from "comlink";
 import { create } from "zustand";
-import type { DeferredEvaluation, Frame, Progress, RunInfo, RunReport } from "../../../session/index.ts";
+import type { DeferredEvaluation, Frame, Progress, RunReport } from "../../../session/index.ts";
 import { comparedEvent } from "../state/difference-store.ts";
 import { playheadNow, usePlayhead } from "../state/playhead-store.ts";
 import { settle } from "../state/player.ts";
-import { runNow, useCompared, useRun, type RunState } from "../state/run-store.ts";
+import { isStopped, runNow, useCompared, useRun, type RunState } from "../state/run-store.ts";
 import {
   applyProgress,
   cacheBranchRun,
@@ -116,10 +116,6 @@ let activeGeneration = -1;
  */
 let pendingChanges = 0;
 
-/** The run whose simulation or evaluation the user has stopped. Any edit replaces `info`, and thus resumes it. */
-export const useStoppedRun = create<RunInfo | undefined>(() => undefined);
-const isStopped = (): boolean => useStoppedRun.getState() === runNow().info;
-
 /** The completed fraction of each deferred evaluation, by branch. */
 export const useEvaluationProgress = create<Readonly<Record<number, number>>>(() => ({}));
 
@@ -144,6 +140,14 @@ export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
   } finally {
     pendingChanges--;
   }
+}
+
+/** Stops or resumes the simulation or evaluation of the displayed run. */
+export function setStopped(stops: boolean): void {
+  useRun.setState({ stopped: stops ? runNow().info : undefined });
+  settle();
+  requestFrame();
+  void pump();
 }
 
 export async function pump(): Promise<void> {
@@ -178,7 +182,6 @@ async function compute(branch: number, generation: number): Promise<void> {
 /** Returns whether the playhead is waiting for this branch to be simulated further. */
 function isAwaited(branch: number): boolean {
   const run = runOf(branch);
-  if (isStopped()) return false;
   return playheadNow().isProvisional && branch === runNow().info?.branch && run !== undefined && !isOver(run);
 }
 

@@ -1,7 +1,7 @@
 import { paceAt, slowdownPoints } from "./pace.ts";
 import type { KeyEvent, RunData } from "../../../session/index.ts";
 import { playheadNow, startOfRun, usePlayhead, type Direction, type Playhead } from "./playhead-store.ts";
-import { runNow } from "./run-store.ts";
+import { isCutShort, runNow } from "./run-store.ts";
 import { useView } from "./view-store.ts";
 import { select, type Selection } from "./selection-store.ts";
 
@@ -43,7 +43,7 @@ export function isPlayingTo(direction: Direction): boolean {
 export function seek(timeUs: number): void {
   const { data, info, computedUs } = runNow();
   if (data === undefined || info === undefined) return;
-  const at = Math.min(Math.max(0, timeUs), info.untilUs);
+  const at = withinRun(Math.max(0, timeUs));
   // Time 0 maps to the state before the first event, which is where the Home key seeks to.
   const event = timeUs <= 0 ? -1 : data.columns.lastAt(at);
   moveTo({ timeUs: at, event, isProvisional: at > computedUs && !runNow().done });
@@ -162,13 +162,14 @@ export function unsettle(keepRecords: number, targetUs: number): void {
  */
 export function settle(): void {
   const { data, computedUs, done } = runNow();
-  const { isProvisional, timeUs } = playheadNow();
-  if (!isProvisional || data === undefined) return;
+  if (!playheadNow().isProvisional || data === undefined) return;
+  const timeUs = withinRun(playheadNow().timeUs);
   moveTo({ timeUs, event: data.columns.lastAt(timeUs), isProvisional: computedUs < timeUs && !done });
 }
 
+/** Clamps a time to the part of the run that has been or will be simulated. */
 function withinRun(timeUs: number): number {
-  return Math.min(timeUs, runNow().info?.untilUs ?? Infinity);
+  return Math.min(timeUs, isCutShort() ? runNow().computedUs : (runNow().info?.untilUs ?? Infinity));
 }
 
 function onFrame(nowMs: number): void {
@@ -196,7 +197,8 @@ function tick(elapsedMs: number): void {
   // Reverse playback ends at the state before the first event.
   const reached = at <= 0 && direction < 0 ? -1 : data.columns.lastAt(at);
   moveTo({ timeUs: at, event: reached, isProvisional: false });
-  if (direction < 0 ? at <= 0 : isAtGate() || (runNow().done && unclampedUs >= runNow().computedUs)) pause();
+  const isAtEnd = (runNow().done || isCutShort()) && unclampedUs >= runNow().computedUs;
+  if (direction < 0 ? at <= 0 : isAtGate() || isAtEnd) pause();
 }
 
 /**

@@ -25,6 +25,8 @@ export interface RunState extends Omit<BranchSnapshot, "data"> {
   readonly info: RunInfo | undefined;
   /** `info` as it was when the run was opened. */
   readonly opened: RunInfo | undefined;
+  /** `info` as it was when the user stopped the computation. Any edit replaces `info`, and thus resumes it. */
+  readonly stopped: RunInfo | undefined;
   /** Mutated in place. Subscribe to `version` to detect changes. */
   readonly data: RunData | undefined;
   readonly version: number;
@@ -48,6 +50,7 @@ export const emptyRun: RunState = {
   source: undefined,
   info: undefined,
   opened: undefined,
+  stopped: undefined,
   data: undefined,
   version: 0,
   computedUs: 0,
@@ -69,3 +72,9 @@ export const useRun = createSided<RunState>(emptyRun);
 export const useCompared = create<RunState>(() => emptyRun);
 
 export const runNow = (): RunState => useRun.getState();
+
+export const isStopped = ({ info, stopped } = runNow()): boolean => info !== undefined && stopped === info;
+
+/** Returns whether the simulation has halted before the end of the run, at the user's request or at a limit. */
+export const isCutShort = (run = runNow()): boolean =>
+  !run.done && (isStopped(run) || run.budget !== undefined);

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatInstant, formatNumber } from "../../../base/index.ts";
+import { formatInstant } from "../../../base/index.ts";
 import { loadOf, type Diagnosis } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
@@ -15,18 +15,17 @@ import "./diagnosis-panel.css";
 export function DiagnosisPanel(): ReactNode {
   const diagnosis = useRun((state) => state.report?.diagnosis);
   if (diagnosis === undefined) return null;
-  const { headline, detail, bottleneck, path, fromUs, toUs } = diagnosis;
-  const capacity = bottleneck?.capacity;
-  const facts = [
-    { label: "Path", value: path.length > 1 ? path.join(" → ") : undefined },
-    { label: `Capacity of ${bottleneck?.system}`, value: capacity && `${formatNumber(capacity)} req/s` },
-    { label: "Measured", value: `${formatInstant(fromUs)} to ${formatInstant(toUs)}` },
-  ];
+  const { headline, detail, path, fromUs, toUs } = diagnosis;
   return (
     <section className="panel diagnosis" aria-label="Diagnosis">
       <h2>{headline}</h2>
       <p className="diagnosis-detail second">{detail}</p>
-      {path.length > 0 && <Facts facts={facts} />}
+      {path.length > 0 && (
+        <p className="quiet">
+          Measured from {formatInstant(fromUs)} to {formatInstant(toUs)}, not at the playhead.
+        </p>
+      )}
+      {path.length > 1 && <Facts facts={[{ label: "Path", value: path.join(" → ") }]} />}
       {path.length > 0 && <KeyEvents diagnosis={diagnosis} />}
       <Actions />
     </section>

@@ -5,7 +5,7 @@ import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { openHistory } from "./opened-history.ts";
 import { ACCEPTED_FORMATS, HEAD_BYTES, recognizeFile } from "./recognize-file.ts";
 
-/** A local file. It stays in memory until the web app is closed and is never uploaded. */
+/** A local file. It stays in the browser until the tab is closed and is never uploaded. */
 export interface OpenedFile {
   readonly file: string;
   readonly text: string;

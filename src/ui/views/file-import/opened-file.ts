@@ -1,10 +1,18 @@
+import { readStorage, writeStorage } from "../../shared/browser/persisted-store.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import type { OpenedFile } from "./import-files.ts";
+
+const STORAGE_KEY = "lightcone-opened-file";
 
 let opened: OpenedFile | undefined;
 let count = 0;
 
-export const openedFile = (): OpenedFile | undefined => opened;
+/** Returns the file that was last opened in this tab. It survives a reload, because an invalid file has no URL. */
+export function openedFile(): OpenedFile | undefined {
+  const stored = opened === undefined && readStorage("sessionStorage", STORAGE_KEY);
+  if (stored) opened = JSON.parse(stored) as OpenedFile;
+  return opened;
+}
 
 /** Opens dropped or chosen files of any kind. The code that recognizes them loads on demand. */
 export function openFiles(files: readonly File[]): void {
@@ -27,6 +35,9 @@ export function openCorrected(file: string, text: string): void {
 /** Opens a scenario or saved run from its text. */
 export function openFile(file: OpenedFile): void {
   opened = file;
+  // If the file is too large to store, a reload must not open the previous one.
+  if (!writeStorage("sessionStorage", STORAGE_KEY, JSON.stringify(file)))
+    writeStorage("sessionStorage", STORAGE_KEY, "");
   // The app opens a file only when the URL changes, so put an increasing counter in the URL: `#/file?1`, `#/file?2`,
   // and so on. A reload resets the counter but keeps the URL, so skip a value that would leave the URL unchanged.
   if (location.hash === `#/file?${++count}`) count++;

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { useRun } from "../../run/state/run-store.ts";
+import { isCutShort, useRun } from "../../run/state/run-store.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { TextButton } from "../../shared/components/controls.tsx";
 import { Assumptions } from "../common/assumptions.tsx";
@@ -10,7 +10,7 @@ import { Seed } from "../editor/seed-field.tsx";
 export function RunDetails(): ReactNode {
   const info = useRun((state) => state.info);
   const fingerprint = useRun((state) => state.fingerprint);
-  const isStopped = useRun((state) => state.budget !== undefined);
+  const isStopped = useRun(isCutShort);
   if (info === undefined) return null;
   return (
     <section className="panel run-details" aria-label="This run">

@@ -9,7 +9,7 @@ import {
   openRun,
   undo,
 } from "../../../../src/ui/run/engine/run-controller.ts";
-import { pump, useStoppedRun } from "../../../../src/ui/run/engine/pump.ts";
+import { setStopped } from "../../../../src/ui/run/engine/pump.ts";
 import { useNotices } from "../../../../src/ui/shared/notice/notice-store.ts";
 import { seekEvent } from "../../../../src/ui/run/state/player.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
@@ -95,13 +95,11 @@ test("terminates a deferred evaluation that the user stops, and restarts it on r
   FakeWorker.methods = { ...whole, evaluateOrDefer: () => ({ deferred: {} }) };
   await openRun(source);
   await vi.waitFor(() => expect(worker().asked).toContain("evaluateDeferred"));
-  useStoppedRun.setState(useRun.getState().info, true);
-  await pump();
+  setStopped(true);
   expect(FakeWorker.started.map((one) => one.isTerminated)).toEqual([false, true]);
 
   FakeWorker.methods = { ...FakeWorker.methods, evaluateDeferred: () => ({ verdict: "valid" }) };
-  useStoppedRun.setState(undefined, true);
-  await pump();
+  setStopped(false);
   await vi.waitFor(() => expect(useRun.getState().report).toEqual({ verdict: "valid" }));
   expect(FakeWorker.started[0]!.asked).not.toContain("evaluate");
 });

@@ -79,17 +79,14 @@ export interface LineLabel {
   readonly y: number;
 }
 
-/** Where the labels go: to the right of the plot, above the ends of their lines, or in rows above the plot. */
-export type LabelPlace = "beside" | "inside" | "above";
-
 const LINE_HEIGHT_EM = 1.25;
 const SWATCH_EM = 1.5;
 /** The space kept for a value, so that the layout does not change during playback. */
 const VALUE_EM = 3.6;
-const MAX_LABELS_INSIDE = 3;
 
 export interface LabelLayout {
-  readonly place: LabelPlace;
+  /** Labels go to the right of the plot or in rows above it. Inside, they could lie on the wrong line. */
+  readonly place: "beside" | "above";
   /** The space that the labels need to the right of the plot and above it, in pixels. */
   readonly right: number;
   readonly top: number;
@@ -111,8 +108,7 @@ export function layoutLabels(
   const margin = { right: textSize, top: 0, cells: [] };
   if (fits && names.length > 0 && widest < 0.3 * width && width >= 44 * textSize)
     return { ...margin, place: "beside", right: widest + 8 };
-  if (names.length === 0 || (fits && names.length <= MAX_LABELS_INSIDE && widest < width - 2 * textSize))
-    return { ...margin, place: "inside" };
+  if (names.length === 0) return { ...margin, place: "above" };
   let [x, y] = [0, textSize];
   const cells = widths.map((size) => {
     if (x > 0 && x + size > width) [x, y] = [0, y + LINE_HEIGHT_EM * textSize];
@@ -128,28 +124,16 @@ interface LineLabelsProps {
   readonly plot: Plot;
 }
 
-/** Labels lines directly. Labels are moved apart so that they never overlap. */
+/** Names each line next to a sample of its stroke. Labels are moved apart so that they never overlap. */
 export function LineLabels({ labels, layout: { place, cells, right }, plot }: LineLabelsProps): ReactNode {
   const { textSize } = plot;
   const size = LINE_HEIGHT_EM * textSize;
-  const lift = place === "inside" ? 0.75 * textSize : 0;
-  const overhang = place === "inside" ? 0 : size / 2;
-  // Inside the plot, a label goes above its line, or below it if the line runs along the top.
-  const wishes = labels.map(({ y }) => ({
-    at: y - lift - size / 2 < plot.top - overhang ? y + lift : y - lift,
-    size,
-  }));
-  const centers = spread(wishes, plot.top - overhang, plot.bottom + overhang);
+  const wishes = labels.map(({ y }) => ({ at: y, size }));
+  const centers = spread(wishes, plot.top - size / 2, plot.bottom + size / 2);
   return labels.map(({ name, value, style }, index) => {
     const [x, y] = cells[index] ?? [plot.right + 8, centers[index]! + textSize / 3];
     const className = `plot-label tone-${style.tone}`;
     const text = `${name} ${value}`.trim();
-    if (place === "inside")
-      return (
-        <text key={name} className={`${className} halo end`} x={plot.right} y={y}>
-          {text}
-        </text>
-      );
     return (
       <g key={name}>
         <path className={lineClass(style)} d={`M${x + 1} ${y - textSize / 3}h${textSize}`} />

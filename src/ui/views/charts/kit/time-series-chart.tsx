@@ -1,7 +1,7 @@
 import { bisectCenter, bisectRight, scaleLinear } from "d3";
 import { useState, useSyncExternalStore, type MouseEvent, type ReactNode } from "react";
 import { formatInstant } from "../../../../base/index.ts";
-import type { FaultMark, Series, TimeSeries } from "../../../../session/index.ts";
+import type { FaultMark, Series, SeriesValues, TimeSeries } from "../../../../session/index.ts";
 import {
   axisHeight,
   Faults,
@@ -16,7 +16,7 @@ import {
 import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
 import type { Rows } from "./download.ts";
 import { formatValue } from "./labels.ts";
-import { lineStyleOf } from "./line-style.ts";
+import { lineStyleOf, type LineStyle } from "./line-style.ts";
 import { columnsOf, layoutLabels, LineLabels, Lines, peakOf } from "./lines.tsx";
 
 export interface TimeSeriesChartProps extends TimeSeries {
@@ -66,10 +66,11 @@ export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
   const top = Math.max(props.top ?? 0, ...drawn.map(peakOf));
   const [unit, divisor] = props.unit === "ms" && top >= MIN_MS_AS_SECONDS ? ["s", 1_000] : [props.unit, 1];
   const format = (value: number): string => formatValue(value / divisor);
-  const readings = series.flatMap((one) => {
-    const { name, value } = readingOf(one, point);
-    return value === undefined ? [] : `${name} ${format(value)} ${unit}`.trim();
-  });
+  const readings = series
+    .flatMap(linesOf)
+    .flatMap(({ name, values }) =>
+      values[point] === undefined ? [] : `${name} ${format(values[point])} ${unit}`.trim(),
+    );
   const coverage = props.coverage?.[point] ?? 100;
   const remark =
     coverage > 0 && coverage < 100 ? `${Math.floor(coverage)}% of completed` : props.remarks?.[point];
@@ -113,9 +114,8 @@ function Drawing(props: DrawingProps): ReactNode {
   const { surface, series, timesUs, faults = [], playhead, format, point, pointed, onPoint, onSeek } = props;
   const { fromUs = 0, untilUs = timesUs.at(-1) ?? 1, isLogarithmic = false } = props;
   const { width, height, textSize } = surface;
-  const names = series.map(({ label, substitute }) =>
-    substitute !== undefined && substitute.label.length > label.length ? substitute.label : label,
-  );
+  const lines = series.flatMap(linesOf);
+  const names = lines.map(({ name }) => name);
   const layout = layoutLabels(names, surface, true);
   // A small chart keeps its height for the plot.
   const isTall = height - layout.top >= 13 * textSize;
@@ -129,24 +129,15 @@ function Drawing(props: DrawingProps): ReactNode {
     ? Math.min(props.top || 1, ...values.filter((value) => value > 0))
     : Math.min(0, ...values);
   const isInteger = props.top >= 1 && values.every(Number.isInteger);
-  // Labels inside the plot need room above the lines.
-  const headroom = layout.place === "inside" && props.unit !== "%" ? 1.15 : 1;
-  const { y, ticks } = valueScale([low, headroom * props.top || low], vertical, { isLogarithmic, isInteger });
+  const { y, ticks } = valueScale([low, props.top || low], vertical, { isLogarithmic, isInteger });
   const plot = { ...vertical, left: marginFor(ticks.map(format), textSize), right: width - layout.right };
   const x = scaleLinear([fromUs, untilUs], [plot.left, plot.right]);
   const xs = timesUs.map(x);
-  const labels = series.map((one, index) => {
-    const { name, value } = readingOf(one, point);
-    const ends = one.values.flatMap((_, at) => readingOf(one, at).value ?? []);
-    // A label inside the plot must clear the part of its line that passes under it.
-    const end = Math.max(low, ...ends.slice(layout.place === "inside" ? -Math.ceil(xs.length / 3) : -1));
-    return {
-      name,
-      value: value === undefined ? "" : format(value),
-      style: lineStyleOf(one, index),
-      y: y(end),
-    };
-  });
+  const labels = lines.map((line) => ({
+    ...line,
+    value: line.values[point] === undefined ? "" : format(line.values[point]),
+    y: y(Math.max(low, line.values.findLast((value) => value !== undefined) ?? low)),
+  }));
   const pointAt = (event: MouseEvent<SVGElement>): number => bisectCenter(xs, pointOf(event).x);
   return (
     <>
@@ -178,15 +169,13 @@ function Drawing(props: DrawingProps): ReactNode {
   );
 }
 
-/** Returns the value of a series at a point, and the name that applies to it. */
-function readingOf(
-  { label, values, substitute }: Series,
-  point: number,
-): { name: string; value: number | undefined } {
-  const other = values[point] === undefined ? substitute?.values[point] : undefined;
-  return other === undefined
-    ? { name: label, value: values[point] }
-    : { name: substitute!.label, value: other };
+/** Returns the line of a series and, if it is drawn anywhere, the line of its substitute. */
+function linesOf(series: Series, index: number): { name: string; values: SeriesValues; style: LineStyle }[] {
+  const { label, values, substitute } = series;
+  const line = { name: label, values, style: lineStyleOf(series, index) };
+  const gaps = values.map((value, at) => (value === undefined ? substitute?.values[at] : undefined));
+  if (gaps.every((value) => value === undefined)) return [line];
+  return [line, { name: substitute!.label, values: gaps, style: { ...line.style, dash: "dotted" } }];
 }
 
 function rowsOf({ timesUs, unit, series: measured }: TimeSeries, series: readonly Series[]): Rows {

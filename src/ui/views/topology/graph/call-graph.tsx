@@ -262,14 +262,14 @@ function Edge({ route, rate, peak, target, isVertical, className, fault }: EdgeP
 }
 
 /** Explains the marks in the lower left corner, if that is free. */
-function Legend({
-  info,
-  layout: { hasLegend, groups, height },
-}: Pick<GroupsProps, "info" | "layout">): ReactNode {
-  if (!hasLegend || !groups.some(({ group }) => group.kind === "service" && !group.isExpanded)) return null;
+function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNode {
+  const { legendScale, groups, height } = layout;
+  const hasRings = groups.some(({ group }) => group.kind === "service" && !group.isExpanded);
+  if (legendScale === undefined || !hasRings) return null;
+  const transform = `translate(0 ${height}) scale(${legendScale}) translate(24 ${12 - LEGEND.height})`;
   const repeats = info.nodes.some(({ isHedging }) => isHedging) ? "Retries, hedges" : "Retries";
   return (
-    <g className="graph-legend" transform={`translate(24 ${height - LEGEND.height + 12})`} aria-hidden="true">
+    <g className="graph-legend" transform={transform} aria-hidden="true">
       <path className="ring-working" d="M0 -4h16" strokeWidth="6" />
       <path className="legend-blocked" d="M104 -4h16" />
       <path className="call-line" d="M0 14h16" strokeWidth="3" />

@@ -37,8 +37,8 @@ export interface GraphLayout extends Scene {
   readonly routes: readonly Route[];
   /** Whether calls run from top to bottom instead of from left to right. */
   readonly isVertical: boolean;
-  /** Whether the lower left corner is free. */
-  readonly hasLegend: boolean;
+  /** Enlarges the legend as much as the graph is shrunk to fit. Undefined if the lower left corner is not free. */
+  readonly legendScale: number | undefined;
 }
 
 interface Style {
@@ -140,8 +140,8 @@ export function graphLayouts(
   return {
     fit(width, height, partitions) {
       const { style, scale } = choose(width, height);
-      const size = { width: width / Math.min(1, scale), height: height / Math.min(1, scale) };
-      return place(ranks, calls, loops, style, size, partitions);
+      const k = Math.min(1, scale);
+      return place(ranks, calls, loops, style, { width: width / k, height: height / k }, partitions, k);
     },
     heightFor(width) {
       const { size, scale } = choose(width, NARROW.height);
@@ -296,6 +296,7 @@ function place(
   style: Style,
   size: Size,
   partitions: readonly Partition[],
+  scale: number,
 ): GraphLayout {
   const { isVertical, captions } = style;
   const positions = positionsOf(ranks, style, size);
@@ -377,12 +378,14 @@ function place(
     });
   }
   const label = coverRoutes(unlabeled, space, isVertical);
-  const hasLegend = space.claim({ x: 0, y: size.height - LEGEND.height - 1, ...LEGEND });
+  const legend = { width: LEGEND.width / scale, height: LEGEND.height / scale };
+  const isFree = space.claim({ x: 0, y: size.height - legend.height - 1, ...legend });
+  const legendScale = isFree ? 1 / scale : undefined;
   const groups = [...byName.values()];
   const places: Place[] = [];
   const walls = groups.flatMap((one) => placeNodes(one, partitions, places));
   const links = groups.flatMap(({ group }) => (group.isExpanded && isRing(group) ? meshOf(group.nodes) : []));
-  return { ...size, groups, routes: label(), places, walls, links, isVertical, hasLegend };
+  return { ...size, groups, routes: label(), places, walls, links, isVertical, legendScale };
 }
 
 /** Adds a group's nodes to `places`. Returns the walls between them. */
