@@ -27,7 +27,7 @@ export function ConceptFigure({ concept, text, children }: Props): ReactNode {
   const { name, set, result } = variants[shown];
   return (
     <figure className="concept-figure">
-      <header>
+      <header className="actions">
         <fieldset className="concept-switch segments" aria-label="Run to show">
           {([0, 1] as const).map((index) => (
             <Button key={index} aria-pressed={index === shown} onClick={() => setShown(index)}>

@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useState, type ReactNode } from "react";
 import { concepts, readConcept, type Addition, type Concept, type ConceptText } from "virtual:concepts";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { slugOf } from "../../shared/format/slug.ts";
-import { Button, Select } from "../../shared/components/controls.tsx";
+import { Button, Select, Options } from "../../shared/components/controls.tsx";
 import { renderMarkdownSections } from "../../views/lesson/markdown.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { NotFoundPage } from "../not-found/not-found-page.tsx";
@@ -139,17 +139,14 @@ function AddToSystem({ adds }: { readonly adds: Addition }): ReactNode {
   return (
     <Select aria-label="Add to my system" value="" onChange={(hash) => openWith(hash, adds)}>
       <option value="">Add to my system…</option>
-      {own.map(({ id, title, name = `${title} (draft)` }) => (
-        <option key={id} value={storedRunHash(id)}>
-          {name}
-        </option>
-      ))}
+      <Options options={own.map(({ id, title, name = `${title} (draft)` }) => [storedRunHash(id), name])} />
       <optgroup label="New, from a template">
-        {TEMPLATES.filter(({ kind }) => kind === "architecture").map(({ name, title }) => (
-          <option key={name} value={`#/new/${name}`}>
-            {title}
-          </option>
-        ))}
+        <Options
+          options={TEMPLATES.filter(({ kind }) => kind === "architecture").map(({ name, title }) => [
+            `#/new/${name}`,
+            title,
+          ])}
+        />
       </optgroup>
     </Select>
   );

@@ -37,7 +37,7 @@ export function EmbedPage(): ReactNode {
       {why === undefined && isRun ? (
         <Run route={route} visit={visit.count} />
       ) : (
-        <main className="center">
+        <main className="center pane">
           <h1>{why}</h1>
           <LinkToApp />
         </main>
@@ -53,7 +53,7 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
   useOpenRoute(route, visit);
   return (
     <>
-      <main className="center">
+      <main className="center pane">
         <h1 className="visually-hidden">{title}</h1>
         <p className="embed-result">
           <RunResult />

@@ -157,7 +157,7 @@ function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
         />
       )}
       {note !== undefined && (
-        <p id={`${id}-note`} className={error === undefined ? "field-note" : "field-note has-error"}>
+        <p id={`${id}-note`} className={error === undefined ? "field-note xs" : "field-note xs has-error"}>
           {note}
         </p>
       )}

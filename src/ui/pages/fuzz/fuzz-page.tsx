@@ -151,7 +151,7 @@ function FailureItem({ failure, engine }: { readonly failure: Failure; readonly 
     );
   return (
     <li>
-      <h3>
+      <h3 className="row strong">
         <VerdictMark verdict="invalid" /> {properties.join(", ")}
       </h3>
       <p>{why}</p>

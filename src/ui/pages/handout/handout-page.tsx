@@ -205,7 +205,7 @@ function Question({
       <p className="read">{predict.question}</p>
       <ol className="sheet-choices">
         {orderChoices(predict).map(({ index, text }) => (
-          <li key={index} className={hasAnswer && predict.answer === index + 1 ? "right" : ""}>
+          <li key={index} className={hasAnswer && predict.answer === index + 1 ? "right strong" : ""}>
             {text}
           </li>
         ))}

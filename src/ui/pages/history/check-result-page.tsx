@@ -71,7 +71,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
     >
       <OutlineButton onClick={() => void saveReport(report)}>Save report</OutlineButton>
       {hash === undefined || isFile() ? (
-        <span className="quiet link-too-long">
+        <span className="quiet">
           {isFile() ? "Links are unavailable in a local file" : "Too large for a link"}: send the report
         </span>
       ) : (
@@ -112,7 +112,7 @@ function CheckStatus({ phase, request, cancel, retry }: Props): ReactNode {
   if (phase === "checking")
     return <CheckProgress key={JSON.stringify(request.question)} request={request} cancel={cancel} />;
   return (
-    <p className="check-status" role={phase === "failed" ? "alert" : undefined}>
+    <p role={phase === "failed" ? "alert" : undefined}>
       {phase === "canceled"
         ? "Canceled."
         : "This browser could not check the history, most likely because it ran out of memory. Use the command line: lightcone check FILE."}{" "}
@@ -129,9 +129,9 @@ function CheckProgress({ request, cancel }: Pick<Props, "request" | "cancel">): 
   }, []);
   const megabytes = request.source.content.size / 1e6;
   // Show no progress during the first second.
-  if (seconds === 0) return <p className="check-status" />;
+  if (seconds === 0) return null;
   return (
-    <p className="check-status">
+    <p>
       <progress aria-label="Checking" /> Checking{megabytes >= 1 && ` ${Math.round(megabytes)} MB`} for{" "}
       {seconds} s <TextButton onClick={cancel}>Cancel</TextButton>
     </p>

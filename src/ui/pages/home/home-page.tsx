@@ -75,7 +75,7 @@ export function HomePage({ route, visit }: Props): ReactNode {
         <nav className="home-entrances" aria-label="Entrances">
           {ENTRANCES.map(([title, Icon, text]) => (
             <a key={title} href={`#/${title.toLowerCase()}`}>
-              <h2>
+              <h2 className="row">
                 <Icon aria-hidden="true" />
                 {title}
               </h2>

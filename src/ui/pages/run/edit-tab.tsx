@@ -28,7 +28,7 @@ export function EditTab(): ReactNode {
         value={editor}
         onValueChange={(next) => setView({ editor: next === "yaml" ? next : "diagram" })}
       >
-        <main className="center">
+        <main className="center pane">
           <div className="view-bar actions">
             <Tabs.List className="segments" aria-label="Editors">
               <Tabs.Trigger value="diagram">Diagram</Tabs.Trigger>

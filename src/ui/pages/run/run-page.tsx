@@ -80,7 +80,7 @@ function Content(): ReactNode {
   const failedToOpen = useRun((state) => state.info === undefined && state.errors.length > 0);
   const isMap = useView((state) => state.models !== undefined) && phase === "ready";
   if (failedToOpen || phase === "bug")
-    return <main className="center">{phase === "bug" ? <EngineStopped /> : <InputErrors />}</main>;
+    return <main className="center pane">{phase === "bug" ? <EngineStopped /> : <InputErrors />}</main>;
   return (
     <>
       <InputErrors />
@@ -90,7 +90,7 @@ function Content(): ReactNode {
 }
 
 const loading = (
-  <main className="center">
+  <main className="center pane">
     <p className="table-empty quiet">Loading…</p>
   </main>
 );

@@ -48,7 +48,7 @@ export function RunTab(): ReactNode {
   const isStacked = !hasServices && !isPhone && (isTall || !isProjector);
   return (
     <div className="run-tab">
-      <main className="center">
+      <main className="center pane">
         {(!hasViews || (isStacked && !isViewTall)) && <Topologies />}
         {hasViews && <Views isStacked={isStacked} />}
       </main>
@@ -110,7 +110,7 @@ function Overview(): ReactNode {
   const isCompared = useCompared((state) => state.info !== undefined);
   return (
     <>
-      <div className="center">
+      <div className="center pane">
         <Topologies />
       </div>
       {hasServices && !isCompared && (

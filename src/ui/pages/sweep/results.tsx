@@ -26,7 +26,7 @@ import { TradeOff } from "./charts/trade-off.tsx";
 import { toValuesForm } from "./form/values-form.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { Warnings } from "../../views/experiments/experiment-parts.tsx";
-import { Select } from "../../shared/components/controls.tsx";
+import { Select, Options } from "../../shared/components/controls.tsx";
 
 interface ResultsProps {
   readonly document: SweepScenario;
@@ -149,7 +149,7 @@ function MeasureChoice({
   const id = useId();
   const others = results.filter(({ name }) => name !== measure.name);
   return (
-    <p className="sweep-choice actions">
+    <p className="sweep-choice actions quiet">
       <label htmlFor={id}>Show</label>
       <Select id={id} value={measure.name} onChange={(show) => onViewChange({ show })}>
         <Measures results={results} />
@@ -182,9 +182,7 @@ function Measures({ results }: Pick<MeasureChoiceProps, "results">): ReactNode {
     const members = results.filter((one) => one.kind === kind);
     return members.length === 0 ? null : (
       <optgroup key={kind} label={title}>
-        {members.map(({ name }) => (
-          <option key={name}>{name}</option>
-        ))}
+        <Options options={members.map(({ name }) => name)} />
       </optgroup>
     );
   });

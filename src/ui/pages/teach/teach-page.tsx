@@ -9,6 +9,7 @@ import { ScenarioChooser, ScenarioOptions } from "../../views/scenario-list/scen
 import { setShareOpen } from "../../views/share/share-store.ts";
 import { SiteCard, SitePage, SiteSection } from "../../views/site/site-page.tsx";
 import { OwnCourses } from "../courses/own-courses.tsx";
+import { Options } from "../../shared/components/controls.tsx";
 
 /** Lists the tools for preparing, giving and assessing a class. */
 export function TeachPage(): ReactNode {
@@ -67,11 +68,7 @@ export function TeachPage(): ReactNode {
               onChoose={(name) => goTo(`#/handout/${name}`)}
             >
               <optgroup label="Courses">
-                {[...savedCourses, ...courses].map(({ name, title }) => (
-                  <option key={name} value={name}>
-                    {title}
-                  </option>
-                ))}
+                <Options options={[...savedCourses, ...courses].map(({ name, title }) => [name, title])} />
               </optgroup>
               <ScenarioOptions />
             </ScenarioChooser>

@@ -148,7 +148,7 @@ function NameForm({
 }): ReactNode {
   const [typed, setTyped] = useState(name);
   return (
-    <Form className="saved-runs-name" onSubmit={() => onName(typed.trim())}>
+    <Form className="saved-runs-name row" onSubmit={() => onName(typed.trim())}>
       <TextInput
         value={typed}
         maxLength={200}

@@ -66,17 +66,22 @@ interface SelectProps extends Omit<ComponentProps<"select">, "onChange"> {
 }
 
 export function Select({ options, onChange, children, ...rest }: SelectProps): ReactNode {
-  const pairs = (options ?? []).map((one) => (typeof one === "object" ? one : [one, one]));
   return (
     <select {...rest} onChange={(event) => onChange(event.currentTarget.value)}>
       {children}
-      {pairs.map(([value, label]) => (
-        <option key={value} value={value}>
-          {label}
-        </option>
-      ))}
+      <Options options={options} />
     </select>
   );
+}
+
+/** The options of a select, an option group or a data list. */
+export function Options({ options = [] }: { readonly options: SelectProps["options"] }): ReactNode {
+  const pairs = options.map((one) => (typeof one === "object" ? one : [one, one]));
+  return pairs.map(([value, label]) => (
+    <option key={value} value={value}>
+      {label}
+    </option>
+  ));
 }
 
 interface CheckboxProps extends Omit<ComponentProps<"input">, "onChange"> {
@@ -114,9 +119,7 @@ export function TextInput({ suggestions, onChange, ...rest }: TextInputProps): R
       />
       {suggestions && (
         <datalist id={listId}>
-          {suggestions.map((one) => (
-            <option key={one}>{one}</option>
-          ))}
+          <Options options={suggestions} />
         </datalist>
       )}
     </>

@@ -5,7 +5,7 @@ import type { Axis, AxisRange, Tick } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
 import type { Relation } from "../../../checkers/index.ts";
 import { formatRelation } from "../consistency-map/relation-labels.ts";
-import { placeArrows, type PlacedJoin } from "../consistency-map/witness/witness-layout.ts";
+import { placeArrows, type PlacedBar, type PlacedJoin } from "../consistency-map/witness/witness-layout.ts";
 
 export interface ChartViewport {
   readonly width: number;
@@ -23,14 +23,9 @@ export interface ChartLane {
   readonly isWitness: boolean;
 }
 
-export interface ChartBar {
+export interface ChartBar extends PlacedBar {
   readonly drawn: DrawnOperation;
-  readonly x: number;
-  readonly y: number;
-  readonly width: number;
   readonly label: string;
-  readonly labelX: number;
-  readonly labelEnd: number;
 }
 
 export interface ChartFault {

@@ -24,7 +24,7 @@ export function CompareTab(): ReactNode {
     void showBranch(branch).then(() => setSwitching(false));
   };
   return (
-    <div className="center">
+    <div className="center pane">
       <main className="compare-tab">
         {isComparing ? <CompareBranches onBack={showAlone} /> : !isSwitching && <SingleRun />}
       </main>

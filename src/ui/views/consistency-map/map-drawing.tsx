@@ -15,7 +15,7 @@ import { MapList } from "./map-list.tsx";
 import { StatusShape } from "./status-mark.tsx";
 import { useTextWidth } from "./text-width.ts";
 
-interface Props {
+export interface MapProps {
   readonly states: ModelStates;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
@@ -27,7 +27,7 @@ const MIN_PITCH = 1.45;
 const MAX_PITCH = 2.6;
 
 /** Shows the model hierarchy as a graph, or as a list if the window is too narrow. */
-export function MapDrawing(props: Props): ReactNode {
+export function MapDrawing(props: MapProps): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const { width, height } = useSize(area);
   const text = useTextWidth(area);
@@ -57,7 +57,7 @@ const KEY_DIRECTIONS: Readonly<Record<string, MapDirection>> = {
   ArrowRight: "right",
 };
 
-function Drawing({ layout, states, chosen, onChoose }: Props & { readonly layout: MapLayout }): ReactNode {
+function Drawing({ layout, states, chosen, onChoose }: MapProps & { readonly layout: MapLayout }): ReactNode {
   const drawing = useRef<HTMLDivElement>(null);
   const onKeyDown = (event: KeyboardEvent, id: string): void => {
     const direction = KEY_DIRECTIONS[event.key];

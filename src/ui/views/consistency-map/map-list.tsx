@@ -7,14 +7,11 @@ import {
   type MapModel,
 } from "../../../checkers/index.ts";
 import { Button } from "../../shared/components/controls.tsx";
-import type { ModelStates } from "./model-states.ts";
+import type { MapProps } from "./map-drawing.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { StatusMark } from "./status-mark.tsx";
 
-interface Props {
-  readonly states: ModelStates;
-  readonly chosen: string;
-  readonly onChoose: (id: string) => void;
+interface Props extends MapProps {
   /**
    * Whether the list itself contains the details panel, below the selected model's row. If false, the page shows that
    * panel next to the list.

@@ -68,11 +68,11 @@ export function MapPage(): ReactNode {
           <h2>Consistency models that this run satisfies</h2>
           <OutlineButton onClick={closeMap}>Back to the run</OutlineButton>
         </div>
-        <p className="read">
+        <p className="read second">
           Stronger models are above weaker ones. Violations propagate up, and guarantees propagate down.
         </p>
         {front !== undefined && (
-          <p className="read">
+          <p className="read second">
             <strong>The map checks what the clients observed, not what the store did.</strong> They reach the
             store through “{front}”. A service can retry a write, and a queue reports success before the store
             applies it, even for a compare-and-set that then fails.

@@ -62,7 +62,7 @@ function FaultItems({ target }: { readonly target: FaultTarget }): ReactNode {
   const names = runNow().info?.nodes.map((node) => node.name) ?? [];
   return (
     <>
-      <DropdownMenu.Label className="menu-label">
+      <DropdownMenu.Label className="menu-label label">
         {formatFaultTarget(target, names)} at {formatSeconds(playheadNow().timeUs)} s
       </DropdownMenu.Label>
       {choicesFor(target, names).map((group, index) => (
@@ -104,7 +104,7 @@ function PlanItems({ fault, near }: Props): ReactNode {
     void edit(change).then((errors) => announce(errors[0]?.problem ?? successMessage));
   return (
     <>
-      <DropdownMenu.Label className="menu-label">
+      <DropdownMenu.Label className="menu-label label">
         {text} at {formatSeconds(atUs)} s{disabled ? ", disabled" : ""}
       </DropdownMenu.Label>
       {yaml !== undefined && menuItem("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
@@ -137,7 +137,7 @@ function OverlappingFaultItems({ fault, near }: Props): ReactNode {
   return (
     <>
       <DropdownMenu.Separator className="menu-line" />
-      <DropdownMenu.Label className="menu-label">Also here</DropdownMenu.Label>
+      <DropdownMenu.Label className="menu-label label">Also here</DropdownMenu.Label>
       {near.map((other) => {
         const planned = faults.find(({ entry }) => entry === other);
         if (planned === undefined) return null;

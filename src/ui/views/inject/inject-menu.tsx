@@ -45,7 +45,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
       </DropdownMenu.Trigger>
       <DropdownMenu.Portal container={menuContainer()}>
         <DropdownMenu.Content className="menu" align="end" collisionPadding={8} onCloseAutoFocus={onClosed}>
-          <DropdownMenu.Label className="menu-label">Fault on</DropdownMenu.Label>
+          <DropdownMenu.Label className="menu-label label">Fault on</DropdownMenu.Label>
           {systems.length === 0 && nodeItems(replicas)}
           {systems.map(({ name, nodes }) => (
             <Submenu key={name} title={name}>

@@ -154,7 +154,7 @@ function NodeLog({ node, log }: { readonly node: number; readonly log: readonly 
               onClick={() => void goToEntry({ node, index: cell.index, term: cell.term }, "held")}
             >
               <span className="visually-hidden">Entry </span>
-              <span className="log-index">{cell.index}</span>
+              <span className="quiet">{cell.index}</span>
               <span className="visually-hidden">, {termLabel} </span>
               <b style={styleOf(cell)}>{cell.term}</b>
               <span className="visually-hidden">: </span>

@@ -5,6 +5,7 @@ import { TextButton } from "../../shared/components/controls.tsx";
 import { Assumptions } from "../common/assumptions.tsx";
 import { openMap } from "../consistency-map/open-map.ts";
 import { Seed } from "../editor/seed-field.tsx";
+import { Facts } from "../../shared/components/facts.tsx";
 
 /** Shows what identifies the run, how to reproduce it, and what it does not simulate. */
 export function RunDetails(): ReactNode {
@@ -12,23 +13,19 @@ export function RunDetails(): ReactNode {
   const fingerprint = useRun((state) => state.fingerprint);
   const isStopped = useRun(isCutShort);
   if (info === undefined) return null;
+  const shownFingerprint = (
+    <>
+      <code>{fingerprint ?? (isStopped ? "none, run not finished" : "computing")}</code>
+      {fingerprint !== undefined && <CopyButton text={fingerprint} itemName="fingerprint" />}
+    </>
+  );
+  const facts = [
+    { label: "Seed", value: <Seed seed={info.seed} /> },
+    { label: "Fingerprint", value: shownFingerprint },
+  ];
   return (
     <section className="panel run-details" aria-label="This run">
-      <dl className="facts">
-        <div>
-          <dt>Seed</dt>
-          <dd>
-            <Seed seed={info.seed} />
-          </dd>
-        </div>
-        <div>
-          <dt>Fingerprint</dt>
-          <dd>
-            <code>{fingerprint ?? (isStopped ? "none, run not finished" : "computing")}</code>
-            {fingerprint !== undefined && <CopyButton text={fingerprint} itemName="fingerprint" />}
-          </dd>
-        </div>
-      </dl>
+      <Facts facts={facts} />
       <p className="panel-actions actions">
         <CopyButton text={info.command} itemName="command" className="textual">
           Copy command

@@ -163,7 +163,7 @@ function Ghost({ moved, x, rows }: { readonly moved: MovedFault } & Pick<Props, 
       className="fault-ghost"
       style={{ left: x(moved.atUs), top: rows.top - 2, height: rows.line - rows.top }}
     >
-      <output>{formatSeconds(moved.atUs)} s</output>
+      <output className="xs strong">{formatSeconds(moved.atUs)} s</output>
     </div>
   );
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { describeTopic, groupByTopic, shownEntries, type GalleryEntry } from "./entries.ts";
-import { Select } from "../../shared/components/controls.tsx";
+import { Select, Options } from "../../shared/components/controls.tsx";
 
 interface OptionsProps {
   readonly without?: string | undefined;
@@ -14,11 +14,7 @@ export function ScenarioOptions({ without, entries = shownEntries }: OptionsProp
   topics.sort(([a], [b]) => Number(b === "pairs") - Number(a === "pairs"));
   return topics.map(([topic, group]) => (
     <optgroup key={topic} label={describeTopic(topic).title}>
-      {group.map(({ name, title }) => (
-        <option key={name} value={name}>
-          {title}
-        </option>
-      ))}
+      <Options options={group.map(({ name, title = name }) => [name, title])} />
     </optgroup>
   ));
 }

@@ -133,7 +133,7 @@ function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
         </>
       ) : (
         <>
-          <p className="share-link">
+          <p className="share-link row">
             <TextInput
               readOnly
               value={link}
@@ -206,7 +206,7 @@ function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
   };
   return (
     <Form onSubmit={onSubmit}>
-      <p className="share-link">
+      <p className="share-link row">
         <TextInput
           value={name}
           maxLength={200}

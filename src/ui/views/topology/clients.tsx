@@ -21,7 +21,7 @@ import { fractionAtWall, pointBetween, textWidth, type Place, type Scene } from 
 import { usePress } from "./use-press.ts";
 import { describeResult } from "./value-labels.ts";
 
-interface Props {
+export interface NodeProps {
   readonly info: RunInfo;
   readonly data: RunData;
   readonly node: number;
@@ -29,7 +29,7 @@ interface Props {
 }
 
 /** Draws a client as a square, with a line to the replica that it called last and the result of that operation. */
-export const Client = memo(function Client({ info, data, node, scene }: Props): ReactNode {
+export const Client = memo(function Client({ info, data, node, scene }: NodeProps): ReactNode {
   useRun((state) => state.version);
   const list = data.operations.ofNode(node);
   const operation = usePlayhead(({ event }) => list[Operations.countUntil(list, event) - 1]);

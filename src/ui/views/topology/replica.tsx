@@ -1,13 +1,6 @@
 import { memo, useContext, type ReactNode } from "react";
 import { clamp, sum } from "../../../base/index.ts";
-import {
-  isAboutRoles,
-  isStaleReplica,
-  type NodeFrame,
-  type NodePhase,
-  type RunData,
-  type RunInfo,
-} from "../../../session/index.ts";
+import { isAboutRoles, isStaleReplica, type NodeFrame, type NodePhase } from "../../../session/index.ts";
 import { nameInGroup, spokenName } from "../../run/data/groups.ts";
 import { useDifference } from "../../run/state/difference-store.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
@@ -18,17 +11,14 @@ import { crossPath } from "../../shared/components/glyphs.ts";
 import { termColor } from "../../shared/components/term-color.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { formatPhase, phaseTextClass, styleOfRole } from "../common/role-style.ts";
+import type { NodeProps } from "./clients.tsx";
 import { Lines, type Line } from "./label.tsx";
 import { IsFigure, Pressable } from "./pressable.tsx";
-import { LINE_HEIGHT, textWidth, type Scene } from "./scene.ts";
+import { LINE_HEIGHT, textWidth } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 import { formatValues } from "./value-labels.ts";
 
-interface Props {
-  readonly info: RunInfo;
-  readonly data: RunData;
-  readonly node: number;
-  readonly scene: Scene;
+interface Props extends NodeProps {
   /** Whether the node is drawn under the name of its group, so that its number identifies it. */
   readonly isInGroup: boolean;
   /** Returns labels that describe a node's load. The call graph provides it, so the first page need not load that code. */

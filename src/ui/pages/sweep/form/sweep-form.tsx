@@ -16,6 +16,7 @@ import {
   SubmitButton,
   TextButton,
   TextInput,
+  Options,
 } from "../../../shared/components/controls.tsx";
 import {
   canVaryMore,
@@ -92,14 +93,8 @@ export function SweepForm({
       }}
     >
       <datalist id={`${id}-names`}>
-        {params.map(({ name, label }) => (
-          <option key={name} value={name}>
-            {label}
-          </option>
-        ))}
-        {paths.map((path) => (
-          <option key={path}>{path}</option>
-        ))}
+        <Options options={params.map(({ name, label = "" }) => [name, label])} />
+        <Options options={paths} />
       </datalist>
       {vary.map(([name, text], index) => (
         <VaryField

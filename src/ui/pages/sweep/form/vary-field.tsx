@@ -107,7 +107,7 @@ export function VaryField({
           ))}
         </p>
       )}
-      <p id={`${id}-values`} className={values.ok ? "field-note" : "field-note has-error"}>
+      <p id={`${id}-values`} className={values.ok ? "field-note xs" : "field-note xs has-error"}>
         {values.ok
           ? isSampled && form.kind !== "list"
             ? "Any value in the range"

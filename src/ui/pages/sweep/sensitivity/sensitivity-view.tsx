@@ -96,7 +96,7 @@ export function SensitivityView({ document, urlParams, onVary, onChange }: Sensi
           </p>
         ) : (
           <>
-            <p className="sweep-choice actions">
+            <p className="sweep-choice actions quiet">
               <label htmlFor={id}>What changes</label>
               <Select id={id} value={metric} options={names} onChange={setShown} />
             </p>

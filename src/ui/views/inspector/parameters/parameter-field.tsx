@@ -73,7 +73,7 @@ export function ParameterField({ setting, unset }: Props): ReactNode {
       )}
       {initialValue !== value && (
         <p className="parameter-change row quiet">
-          was <b>{initialValue === "" ? "not set" : initialValue}</b>
+          was <b className="second">{initialValue === "" ? "not set" : initialValue}</b>
           {(initialValue !== "" || unset !== undefined) && !isReadOnly && (
             <TextButton
               aria-label={`Back to ${initialValue || "not set"}: ${label}`}

@@ -90,6 +90,7 @@ export function RetryLoopFigure({
   const serverX = (serverLeft + width) / 2;
   const middle = (top + boxBottom) / 2;
   const offset = `${((view.width - width * fit) / 2) * unit} ${((view.height - height * fit) / 2) * unit}`;
+  const serverBox = { x: serverLeft, y: top, width: width - serverLeft - 1, height: boxBottom - top };
   return (
     <svg
       className={`topology-drawing retry-loop ${isNarrow ? "narrow" : ""}`}
@@ -116,24 +117,8 @@ export function RetryLoopFigure({
           <text className="tb loop-title" x={serverLeft} y={top - 10}>
             {name}
           </text>
-          <rect
-            className="loop-box"
-            x={serverLeft}
-            y={top}
-            width={width - serverLeft - 1}
-            height={boxBottom - top}
-            rx="4"
-          />
-          {stopped !== "" && (
-            <rect
-              x={serverLeft}
-              y={top}
-              width={width - serverLeft - 1}
-              height={boxBottom - top}
-              fill="url(#hatch)"
-              opacity="0.45"
-            />
-          )}
+          <rect className="loop-box" {...serverBox} rx="4" />
+          {stopped !== "" && <rect {...serverBox} fill="url(#hatch)" opacity="0.45" />}
           <text
             className={stopped.length > 6 ? "mid tb loop-state" : "mid tb loop-state loop-large"}
             x={serverX}
