@@ -170,7 +170,11 @@ browserTest("reports an invalid scenario and keeps the current run", async ({ vi
 
 browserTest("restores an invalid file and its unfinished repair after a reload", async ({ visit }) => {
   const { page, problems } = await visit("#/teach");
-  await chooseFiles(page, { name: "cut.yaml", mimeType: "text/yaml", buffer: Buffer.from("titel: typo") });
+  await chooseFiles(page, {
+    name: "cut.yaml",
+    mimeType: "text/yaml",
+    buffer: Buffer.from("lightcone: 2\ntitel: typo"),
+  });
   const editor = page.locator(".cm-content");
   await editor.press("ControlOrMeta+End");
   await editor.pressSequentially(" 123");

@@ -72,3 +72,10 @@ test("expands a store to a ring inside its frame", () => {
     expect(Math.abs(place.y - y) + place.r).toBeLessThan(height / 2);
   }
 });
+
+test("keeps the legend at full size when the graph shrinks to fit", () => {
+  const chain = Array.from({ length: 30 }, (_, index) => `s${index}>s${index + 1}`);
+  const { width, legendScale } = layout(chain.join(), [], 980);
+  expect(width).toBeGreaterThan(2 * 980);
+  expect((legendScale! * 980) / width).toBeCloseTo(1);
+});

@@ -82,7 +82,8 @@ export interface LineLabel {
 const LINE_HEIGHT_EM = 1.25;
 const SWATCH_EM = 1.5;
 /** The space kept for a value, so that the layout does not change during playback. */
-const VALUE_EM = 3.6;
+const VALUE_EM = 3.1;
+const GAP_EM = 0.5;
 
 export interface LabelLayout {
   /** Labels go to the right of the plot or in rows above it. Inside, they could lie on the wrong line. */
@@ -101,7 +102,7 @@ export function layoutLabels(
   hasValues: boolean,
 ): LabelLayout {
   const widths = names.map(
-    (name) => textWidth(name, textSize) + (SWATCH_EM + (hasValues ? VALUE_EM : 0.5)) * textSize,
+    (name) => textWidth(name, textSize) + (SWATCH_EM + (hasValues ? VALUE_EM : 0) + GAP_EM) * textSize,
   );
   const widest = Math.max(0, ...widths);
   const fits = names.length * LINE_HEIGHT_EM * textSize <= height - 4 * textSize;
@@ -111,7 +112,7 @@ export function layoutLabels(
   if (names.length === 0) return { ...margin, place: "above" };
   let [x, y] = [0, textSize];
   const cells = widths.map((size) => {
-    if (x > 0 && x + size > width) [x, y] = [0, y + LINE_HEIGHT_EM * textSize];
+    if (x > 0 && x + size - GAP_EM * textSize > width) [x, y] = [0, y + LINE_HEIGHT_EM * textSize];
     x += size;
     return [x - size, y] as const;
   });
