@@ -75,8 +75,8 @@ export function Select({ options, onChange, children, ...rest }: SelectProps): R
 }
 
 /** The options of a select, an option group or a data list. */
-export function Options({ options = [] }: { readonly options: SelectProps["options"] }): ReactNode {
-  const pairs = options.map((one) => (typeof one === "object" ? one : [one, one]));
+export function Options({ options }: { readonly options: SelectProps["options"] }): ReactNode {
+  const pairs = (options ?? []).map((one) => (typeof one === "object" ? one : [one, one]));
   return pairs.map(([value, label]) => (
     <option key={value} value={value}>
       {label}
