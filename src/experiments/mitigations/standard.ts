@@ -338,7 +338,7 @@ function acquireTimeout({ scenario, path, diagnosis, timeoutUs }: Site): Proposa
   const service = path.at(-1)!;
   const written = valueAtPath(scenario.written, [...service.optionsAt, `${kind}s`, resource]);
   // A number is shorthand for a pool's size.
-  const current = typeof written === "number" ? { size: written } : ((written ?? {}) as object);
+  const current = typeof written === "number" ? { size: written } : { ...(written as object | undefined) };
   if ("acquireTimeout" in current) return PRESENT;
   const waitUs = Math.ceil(timeoutUs / 4);
   const value = { ...current, acquireTimeout: formatDuration(waitUs) };
