@@ -451,7 +451,11 @@ test("ranks mitigations whose settings reproduce their results", async () => {
  * Ranks variants by their recovery times in seconds, which repeat every three seeds. The first variant is the baseline.
  * A run whose time is −1 exceeds its limits.
  */
-function rank(variants: Record<string, readonly (number | undefined)[]>, seeds = 3) {
+function rank(
+  variants: Record<string, readonly (number | undefined)[]>,
+  seeds = 3,
+  availability: Record<string, number> = {},
+) {
   const names = Object.keys(variants);
   const comparison = new MitigationComparison({ seeds });
   const mitigations = names.map((name) => ({ name, change: "", set: [] }));
@@ -472,7 +476,7 @@ function rank(variants: Record<string, readonly (number | undefined)[]>, seeds =
           timesUs: [],
           goodput: [],
           offered: [],
-          availability: 0.5,
+          availability: availability[name] ?? 0.5,
         };
       }),
     );
@@ -492,7 +496,9 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
     recoveryTimeUs: { value: 2e6, high: expect.closeTo(4.484e6, -4) },
     recovered: { count: 3, low: expect.closeTo(0.292, 3) },
   });
-  expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }, 6).headline).toBe("A and B recover fastest");
+  expect(rank({ Baseline: [], A: [1, 3, 2], B: [3, 1, 2.5] }, 6).headline).toBe(
+    "A (statistically tied with B) recovers fastest",
+  );
   expect(rank({ Baseline: [], A: [1] }).headline).toBe(
     "No mitigation always recovers; A does in 1 of 3 runs",
   );
@@ -503,6 +509,21 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
   expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }, 6).headline).toBe(
     "No mitigation is clearly better than the baseline",
   );
+});
+
+test("also names a slower variant whose availability is clearly higher", () => {
+  const headlineAt = (Slow: number): string =>
+    rank({ Baseline: [], Slow: [5, 6.1, 7], Fast: [1, 2, 3] }, 3, { Slow }).headline;
+  expect(headlineAt(0.54)).toBe("Fast recovers fastest; Slow has the highest availability");
+  expect(headlineAt(0.52)).toBe("Fast recovers fastest");
+});
+
+test("does not count the requests in flight at a slow but healthy service as failed", async () => {
+  const text = system(
+    "db: { concurrency: 100, serviceTime: constant(1600ms) }",
+    "calls: db, rate: 10/s, policy: { timeout: 5s }",
+  );
+  expect((await mitigate(text, { seeds: 1 })).baseline!.availability!.value).toBe(1);
 });
 
 test("names only a leader while there are too few seeds to decide", () => {

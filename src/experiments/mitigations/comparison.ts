@@ -147,7 +147,7 @@ const TYPICAL_VARIANTS = 10;
 /** With fewer seeds, the intervals are so wide that a lead that is not significant says nothing about a tie. */
 const MIN_TIE_SEEDS = 5;
 
-/** A lead in availability of this size is named beside the fastest recovery. */
+/** The headline also names a variant whose availability exceeds that of the fastest by this much. */
 const MIN_TRADE_OFF = 0.03;
 
 interface Entry {
@@ -254,13 +254,12 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       (run) => Number(recoveryTimeOf(run) !== undefined),
       (pairs) => proportionDifferenceInterval(pairs, confidence),
     );
-  const say = (winners: readonly Entry[], singular: string, plural: string): string => {
-    const names = winners.map(({ outcome }) => outcome.name);
-    if (names.length === 1) return `${names[0]!} ${singular}`;
+  const say = (winners: readonly Entry[], predicate: string): string => {
+    const [first, ...tied] = winners.map(({ outcome }) => outcome.name);
+    if (tied.length === 0) return `${first!} ${predicate}`;
     if (seeds < MIN_TIE_SEEDS) return undecided;
-    return names.length === 2
-      ? `${formatList(names, " and ")} ${plural}`
-      : `${names[0]!} and ${names.length - 1} others ${plural}`;
+    const rivals = tied.length > 2 ? `${tied.length} others` : formatList(tied, " and ");
+    return `${first!} (statistically tied with ${rivals}) ${predicate}`;
   };
   const fraction = recoveredFraction(best);
   const isBetter = fraction > recoveredFraction(baseline);
@@ -286,7 +285,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       !winners.includes(leader) &&
       availabilityOf(leader.outcome) > availabilityOf(best.outcome) + MIN_TRADE_OFF;
     const rest = `fastest${caveat}${isTradeOff ? `; ${leader.outcome.name} has the highest availability` : ""}`;
-    return say(winners, `recovers ${rest}`, `recover ${rest}`);
+    return say(winners, `recovers ${rest}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
   const leaders = leadersOf(eligible, baseline, availabilityOf, isMoreAvailable);
@@ -301,8 +300,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     );
     return `${verdict}; ${leaders[0]!.outcome.name} raises availability from ${from!} to ${to!}`;
   }
-  if (leaders.length > 0)
-    return say(leaders, "has the highest availability", "have the highest availability");
+  if (leaders.length > 0) return say(leaders, "has the highest availability");
   // Producers do not notice a backlog. Rejecting their messages shortens it too, which does not count as better.
   const hasLessBacklog = (one: Entry, other: Entry): boolean =>
     isLower(one, other, ({ backlog }) => backlog, ofMeans);
@@ -314,11 +312,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   );
   if (winners.length === 0)
     return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
-  return say(
-    winners,
-    "leaves the fewest undelivered messages without losing availability",
-    "leave the fewest undelivered messages without losing availability",
-  );
+  return say(winners, "leaves the fewest undelivered messages without losing availability");
 }
 
 /**

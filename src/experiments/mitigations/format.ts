@@ -69,7 +69,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...(baseline.recovered === undefined ? [] : ["Time to recovery covers only the runs that recovered."]),
     ...([baseline, ...mitigations].some(({ recovered }) => (recovered?.inconclusive ?? 0) > 0)
       ? [
-          "Inconclusive runs rank as not recovered, so compare those mitigations by availability. Run one on its own to see what would decide it.",
+          "Inconclusive runs rank as not recovered, so compare those mitigations by availability. The verdict of a single run explains why it is inconclusive.",
         ]
       : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),

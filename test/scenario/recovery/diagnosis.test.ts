@@ -362,6 +362,25 @@ it.each([
   expect(diagnosisOf(services, `rate: 70/s, ${clients}`, faults, 8).headline).toBe(headline);
 });
 
+it.each([20.5, 21.5])(
+  "averages the capacity over the cycles of a repeating pause, in a run of %d s",
+  (seconds) => {
+    const pauses = "{ at: 4s, pause: db, for: 1s, every: 2s }";
+    expect(diagnosisOf(DB, "calls: db, rate: 70/s, policy: {}", pauses, seconds)).toMatchObject({
+      headline: "The load exceeds the capacity of db",
+      detail: expect.stringContaining("It is paused 50% of the time."),
+      bottleneck: { capacity: near(50), offered: near(70) },
+    });
+  },
+);
+
+it("describes a storm that ended with the load in the past tense", () => {
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, until: 12s, ${RETRIES}`, PAUSE, 40)).toMatchObject({
+    headline: "Retries kept db saturated",
+    isOngoing: false,
+  });
+});
+
 it("names only the callers that can retry", () => {
   const services = `${tier("web", "db", "concurrency: 10000")}, api: { concurrency: 10000, serviceTime: 0, calls: db, ${RETRIES} }`;
   const [first, second] = ["web", "api"].map((name) => `calls: ${name}, rate: 35/s, policy: {}`);

@@ -12,10 +12,7 @@ export interface LoadOverTime {
   readonly goodput: readonly number[];
   /** Attempts per second in each interval, including retries. */
   readonly offered: readonly number[];
-  /**
-   * The fraction of requests that succeeded. A request that is still in flight counts as failed, unless it started in
-   * the last second and other requests are not failing, being retried or taking longer. Undefined without requests.
-   */
+  /** The fraction of requests that succeeded; see `availabilityOf`. Undefined without requests. */
   readonly availability: number | undefined;
   /**
    * The messages and deferred writes that are still unprocessed at the end, or were dropped or dead-lettered. Undefined
@@ -25,7 +22,9 @@ export interface LoadOverTime {
 }
 
 const MAX_POINTS = 60;
-const GRACE_US = 1_000_000;
+const RECENT_US = 1_000_000;
+/** A request is overdue after this multiple of the initial mean latency, but not before `RECENT_US`. */
+const OVERDUE_FACTOR = 3;
 
 /** Requires a run that samples its clients' counters. */
 export function loadOverTime(cluster: Cluster): LoadOverTime {
@@ -49,24 +48,10 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
         ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
     );
   };
-  let [succeeded, counted, inFlight, overdue, failedLate] = [0, 0, 0, 0, 0];
-  for (const operations of requestLog(cluster).values())
-    for (const { byStart, byEnd } of operations.values()) {
-      const early = sumBins(byStart, 0, spec.untilUs - GRACE_US);
-      const late = sumBins(byStart, spec.untilUs - GRACE_US, Infinity);
-      succeeded += early.succeeded + late.succeeded;
-      counted += early.requests + late.succeeded + late.failed;
-      overdue += early.requests - early.succeeded - early.failed;
-      inFlight += late.requests - late.succeeded - late.failed;
-      failedLate += sumBins(byEnd, spec.untilUs - GRACE_US, Infinity).failed;
-    }
-  // Otherwise a long backoff would raise the availability by postponing failures past the end.
   const retries = totalsAt(
     "retries",
-    all.filter(({ timeUs }) => timeUs >= spec.untilUs - GRACE_US),
+    all.filter(({ timeUs }) => timeUs >= spec.untilUs - RECENT_US),
   );
-  const setbacks = overdue + failedLate + (retries.at(-1) ?? 0) - (retries[0] ?? 0);
-  counted += 2 * setbacks >= inFlight ? inFlight : setbacks;
   const backlogs = samples.columns.flatMap(({ node, name }, at) => {
     const { forwarding, metrics } = nodes[node]!.program;
     const { role, outcome } = metrics?.measures?.[name] ?? {};
@@ -80,9 +65,35 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),
-    availability: counted === 0 ? undefined : succeeded / counted,
+    availability: availabilityOf(cluster, (retries.at(-1) ?? 0) - (retries[0] ?? 0)),
     backlog: backlogs.length === 0 ? undefined : sum(backlogs.map((at) => all.at(-1)?.values[at] ?? 0)),
   };
+}
+
+/**
+ * Returns the fraction of requests that succeeded. Requests in flight at the end are left out if the system is healthy
+ * then. Otherwise they count as failed, so that a long backoff or timeout gains nothing by postponing failures.
+ */
+function availabilityOf(cluster: Cluster, recentRetries: number): number | undefined {
+  const { untilUs } = cluster.spec;
+  let [started, succeeded, failed, overdue, recentFailures] = [0, 0, 0, 0, 0];
+  for (const operations of requestLog(cluster).values())
+    for (const { byStart, byEnd } of operations.values()) {
+      const initial = sumBins(byStart, 0, (byStart.timesUs[0] ?? 0) + RECENT_US);
+      const dueUs = Math.max(
+        RECENT_US,
+        (OVERDUE_FACTOR * initial.latencyUs) / Math.max(1, initial.succeeded),
+      );
+      const [all, due] = [sumBins(byStart, 0, Infinity), sumBins(byStart, 0, untilUs - dueUs)];
+      started += all.requests;
+      succeeded += all.succeeded;
+      failed += all.failed;
+      overdue += due.requests - due.succeeded - due.failed;
+      recentFailures += sumBins(byEnd, untilUs - RECENT_US, Infinity).failed;
+    }
+  const isHealthy = 4 * (overdue + recentFailures + recentRetries) < started - succeeded - failed;
+  const counted = isHealthy ? succeeded + failed : started;
+  return counted === 0 ? undefined : succeeded / counted;
 }
 
 /** Returns whether a node forwards writes after it has acknowledged them, as a write-behind cache or an outbox does. */

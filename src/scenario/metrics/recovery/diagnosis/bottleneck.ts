@@ -222,20 +222,39 @@ function ownLimit(
     if (kind !== undefined)
       return { kind, nodes: running.filter((one) => saturatedDevice(one, window) === kind), utilization: 1 };
   }
-  const busy = running.filter((node) => ownUtilization([node], window) >= SATURATED);
+  const utilizationOf = (some: readonly Node[]): number =>
+    Math.min(1, ratio(ownUtilization(some, window), 1 - pausedFraction(some, window, active)));
+  const busy = running.filter((node) => utilizationOf([node]) >= SATURATED);
   const longest = Math.max(...busy.map((node) => congestionOf([node], window)));
   const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
   // One replica's long queue is not explained by the others, however busy they are.
   const isUneven = hot.length > 0 && longest >= (LONG_QUEUE * window.mean(hot, "concurrency")) / hot.length;
-  const saturated = isUneven ? hot : ownUtilization(running, window) >= minUtilization ? running : busy;
+  const saturated = isUneven ? hot : utilizationOf(running) >= minUtilization ? running : busy;
   if (saturated.length === 0) return undefined;
   const hasFewerCores =
     window.rate(saturated, "available-core-time") < window.rate(saturated, "available-slot-time");
   return {
     kind: hasFewerCores ? "cores" : "work",
     nodes: saturated,
-    utilization: ownUtilization(saturated, window),
+    utilization: utilizationOf(saturated),
   };
+}
+
+/** Returns the mean fraction of a window for which some nodes are paused. */
+export function pausedFraction(
+  nodes: readonly Node[],
+  window: LoadWindow,
+  active: readonly Disturbance[],
+): number {
+  const overlapsUs = active
+    .filter(({ kind }) => kind === "pause")
+    .map((one) => {
+      const toUs = one.isLasting ? window.toUs : Math.min(one.toUs, window.toUs);
+      return (
+        (toUs - Math.max(one.fromUs, window.fromUs)) * nodes.filter(({ id }) => one.nodes.includes(id)).length
+      );
+    });
+  return Math.min(1, sum(overlapsUs) / (nodes.length * (window.toUs - window.fromUs)));
 }
 
 const DEVICES: readonly (readonly [Wait["resource"], BottleneckKind, minWaitUs: number])[] = [

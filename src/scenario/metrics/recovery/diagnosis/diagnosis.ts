@@ -19,6 +19,7 @@ import {
   findLimit,
   findQueues,
   ownUtilization,
+  pausedFraction,
   type BottleneckKind,
   type Bulkhead,
   type Evidence,
@@ -38,7 +39,7 @@ export interface Diagnosis {
   /** The time span of the measurements. */
   readonly fromUs: number;
   readonly toUs: number;
-  /** Whether the congestion lasts until the load or the run ends. If not, the diagnosis describes an earlier time. */
+  /** Whether the congestion lasts until the run ends. If not, the diagnosis describes an earlier time. */
   readonly isOngoing: boolean;
   /** Absent if nothing is saturated, or if the measurements do not identify the cause. */
   readonly bottleneck?: Bottleneck;
@@ -117,7 +118,11 @@ export function diagnose(
   const recoveredUs =
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
-  const final = secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
+  const cycles = drain === undefined ? cyclesOfPause(system, faults, endUs) : undefined;
+  const final = cycles ?? secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
+  const afterLoad =
+    endUs < untilUs - MIN_FINAL_US ? system.window(untilUs - MIN_FINAL_US, untilUs) : undefined;
+  const endsIdle = afterLoad !== undefined && findQueues(system.components, afterLoad).length === 0;
   const services = system.components.filter(({ kind }) => kind === "service");
   const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
   const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
@@ -125,7 +130,12 @@ export function diagnose(
     const active = faults.filter(
       (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
     );
-    const evidence = { window, active, isFinal: window === final, hasDeadlock: deadlock !== undefined };
+    const evidence = {
+      window,
+      active,
+      isFinal: window === final && !endsIdle,
+      hasDeadlock: deadlock !== undefined,
+    };
     const before = baselineOf(system, faults, window);
     return combine(
       findQueues(system.components, window)
@@ -146,7 +156,7 @@ export function diagnose(
   };
   const atEnd = examine(final);
   const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs < MIN_FINAL_US;
-  const earlier = endsInFault ? beforeLastFault() : undefined;
+  const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
     (earlier !== undefined && earlier.loop !== "none" && earlier.loop !== "unknown" ? earlier : atEnd) ??
@@ -193,6 +203,21 @@ export function diagnose(
     retrying: [],
     ...(bulkhead ? explainBulkhead(bulkhead) : burst && explainBurst(burst)),
   };
+}
+
+/** Returns the later cycles of a pause that repeats until the end. A single phase would misstate the capacity. */
+function cyclesOfPause(
+  system: MeasuredSystem,
+  faults: readonly Disturbance[],
+  endUs: number,
+): LoadWindow | undefined {
+  const last = faults.at(-1);
+  const startsUs = faults
+    .slice(faults.findLastIndex(({ key }) => key !== last?.key) + 1)
+    .map(({ fromUs }) => fromUs);
+  if (last?.kind !== "pause" || startsUs.length < 3 || endUs - last.fromUs > last.fromUs - startsUs.at(-2)!)
+    return undefined;
+  return system.window(startsUs[Math.floor((startsUs.length - 1) / 2)]!, last.fromUs);
 }
 
 /** Names the servers that end the run down or paused. */
@@ -386,7 +411,7 @@ function describeCircumstances(
       latencyUs === 0
         ? ""
         : `, which ${tense("takes", "took")} ${formatNumber(latencyUs / 1e3)} ms per request`;
-    return [`${waits}, mostly for ${slowest.name}${latency}.`];
+    return [`${waits}, mostly for ${slowest.name}${latency}.${describeFaults(active)}`];
   }
   if (kind === "deliveries") {
     const [used, allowed] = [window.mean(nodes, "active"), window.mean(nodes, "concurrency")];
@@ -395,15 +420,19 @@ function describeCircumstances(
   }
   if (kind !== "work" && kind !== "cores") return [];
   const { name, nodes: all } = path.at(-1)!;
-  const down = all.filter(({ id }) =>
-    active.some((one) => (one.kind === "crash" || one.kind === "pause") && one.nodes.includes(id)),
-  );
+  const down = all
+    .filter((node) => !nodes.includes(node))
+    .filter(({ id }) =>
+      active.some((one) => (one.kind === "crash" || one.kind === "pause") && one.nodes.includes(id)),
+    );
   const others = all.filter((node) => !nodes.includes(node) && !down.includes(node));
   const offered = window.rate(all, "offered");
   const share = ratio(window.rate(nodes, "offered"), offered);
   const errors = ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
+  const paused = pausedFraction(nodes, window, active);
   return [
+    paused >= MARGIN && `It ${tense("is", "was")} paused ${formatPercent(paused, 0)} of the time.`,
     expired >= 2 * MARGIN &&
       `${formatPercent(expired, 0)} of its requests ${tense("expire or are", "expired or were")} canceled.`,
     down.length > 0 &&
