@@ -1,5 +1,5 @@
 /** A pair is a lesson that shows two runs side by side. The second run is a branch of the first. */
-import { groupDigits } from "../base/index.ts";
+import { capitalize, groupDigits } from "../base/index.ts";
 import type { PairInfo, RunReport } from "./api.ts";
 import { formatMetric } from "./format-metric.ts";
 
@@ -19,11 +19,12 @@ export function pairOutcome(
 ): PairOutcome {
   if (check !== undefined) return checkOutcome(check, report);
   if (metric === "availability") {
-    const { succeeded, started } = report.requests;
+    const { succeeded, failed, started } = report.requests;
+    const isUndecided = failed === 0 && succeeded < started;
     const count = `${groupDigits(succeeded)} of ${groupDigits(started)}`;
     return {
-      holds: succeeded === started,
-      text: `${count} operations succeeded`,
+      holds: isUndecided ? undefined : failed === 0,
+      text: `${count} operations succeeded${isUndecided ? "; the rest are in flight" : ""}`,
       brief: `${count} succeeded`,
     };
   }
@@ -55,7 +56,7 @@ function checkOutcome(name: string, report: RunReport): PairOutcome {
   if (verdict !== "valid" && verdict !== "invalid")
     return { holds: undefined, text: "Unknown", brief: "Unknown" };
   const words = name.replace(/^strict-/, "strictly-").replaceAll("-", " ");
-  const label = words.charAt(0).toUpperCase() + words.slice(1);
+  const label = capitalize(words);
   const isAdjective = name.endsWith("able");
   const holds = verdict === "valid";
   const [kept, violated] = isAdjective ? [label, `Not ${words}`] : [`${label} holds`, `${label} is violated`];

@@ -446,3 +446,24 @@ browserTest("a link to a claim runs its settings and states its outcome", async 
   expect(await axeFindings(lessonColumn(page))).toEqual([]);
   expect(problems).toEqual([]);
 });
+
+browserTest("the Share dialog closes when another lesson opens", async ({ openPage }) => {
+  const { page } = await openPage(FIRST, STILL);
+  await waitForRun(page);
+  const dialog = await openShare(page);
+  await dialog.waitFor();
+  await page.evaluate((hash) => void (location.hash = hash), CAP);
+  await page.getByRole("region", { name: "CP: Raft" }).waitFor();
+  expect(await dialog.count()).toBe(0);
+});
+
+browserTest("a reload reopens the lesson editor", async ({ openPage }) => {
+  const { page } = await openPage(FIRST, STILL);
+  await waitForRun(page);
+  await chooseLessonOption(page, "Edit lesson");
+  await page.waitForFunction(() => (history.state as { isEditing?: boolean } | null)?.isEditing === true);
+  await page.reload();
+  await page.getByRole("button", { name: "Done" }).click();
+  await waitForStep(page, "Setup");
+  await page.waitForFunction(() => (history.state as { isEditing?: boolean }).isEditing !== true);
+});

@@ -72,3 +72,11 @@ test.each([
   const parsed = parseScenario(text.replace(before, after), file);
   expect(parsed.ok ? "" : parsed.error[0]?.problem).toContain(problem);
 });
+
+test("requests in flight do not make a run unavailable", () => {
+  const holds = (failed: number): boolean | undefined =>
+    pairOutcome({ label: "Available", metric: "availability" }, {
+      requests: { started: 180, succeeded: 170, failed },
+    } as RunReport).holds;
+  expect([holds(0), holds(1)]).toEqual([undefined, false]);
+});

@@ -29,7 +29,10 @@ function nameOf(run: RunInfo, other: RunInfo): string | undefined {
   const changes = lineage.filter(({ id }) => !shared.has(id));
   // A text edit can change anything, and can undo the changes before it.
   const hasTextEdit = changes.some(({ description }) => description === "edited scenario");
-  if (changes.length === 0 || changes.length > MAX_NAMED_CHANGES || hasTextEdit) return undefined;
+  const paths = changes.flatMap(({ description }) => SETTING.exec(description)?.[1] ?? []);
+  const hasOverride = new Set(paths).size < paths.length;
+  if (hasOverride || changes.length === 0 || changes.length > MAX_NAMED_CHANGES || hasTextEdit)
+    return undefined;
   return changes
     .map((one) => (hasOwnName(one) ? one.name : one.description.replace(SETTING, "$1 = ")))
     .join(" + ");

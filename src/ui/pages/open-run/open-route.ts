@@ -26,6 +26,7 @@ import { defaultSelection, setRunOrigin, type OpenRequest } from "../../run/link
 import { setRouteError } from "../../shared/navigation/route-error-store.ts";
 import type { RunRoute, RunUrlParams } from "../../shared/navigation/route.ts";
 import { err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { setShareOpen } from "../../views/share/share-store.ts";
 import { openedFile } from "../../views/file-import/opened-file.ts";
 import type { DecodedLink } from "../../run/link/read-link.ts";
 import { pause } from "../../run/state/player.ts";
@@ -110,7 +111,9 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
       request,
       entry === undefined || (isMainUnmodified && hide !== undefined) ? info?.predict : predict,
     );
-  const { atUs } = historyEntryState();
+  const { atUs, isEditing } = historyEntryState();
+  // The editor applies any part of the question that was typed just before a reload.
+  if (isEditing === true) useLesson.setState({ isEditing });
   setFilter(noFilter);
   select(defaultSelection());
   showNotices(request);
@@ -329,6 +332,7 @@ export function useOpenRoute(route: RunRoute, visit: number): void {
     return () => {
       isCanceled = true;
       stopSync();
+      setShareOpen(false);
       pause();
     };
     // `visit` increments on every navigation, so `route` cannot change without it.

@@ -102,6 +102,10 @@ export function syncUrl(): () => void {
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
     // A reload restores the tab even if playback never pauses.
     useView.subscribe((now, before) => TAB_KEYS.some((key) => now[key] !== before[key]) && onEdit()),
+    useLesson.subscribe(({ isEditing }, before) => {
+      if (isEditing !== before.isEditing && visitNow() === visit && isUrlInSync())
+        replaceUrl(location.hash, { ...historyEntryState(), isEditing });
+    }),
     useCompared.subscribe(onRun),
   ];
   // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Write a URL
@@ -127,9 +131,10 @@ async function buildHistoryEntry(
   const link = await shortestHashFor(state);
   const isLong = link.length > MAX_LINK_LENGTH;
   const unsaved = isEdited || isLong ? await autosaveRun(state) : historyEntryState().unsaved;
-  const { answer, reason } = useLesson.getState();
+  const { answer, reason, isEditing } = useLesson.getState();
   const { models, hide } = useView.getState();
   const note = {
+    ...(isEditing && { isEditing }),
     ...(unsaved === undefined ? {} : { unsaved }),
     ...(hide === undefined ? {} : { classHash: historyEntryState().classHash ?? visitNow().hash }),
     ...(answer === undefined ? {} : { answer, reason }),

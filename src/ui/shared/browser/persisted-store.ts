@@ -13,9 +13,10 @@ export function createPersistedStore<T extends object>(
   initial: T,
   migrate: (stored: unknown) => unknown = (stored) => stored,
 ): UseBoundStore<StoreApi<T>> {
-  const stored = (): Partial<T> => {
+  const stored = (
+    text = readStorage("sessionStorage", key) ?? readStorage("localStorage", key),
+  ): Partial<T> => {
     try {
-      const text = readStorage("sessionStorage", key) ?? localStorage.getItem(key);
       const parsed = migrate(JSON.parse(text ?? "{}"));
       return isRecord(parsed) ? (parsed as Partial<T>) : {};
     } catch {
@@ -38,11 +39,33 @@ export function createPersistedStore<T extends object>(
   });
   if ("addEventListener" in globalThis)
     addEventListener("storage", (event) => {
-      if (event.key !== key || readStorage("sessionStorage", key) !== null) return;
-      // Merging would keep the keys that the other tab has deleted.
-      store.setState({ ...initial, ...stored() }, true);
+      if (event.key !== key) return;
+      // Merging keeps the keys that the other tab has deleted, so it is done only for changes that this tab could not store.
+      if (readStorage("sessionStorage", key) === null) store.setState({ ...initial, ...stored() }, true);
+      else
+        store.setState(
+          merge(
+            store.getState(),
+            { ...initial, ...stored(event.oldValue) },
+            { ...initial, ...stored(event.newValue) },
+          ) as Partial<T>,
+        );
     });
   return store;
+}
+
+/** Combines two changes of `base`. Lists keep the additions of both; in any other conflict, `own` wins. */
+function merge(own: unknown, base: unknown, other: unknown): unknown {
+  if (JSON.stringify(own) === JSON.stringify(base)) return other;
+  if (Array.isArray(own) && Array.isArray(other)) {
+    const known = new Set([own, base].flat().map((item) => JSON.stringify(item)));
+    return own.concat(other.filter((item) => !known.has(JSON.stringify(item))));
+  }
+  if (!isRecord(own) || !isRecord(other)) return own;
+  const keys = Object.keys({ ...own, ...other });
+  return Object.fromEntries(
+    keys.map((key) => [key, merge(own[key], isRecord(base) ? base[key] : undefined, other[key])]),
+  );
 }
 
 export function notifyStorageProblem(text: string): void {

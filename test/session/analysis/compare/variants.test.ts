@@ -46,6 +46,11 @@ test("names every difference between two variants", async () => {
   ]);
 });
 
+test("does not name a change that a later one reverts", async () => {
+  const runs = await runsAfter(LONGER, LIMIT, BREAKER, { ...LIMIT, value: "500" });
+  expect(comparedName(runs.at(-1)!, runs[0]!)).toBe("Variant");
+});
+
 test("credits no single change if the text was edited too", async () => {
   const [baseline, , variant] = await runsAfter(BREAKER, LONGER, LIMIT);
   expect(comparedName(variant!, baseline!)).toBe("Variant");

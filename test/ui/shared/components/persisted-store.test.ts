@@ -37,6 +37,17 @@ test("applies updates from another tab immediately", () => {
   expect(drafts.getState()).toEqual({});
 });
 
+test("merges another tab's update with the changes that did not fit in full storage", () => {
+  const kept = storageOf({});
+  vi.stubGlobal("sessionStorage", { getItem: () => '{"own":1,"list":[1,2]}', removeItem: () => {} });
+  let listener: ((event: object) => void) | undefined;
+  vi.stubGlobal("addEventListener", (_: string, call: typeof listener) => (listener = call));
+  createPersistedStore("a", {});
+  listener?.({ key: "a", oldValue: '{"list":[1]}', newValue: '{"other":1,"list":[1,3]}' });
+  vi.unstubAllGlobals();
+  expect(kept.get("a")).toBe('{"own":1,"list":[1,2,3],"other":1}');
+});
+
 test("works in memory without localStorage", () => {
   vi.stubGlobal("localStorage", undefined);
   const store = createPersistedStore("a", { count: 0 });

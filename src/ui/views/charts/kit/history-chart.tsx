@@ -125,7 +125,8 @@ function Drawing({
             const size = textWidth(labels[index]!, textSize) + 0.75 * textSize;
             // Arrows reach a bar from above or below, so its label moves to the right of them.
             const at = boxes[index]!.at + (messages.length > 0 ? size / 2 : 0);
-            return { at, size, isImportant: kind === "violation" || kind === "leader" };
+            const isCurrentState = index === bars.length - 1 && bars[index - 1]?.toUs === bars[index]!.fromUs;
+            return { at, size, isImportant: isCurrentState || kind === "violation" || kind === "leader" };
           });
           const places = isTight
             ? []
