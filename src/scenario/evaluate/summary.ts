@@ -326,7 +326,8 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   // name contains a slash.
   const check = candidates.find(({ name }) => !name.includes("/")) ?? candidates[0]!;
   if (verdict === "valid") {
-    const name = strongestPassed(check.name, matching);
+    // A scenario that expects a violation is about that property, even if a change of settings makes it hold.
+    const name = check.expected === "invalid" ? check.name : strongestPassed(check.name, matching);
     const title =
       name.includes("/") && matching.length > 1 ? "No invariant violated" : formatCheck({ ...check, name });
     const { scope } = matching.find((one) => one.name === name)!;

@@ -97,10 +97,10 @@ export const SERIES = {
   rebalances: define("Rebalances", "total", "replicas", "Rebalances so far.", "rebalances"),
   "cache-size": define("Cache size", "entries", "replicas", "Peak number of entries.", "hits"),
   "unflushed-writes": define(
-    "Unflushed writes",
+    "Unflushed keys",
     "entries",
     "replicas",
-    "Writes not yet in the store.",
+    "Keys whose latest write is not yet in the store.",
     "hits",
   ),
   "healthy-backends": define("Backends in rotation", "nodes", "replicas", "Backends in rotation.", "healthy"),

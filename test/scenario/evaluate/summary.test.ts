@@ -626,3 +626,11 @@ run: { until: 2s }`;
     expect(titles(run(text("0/s")))).toContain("Linearizable");
   });
 });
+
+it("names the passed check that was expected to fail, instead of a stronger one", () => {
+  const { summary } = run(`cluster: { program: single-node, nodes: 1 }
+workload: { clients: 1, script: [{ at: 100ms, client: c1, read: x }] }
+run: { until: 1s }
+checks: [read-your-writes: invalid, monotonic-reads, linearizable]`);
+  expect(summary.others[0]!.title).toBe("Read your writes satisfied");
+});

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import {
   callRate,
+  chartedWindow,
   contactOf,
   createSession,
   flightsAt,
@@ -209,4 +210,14 @@ test("shows the key of an acknowledged write that every replica lacks", async ()
   const { session, data } = await gallery("known-bad/chain-respond-before-tail");
   const { nodes } = await session.frame({ event: data.columns.lastAt(2e6) });
   expect(nodes[3]!.values!.shown).toMatchObject([{ key: "x", value: null }]);
+});
+
+test("averages a low rate over 10 requests, unless a time series shows it too", async () => {
+  const { info, data } = await gallery("services/n-plus-one-calls");
+  const load = loadOf(info, data);
+  const timesUs = (isKeyFigure: boolean): number[] =>
+    chartedWindow(info, load, 7e6, isKeyFigure).map((row) => load.timeAt(row));
+  // At 2 req/s, 10 requests take 5 s.
+  expect(timesUs(true)).toEqual([2e6, 7e6]);
+  expect(timesUs(false)).toEqual([6.8e6, 7e6]);
 });

@@ -1,5 +1,5 @@
 /** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
-import { formatFaultName, formatTime } from "../../../base/index.ts";
+import { clamp, formatFaultName, formatTime, sum } from "../../../base/index.ts";
 import {
   LIMIT_SERIES,
   parseSeries,
@@ -143,9 +143,13 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
   };
 }
 
+/** A rate that is computed from fewer requests is mostly noise. */
+const MIN_WINDOW_REQUESTS = 10;
+
 /**
  * Returns the rows of the samples that bound the point that the standard charts, or the key figure, show at a time.
- * Before the first point, they bound the time so far.
+ * Before the first point, they bound the time so far. If the key figure has no time series to agree with, a low request
+ * rate gets a longer window.
  */
 export function chartedWindow(
   info: RunInfo,
@@ -155,7 +159,18 @@ export function chartedWindow(
 ): readonly [fromRow: number, toRow: number] {
   const spec: TimeSeriesSpec = isKeyFigure && info.figure?.kind === "time-series" ? info.figure : {};
   const ends = pointTimes(info.untilUs, intervalOf(info, spec)).filter((endUs) => endUs <= timeUs);
-  return [load.rowAt(ends.at(-2) ?? 0), load.rowAt(ends.at(-1) ?? timeUs)];
+  const toUs = ends.at(-1) ?? timeUs;
+  const minUs = isKeyFigure && figureOf(info).kind !== "time-series" ? minWindowUs(info) : 0;
+  return [load.rowAt(clamp(toUs - minUs, 0, ends.at(-2) ?? 0)), load.rowAt(toUs)];
+}
+
+/** Returns the time in which the clients send enough requests for a rate, or 0 if their rate is not configured. */
+function minWindowUs({ nodes }: RunInfo): number {
+  const peaks = nodes
+    .filter((node) => node.hasLoad)
+    .map(({ load }) => load?.rate?.reduce((peak, [, perUs]) => Math.max(peak, perUs), 0) ?? Infinity);
+  const total = sum(peaks);
+  return total > 0 ? Math.round(MIN_WINDOW_REQUESTS / total) : 0;
 }
 
 const LOAD_TITLE = "Load and goodput";
@@ -226,7 +241,7 @@ const SYSTEM_CHARTS: Partial<Record<CallGroup["kind"], readonly (readonly [strin
     ["Reads", "cache-hits", "cache-misses", "cache-fetches"],
     ["Stale hits and evictions", "stale-hits", "evictions"],
     ["Cache size", "cache-size"],
-    ["Unflushed writes", "unflushed-writes"],
+    ["Unflushed keys", "unflushed-writes"],
   ],
   queue: [
     ["Throughput", "offered-load", "throughput"],

@@ -22,7 +22,7 @@ interface Props extends NodeProps {
   /** Whether the node is drawn under the name of its group, so that its number identifies it. */
   readonly isInGroup: boolean;
   /** Returns labels that describe a node's load. The call graph provides it, so the first page need not load that code. */
-  readonly loadLines?: ((node: number, timeUs: number) => readonly Line[]) | undefined;
+  readonly loadLines?: ((node: number) => readonly Line[]) | undefined;
 }
 
 /** Height of the row of log entries in a label. */
@@ -48,7 +48,6 @@ export const Replica = memo(function Replica({
   const phase = usePlayhead(({ event }) => data.nodes.at(node, event));
   const frame = useRun((state) => state.frame?.nodes[node]);
   const frameEvent = useRun((state) => state.frame?.event ?? -1);
-  const frameUs = useRun((state) => state.frame?.timeUs ?? 0);
   // Until there is a second term, its number tells a learner nothing.
   const hasTerm = useRun(
     (state) => !isFigure || state.frame?.nodes.some(({ term = 0 }) => term > 1) === true,
@@ -84,7 +83,7 @@ export const Replica = memo(function Replica({
 
   const lines: Line[] = [
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
-    ...(loadLines?.(node, frameUs) ?? []),
+    ...(loadLines?.(node) ?? []),
     ...statusLines(hasTerm ? phase : { ...phase, term: 0 }, frame, flaw, isFigure, labelWidth),
     ...outside.map((text): Line => [
       text,

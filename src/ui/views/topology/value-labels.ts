@@ -23,6 +23,10 @@ export function formatValues(
     const whole = [`${only.key} = ${set}`, set, set.slice(1, -1)].find((form) => form.length <= maxChars);
     if (whole !== undefined) return [whole];
   }
+  if (maxLines === 1 && shown.length > 1) {
+    const row = shown.map(({ key, value }) => `${key}=${formatValue(value, Infinity)}`).join(" ");
+    if (row.length <= maxChars) return [row];
+  }
   const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
   const lines = visible.map(({ key, value }) => {
     const text = formatValue(value, maxChars - key.length - 3);

@@ -54,3 +54,9 @@ test("labels a client's stale read, but not before it completes", () => {
   expect(describeResult(read, 5, false).tone).toBe("ok");
   expect(describeResult(read, 4, true).tone).toBe("pending");
 });
+
+test("shows every key on a single line if they all fit", () => {
+  const shown = ["x", "y", "z"].map((key, value) => ({ key, value, isBehind: false }));
+  expect(formatValues({ shown, otherKeys: 0 }, 11, 1)).toEqual(["x=0 y=1 z=2"]);
+  expect(formatValues({ shown, otherKeys: 0 }, 10, 1)).toEqual(["x = 0"]);
+});

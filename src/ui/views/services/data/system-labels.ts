@@ -61,7 +61,7 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
     { label: "evictions", value: formatRate(now.evicted) },
     { label: "writes", value: formatRate(now.writes) },
     ...(now.unwritten > 0
-      ? [{ label: "unflushed writes", isGauge: true, value: formatInteger(now.unwritten) }]
+      ? [{ label: "unflushed keys", isGauge: true, value: formatInteger(now.unwritten) }]
       : []),
   ];
 }

@@ -1,9 +1,7 @@
-import { memo, useCallback, useContext, useMemo, useState, type ReactNode } from "react";
+import { memo, useContext, useMemo, useState, type ReactNode } from "react";
 import {
   callGraphOf,
   callRate,
-  chartedWindow,
-  loadOf,
   nodeRate,
   type CallGroup,
   type LinkFrame,
@@ -92,16 +90,14 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   // A fault between two groups is marked on their edge. Without one, no message is affected.
   const isFaultShown = ({ from, to }: LinkFrame): boolean =>
     all.some(({ nodes }) => nodes.includes(from) && nodes.includes(to));
-  const loadLines = useCallback(
-    (node: number, timeUs: number): Line[] => {
-      if (data.samples === undefined) return [];
-      const load = loadOf(info, data);
-      const offered = nodeRate(load, node, "offered", chartedWindow(info, load, timeUs, isFigure));
-      const rate: Line[] = offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"]];
-      return load.isEjected(node, load.rowAt(timeUs)) ? [...rate, ["ejected", "tf tb"]] : rate;
-    },
-    [info, data, isFigure],
-  );
+  const now = useLoad(isFigure);
+  const loadLines = (node: number): Line[] => {
+    if (now === undefined || data.samples === undefined) return [];
+    const { load, row, window } = now;
+    const offered = nodeRate(load, node, "offered", load.rowsOf(row, window));
+    const rate: Line[] = offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"]];
+    return load.isEjected(node, row) ? [...rate, ["ejected", "tf tb"]] : rate;
+  };
   const hasMessages = data.samples === undefined || layout.groups.some(({ group }) => group.isExpanded);
   return (
     <>
