@@ -37,6 +37,8 @@ export default defineConfig({
       engineProject("browser", {
         testTimeout: LONG_TIMEOUT_MS,
         hookTimeout: LONG_TIMEOUT_MS,
+        // The default of one second would make a test depend on the speed of the machine.
+        expect: { poll: { timeout: timeouts.testTimeout } },
         globalSetup: "test/browser/page-server.ts",
       }),
       {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import { expect } from "vitest";
+import { expect, inject } from "vitest";
 import { browserTest, screenshot } from "./browser.ts";
 import {
   chooseFiles,
@@ -105,8 +105,8 @@ browserTest("offers unsaved work after its tab is closed, until it is saved", as
 });
 
 browserTest("reports unavailable or full browser storage and keeps working", async ({ openPage }) => {
-  // Start from an image, so that storage can be stubbed before the app loads.
-  const { page, problems } = await openPage("icon.svg", calm);
+  // Start from a blank page, so that storage can be stubbed before the app loads.
+  const { page, problems } = await openPage("about:blank", calm);
   await page.addInitScript(() => {
     const { open } = IDBFactory.prototype;
     const refuseAs = (name: string) => (): never => {
@@ -118,7 +118,7 @@ browserTest("reports unavailable or full browser storage and keeps working", asy
       IDBObjectStore.prototype.put = refuseAs("QuotaExceededError");
     });
   });
-  await page.goto(new URL(`./${election}`, page.url()).href);
+  await page.goto(new URL(election, inject("pageUrl")).href);
   await waitForRun(page);
   await crashAt(page, 0.5);
   const nothing = /Browser storage is unavailable/;
