@@ -575,3 +575,17 @@ test("lists the runs of an unfinished first seed, but names no winner", () => {
     mitigations: [{ name: "A", availability: { value: 0.9 } }],
   });
 });
+
+test("adds a timeout to calls that a fault can lose", () => {
+  const text = SMALL.replace(
+    "constant(20ms) }",
+    "1ms, calls: db, policy: {} }\n  db: { serviceTime: 1ms }",
+  ).replace("pause: shop", "isolate: db");
+  expect(settingsOf(planOf(text))["Timeouts"]).toEqual({ "services.shop.policy.timeout": "400ms" });
+  const recoveryOf = (set: MitigationPlan["variants"][number]["set"]) =>
+    runMitigationJob({ file: "test.yaml", text, set: [] }, { kind: "run", set, seed: "1" });
+  expect(recoveryOf([])).toMatchObject({ value: { recovery: { kind: "not-recovered" } } });
+  expect(recoveryOf([["services.shop.policy.timeout", "400ms"]])).toMatchObject({
+    value: { recovery: { kind: "recovered" } },
+  });
+});

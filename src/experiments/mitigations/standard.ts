@@ -122,6 +122,8 @@ export function standardMitigations(
   const proposers = {
     ...STANDARD,
     ...(site.path.length > 1 && AT_BOTTLENECK),
+    ...(scenario.document.faults.length > 0 &&
+      callsWithoutTimeout(site).length > 0 && { Timeouts: addTimeouts }),
     ...(isUnprovoked && { "Longer timeouts": longerTimeouts }),
   };
   return Object.entries(proposers).map(([name, propose]) => {
@@ -295,6 +297,23 @@ function backoff(site: Site): Proposal {
   );
 }
 
+/** A call that a fault loses would otherwise hold its caller's slot forever. */
+function addTimeouts(site: Site): Proposal {
+  return changePolicies(site, callsWithoutTimeout(site), `Timeout ${formatTime(site.timeoutUs)}`, () => ({
+    timeout: formatDuration(site.timeoutUs),
+  }));
+}
+
+function callsWithoutTimeout({ edges }: Site): Call[] {
+  return edges.filter(
+    (edge): edge is Call =>
+      isSystem(edge.from) &&
+      kindOf(edge.from) === "service" &&
+      edge.policy !== undefined &&
+      timeoutOf(edge.policy) === Infinity,
+  );
+}
+
 function longerTimeouts(site: Site): Proposal {
   const calls = site.calls.filter(({ policy }) => timeoutOf(policy) < Infinity);
   if (calls.length === 0) return "no caller has a timeout";
@@ -402,8 +421,7 @@ function rateLimit(site: Site): Proposal {
     queue === undefined ||
     admitted === 0 ||
     kind === undefined ||
-    kind === "unavailable" ||
-    kind === "deadlock"
+    ["unavailable", "deadlock", "lost-calls"].includes(kind)
   )
     return "no capacity was measured";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));

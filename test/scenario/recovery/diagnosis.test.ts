@@ -437,8 +437,30 @@ it("does not blame a service whose calls hang in a partition", () => {
     "{ at: 4s, isolate: db }",
     10,
   );
-  expect(diagnosis).toMatchObject({ path: ["api"], loop: "unknown" });
+  expect(diagnosis).toMatchObject({
+    headline: "Requests back up at api during a fault: isolate db",
+    path: ["api"],
+    loop: "unknown",
+  });
   expect(diagnosis.bottleneck).toBeUndefined();
+});
+
+it.each(["isolate: db", "crash: db"])("finds the slots that stay blocked after %s", (fault) => {
+  const services = `api: { concurrency: 5, serviceTime: 1ms, calls: db, policy: {} }, ${DB}`;
+  expect(
+    diagnosisOf(services, "calls: api, rate: 50/s, policy: {}", `{ at: 2s, ${fault}, for: 1s }`, 10),
+  ).toMatchObject({
+    headline: "Lost calls without a timeout block api",
+    bottleneck: { system: "api", kind: "lost-calls" },
+  });
+});
+
+it("does not blame redeliveries while a dependency of the consumer is down", () => {
+  const services = `q: { program: queue, consumer: api }, api: { serviceTime: 1ms, calls: db, policy: { timeout: 100ms } }, ${DB}`;
+  const clients = "calls: q, rate: 20/s, mix: { write: 1 }, policy: {}";
+  expect(diagnosisOf(services, clients, "{ at: 2s, crash: db }").headline).toBe(
+    "Requests back up at q while db is unavailable",
+  );
 });
 
 it("describes a backlog that has drained in the past tense", () => {

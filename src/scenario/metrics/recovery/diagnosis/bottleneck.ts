@@ -24,6 +24,7 @@ import {
  * - `cores`, `cpu`, `disk`, `network`: its `cores`, its time for `cpuPerEvent`, its disk or its outgoing link.
  * - `pool`, `lock`, `deadlock`: requests wait for a pool or local lock, or for each other.
  * - `concurrency`: its slots are used up by requests that wait for unsaturated dependencies.
+ * - `lost-calls`: its slots wait, without a timeout, for responses that no dependency is working on.
  * - `in-flight`: its `maxInFlight` rejects requests while slots are free.
  * - `connections`: a load balancer's `connections` or a bulkhead.
  * - `deliveries`: a queue's or stream's limit on the messages in flight at its consumers, such as `prefetch`.
@@ -40,6 +41,7 @@ export type BottleneckKind =
   | "lock"
   | "deadlock"
   | "concurrency"
+  | "lost-calls"
   | "in-flight"
   | "connections"
   | "deliveries"
@@ -60,6 +62,8 @@ export interface Limit {
 
 export interface Evidence {
   readonly window: LoadWindow;
+  /** All faults and changes of the run. */
+  readonly faults: readonly Disturbance[];
   /** The faults and changes that are in effect at any time of the window. */
   readonly active: readonly Disturbance[];
   /** Whether the window ends with the run, so that the nodes' final states describe it. */
@@ -196,7 +200,7 @@ export function ownUtilization(nodes: readonly Node[], window: LoadWindow): numb
 }
 
 /** Returns the mean number of slots whose requests wait for a call, a pool or a lock. */
-function blockedSlots(nodes: readonly Node[], window: LoadWindow): number {
+export function blockedSlots(nodes: readonly Node[], window: LoadWindow): number {
   const working = window.rate(nodes, "busy-core-time") / 1e6 + window.mean(nodes, "run-queue-length");
   return window.rate(nodes, "busy-slot-time") / 1e6 - working;
 }
@@ -296,16 +300,33 @@ function blockingCallees(
   if (blocked < MIN_BLOCKED * window.mean(nodes, "active")) return [];
   // Each blocked slot has a request in flight at a dependency, so a nearly empty dependency is not the cause.
   return synchronous.filter(
-    (callee) =>
-      callee.kind !== "service" ||
-      sum(
-        Array.from(
-          reachable([callee], (one) => one.callees),
-          (one) => window.mean(one.nodes, "in-flight"),
-        ),
-      ) >=
-        MIN_BLOCKED * blocked,
+    (callee) => callee.kind !== "service" || inFlightBehind([callee], window) >= MIN_BLOCKED * blocked,
   );
+}
+
+/** Returns the mean number of requests in flight at some systems and their dependencies. */
+export function inFlightBehind(systems: readonly Component[], window: LoadWindow): number {
+  const all = reachable(systems, ({ callees }) => callees);
+  return sum(Array.from(all, ({ nodes }) => window.mean(nodes, "in-flight")));
+}
+
+/** Returns the replicas of a service that complete nothing, because their calls or the responses were lost. */
+function nodesWithLostCalls(service: Component, window: LoadWindow): Node[] {
+  const canHang = policiesOf(service).some(
+    (policy) => policy?.timeoutUs === Infinity && policy.deadlineUs === Infinity,
+  );
+  if (service.kind !== "service" || !canHang) return [];
+  const stalled = service.nodes.filter(
+    (node) =>
+      window.rate([node], "served", "failed", "busy-core-time") === 0 && blockedSlots([node], window) > 0,
+  );
+  // A request that a dependency still held would be there in every sample.
+  const isHeld = service.callees.some(
+    ({ nodes }) =>
+      window.backlog(nodes).every((length) => length > 0) ||
+      window.levels(nodes, ["in-flight"]).every((count) => count > 0),
+  );
+  return isHeld ? [] : stalled;
 }
 
 /** Returns the configured limit that holds up the requests of a congested component. */
@@ -321,14 +342,10 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   if (hasWaiters && hasDeadlock && evidence.isFinal && fractionOf("acquire-timeouts") === 0)
     return limit("deadlock");
   // Under a fault such as a partition, calls hang and use up any limit. The limit is then a symptom.
-  const involved = Array.from(reachable([component], ({ callees }) => callees));
-  const ids = new Set(involved.flatMap((one) => one.nodes.map(({ id }) => id)));
-  const isFaulty = active.some(
-    (one) =>
-      !KEEPS_CALLS_FLOWING.includes(one.kind) &&
-      (one.nodes.length === 0 || one.nodes.some((id) => ids.has(id))),
-  );
-  if (isFaulty) return undefined;
+  if (blockingFaults(component, active).length > 0) return undefined;
+  const canLoseCalls = blockingFaults(component, evidence.faults).some((one) => one.kind !== "pause");
+  const stalled = evidence.isFinal && canLoseCalls ? nodesWithLostCalls(component, window) : [];
+  if (stalled.length > 0) return { ...limit("lost-calls"), nodes: stalled };
   if (hasWaiters || fractionOf("acquire-timeouts") >= MIN_REJECTED) {
     const contended = evidence.isFinal ? contendedResource(nodes) : undefined;
     if (contended !== undefined)
@@ -354,6 +371,16 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   return isCapped && fractionOf("rejected") >= MIN_REJECTED
     ? { ...limit("in-flight"), resource: "maxInFlight" }
     : undefined;
+}
+
+/** Returns the faults that can make the calls of a component or of its dependencies hang. */
+export function blockingFaults(component: Component, faults: readonly Disturbance[]): Disturbance[] {
+  const involved = Array.from(reachable([component], ({ callees }) => callees));
+  const ids = new Set(involved.flatMap((one) => one.nodes.map(({ id }) => id)));
+  return faults.filter(
+    ({ kind, nodes }) =>
+      !KEEPS_CALLS_FLOWING.includes(kind) && (nodes.length === 0 || nodes.some((id) => ids.has(id))),
+  );
 }
 
 /** Returns the option whose limit on deliveries in flight held back the most messages of a queue or stream. */

@@ -1,6 +1,7 @@
 /** Explains an overload: where requests queue, which resource is the bottleneck, and what keeps it saturated. */
 import {
   capitalize,
+  formatFaultLabel,
   formatInstant,
   formatList,
   formatNumber,
@@ -9,15 +10,18 @@ import {
   sum,
 } from "../../../../base/index.ts";
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
-import { hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
+import { describeFault, hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
 import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import {
   admittedWhenBusy,
+  blockedSlots,
+  blockingFaults,
   congestionOf,
   findBulkhead,
   findLimit,
   findQueues,
+  inFlightBehind,
   ownUtilization,
   pausedFraction,
   type BottleneckKind,
@@ -132,6 +136,7 @@ export function diagnose(
     );
     const evidence = {
       window,
+      faults,
       active,
       isFinal: window === final && !endsIdle,
       hasDeadlock: deadlock !== undefined,
@@ -227,7 +232,7 @@ function describeStopped(components: readonly Component[]): string | undefined {
     return stopped.length === 0 ? [] : labelOf(one, stopped);
   });
   if (names.length === 0) return undefined;
-  return `${formatList(names)} ${names.length === 1 ? "is" : "are"} unavailable`;
+  return `${formatList(names, names.length === 2 ? " and " : ", ")} ${names.length === 1 ? "is" : "are"} unavailable`;
 }
 
 /** Names a client group whose own rate limit, circuit breaker or other policy rejects requests. */
@@ -351,7 +356,7 @@ function explain(
     };
   }
   if (limit === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
-  const isStopped = limit.kind === "deadlock" || limit.kind === "unavailable";
+  const isStopped = ["deadlock", "unavailable", "lost-calls"].includes(limit.kind);
   const feedback: Feedback = isStopped
     ? { loop: "none" }
     : demand === undefined
@@ -398,9 +403,19 @@ function describeCircumstances(
   { window, active }: Evidence,
   tense: Tense,
 ): string[] {
+  if (kind === "lost-calls")
+    return [
+      "It completes no request. Its slots still wait for earlier calls that no dependency is working on, and no timeout frees them.",
+    ];
   if (kind === "concurrency") {
+    const { callees } = path.at(-1)!;
+    const [blocked, behind] = [blockedSlots(nodes, window), inFlightBehind(callees, window)];
+    if (callees.every((one) => one.kind === "service") && behind < blocked / 2)
+      return [
+        `On average, ${formatNumber(blocked)} of its slots ${tense("wait", "waited")}, but its dependencies ${tense("hold", "held")} only ${formatNumber(behind)} requests. Network latency, backoff or lost calls can explain the rest.${describeFaults(active)}`,
+      ];
     const inFlight = (one: Component): number => window.mean(one.nodes, "in-flight");
-    const [slowest] = path.at(-1)!.callees.toSorted((a, b) => inFlight(b) - inFlight(a));
+    const [slowest] = callees.toSorted((a, b) => inFlight(b) - inFlight(a));
     const waits = `Its slots ${tense("wait", "waited")} for dependencies that ${tense("are", "were")} not saturated`;
     if (slowest === undefined || inFlight(slowest) === 0) return [`${waits}.`];
     const latencyUs = ratio(
@@ -453,6 +468,20 @@ function explainQueue(
   const consumers = queue.callees.flatMap(({ nodes }) => nodes);
   const redelivered = ratio(window.rate(queue.nodes, "redelivered"), window.rate(consumers, "offered"));
   const backlog = describeBacklog(queue, window, tense);
+  const faults = describeFaults(active);
+  const dependencies = Array.from(reachable(queue.callees, ({ callees }) => callees));
+  const stopped = isFinal ? describeStopped(dependencies) : undefined;
+  // During a fault of a dependency, redeliveries and rejections are symptoms.
+  const blocking = labelsOf(blockingFaults(queue, active));
+  if (stopped !== undefined || blocking.length > 0) {
+    const event =
+      mean(window.backlog(queue.nodes)) < 1 ? tense("fail", "failed") : tense("back up", "backed up");
+    return {
+      headline: `Requests ${event} at ${labelOf(queue, queue.nodes)} ${stopped === undefined ? `during a fault: ${blocking[0]!}` : `while ${stopped}`}`,
+      detail: backlog + faults,
+      loop: "unknown",
+    };
+  }
   if (redelivered >= 0.5)
     return {
       headline: `Redeliveries ${tense("delay", "delayed")} ${queue.name}`,
@@ -464,15 +493,6 @@ function explainQueue(
     return {
       headline: `Requests ${tense("are", "were")} rejected at ${labelOf(queue, queue.nodes)}`,
       detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests, although it ${tense("has", "had")} spare capacity on average. ${backlog}`,
-      loop: "unknown",
-    };
-  const faults = describeFaults(active);
-  const dependencies = Array.from(reachable(queue.callees, ({ callees }) => callees));
-  const stopped = isFinal ? describeStopped(dependencies) : undefined;
-  if (stopped !== undefined)
-    return {
-      headline: `Requests back up at ${labelOf(queue, queue.nodes)} while ${stopped}`,
-      detail: backlog + faults,
       loop: "unknown",
     };
   if (window.mean(queue.nodes, "unpublished") >= 1)
@@ -497,8 +517,14 @@ function explainQueue(
 
 /** Returns a sentence with a leading space, or nothing if there are no faults. */
 function describeFaults(faults: readonly Disturbance[]): string {
-  const kinds = Array.from(new Set(faults.map(({ kind }) => kind)));
-  return kinds.length === 0 ? "" : ` Faults in effect: ${formatList(kinds)}.`;
+  const labels = labelsOf(faults);
+  return labels.length === 0 ? "" : ` Faults in effect: ${formatList(labels, "; ")}.`;
+}
+
+function labelsOf(faults: readonly Disturbance[]): string[] {
+  return Array.from(
+    new Set(faults.flatMap(({ fault }) => (fault ? formatFaultLabel(describeFault(fault)) : []))),
+  );
 }
 
 function describeBacklog(queue: Component, window: LoadWindow, tense: Tense): string {
@@ -552,6 +578,7 @@ function headlineOf(
   const system = labelOf(limit.path.at(-1)!, limit.nodes);
   const is = tense("is", "was");
   if (kind === "deadlock") return `A deadlock blocks ${system}`;
+  if (kind === "lost-calls") return `Lost calls without a timeout block ${system}`;
   if (kind === "unavailable")
     return `Requests ${tense("wait", "waited")} for ${system}, which ${is} unavailable`;
   const part =
