@@ -24,7 +24,7 @@ claims:
   - { description: "The first cache receives more than two fifths of all requests.", expect: "metric(cache-hits of cache1, from=5s) > 5000" }
   - { description: "The p99 latency is above 0.3 s.", expect: "metric(latency p99, from=5s) > 300ms" }
   - { description: "With random routing, the p99 latency is below 20 ms.", with: { algorithm: random }, expect: "metric(latency p99, from=5s) < 20ms" }
-  - { description: "With random routing, cold misses double the requests to the database, although nothing is evicted.", with: { algorithm: random }, expect: "metric(cache-fetches) > 1200 and metric(cache-evictions) == 0" }
+  - { description: "Because each cache fetches its own copies, cold misses double the requests to the database.", with: { algorithm: random }, expect: "metric(cache-fetches) > 1200 and metric(cache-evictions) == 0" }
   - { description: "With consistent hashing, the database gets fewer than 700 requests.", expect: "metric(cache-fetches) < 700" }
   - { description: "With a fifth cache, the first one still serves more than 1,050 requests per second, and the p99 latency is above 0.2 s.", with: { services.cache.replicas: 5 }, expect: "metric(cache-hits of cache1, from=5s) > 5250 and metric(latency p99, from=5s) > 200ms" }
 lesson: ./hot-key.md

@@ -25,7 +25,7 @@ claims:
   - { description: "Some reads return a value that was overwritten before they began.", expect: "metric(stale-reads) > 0" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "With leases, no read is stale.", with: { leases: true }, expect: "metric(stale-reads) == 0" }
-  - { description: "With leases, the history is linearizable.", with: { leases: true }, expect: "check(linearizable) == valid" }
+  - { description: "The operations now interleave differently, and the history is linearizable.", with: { leases: true }, expect: "check(linearizable) == valid" }
 lesson: ./stale-set.md
 next: caches/write-behind
 view:

@@ -24,10 +24,10 @@ claims:
   - { description: "The page is rendered more than 250 times in one minute.", expect: "metric(cache-fetches) > 250" }
   - { description: "With single flight, the page is rendered six times.", with: { singleFlight: true }, expect: "metric(cache-fetches) == 6" }
   - { description: "Some requests still wait for 500 ms.", with: { singleFlight: true }, expect: "metric(latency max, from=5s) > 500ms" }
-  - { description: "With stale-while-revalidate, no request waits once the cache is filled.", with: { staleWhileRevalidate: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
+  - { description: "With stale-while-revalidate, no request waits once the cache is filled. Only the first fill, with no copy to serve, still causes a stampede.", with: { staleWhileRevalidate: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
   - { description: "If only two pages can be rendered concurrently, no request succeeds after 30 s.", with: { services.pages.concurrency: 2 }, expect: "metric(operations-ok, from=30s) == 0" }
 lesson: ./stampede.md
 next: caches/cold-cache
 view:
-  result: "{cache-fetches} renders of one page in a minute"
+  result: "{cache-fetches} fetches in a minute"
   figure: { kind: time-series, series: [cache-fetches of cache], interval: 500ms }

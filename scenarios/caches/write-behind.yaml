@@ -29,9 +29,9 @@ claims:
   - { description: "Clients read values that had been overwritten.", expect: "metric(stale-reads) > 0" }
   - { description: "A write takes 10 ms, one round trip to the cache.", expect: "metric(write-latency p50) <= 10ms" }
   - { description: "With write-through, no write is lost.", with: { writePolicy: write-through }, expect: "metric(lost-updates) == 0" }
-  - { description: "With write-through, a write takes twice as long.", with: { writePolicy: write-through }, expect: "metric(write-latency p50) >= 20ms" }
+  - { description: "But a write takes twice as long.", with: { writePolicy: write-through }, expect: "metric(write-latency p50) >= 20ms" }
 lesson: ./write-behind.md
 next: messages/unbounded-queue
 view:
-  result: "{lost-updates} acknowledged writes lost"
+  result: "{lost-updates} writes lost, {write-latency p50} per write"
   figure: { kind: time-series, series: [unflushed-writes of cache], interval: 100ms }

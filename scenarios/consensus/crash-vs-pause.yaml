@@ -24,7 +24,7 @@ params:
   electionTimeout: { path: cluster.options.electionTimeout, choices: [500ms..1s, 1s..2s, 2s..3s], label: election timeout }
   disconnectTimeout: { path: cluster.options.disconnectTimeout, choices: [50ms..150ms, 2s..3s], label: timeout after a disconnect }
 checks: [linearizable, raft/*]
-metrics: [time-to-leader, elections, write-latency max]
+metrics: [time-to-leader, elections, write-latency max, leaderless to 6s, leaderless from 6s]
 predict:
   question: "The killed leader was replaced within 0.1 s. At 6 s, the new leader is paused for 5 s. When is it replaced?"
   at: 5900ms
@@ -38,8 +38,10 @@ claims:
   - { description: "Then an election timeout expires, and a new leader is elected between 7.5 s and 9.2 s.", expect: "count(elected, from=7.5s, to=9.2s) == 1" }
   - { description: "No acknowledged write is lost.", expect: "check(linearizable) == valid" }
   - { description: "The crash is handled within 0.1 s, and n3 replaces the paused leader just before 8 s.", expect: "count(elected, from=2s, to=2.1s) == 1 and count(elected, from=7.9s, to=8s) == 1 and leader(at=8s) == n3" }
-  - { description: "The paused leader is now replaced within 0.3 s.", with: { electionTimeout: 500ms..1s }, expect: "count(elected, from=6s, to=6.3s) == 1" }
+  - { description: "The paused leader is now replaced within 0.3 s. The timeout counts from its last message, not from the start of the pause.", with: { electionTimeout: 500ms..1s }, expect: "count(elected, from=6s, to=6.3s) == 1" }
   - { description: "Recovering from the crash now takes 2 s, too.", with: { disconnectTimeout: 2s..3s }, expect: "count(elected, from=2s, to=4s) == 0 and count(elected, from=4s, to=4.1s) == 1" }
 lesson: ./crash-vs-pause.md
 next: consensus/lease-read
-view: { figure: { kind: history, title: Roles, lanes: [replicas] } }
+view:
+  result: "No leader for {leaderless to 6s} (crash), {leaderless from 6s} (pause)"
+  figure: { kind: history, title: Roles, lanes: [replicas] }

@@ -14,7 +14,7 @@ params:
   electionTimeout: { path: cluster.options.electionTimeout, choices: ["150ms..300ms", "150ms..155ms", "150ms..150ms", "600ms..900ms"], label: election timeout }
   latency: { path: network.latency, choices: ["1ms", "lognormal(10ms, 0.3)", "lognormal(40ms, 0.3)"], label: network latency }
 checks: [raft/*]
-metrics: [time-to-leader, time-to-leader-known, elections, max-term, messages]
+metrics: [time-to-leader, time-to-leader-known, elections, max-term, messages, leaders]
 predict:
   question: "How many votes does a candidate need to become the leader of five nodes?"
   choices: ["More than any other candidate", "3, including its own", "3, besides its own", "All 5"]
@@ -30,4 +30,6 @@ claims:
   - { description: "The nodes time out together and split the votes. Six elections produce no leader.", with: { electionTimeout: 150ms..155ms }, expect: "count(elected) == 0 and metric(elections) == 6" }
 lesson: ./first-election.md
 next: consensus/split-vote
-view: { figure: { kind: history, title: Roles, from: 0s, to: 400ms } }
+view:
+  result: "Elections: {elections}, leaders: {leaders}"
+  figure: { kind: history, title: Roles and votes, annotations: [vote], from: 100ms, to: 400ms }

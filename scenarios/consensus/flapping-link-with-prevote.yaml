@@ -8,7 +8,7 @@ cluster:
   program: raft
   options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, preVote: true, checkQuorum: true }
 network: { latency: "lognormal(3ms, 0.3)" }
-workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
+workload: { clients: 3, rate: 30/s, mix: { read: 50, write: 50 }, keys: 1, until: 11s }
 faults:
   - { at: 1s, cut: [[n1, n2, n3, n4], n5], for: 600ms, every: 1s, until: 8s }
 run: { until: 12s }
@@ -24,7 +24,7 @@ predict:
   choices: ["None", "Seven, one per outage", "Still about 20"]
   answer: 1
   revealAt: 7.5s
-  explanation: n5 never learns that it could win, so it never starts an election.
+  explanation: n5 starts an election only if a majority agrees, and it hears from no node.
 claims:
   - { description: "n5's pre-votes fail, so the term does not change.", expect: "metric(max-term) == 1" }
   - { description: "The first leader remains leader for the whole run.", expect: "leader() == n1 and metric(elections) == 0" }
@@ -34,4 +34,6 @@ claims:
   - { description: "There are still no elections, because the faulty node is not the leader.", with: { checkQuorum: false }, expect: "metric(elections) == 0 and leader() == n1" }
 lesson: ./flapping-link-with-prevote.md
 next: consensus/crash-vs-pause
-view: { figure: { kind: history, title: Roles, lanes: [replicas] } }
+view:
+  result: "{elections} elections, p99 latency {latency p99}"
+  figure: { kind: history, title: Roles, lanes: [replicas] }

@@ -8,7 +8,7 @@ cluster:
   program: raft
   options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, preVote: false, checkQuorum: false }
 network: { latency: "lognormal(3ms, 0.3)" }
-workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
+workload: { clients: 3, rate: 30/s, mix: { read: 50, write: 50 }, keys: 1, until: 11s }
 faults:
   - { at: 1s, cut: [[n1, n2, n3, n4], n5], for: 600ms, every: 1s, until: 8s }
 run: { until: 12s }
@@ -35,4 +35,6 @@ claims:
   - { description: "There are no elections, and the p99 latency falls to about 20 ms.", with: { preVote: true }, expect: "metric(elections) == 0 and metric(latency p99) > 18ms and metric(latency p99) < 22ms" }
 lesson: ./flapping-link.md
 next: consensus/flapping-link-with-prevote
-view: { figure: { kind: history, title: Roles, lanes: [replicas] } }
+view:
+  result: "{elections} elections, p99 latency {latency p99}"
+  figure: { kind: history, title: Roles, lanes: [replicas] }

@@ -55,4 +55,4 @@ view:
   from: 1.97s
   speed: 0.04
   selected: n4
-  figure: { kind: history }
+  figure: { kind: history, lanes: [c1, c2, n4] }

@@ -23,9 +23,9 @@ params:
   checkQuorum: { path: cluster.options.checkQuorum, choices: [false, true], label: CheckQuorum }
   reads: { path: cluster.options.reads, choices: [read-index, lease, log, local], label: reads }
 checks: [linearizable, raft/*]
-metrics: [elections, leaderless, max-term, operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads]
+metrics: [elections, leaderless, max-term, operations-ok, operations-fail, operations-info, latency p50, latency p99, stale-reads, operations]
 predict:
-  question: "Faults strike at random for 43 s, and they can overlap. What is the worst that the clients experience?"
+  question: "Faults strike at random during the next 43 s. What is the worst that the clients experience?"
   at: 2s
   choices: ["Operations without a result", "Reads of outdated values", "Lost acknowledged writes"]
   answer: 1
@@ -41,4 +41,6 @@ claims:
   - { description: "Seven reads return outdated values, and the checker rejects the history.", with: { reads: local }, expect: "metric(stale-reads) == 7 and check(linearizable) == invalid" }
 lesson: ./random-nemesis.md
 next: replication/what-is-a-replica
-view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors], to: 55s } }
+view:
+  result: "{stale-reads} stale reads in {operations} operations"
+  figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors], to: 55s }

@@ -28,7 +28,7 @@ params:
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, operations-ok, operations-info]
 predict:
-  question: "c1's write of 2 reaches n1 7 ms before n1 crashes. n1 restarts at 2.5 s. What does c2 read at 3 s?"
+  question: "n1 receives c1's write of 2 and crashes 7 ms later. It restarts at 2.5 s. What does c2 read at 3 s?"
   at: 980ms
   choices: ["2, recovered from n1's log", "1, the earlier value", "It depends on the node"]
   answer: 2

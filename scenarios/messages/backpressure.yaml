@@ -10,7 +10,7 @@ services:
   writers: { replicas: 2, concurrency: 1, serviceTime: constant(10ms), calls: store }
   store: { program: single-node, nodes: 1 }
 clients:
-  sensors: { calls: incoming, count: 20, thinkTime: 200ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, policy: { preset: failover, timeout: 60s, deadline: 60s } }
+  sensors: { calls: incoming, count: 20, thinkTime: 150ms..250ms, until: 30s, mix: { read: 0, write: 100 }, keys: 20, policy: { preset: failover, timeout: 60s, deadline: 60s } }
 network: { latency: 1ms }
 faults:
   - { at: 8s, reconfigure: writers, to: { serviceTime: constant(200ms) } }
@@ -34,10 +34,10 @@ claims:
   - { description: "The first queue fills within two seconds.", expect: "metric(queue-length max, node=incoming, from=8s, to=10s) == 50" }
   - { description: "A second after the slowdown ends, throughput is back to normal.", expect: "metric(goodput, from=15s, to=16s) > 90/s" }
   - { description: "No message is lost.", expect: "metric(updates-undelivered) == 0" }
-  - { description: "The queues have drained 2.6 s after the slowdown ends.", expect: "metric(recovery-time) == 2.6s" }
+  - { description: "The queues have drained 2.4 s after the slowdown ends.", expect: "metric(recovery-time) == 2.4s" }
   - { description: "If the second queue drops its oldest messages, the sensors keep their rate, but more than 400 measurements are lost.", with: { services.parsed.overflow: drop-oldest }, expect: "metric(goodput, from=10s, to=14s) > 90/s and metric(updates-undelivered) > 400" }
 lesson: ./backpressure.md
 next: messages/poison-message
 view:
   result: "Sensors send {goodput from 4s to 8s}, then {goodput from 10s to 14s}"
-  figure: { kind: time-series, series: [queue-length of parsed, queue-length of incoming] }
+  figure: { kind: time-series, series: [queue-length of parsed as Second queue (parsed), queue-length of incoming as First queue (incoming)] }

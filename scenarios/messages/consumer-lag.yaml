@@ -16,14 +16,14 @@ run: { until: 120s }
 params:
   maxPollInterval: { path: services.orders.consumerGroups.billing.maxPollInterval, choices: [2s, 30s], label: max poll interval }
   maxPollRecords: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: max poll records }
-metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered]
+metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered, updates-duplicated]
 predict:
-  question: "The database resumes with 900 orders waiting. Each second, 90 arrive and the workers can process 135. When do they catch up?"
+  question: "The database resumes with almost 900 orders waiting. Each second, 90 arrive and the workers can process 135. When do they catch up?"
   at: 30s
   choices: ["After about twenty seconds", "After about a minute", "Never"]
   answer: 3
   revealAt: 75s
-  explanation: "A full batch takes 2.2 s, so each worker exceeds the limit and is removed."
+  explanation: "A full batch of 100 orders takes 2.2 s, so each worker exceeds the limit and is removed."
 claims:
   - description: Before the database pauses, the consumer lag is below 20 orders.
     expect: metric(consumer-lag max, to=20s) < 20
@@ -43,4 +43,6 @@ claims:
     expect: metric(rebalances, from=35s) == 0 and metric(consumer-lag max, from=70s) < 20
 lesson: ./consumer-lag.md
 next: messages/dual-write
-view: { figure: { kind: time-series, series: [consumer-lag of orders] } }
+view:
+  result: "{rebalances} rebalances, {updates-duplicated} duplicates"
+  figure: { kind: time-series, series: [consumer-lag of orders], annotations: [rebalance] }

@@ -31,9 +31,10 @@ claims:
 lesson: ./dual-write.md
 next: messages/outbox
 view:
+  result: "Missing: {updates-undelivered of warehouse} in warehouse, {updates-undelivered of database} in database"
   figure:
     kind: time-series
-    title: Orders that reach only one system
+    title: Difference between database and warehouse
     series: [delivery-violations as Orders]
     cumulative: true
     to: 8s

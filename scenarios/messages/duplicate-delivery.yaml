@@ -18,9 +18,9 @@ params:
 checks: [at-least-once, at-most-once: invalid]
 metrics: [updates-undelivered, updates-duplicated]
 predict:
-  question: "A worker is about to pause for three seconds while it holds a payment. How many times does the bank execute that payment?"
+  question: "The first worker is paused from 4 s to 7 s, with one unacknowledged payment. When does the bank execute that payment?"
   at: 3900ms
-  choices: ["Not at all", "Once", "Twice"]
+  choices: ["Only at 6 s", "Only at 7 s", "At 6 s and at 7 s"]
   answer: 3
   revealAt: 8s
   explanation: "The other worker executes it after the timeout, and the first one does so when it resumes."

@@ -40,6 +40,6 @@ view:
   figure:
     kind: time-series
     title: Orders and events
-    series: [goodput as Orders accepted, throughput of events as Events delivered]
+    series: [goodput as Orders confirmed, throughput of events as Events delivered]
     cumulative: true
     to: 20s

@@ -8,7 +8,7 @@ services:
   worker: { serviceTime: 5ms, calls: store }
   store: { program: single-node, nodes: 1 }
 clients:
-  people: { calls: orders, count: 2, rate: 20/s, until: 10s, keys: 10, mix: { read: 0, write: 100 }, script: [{ at: 3s, client: people1, cas: [k1, 999, 1] }] }
+  people: { calls: orders, count: 2, rate: 20/s, arrivals: constant, until: 10.5s, keys: 10, mix: { read: 0, write: 100 }, script: [{ at: 3s, client: people1, cas: [k1, 999, 1] }] }
 network: { latency: 2ms }
 run: { until: 15s }
 params:

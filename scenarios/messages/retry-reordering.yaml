@@ -19,12 +19,12 @@ params:
 checks: [at-least-once, ordered-delivery: invalid]
 metrics: [updates-reordered, updates-undelivered, updates-duplicated]
 predict:
-  question: "The database is about to be down briefly. With one queue and one worker, what happens to the payments?"
+  question: "About 24 payments will arrive during the outage. Each attempt times out after 100 ms. How many are overtaken by later ones?"
   at: 3900ms
-  choices: ["All are applied, in their original order", "All are applied, but some out of order", "Those sent during the outage are lost"]
+  choices: ["None, with only one worker", "About 4", "All 24"]
   answer: 2
   revealAt: 6s
-  explanation: "A failed payment goes to the tail, behind later payments to the same account."
+  explanation: "Only four attempts fit into the outage. Those payments go to the tail, and the rest keep their order."
 claims:
   - { description: "Four payments are applied after later payments to the same account.", expect: "metric(updates-reordered) == 4" }
   - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
@@ -33,10 +33,11 @@ claims:
 lesson: ./retry-reordering.md
 next: messages/duplicate-delivery
 view:
+  result: "Payments out of order: {updates-reordered}"
   figure:
     kind: time-series
-    title: Payments applied out of order
-    series: [delivery-violations as Reordered]
+    title: Overtaken payments, by time of arrival
+    series: [delivery-violations as Overtaken]
     cumulative: true
     from: 3s
     to: 7s

@@ -7,7 +7,7 @@ services:
   jobs: { program: queue, consumer: workers, maxLength: 1000000, prefetch: 2 }
   workers: { replicas: 4, concurrency: 1, serviceTime: constant(40ms) }
 clients:
-  people: { calls: jobs, count: 5, rate: 120/s, until: 60s, mix: { read: 0, write: 100 }, keys: 50 }
+  people: { calls: jobs, count: 5, rate: 120/s, arrivals: constant, until: 60s, mix: { read: 0, write: 100 }, keys: 50 }
 network: { latency: 1ms }
 run: { until: 60s }
 params:
@@ -15,7 +15,7 @@ params:
 metrics: [queue-length max, queue-age max, requests-rejected, latency p99]
 predict:
   question: "Jobs arrive 20% faster than the workers process them. What do the producers notice during the first minute?"
-  choices: ["One job in six is rejected", "Nothing: every job is accepted at once", "Submitting a job takes longer and longer"]
+  choices: ["One job in six is rejected", "Nothing: every job is accepted immediately", "Submitting a job takes longer and longer"]
   answer: 2
   revealAt: 30s
   explanation: "The queue accepts every job within 2 ms. Only the wait for a worker grows."
@@ -24,7 +24,7 @@ claims:
   - { description: "The oldest job has waited for more than nine seconds.", expect: "metric(queue-age max) > 9s" }
   - { description: "Producers see no sign of overload: every job is accepted within 2 ms.", expect: "metric(latency p99) <= 2ms" }
   - { description: "With a maximum length of 50, no job waits longer than 0.6 s.", with: { maxLength: 50 }, expect: "metric(queue-age max) < 600ms" }
-  - { description: "Instead, about 1,100 jobs are rejected, and their producers receive an error.", with: { maxLength: 50 }, expect: "metric(requests-rejected) > 1000" }
+  - { description: "Instead, more than 1,100 jobs are rejected, and their producers receive an error.", with: { maxLength: 50 }, expect: "metric(requests-rejected) > 1100" }
 lesson: ./unbounded-queue.md
 next: messages/backpressure
 view:

@@ -17,7 +17,7 @@ workload:
   script:
     - { at: 500ms, client: ann, txn: [[append, x, 1], [append, y, 1]] }
     - { at: 520ms, client: ben, txn: [[r, x], [r, y]] }
-    - { at: 560ms, client: ben, txn: [[r, x], [r, y]] }
+    - { at: 610ms, client: ben, txn: [[r, x], [r, y]] }
 run: { until: 700ms }
 seed: 1
 params:
@@ -43,4 +43,4 @@ claims:
   - { description: "The commit takes only 14 ms, but Ben misses an acknowledged post. The stated uncertainty must be true.", with: { clockUncertainty: 5ms }, expect: "metric(latency max of ann) >= 14ms and metric(latency max of ann) < 15ms and check(strict-serializable) == invalid" }
 lesson: ./commit-wait.md
 next: transactions/two-phase-commit-blocking
-view: { selected: n1, figure: { kind: history } }
+view: { selected: n1, figure: { kind: history, lanes: [ann, n1, ben], annotations: [commit-wait] } }

@@ -22,10 +22,10 @@ run: { until: 1500ms }
 seed: 1
 params:
   isolation: { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable], label: isolation level }
-checks: [read-committed, snapshot-isolation: invalid, serializable: invalid, transactional/*]
+checks: [read-committed, serializable: invalid, transactional/*]
 predict:
   question: "Both have read that the seat is free. Ann writes first, and Ben's write waits for her lock. Who gets a confirmation?"
-  at: 550ms
+  at: 560ms
   choices: ["Only Ann", "Only Ben", "Both"]
   answer: 3
   revealAt: 595ms
@@ -39,4 +39,4 @@ claims:
   - { description: "Ann's write conflicts with Ben's read lock. His transaction is aborted, and she gets the seat.", with: { isolation: serializable }, expect: "outcome(ben, 1) == fail and result(eve, 2) == '[[\"r\",\"seat\",\"ann\"]]'" }
 lesson: ./lost-update.md
 next: transactions/write-skew
-view: { selected: n1, figure: { kind: history, lanes: [ann, ben], from: 480ms, to: 620ms } }
+view: { selected: n1, figure: { kind: history, lanes: [ann, ben], annotations: [lock], from: 480ms, to: 620ms } }

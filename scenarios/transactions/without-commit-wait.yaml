@@ -28,7 +28,7 @@ checks: [serializable, strict-serializable: invalid, spanner/*]
 metrics: [latency max]
 predict:
   question: "Ann's commit is acknowledged at 508 ms. She phones Ben, who reads x and y through n2 at 520 ms. What does he see?"
-  at: 508ms
+  at: 510ms
   choices: ["The whole post", "Only the half on n1", "No post"]
   answer: 3
   revealAt: 530ms
@@ -42,4 +42,4 @@ claims:
   - { description: "Ann waits 44 ms, so Ben's first read overlaps her commit and may miss it. The history is strictly serializable.", with: { commitWait: true }, expect: "metric(latency max) >= 44ms and metric(latency max) < 45ms and check(strict-serializable) == valid" }
 lesson: ./without-commit-wait.md
 next: transactions/commit-wait
-view: { selected: n2, figure: { kind: history } }
+view: { selected: n2, figure: { kind: history, lanes: [ann, n1, n2, ben], annotations: [commit, read] } }

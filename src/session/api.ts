@@ -224,6 +224,8 @@ export interface RunInfo {
   readonly measures: readonly MeasureInfo[];
   /** Node positions from the scenario, by name, as fractions of the topology view's width and height. */
   readonly positions: Readonly<Record<string, readonly [x: number, y: number]>>;
+  /** The summary of a scenario that has no lesson or question to introduce it. */
+  readonly introduction?: string | undefined;
   /** The key figure, if the scenario declares one. See `figureOf`. */
   readonly figure?: Figure | undefined;
   /** The settings of each of the key figure's `variants`, which apply to the scenario as written. */

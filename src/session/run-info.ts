@@ -83,6 +83,8 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
             })),
           ]
         : [],
+    introduction:
+      (scenario.document.lesson ?? scenario.document.predict) === undefined ? scenario.summary : undefined,
     figure: scenario.document.view?.figure,
     variantSettings: scenario.document.view?.figure?.variants?.map((one) => toSettingTexts(one.with ?? {})),
     positions: scenario.document.view?.positions ?? {},

@@ -349,12 +349,21 @@ browserTest("a setting that fixes the expected violation is reported as a result
   expect(await result.innerText()).not.toMatch(/expected|claim/i);
 });
 
-browserTest("a scenario without a lesson explains which checks it violates", async ({ visit }) => {
-  const { page } = await visit("#/lesson/known-bad/ack-before-sync?step=explain");
-  await lessonColumn(page)
-    .getByText(/^This run violates linearizable/)
-    .waitFor();
-});
+browserTest(
+  "a scenario without a lesson opens in the Run tab, with its summary and verdict",
+  async ({ visit }) => {
+    const { page } = await visit("#/lesson/known-bad/ack-before-sync?step=explain");
+    await page
+      .locator(".run-result")
+      .getByText(/^Not linearizable/)
+      .waitFor();
+    await page
+      .getByRole("complementary", { name: "Inspector" })
+      .getByText("All nodes lose power, and an")
+      .waitFor();
+    expect(await lessonColumn(page).count()).toBe(0);
+  },
+);
 
 browserTest("a control of a pair changes both runs", async ({ openPage }) => {
   const { page, problems } = await openPage(`${CAP}?step=try`, STILL);

@@ -159,6 +159,7 @@ function beginReadOnly(
     steps.map(([, key]) => toKeyString(key)),
   );
   const timestamp = timeAt(state, ctx).latest;
+  if (ctx.traced) ctx.annotate("read", `reads with timestamp ${timestamp / 1000} ms`, timestamp);
   const missing = Array.from(shards.keys());
   state.readers.set(number, { client, request, steps, timestamp, values: new Map(), missing });
   ctx.setTimer("give-up", state.options.timeoutUs, number);

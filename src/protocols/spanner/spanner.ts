@@ -177,7 +177,7 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   display: {
     describe,
     describeMessage,
-    notes: ["role", "commit", "commit-wait", "abort", "blocked-read"],
+    notes: ["role", "read", "commit", "commit-wait", "abort", "blocked-read"],
     keyEvents: ["abort", "blocked-read", "commit-wait"],
     assumptions: [
       "Each shard is one node with one disk: there is no Paxos group behind it, so a crash makes its keys unavailable.",

@@ -92,7 +92,7 @@ function finish(state: SpannerState, transaction: CoordinatedTransaction, ctx: C
   recordOutcome(state.ended, outcome);
   respond(outcome, client, ctx);
   state.commits++;
-  if (ctx.traced) ctx.annotate("commit", `commits at ${timestamp}`, timestamp);
+  if (ctx.traced) ctx.annotate("commit", `commits with timestamp ${timestamp / 1000} ms`, timestamp);
   transaction.phase = "finishing";
   transaction.missing = touched;
   sendCommit(state, transaction, ctx);

@@ -40,6 +40,7 @@ export function takeStep(state: TransactionalState, transaction: Transaction, ct
     return;
   }
   const { granted, wounded } = acquire(state.locks, toKeyString(step[1]), transaction.number, mode);
+  if (ctx.traced) annotateLock(state, toKeyString(step[1]), ctx);
   if (granted) {
     executeStep(state, transaction, ctx);
     return;
@@ -166,7 +167,7 @@ function commit(state: TransactionalState, transaction: Transaction, ctx: Contex
   if (conflict !== undefined) return abort(state, transaction, `${conflict} was written concurrently`, ctx);
   if (transaction.writes.size === 0) {
     respondToClient(state, transaction, ctx);
-    return removeTransaction(state, transaction);
+    return removeTransaction(state, transaction, ctx);
   }
   transaction.status = "committing";
   const { request, results, writes } = transaction;
@@ -190,7 +191,7 @@ function abort(
   state.aborts++;
   transaction.status = "aborting";
   write(state, transaction, { session: request.session, id: request.id, writes: [] }, ctx);
-  return release(state.locks, number);
+  return releaseLocks(state, number, ctx);
 }
 
 /** Finishes the transactions that a completed fsync covers, in log order. */
@@ -199,7 +200,7 @@ export function onSyncCompleted(state: TransactionalState, ctx: Context): readon
     const transaction = state.active.get(number)!;
     if (transaction.status === "committing") install(state, transaction, ctx);
     respondToClient(state, transaction, ctx);
-    return removeTransaction(state, transaction);
+    return removeTransaction(state, transaction, ctx);
   });
 }
 
@@ -259,7 +260,30 @@ function respondToClient(
   respond(outcome, client, ctx);
 }
 
-function removeTransaction(state: TransactionalState, { number }: Transaction): readonly Grant[] {
+function removeTransaction(
+  state: TransactionalState,
+  { number }: Transaction,
+  ctx: Context,
+): readonly Grant[] {
   state.active.delete(number);
-  return release(state.locks, number);
+  return releaseLocks(state, number, ctx);
+}
+
+function releaseLocks(state: TransactionalState, number: number, ctx: Context): readonly Grant[] {
+  const keys = ctx.traced ? Array.from(state.locks.keysByOwner.get(number) ?? []) : [];
+  const grants = release(state.locks, number);
+  for (const key of keys) annotateLock(state, key, ctx);
+  return grants;
+}
+
+/** Records the state of a key's lock, such as `lock on x: shared (c1, c2)`. The value is the number of waiters. */
+function annotateLock({ locks, active }: TransactionalState, key: string, ctx: Context): void {
+  const { holders = [], queue = [] } = locks.locks.get(key) ?? {};
+  const clientsOf = (requests: typeof holders): string =>
+    requests.length > 3
+      ? `${requests.length} transactions`
+      : requests.map(({ owner }) => ctx.nameOf(active.get(owner)!.client)).join(", ");
+  const held = holders.length === 0 ? "free" : `${holders[0]!.mode} (${clientsOf(holders)})`;
+  const waiting = queue.length === 0 ? "" : `; ${clientsOf(queue)} ${queue.length === 1 ? "waits" : "wait"}`;
+  ctx.annotate("lock", `lock on ${key}: ${held}${waiting}`, queue.length);
 }

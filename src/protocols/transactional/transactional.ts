@@ -136,7 +136,7 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     describe,
     describeMessage: (message) =>
       describeClientMessage(message.kind === "Forward" ? message.request : message),
-    notes: ["role", "commit", "abort"],
+    notes: ["role", "commit", "abort", "lock"],
     keyEvents: ["abort"],
     assumptions: [
       "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",

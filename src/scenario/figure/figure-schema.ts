@@ -32,6 +32,12 @@ export const figureSchema = z.strictObject({
     .describe(
       "For a `history` of the `clocks` program: selects the last event up to this time, and labels every other event as before it, after it or concurrent with it.",
     ),
+  annotations: z
+    .array(name)
+    .optional()
+    .describe(
+      "For `history` and `time-series`: kinds of trace annotations to mark, such as `vote` or `rebalance`. A history shows each on its node's lane, except that `lock` adds one lane per locked key.",
+    ),
   series: z
     .array(z.string())
     .min(1)

@@ -3,6 +3,7 @@ import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { unknownIfMismatched } from "./stores/down-stores.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
+import { inDoubtMetric } from "./stores/in-doubt.ts";
 import { latencyBreakdownMetrics, operationMetrics } from "./operation-metrics.ts";
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
@@ -33,6 +34,7 @@ const dataMetrics: readonly Metric[] = [
  */
 export const commonMetrics: readonly Metric[] = [
   ...electionMetrics,
+  inDoubtMetric,
   ...operationMetrics,
   ...dataMetrics.map(unknownIfMismatched),
   ...recoveryMetrics,

@@ -18,8 +18,8 @@ import type { DataToValidate } from "../parse/yaml-text.ts";
 type Key = keyof Figure;
 
 const KEYS: Readonly<Record<Figure["kind"], readonly Key[]>> = {
-  history: ["lanes", "key", "trace", "relativeTo", "from", "to"],
-  "time-series": ["series", "variants", "cumulative", "interval", "limits", "from", "to"],
+  history: ["lanes", "key", "trace", "relativeTo", "annotations", "from", "to"],
+  "time-series": ["series", "variants", "cumulative", "interval", "limits", "annotations", "from", "to"],
   curve: ["vary", "metrics", "seeds", "limits"],
   "heat-map": ["vary", "metrics", "seeds"],
 };
@@ -55,6 +55,12 @@ export function checkFigure(
   if (figure.relativeTo !== undefined && !hasTimestamps)
     return [
       { path: [...PATH, "relativeTo"], problem: "`relativeTo` requires a program that timestamps events" },
+    ];
+  const kinds = nodes.systems.flatMap(({ program }) => program.display.notes ?? []);
+  const found = figure.annotations?.find((one) => !kinds.includes(one));
+  if (found !== undefined)
+    return [
+      { path: [...PATH, "annotations"], problem: `unknown annotation "${found}"`, found, names: kinds },
     ];
   if (kind === "history") return [...checkLanes(figure, nodes), ...checkTrace(figure, nodes)];
   const problems = checkSeries(figure, nodes);

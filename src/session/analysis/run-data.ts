@@ -50,6 +50,7 @@ export class RunData {
   readonly history = new ClientHistory();
   /** Raw trace annotations (notes), retained so that a branch with a common prefix can copy them. */
   readonly #notes: Note[] = [];
+  readonly #notesByKind = new Map<string, Note[]>();
   /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
   pending: NonNullable<RunChunk["pending"]> = [];
   /** The steps of the requests that the key figure traces. Empty until the run is done. */
@@ -89,6 +90,11 @@ export class RunData {
     );
   }
 
+  /** Returns the annotations of one kind, in order. */
+  notesOf(kind: string): readonly Note[] {
+    return this.#notesByKind.get(kind) ?? [];
+  }
+
   append(progress: RunChunk): void {
     this.columns.append(progress.columns);
     this.lanes.extend(this.columns);
@@ -99,6 +105,8 @@ export class RunData {
     this.traced = progress.traced ?? this.traced;
     for (const note of progress.notes) {
       this.#notes.push(note);
+      if (!this.#notesByKind.has(note.kind)) this.#notesByKind.set(note.kind, []);
+      this.#notesByKind.get(note.kind)!.push(note);
       this.nodes.add(note);
       if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
       this.backendHealth.add(note);

@@ -1,9 +1,10 @@
-import { isLeadingRole } from "../../../base/index.ts";
+import { formatTime, isLeadingRole } from "../../../base/index.ts";
 import type { Figure } from "../../../scenario/index.ts";
 import type { CheckView } from "../../api.ts";
 import { coneOf, extendCone, isInFuture, isInPast, type LightCone } from "../causality/light-cone.ts";
 import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
 import { isStaleRead } from "../trace/staleness.ts";
+import { annotationBars, lockLanes } from "./annotations.ts";
 import type { History, HistoryBar, HistoryMessage } from "./figure-data.ts";
 import type { RunSoFar } from "./run-series.ts";
 import { nodesNamed } from "./time-series.ts";
@@ -44,9 +45,10 @@ export function historyOf(
         ...(figure.trace === undefined
           ? [
               ...operations[lane]!.map((one) => operationBar(run, hasOneKey, one, untilUs, violations)),
-              ...roleBars(run, node, untilUs),
+              ...roleBars(run, node, untilUs, checks !== undefined),
             ]
-          : tracedBars(run, node, untilUs, violations)),
+          : tracedBars(run, node, untilUs, violations, checks)),
+        ...annotationBars(run, figure, node, untilUs),
         ...timestampBars(run, node, checks !== undefined, cone),
       ].filter(({ fromUs, toUs }) => fromUs <= untilUs && toUs >= from),
     );
@@ -63,10 +65,13 @@ export function historyOf(
     title: (figure.title ?? "History") + cut,
     fromUs,
     toUs,
-    lanes: barsUntil(seenUs).map((bars, lane) => ({
-      name: info.nodes[shown[lane]!]!.name,
-      bars: bars.filter((bar) => bar.fromUs < toUs),
-    })),
+    lanes: [
+      ...barsUntil(seenUs).map((bars, lane) => ({
+        name: info.nodes[shown[lane]!]!.name,
+        bars: bars.filter((bar) => bar.fromUs < toUs),
+      })),
+      ...lockLanes(run, figure, fromUs, Math.min(seenUs, toUs)),
+    ],
     messages: timestampedMessages(run, shown, checks !== undefined).filter(
       (message) => message.from.timeUs >= fromUs && message.to.timeUs <= Math.min(seenUs, toUs),
     ),
@@ -108,7 +113,7 @@ function operationBar(
   const uncertain = outcome === "info" && operation.f !== "read" ? `${label}?` : undefined;
   if (outcome === "info" || (outcome === "fail" && isTimeout))
     return noted(isTimeout ? "timeout" : "unknown", "pending", uncertain);
-  if (outcome === "fail") return noted("failed", "failed");
+  if (outcome === "fail") return noted(error === "aborted" ? error : "failed", "failed");
   if (violations !== undefined && isStaleRead(info, data, operation))
     return noted("stale", "violation", label.replace(/^read/, "stale"));
   if (violations?.has(operation) === true) return noted("violation", "violation");
@@ -121,8 +126,10 @@ function tracedBars(
   node: number,
   seenUs: number,
   violations: ReadonlySet<Operation> | undefined,
+  checks: readonly CheckView[] = [],
 ): HistoryBar[] {
   const { group, displayKind } = info.nodes[node]!;
+  const isAtMostOnce = checks.some(({ name, verdict }) => name === "at-most-once" && verdict === "valid");
   return data.traced.flatMap((step, index): HistoryBar[] => {
     if (step.node !== node) return [];
     const { operation, kind, resource, startUs, endUs } = step;
@@ -145,12 +152,19 @@ function tracedBars(
     if (isRepeat && displayKind === "store" && violations?.has(request) === true)
       return [{ ...bar, label: `${text}: executed twice`, kind: "violation" }];
     if (outcome !== "") return [{ ...bar, label: text + outcome, kind: "failed" }];
+    const wasExecuted = data.traced
+      .slice(0, index)
+      .some(
+        (one) => one.operation === operation && one.node === node && one.endUs <= startUs && !one.hasFailed,
+      );
+    if (wasExecuted && displayKind === "store" && isAtMostOnce && request.f === "write")
+      return [{ ...bar, label: `${text}: duplicate ignored`, kind: "event" }];
     return [{ ...bar, label: isRepeat ? `${text} again` : text, kind: "ok" }];
   });
 }
 
 /** The default roles, which are not drawn. */
-const PASSIVE_ROLES = ["", "follower", "backup", "replica", "acceptor"];
+const PASSIVE_ROLES = ["", "follower", "backup", "replica", "acceptor", "shard"];
 
 /** The roles of nodes that seek votes, wait for a decision or have learned it. */
 const ROLE_KINDS: Readonly<Record<string, HistoryBar["kind"]>> = {
@@ -162,7 +176,12 @@ const ROLE_KINDS: Readonly<Record<string, HistoryBar["kind"]>> = {
   aborted: "failed",
 };
 
-function roleBars({ info, data }: RunSoFar, node: number, seenUs: number): HistoryBar[] {
+function roleBars(
+  { info, data }: RunSoFar,
+  node: number,
+  seenUs: number,
+  marksBlocking: boolean,
+): HistoryBar[] {
   const bars: HistoryBar[] = [];
   const phases = data.nodes.phases(node);
   for (const [index, { role, term, status, timeUs, termLabel = "term" }] of phases.entries()) {
@@ -173,9 +192,33 @@ function roleBars({ info, data }: RunSoFar, node: number, seenUs: number): Histo
     const span = { fromUs: timeUs, toUs: Math.min(seenUs, endUs) };
     const label = term > 0 ? `${role}, ${termLabel} ${term}` : role;
     if (status === "paused") bars.push({ ...span, label: "paused", kind: "event" });
+    else if (marksBlocking && role === "prepared" && isCoordinatorDown({ info, data }, span))
+      bars.push({
+        ...span,
+        label: `prepared: blocked for ${formatTime(span.toUs - timeUs)}`,
+        kind: "violation",
+      });
     else bars.push({ ...span, label, kind: isLeadingRole(role) ? "leader" : (ROLE_KINDS[role] ?? "event") });
   }
   return bars;
+}
+
+/** Returns whether the coordinator of a two-phase commit is down at any time within a span. */
+function isCoordinatorDown(
+  { info, data }: Pick<RunSoFar, "info" | "data">,
+  { fromUs, toUs }: Pick<HistoryBar, "fromUs" | "toUs">,
+): boolean {
+  return info.nodes.some((_, node) =>
+    data.nodes
+      .phases(node)
+      .some(
+        ({ role, status, timeUs }, index, all) =>
+          role === "coordinator" &&
+          status === "down" &&
+          timeUs < toUs &&
+          (all[index + 1]?.timeUs ?? Infinity) > fromUs,
+      ),
+  );
 }
 
 /** Returns the causal past and future of the event that `relativeTo` selects, if any. */

@@ -1,6 +1,7 @@
 /** Builds the figure of one run, and overlays the figures of its variants: runs with other settings. */
 import type { Figure } from "../../../scenario/index.ts";
 import type { FaultMark, History, Series, TimeSeries } from "./figure-data.ts";
+import { annotationMarks } from "./annotations.ts";
 import { historyOf } from "./history.ts";
 import type { RunSoFar } from "./run-series.ts";
 import { faultMarksOf, timeSeriesOf } from "./time-series.ts";
@@ -22,7 +23,8 @@ export function runChartOf(run: RunSoFar, figure: Figure, seenUs: number): RunCh
   if (figure.kind === "history") return { ...historyOf(run, figure, seenUs, run.checks), faults };
   const { from = 0, to = Infinity } = figure;
   const untilUs = Math.min(to, run.info.untilUs);
-  return { ...timeSeriesOf(run, figure, seenUs), fromUs: from < untilUs ? from : 0, untilUs, faults };
+  const marks = [...faults, ...annotationMarks(run, figure, seenUs)];
+  return { ...timeSeriesOf(run, figure, seenUs), fromUs: from < untilUs ? from : 0, untilUs, faults: marks };
 }
 
 /**

@@ -139,7 +139,7 @@ export function beginLesson(
   // or `predict` argument was written for the current scenario, so the lesson stays visible if either is passed.
   setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
-  else if (entry !== undefined) void fetchLesson(entry);
+  else if (entry?.lesson !== undefined) void fetchLesson(entry);
 }
 
 /** Records the user's choice or skip, and lets playback continue past the question. */
@@ -154,16 +154,9 @@ let requestedLesson = "";
 async function fetchLesson(entry: GalleryHead): Promise<void> {
   requestedLesson = entry.name;
   useLesson.setState({ status: "loading" });
-  const text = await readText(entry);
+  const text = await readLesson(entry);
   if (requestedLesson === entry.name)
     useLesson.setState(text === undefined ? { status: "none" } : { status: "ready", text });
-}
-
-/** A scenario without a lesson is introduced by its summary. */
-async function readText(entry: GalleryHead): Promise<string | undefined> {
-  return entry.lesson === undefined
-    ? (await import("virtual:gallery-details")).details[entry.name]?.summary
-    : readLesson(entry);
 }
 
 /** Parses an optional duration, such as `2s`. */

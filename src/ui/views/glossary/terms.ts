@@ -189,6 +189,11 @@ export const terms: readonly Term[] = [
     lesson: "transactions/write-skew-serializable",
   },
   {
+    names: ["strictly serializable", "strict serializability"],
+    description: "Serializable in an order that puts each transaction after all that ended before it began.",
+    lesson: "transactions/commit-wait",
+  },
+  {
     names: ["snapshot isolation"],
     description:
       "Each transaction reads from a snapshot taken when it began. It aborts if a concurrent transaction has committed a write to a key that it also writes.",

@@ -66,7 +66,7 @@ export function describeResult(operation: Operation, event: number, isStale: boo
   const plain =
     f === "write" && input !== null && endpoint === undefined
       ? `write ${key} = ${formatValue(input as Value, 20)}`
-      : formatClientOperation(operation, outcome).replace(/ = null$/, " = ∅");
+      : formatClientOperation(operation, outcome).replace(/^(read .*= )null$/, "$1∅");
   // A transaction wraps only between its steps.
   const text = f === TRANSACTION ? plain.replaceAll(/(?<!,) /g, "\u00A0") : plain;
   if (outcome === "open") return { headline: text, detail: "pending", tone: "pending" };

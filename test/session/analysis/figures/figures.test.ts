@@ -221,6 +221,42 @@ run: { until: 250ms }`);
   expect(JSON.stringify(historyOf(counted, figure, Infinity))).not.toContain("concurrent");
 });
 
+/** Returns the bars of a history's lane, with their times in milliseconds. */
+function barsOf(of: RunSoFar, lane: string, seenUs = Infinity): string[] {
+  const { bars } = historyOf(of, figureOf(of.info), seenUs, []).lanes.find(({ name }) => name === lane)!;
+  return bars.map(({ label, fromUs, toUs }) => `${fromUs / 1e3}-${toUs / 1e3} ${label}`);
+}
+
+test("shows the holders and waiters of a lock until it is released or its node crashes", async () => {
+  const text = `cluster: { nodes: 1, program: transactional, options: { operationTime: 10ms }, disk: { fsyncLatency: 2ms } }
+workload:
+  kind: transactions
+  style: rw-register
+  clients: 2
+  script: [{ at: 9ms, client: c1, txn: [[r, x], [r, y]] }, { at: 14ms, client: c2, txn: [[w, x, 1]] }]
+run: { until: 50ms }
+view: { figure: { kind: history, annotations: [lock], to: 50ms } }`;
+  const locked = await run(text);
+  expect(barsOf(locked, "lock on x")).toEqual([
+    "20-25 shared (c1)",
+    "25-30 shared (c1); c2 waits",
+    "30-32 exclusive (c2)",
+  ]);
+  expect(barsOf(locked, "lock on x", 22_000)).toEqual(["20-22 shared (c1)"]);
+  const crashed = await run(`${text}\nfaults: [{ at: 23ms, crash: n1 }]`);
+  expect(barsOf(crashed, "lock on x")).toEqual(["20-23 shared (c1)"]);
+});
+
+test.each([
+  ["10ms", "20-511 prepared: blocked for 491 ms"],
+  ["100ms", "20-25 prepared"],
+])("marks a participant as blocked only while it waits for a crashed coordinator: %s", async (at, bar) => {
+  const commit = await run(`cluster: { nodes: 2, program: two-phase-commit, disk: { fsyncLatency: 1ms } }
+faults: [{ at: ${at}, crash: n1, for: 500ms }]
+run: { until: 1s }`);
+  expect(barsOf(commit, "n2")[1]).toBe(bar);
+});
+
 test("assigns a latency to the bucket whose range contains it", () => {
   for (const us of [1, 999, 1_000, 1_584, 1_585, 47_000, 1_000_000, 3_999_999]) {
     expect(bucketLowerBoundUs(bucketOf(us))).toBeLessThanOrEqual(us * (1 + 1e-9));
@@ -235,6 +271,7 @@ test.each([
   ["kind: history, series: [goodput]", "a history figure has no `series`"],
   ["kind: history, relativeTo: 1s", "`relativeTo` requires a program that timestamps events"],
   ["kind: history, trace: { q: 1s }", 'unknown client group "q"'],
+  ["kind: history, annotations: [vote]", 'unknown annotation "vote"'],
   ["kind: history, lanes: [q]", 'unknown node, system or client group "q"'],
   ["kind: history, from: 2s, to: 1s", "`to` must be later than `from`"],
   ["kind: time-series, series: [godput]", 'unknown series "godput"'],

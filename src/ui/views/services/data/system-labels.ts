@@ -10,7 +10,7 @@ import {
   type RunLoad,
   type StreamLoad,
 } from "../../../../session/index.ts";
-import { formatTime, toPercent } from "../../../../base/index.ts";
+import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
 
@@ -101,9 +101,10 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   ];
 }
 
-function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): (string | false)[] {
+function formatStreamLabels({ lag, ageUs, redelivered, lost, rebalances }: StreamLoad): (string | false)[] {
   return [
     lag > 0 ? `consumer lag ${formatInteger(lag)}` : "no lag",
+    rebalances > 0 && pluralize(rebalances, "rebalance"),
     lag > 0 && `oldest: ${formatTime(ageUs)}`,
     redelivered > 0 && `${formatRate(redelivered)} redelivered`,
     lost > 0 && `${formatInteger(lost)} lost`,
