@@ -43,5 +43,5 @@ claims:
 lesson: ./crash-vs-pause.md
 next: consensus/lease-read
 view:
-  result: "No leader for {leaderless to 6s} (crash), {leaderless from 6s} (pause)"
+  result: "Failover {leaderless to 6s}, then {leaderless from 6s}"
   figure: { kind: history, title: Roles, lanes: [replicas] }

@@ -40,7 +40,7 @@ claims:
 lesson: ./dueling-proposers.md
 next: consensus/random-nemesis
 view:
-  result: "{elections} ballots, {operations-ok} of 2 writes done"
+  result: "{elections} ballots in 3 s, {operations-ok} of 2 writes done"
   selected: n1
   from: 90ms
   to: 400ms

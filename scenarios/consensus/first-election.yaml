@@ -31,5 +31,5 @@ claims:
 lesson: ./first-election.md
 next: consensus/split-vote
 view:
-  result: "Elections: {elections}, leaders: {leaders}"
+  result: "Elections in 1 s: {elections}, leaders: {leaders}"
   figure: { kind: history, title: Roles and votes, annotations: [vote], from: 100ms, to: 400ms }

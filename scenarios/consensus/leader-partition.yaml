@@ -48,7 +48,7 @@ claims:
   - { description: "After the partition heals, there is one leader, and n1 is a follower.", expect: "leaders(at=7s) == 1 and role(n1, at=7s) == follower" }
   - { description: "c1 reads 9. Its own write of 7 was discarded.", expect: "result(c1, 3) == 9" }
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
-  - { description: "The larger side now needs one to two seconds to elect a leader.", with: { electionTimeout: 1s..2s }, expect: "count(elected, from=2s, to=3s) == 0 and count(elected, from=3s, to=4s) == 1" }
+  - { description: "The larger side now needs more than a second to elect a leader.", with: { electionTimeout: 1s..2s }, expect: "count(elected, from=2s, to=3s) == 0 and count(elected, from=3s, to=4s) == 1" }
 lesson: ./leader-partition.md
 next: consensus/first-election
 view:

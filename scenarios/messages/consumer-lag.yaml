@@ -33,8 +33,8 @@ claims:
     expect: metric(consumer-lag max, from=118s, to=120s) > 5500 and metric(consumer-lag max, from=118s, to=120s) < 6500
   - description: In the last minute, the workers process more than 6,000 orders, but the group's offsets advance by only about 2,000 (new orders minus the growth of the lag).
     expect: metric(requests-served of workers, from=60s) > 6000 and metric(operations-ok, from=60s) - metric(consumer-lag max, from=119.9s) + metric(consumer-lag max, from=59.9s, to=60s) > 1800 and metric(operations-ok, from=60s) - metric(consumer-lag max, from=119.9s) + metric(consumer-lag max, from=59.9s, to=60s) < 2200
-  - description: There are more than 2,000 duplicate charges.
-    expect: metric(updates-duplicated) > 2000
+  - description: There are about 3,200 duplicate charges.
+    expect: metric(updates-duplicated) > 3100 and metric(updates-duplicated) < 3300
   - description: With a max poll interval of 30 s, there is no rebalance. The workers process about 135 orders per second and catch up within 30 s.
     with: { maxPollInterval: 30s }
     expect: metric(rebalances) == 0 and metric(messages-processed, from=31s, to=41s) > 1300 and metric(consumer-lag max, from=60s) < 20

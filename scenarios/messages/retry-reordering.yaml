@@ -19,9 +19,9 @@ params:
 checks: [at-least-once, ordered-delivery: invalid]
 metrics: [updates-reordered, updates-undelivered, updates-duplicated]
 predict:
-  question: "About 24 payments will arrive during the outage. Each attempt times out after 100 ms. How many are overtaken by later ones?"
+  question: "More than 20 payments will arrive during the outage. Each attempt times out after 100 ms. How many are overtaken by later ones?"
   at: 3900ms
-  choices: ["None, with only one worker", "About 4", "All 24"]
+  choices: ["None, with only one worker", "About 4", "All of them"]
   answer: 2
   revealAt: 6s
   explanation: "Only four attempts fit into the outage. Those payments go to the tail, and the rest keep their order."

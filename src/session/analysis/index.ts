@@ -87,7 +87,7 @@ export type {
   TimeSeries,
   Tone,
 } from "./figures/figure-data.ts";
-export { historyOf } from "./figures/history.ts";
+export { historyOf, violatingOperations } from "./figures/history.ts";
 export { latencyGridOf } from "./figures/latency-grid.ts";
 export type { RunSoFar } from "./figures/run-series.ts";
 export {

@@ -18,8 +18,10 @@ export function annotationMarks(
       .notesOf(kind)
       .slice(0, MAX_MARKS)
       .filter(({ timeUs }) => timeUs <= seenUs)
+      // Where labels collide, the first one is drawn.
+      .toReversed()
       .map(({ timeUs }, index, all) => ({
-        label: index === all.length - 1 ? pluralize(all.length, kind) : "",
+        label: index === 0 ? pluralize(all.length, kind) : "",
         fromUs: timeUs,
         toUs: timeUs,
       })),
@@ -57,12 +59,16 @@ export function lockLanes(
     .map(([name, notes]) => ({
       name,
       bars: notes.flatMap(({ node, event, text, value: waiters, timeUs }, index): HistoryBar[] => {
-        const label = text.slice(name.length + 2);
+        // A waiter does not change the holders, which the previous bar shows.
+        const label = text
+          .slice(name.length + 2)
+          .split("; ")
+          .at(-1)!;
         const crash = data.nodes.phases(node).find((phase) => phase.event > event && phase.status === "down");
         const toUs = Math.min(untilUs, notes[index + 1]?.timeUs ?? Infinity, crash?.timeUs ?? Infinity);
         if (label === "free" || toUs <= Math.max(fromUs, timeUs)) return [];
         const kind = waiters > 0 ? "candidate" : label.startsWith("exclusive") ? "leader" : "event";
-        return [{ fromUs: timeUs, toUs, label, shortLabel: label.split("; ").at(-1)!, kind }];
+        return [{ fromUs: timeUs, toUs, label, kind }];
       }),
     }));
 }

@@ -79,7 +79,10 @@ export function historyOf(
 }
 
 /** Returns the operation that completes the witness of each violated check. */
-function violatingOperations({ data }: RunSoFar, checks: readonly CheckView[]): ReadonlySet<Operation> {
+export function violatingOperations(
+  { data }: Pick<RunSoFar, "data">,
+  checks: readonly CheckView[],
+): ReadonlySet<Operation> {
   return new Set(
     checks.flatMap(({ verdict, witness = [] }) => {
       const operations =

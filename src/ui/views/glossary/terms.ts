@@ -184,14 +184,10 @@ export const terms: readonly Term[] = [
     lesson: "consistency/monotonic-reads",
   },
   {
-    names: ["serializable", "serializability"],
-    description: "Transactions have the same outcome as if they had executed one at a time, in some order.",
+    names: ["serializable", "serializability", "strictly serializable"],
+    description:
+      "The transactions have the same results as if they had run one at a time, in some order. They are strictly serializable if that order also respects real time.",
     lesson: "transactions/write-skew-serializable",
-  },
-  {
-    names: ["strictly serializable", "strict serializability"],
-    description: "Serializable in an order that puts each transaction after all that ended before it began.",
-    lesson: "transactions/commit-wait",
   },
   {
     names: ["snapshot isolation"],

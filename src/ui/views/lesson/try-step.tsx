@@ -202,8 +202,7 @@ export function renderValueButton(
 }
 
 function labelOf({ name, label }: ParamInfo): string {
-  const text = label ?? name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
-  return capitalize(text);
+  return capitalize(label ?? name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`));
 }
 
 function formatValue(value: string): string {

@@ -5,6 +5,7 @@ import {
   isAboutRoles,
   isStaleRead,
   Operations,
+  violatingOperations,
   type RunData,
   type RunInfo,
 } from "../../../session/index.ts";
@@ -45,7 +46,10 @@ export const Client = memo(function Client({ info, data, node, scene }: NodeProp
   const mask = useContext(IsFigure) && isAboutRoles(info) && { f: "", endpoint: "Request", isOpaque: true };
   const shown = operation && { ...operation, ...mask };
   const result = shown && describeResult(shown, event, !isQuestionPending && isStaleRead(info, data, shown));
-  const { headline = "", detail = "", tone = "idle" } = result ?? {};
+  const checks = useRun(({ report }) => (isQuestionPending ? undefined : report?.checks)) ?? [];
+  const isViolation = result?.tone === "ok" && violatingOperations({ data }, checks).has(operation!);
+  const flag = isViolation && { detail: "violation", tone: "stale" };
+  const { headline = "", detail = "", tone = "idle" } = { ...result, ...flag };
   const detailChars = Math.floor(labelWidth / textWidth("x"));
   const isLong = detail.length > detailChars;
   // A large headline leaves space for only one more line.
@@ -62,7 +66,11 @@ export const Client = memo(function Client({ info, data, node, scene }: NodeProp
   const details =
     tone === "ok" && isLong
       ? []
-      : wrapWords(tone === "stale" && isLong ? "stale" : detail, detailChars, lines - headlines.length);
+      : wrapWords(
+          result?.tone === "stale" && isLong ? "stale" : detail,
+          detailChars,
+          lines - headlines.length,
+        );
   // Keep the result inside the scene, and on the client's side of a wall.
   const extent =
     Math.max(...headlines.map((text) => textWidth(text, size)), ...details.map((text) => textWidth(text))) /

@@ -239,7 +239,7 @@ view: { figure: { kind: history, annotations: [lock], to: 50ms } }`;
   const locked = await run(text);
   expect(barsOf(locked, "lock on x")).toEqual([
     "20-25 shared (c1)",
-    "25-30 shared (c1); c2 waits",
+    "25-30 c2 waits",
     "30-32 exclusive (c2)",
   ]);
   expect(barsOf(locked, "lock on x", 22_000)).toEqual(["20-22 shared (c1)"]);

@@ -184,6 +184,7 @@ export function Faults({
   const shade = marks.map(
     ({ from, width }) => `M${from} ${top - HATCH_HEIGHT}h${width}V${bottom}h${-width}z`,
   );
+  const instants = marks.map(({ from, width }) => (width > 2 ? "" : `M${from} ${top}V${bottom}`)).join("");
   let [hatches, edges, firstRowEnd, lastEnd] = ["", "", -Infinity, -Infinity];
   for (const { from, width } of marks.toSorted((a, b) => a.from - b.from)) {
     const isFirstRow = from > firstRowEnd;
@@ -200,7 +201,7 @@ export function Faults({
           <rect className="plot-hatch" width="1.5" height="5" />
         </pattern>
         <path className="plot-fault" d={shade.join("")} />
-        <path className="plot-fault-edge" d={marks.length <= MAX_EDGED_FAULTS ? edges : ""} />
+        <path className="plot-fault-edge" d={instants + (marks.length <= MAX_EDGED_FAULTS ? edges : "")} />
         <path fill={`url(#${hatch})`} d={hatches} />
         {marks.map(
           ({ label }, index) =>

@@ -70,11 +70,11 @@ function formatQueueLabels(now: QueueLoad): (string | false)[] {
   const { waiting, out, blocked, rejected, dropped, lost, dead, redelivered, ageUs } = now;
   return [
     waiting > 0 ? `${formatInteger(waiting)} queued` : "empty",
-    waiting > 0 && ageUs > 0 && `oldest: ${formatTime(ageUs)}`,
-    out > 0 && `${formatInteger(out)} in flight`,
     blocked > 0 && `${formatInteger(blocked)} blocked`,
     rejected > 0 && `${formatRate(rejected)} rejected`,
     dropped > 0 && `${formatRate(dropped)} dropped`,
+    waiting > 0 && ageUs > 0 && `oldest: ${formatTime(ageUs)}`,
+    out > 0 && `${formatInteger(out)} in flight`,
     lost > 0 && `${formatInteger(lost)} lost`,
     dead > 0 && `${formatInteger(dead)} dead-lettered`,
     redelivered > 0 && `${formatRate(redelivered)} redelivered`,
