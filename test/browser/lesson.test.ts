@@ -436,9 +436,9 @@ browserTest("a lesson compares its variants, and states its own result", async (
 
 browserTest("a link to a claim runs its settings and states its outcome", async ({ openPage }) => {
   const { page, problems } = await openPage("#/lesson/messages/retry-reordering?step=try", STILL);
-  const chart = page.getByRole("slider", { name: "Payments applied out of order over time" });
+  const chart = page.getByRole("slider", { name: "Overtaken payments, by time of arrival over time" });
   const shows = (count: number) => async () =>
-    (await chart.getAttribute("aria-valuetext"))!.includes(`Reordered ${count} `);
+    (await chart.getAttribute("aria-valuetext"))!.includes(`Overtaken ${count} `);
   await until("four payments are reordered", shows(4));
   const outcome = page.getByRole("region", { name: "Things to try" });
   expect(await outcome.locator("button, input, select").count()).toBe(0);

@@ -116,9 +116,8 @@ describe.each(files)("%s", (file) => {
     if (!isClaimed) expect(whole().result.skippedFaults).toEqual([]);
   });
 
-  it.runIf(scenario.lesson !== undefined)("states a result that says more than that its invariants hold", () => {
-    const { view, pair } = scenario.document;
-    if (pair === undefined) expect(view?.result ?? whole().result.summary.title).not.toMatch(/^Invariant holds|^No invariant/);
+  it.runIf(scenario.lesson !== undefined && scenario.document.pair === undefined)("states a result that says more than that its invariants hold", () => {
+    expect(scenario.document.view?.result ?? whole().result.summary.title).not.toMatch(/^Invariant holds|^No invariant/);
   });
 
   it("has search keywords", () => {

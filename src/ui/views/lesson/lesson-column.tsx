@@ -1,5 +1,6 @@
 import { EllipsisIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
+import { capitalize } from "../../../base/index.ts";
 import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 import { hasLoad } from "../../../session/index.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
@@ -29,7 +30,7 @@ import { Markdown } from "./markdown.tsx";
 import { openHandout } from "./open-handout.ts";
 import { PREDICTION_FORM, PredictionForm, PredictionResult, submitPrediction } from "./prediction.tsx";
 import { Violations } from "../common/question.tsx";
-import { goToStep, STEP_TITLES, useStepPlayback, useSteps, type Steps } from "./steps.ts";
+import { goToStep, useStepPlayback, useSteps, type Steps } from "./steps.ts";
 import { TryStep } from "./try-step.tsx";
 
 const MORE_LESSONS = { href: "#/learn", text: "More lessons" };
@@ -65,7 +66,7 @@ export function LessonColumn(): ReactNode {
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-head quiet actions">
         <output>
-          Step {index + 1} of {steps.length}: {STEP_TITLES[step]}
+          Step {index + 1} of {steps.length}: {capitalize(step)}
         </output>
         {position !== undefined && (
           <span title={position.course.title}>
@@ -110,7 +111,7 @@ export function LessonColumn(): ReactNode {
             {next === undefined ? end.text : next.isQuiz === true ? "Take the quiz" : "Next lesson"}
           </a>
         ) : (
-          <PrimaryButton onClick={forward}>Next: {STEP_TITLES[following]}</PrimaryButton>
+          <PrimaryButton onClick={forward}>Next: {capitalize(following)}</PrimaryButton>
         )}
       </div>
     </aside>

@@ -8,14 +8,6 @@ import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { setRequestedSpeed } from "./begin-run.ts";
 import { splitLesson, type LessonSections } from "./lesson-sections.ts";
 
-export const STEP_TITLES: Readonly<Record<LessonStep, string>> = {
-  setup: "Setup",
-  predict: "Predict",
-  watch: "Watch",
-  explain: "Explain",
-  try: "Try",
-};
-
 /** Wall-clock duration of a Watch step that has its own end time. */
 const WATCH_SECONDS = 10;
 

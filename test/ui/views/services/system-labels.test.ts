@@ -63,5 +63,5 @@ test("shows a queue's length, oldest message age and dead letters", () => {
 
 test("shows the lag of a stream's slowest consumer group", () => {
   const load = loadWith("stream", { offered: 100, rebalances: 1 }, { "consumer-lag": 700, age: 7_000_000 });
-  expect(wordsOf(load)).toBe("consumer lag 700, oldest: 7 s");
+  expect(wordsOf(load)).toBe("consumer lag 700, 10 rebalances, oldest: 7 s");
 });
