@@ -61,7 +61,6 @@ function SelectionPanel(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const hasBookmarks = useBookmarks((state) => state.marks.length > 0);
-  const introduction = useRun((state) => state.info?.introduction);
   // Scroll to the top when the selection changes.
   const selectionKey = JSON.stringify(selection);
   const scrollUp = useCallback(
@@ -71,7 +70,6 @@ function SelectionPanel(): ReactNode {
   return (
     <>
       <section ref={scrollUp} className="panel">
-        {selection.kind === "none" && introduction && <p className="second">{introduction}</p>}
         <ClusterList />
         {selection.kind === "none" && !hasServices && (
           <p className="quiet">Select a node, link, message, or operation to see its state.</p>
@@ -91,8 +89,10 @@ function SelectionPanel(): ReactNode {
 function ResultsPanel(): ReactNode {
   const isComparing = useCompared((state) => state.info !== undefined);
   const hasDiagnosis = useRun((state) => state.report?.diagnosis !== undefined);
+  const introduction = useRun((state) => state.info?.introduction);
   return (
     <>
+      {introduction && !isComparing && <p className="panel second">{introduction}</p>}
       {hasDiagnosis && !isComparing && <DiagnosisPanel />}
       <section className="panel">{isComparing ? <CompareVerdicts /> : <Verdicts />}</section>
       <RunDetails />
