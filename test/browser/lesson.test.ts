@@ -349,12 +349,21 @@ browserTest("a setting that fixes the expected violation is reported as a result
   expect(await result.innerText()).not.toMatch(/expected|claim/i);
 });
 
-browserTest("a scenario without a lesson explains which checks it violates", async ({ visit }) => {
-  const { page } = await visit("#/lesson/known-bad/ack-before-sync?step=explain");
-  await lessonColumn(page)
-    .getByText(/^This run violates linearizable/)
-    .waitFor();
-});
+browserTest(
+  "a scenario without a lesson opens in the Run tab, with its summary and verdict",
+  async ({ visit }) => {
+    const { page } = await visit("#/lesson/known-bad/ack-before-sync?step=explain");
+    await page
+      .locator(".run-result")
+      .getByText(/^Not linearizable/)
+      .waitFor();
+    await page
+      .getByRole("complementary", { name: "Inspector" })
+      .getByText("All nodes lose power, and an")
+      .waitFor();
+    expect(await lessonColumn(page).count()).toBe(0);
+  },
+);
 
 browserTest("a control of a pair changes both runs", async ({ openPage }) => {
   const { page, problems } = await openPage(`${CAP}?step=try`, STILL);
@@ -427,9 +436,9 @@ browserTest("a lesson compares its variants, and states its own result", async (
 
 browserTest("a link to a claim runs its settings and states its outcome", async ({ openPage }) => {
   const { page, problems } = await openPage("#/lesson/messages/retry-reordering?step=try", STILL);
-  const chart = page.getByRole("slider", { name: "Payments applied out of order over time" });
+  const chart = page.getByRole("slider", { name: "Overtaken payments, by time of arrival over time" });
   const shows = (count: number) => async () =>
-    (await chart.getAttribute("aria-valuetext"))!.includes(`Reordered ${count} `);
+    (await chart.getAttribute("aria-valuetext"))!.includes(`Overtaken ${count} `);
   await until("four payments are reordered", shows(4));
   const outcome = page.getByRole("region", { name: "Things to try" });
   expect(await outcome.locator("button, input, select").count()).toBe(0);

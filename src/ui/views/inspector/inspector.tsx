@@ -89,8 +89,10 @@ function SelectionPanel(): ReactNode {
 function ResultsPanel(): ReactNode {
   const isComparing = useCompared((state) => state.info !== undefined);
   const hasDiagnosis = useRun((state) => state.report?.diagnosis !== undefined);
+  const introduction = useRun((state) => state.info?.introduction);
   return (
     <>
+      {introduction && !isComparing && <p className="panel second">{introduction}</p>}
       {hasDiagnosis && !isComparing && <DiagnosisPanel />}
       <section className="panel">{isComparing ? <CompareVerdicts /> : <Verdicts />}</section>
       <RunDetails />

@@ -10,7 +10,7 @@ import {
   type RunLoad,
   type StreamLoad,
 } from "../../../../session/index.ts";
-import { formatTime, toPercent } from "../../../../base/index.ts";
+import { formatTime, pluralize, toPercent } from "../../../../base/index.ts";
 import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import type { SampledFact } from "./load-labels.ts";
 
@@ -70,11 +70,11 @@ function formatQueueLabels(now: QueueLoad): (string | false)[] {
   const { waiting, out, blocked, rejected, dropped, lost, dead, redelivered, ageUs } = now;
   return [
     waiting > 0 ? `${formatInteger(waiting)} queued` : "empty",
-    waiting > 0 && ageUs > 0 && `oldest: ${formatTime(ageUs)}`,
-    out > 0 && `${formatInteger(out)} in flight`,
     blocked > 0 && `${formatInteger(blocked)} blocked`,
     rejected > 0 && `${formatRate(rejected)} rejected`,
     dropped > 0 && `${formatRate(dropped)} dropped`,
+    waiting > 0 && ageUs > 0 && `oldest: ${formatTime(ageUs)}`,
+    out > 0 && `${formatInteger(out)} in flight`,
     lost > 0 && `${formatInteger(lost)} lost`,
     dead > 0 && `${formatInteger(dead)} dead-lettered`,
     redelivered > 0 && `${formatRate(redelivered)} redelivered`,
@@ -101,9 +101,10 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   ];
 }
 
-function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): (string | false)[] {
+function formatStreamLabels({ lag, ageUs, redelivered, lost, rebalances }: StreamLoad): (string | false)[] {
   return [
     lag > 0 ? `consumer lag ${formatInteger(lag)}` : "no lag",
+    rebalances > 0 && pluralize(rebalances, "rebalance"),
     lag > 0 && `oldest: ${formatTime(ageUs)}`,
     redelivered > 0 && `${formatRate(redelivered)} redelivered`,
     lost > 0 && `${formatInteger(lost)} lost`,
