@@ -32,4 +32,4 @@ claims:
   - { description: "Causes still precede effects, and no timestamp is ahead of the fastest clock, now n1's.", with: { step: 300ms }, expect: "check(clocks/clock-condition) == valid and check(clocks/hybrid-bound) == valid" }
 lesson: ./hybrid-logical-clock.md
 next: transactions/lost-update
-view: { selected: n1, figure: { kind: history, title: Timestamps, from: 1400ms, to: 1800ms } }
+view: { selected: n1, figure: { kind: history, title: Timestamps, from: 1350ms, to: 1800ms } }

@@ -45,8 +45,10 @@ claims:
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "After the faults end, all replicas converge.", expect: "check(convergence) == valid" }
   - { description: "Of about 1,700 operations, 148 are stale reads.", expect: "metric(operations-ok) > 1650 and metric(operations-ok) < 1750 and metric(stale-reads) == 148" }
-  - { description: "Clients that switch replicas now observe violations of causal order.", with: { session: none }, expect: "check(causal-convergence) == invalid" }
+  - { description: "Clients that switch replicas now observe violations of causal order, so the causal convergence check fails.", with: { session: none }, expect: "check(causal-convergence) == invalid" }
   - { description: "Replicas hold effects without their causes, although no client notices in this run.", with: { dependencies: false }, expect: "violated(causal/causal-order) and check(causal-convergence) == valid" }
 lesson: ./causal-availability.md
 next: clocks/clock-skew
-view: { figure: { kind: time-series, title: Outcomes, series: [goodput, stale-reads, errors], to: 21s } }
+view:
+  result: "{operations-fail} errors, {stale-reads} stale reads"
+  figure: { kind: time-series, title: Outcomes, series: [goodput, stale-reads, errors], to: 21s }

@@ -25,12 +25,12 @@ seed: 1
 params:
   conflicts: { path: cluster.options.conflicts, choices: [arrival, lww], label: conflict resolution }
   writeTime: { path: "workload.script[1].at", choices: [110ms, 130ms, 150ms], label: time of bob's write }
-checks: [causal-memory, causal, causal-convergence: invalid, convergence: invalid, causal/*]
+checks: [convergence: invalid, causal/*]
 metrics: [operations-ok, read-latency mean]
 predict:
-  question: "ann writes lake to n1, and 10 ms later bob writes hill to n2. A little later, each reads from the replica they wrote to. What do they read?"
-  at: 200ms
-  choices: ["Both lake, the first", "Both hill, the last", "Ann reads hill, Bob reads lake", "Ann reads lake, Bob reads hill"]
+  question: "ann writes lake to n1, and 10 ms later bob writes hill to n2. Once the writes have spread, each reads from the replica they wrote to. What do they read?"
+  at: 115ms
+  choices: ["Both lake, the first", "Both hill, the last", "Each reads the other's write", "Each reads their own write"]
   answer: 3
   revealAt: 355ms
   explanation: Each replica keeps the write that arrived last. At n1 that is bob's write, and at n2 it is ann's.

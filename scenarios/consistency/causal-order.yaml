@@ -27,12 +27,12 @@ seed: 1
 params:
   dependencies: { path: cluster.options.dependencies, choices: [true, false], label: wait for dependencies }
   linkLatency: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: latency from n1 to n3 }
-checks: [causal-convergence, causal, writes-follow-reads, causal/*]
+checks: [causal, writes-follow-reads, causal/*]
 metrics: [operations-ok, read-latency mean]
 predict:
   question: "The reply reaches n3 at 212 ms, and the question at 406 ms. What does eve get when she reads the reply at 250 ms?"
-  at: 240ms
-  choices: [The reply, Nothing, "Nothing until 406 ms: the read blocks"]
+  at: 204ms
+  choices: ["The reply, immediately", "An empty result, immediately", "The reply, after a wait"]
   answer: 2
   revealAt: 270ms
   explanation: n3 has the reply but has not made it visible yet. It serves the read immediately from the visible writes.

@@ -30,9 +30,9 @@ params:
 checks: [causal: invalid, writes-follow-reads: invalid, read-your-writes, monotonic-reads, causal/*, causal/causal-order: invalid]
 metrics: [operations-ok, read-latency mean]
 predict:
-  question: "bob reads the question and replies at 200 ms. eve sees the reply at 250 ms. Does she see the question at 300 ms?"
-  at: 290ms
-  choices: ["Yes: the question was written first", "No", It depends on which replica bob used]
+  question: "bob reads the question and replies at 200 ms. eve looks for the reply at 250 ms, and for the question at 300 ms. What does she see?"
+  at: 204ms
+  choices: [Both posts, Only the reply, Only the question, Neither post]
   answer: 2
   revealAt: 315ms
   explanation: The question takes 300 ms from n1 to n3 and arrives at 406 ms. The reply came from n2, and n3 does not check its dependencies.

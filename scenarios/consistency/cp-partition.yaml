@@ -34,7 +34,7 @@ metrics: [availability, operations-ok, operations-info, operations-fail, stale-r
 predict:
   question: "The leader n1 is partitioned together with n2. c1 is on their side and writes 2. What response does c1 get?"
   at: 2.9s
-  choices: [Success, Failure, No response]
+  choices: [An acknowledgment, A rejection, No response]
   answer: 3
   revealAt: 4.21s
   explanation: n1 appends the entry but cannot reach a majority to commit it, so it cannot report success. It cannot report failure either, because the entry may still be committed after the partition heals.

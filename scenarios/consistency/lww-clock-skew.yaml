@@ -45,7 +45,7 @@ claims:
   - { description: "c2 reads a value that it has already overwritten, so causal consistency is violated.", expect: "violated(causal)" }
   - { description: "The tea is also lost, although no later write overwrote it.", expect: "metric(lost-updates) == 1" }
   - { description: "All replicas agree on milk and eggs, so nothing looks wrong.", expect: 'check(convergence) == valid and result(c3, 1) == "milk, eggs"' }
-  - { description: "c2 reads its bread back. But the eggs and the tea are added concurrently, and the eggs are lost.", with: { skew: "0" }, expect: "result(c2, 3) == \"milk, bread\" and result(c3, 1) == \"milk, tea\"" }
+  - { description: "c2 reads its bread back. But each later write replaces the whole cart, so it ends with only milk and tea.", with: { "faults[0].disabled": true }, expect: "result(c2, 3) == \"milk, bread\" and result(c3, 1) == \"milk, tea\"" }
   - { description: "The bread survives despite the skew, until the next write. The tea is still lost.", with: { clock: hybrid }, expect: "result(c2, 3) == \"milk, bread\" and result(c3, 1) == \"milk, eggs\"" }
 lesson: ./lww-clock-skew.md
 next: consistency/or-set

@@ -33,12 +33,12 @@ params:
 checks: [monotonic-reads: invalid, read-your-writes, causal/*]
 metrics: [read-latency mean, operations-ok, operations-fail]
 predict:
-  question: "eve has read the evening news, and n1 has crashed. At 400 ms she reads again. What does she get?"
+  question: "eve has read the evening news, and n1 has crashed. Her next read will reach n2 at about 500 ms. What does she get?"
   at: 390ms
   choices: ["The evening news", "The morning news", "An empty result"]
   answer: 2
   revealAt: 515ms
-  explanation: n2 lags behind, and it does not know what eve has seen.
+  explanation: By then n2 has only the morning news, and it does not know what eve has seen.
 claims:
   - { description: "First eve sees the evening news.", expect: 'result(eve, 1) == "evening"' }
   - { description: "Then she sees the morning news.", expect: 'result(eve, 2) == "morning"' }
@@ -49,6 +49,7 @@ claims:
     with:
       session: token
       faults: [{ at: 150ms, cut: [n1, [n2, n3]] }, { at: 350ms, crash: n1, for: 1s }]
+      workload.script[4].at: 1700ms
       run.until: 2s
     expect: 'result(eve, 2) == "evening" and metric(read-latency max) == 1130ms'
   - { description: "n2 delays the read by 6 ms, until it has the evening news.", with: { session: token }, expect: "result(eve, 2) == \"evening\" and metric(read-latency max) == 116ms and check(monotonic-reads) == valid" }

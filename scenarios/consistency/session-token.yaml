@@ -16,7 +16,6 @@ workload:
   target: n1
   readTarget: n2
   session: token
-  overrides: { c2: { target: n2, readTarget: n1 } }
   script:
     - { at: 200ms, client: c1, write: [photo, beach] }
     - { at: 300ms, client: c1, read: photo }
@@ -26,8 +25,8 @@ run: { until: 1s }
 seed: 1
 params:
   session: { path: workload.session, choices: [token, none], label: session state }
-  readTarget: { path: workload.readTarget, choices: [n1, n2, n3], label: c1's read replica }
-checks: [read-your-writes, monotonic-reads, causal, causal/*]
+  readTarget: { path: workload.readTarget, choices: [n1, n2, n3], label: replica for reads }
+checks: [read-your-writes, causal/*]
 metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:
   question: "At 300 ms, c1 reads from n2 with its token. n2 does not have the photo yet. What does c1 get?"
@@ -40,7 +39,7 @@ claims:
   - { description: "The write is acknowledged.", expect: "outcome(c1, 1) == ok" }
   - { description: "The client sees its own write.", expect: 'result(c1, 2) == "beach"' }
   - { description: "n2 delays the read for more than 150 ms, until the write arrives.", expect: "count(session-waits) == 1 and metric(read-latency mean, from=290ms, to=320ms) > 150ms" }
-  - { description: "A session that has seen nothing does not wait.", expect: "metric(read-latency mean, from=340ms) < 15ms" }
+  - { description: "A session that has seen nothing does not wait.", expect: "metric(read-latency mean, from=340ms) < 15ms and result(c2, 1) == none" }
   - { description: "Read your writes holds, and so does causal consistency.", expect: "check(read-your-writes) == valid and check(causal) == valid" }
   - description: If n1 crashes after sending the write to the other replicas, c1 still reads its photo.
     with: { faults: [{ at: 250ms, crash: n1 }] }

@@ -17,7 +17,7 @@ workload:
   script:
     - { at: 500ms, client: ann, txn: [[append, x, 1], [append, y, 1]] }
     - { at: 520ms, client: ben, txn: [[r, x], [r, y]] }
-    - { at: 560ms, client: ben, txn: [[r, x], [r, y]] }
+    - { at: 620ms, client: ben, txn: [[r, x], [r, y]] }
 run: { until: 700ms }
 seed: 1
 params:
@@ -41,7 +41,9 @@ predict:
 claims:
   - { description: "Without commit wait, ben misses the acknowledged post.", expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
   - { description: "With commit wait, the commit takes over 40 ms, and the history is strictly serializable.", with: { cluster.options.commitWait: true }, expect: "metric(latency max) > 40ms and check(strict-serializable) == valid" }
-  - { description: "Without commit wait, the commit stays fast, and Ben still misses the post.", with: { clockUncertainty: 50ms }, expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
-  - { description: "A smaller uncertainty does not correct the clocks, so Ben still misses the post.", with: { clockUncertainty: 5ms }, expect: "check(strict-serializable) == invalid" }
+  - { description: "With commit wait, the post now takes 104 ms. Without it, nothing changes.", with: { clockUncertainty: 50ms }, expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
+  - { description: "The wait is now too short, so ben misses an acknowledged post in both stores.", with: { clockUncertainty: 5ms }, expect: "check(strict-serializable) == invalid" }
+  - { description: "A larger uncertainty lengthens the commit wait.", with: { clockUncertainty: 50ms, cluster.options.commitWait: true }, expect: "metric(latency max) == 104ms" }
+  - { description: "Commit wait fails if the clocks exceed their uncertainty.", with: { clockUncertainty: 5ms, cluster.options.commitWait: true }, expect: "check(strict-serializable) == invalid" }
 lesson: ./commit-wait.md
-view: { figure: { kind: history, from: 480ms, to: 620ms } }
+view: { figure: { kind: history, from: 480ms, to: 650ms } }

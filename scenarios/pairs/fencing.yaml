@@ -38,8 +38,8 @@ pair:
     - { label: Available, metric: availability }
     - { label: Consistent, check: linearizable }
 predict:
-  question: n2 has taken over, but c1 is about to write 3 to the old primary, n1. Which store acknowledges that write?
-  at: 1.8s
+  question: n2 has just taken over. At 1.9 s, c1 will write 3 to the old primary, n1. Which store acknowledges that write?
+  at: 1280ms
   choices: [Only the one without fencing, Only the one with fencing, Both, Neither]
   answer: 1
   revealAt: 2.9s
@@ -47,7 +47,12 @@ predict:
 claims:
   - { description: "Without fencing, the 3 is acknowledged and then lost.", expect: "outcome(c1, 2) == ok and result(c2, 3) == 2 and check(linearizable) == invalid" }
   - { description: "With fencing, c1's write and read do not succeed, and the history is linearizable.", with: { cluster.options.fencing: true }, expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail and check(linearizable) == valid" }
-  - { description: "Without fencing, n1 still acknowledges the 3, and the history is not linearizable.", with: { mode: async }, expect: "outcome(c1, 2) == ok and check(linearizable) == invalid" }
+  - description: Both stores now acknowledge the 3 and lose it. Fencing cannot stop a primary that waits for no other node.
+    with: { mode: async, "faults[0].cut": [n1, [n2, n3]] }
+    expect: &lost "outcome(c1, 2) == ok and result(c2, 3) == 2 and check(linearizable) == invalid"
+  - description: An asynchronous primary that reaches no backup loses the 3 despite fencing.
+    with: { mode: async, "faults[0].cut": [n1, [n2, n3]], cluster.options.fencing: true }
+    expect: *lost
 lesson: ./fencing.md
 next: pairs/lww-or-merge
 view: { figure: { kind: history, from: 0s, to: 4500ms } }

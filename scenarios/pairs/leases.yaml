@@ -30,7 +30,7 @@ metrics: [availability, stale-reads]
 pair:
   sides:
     - { name: Slow clock, description: n1's clock runs at a tenth of the true rate }
-    - { name: Good clock, description: All clocks run at the true rate, with: { "faults[0].by": 0ppm } }
+    - { name: Good clock, description: All clocks run at the true rate, with: { "faults[0].disabled": true } }
   outcomes:
     - { label: Available, metric: availability }
     - { label: Consistent, check: linearizable }
@@ -43,7 +43,7 @@ predict:
   explanation: By its slow clock, n1's lease has not expired yet.
 claims:
   - { description: "With the slow clock, c1 reads 1 after the 2 was acknowledged.", expect: "outcome(c2, 2) == ok and result(c1, 2) == 1 and check(linearizable) == invalid" }
-  - { description: "With a good clock, n1 does not serve the read.", with: { "faults[0].by": 0ppm }, expect: "outcome(c1, 2) == fail and check(linearizable) == valid" }
+  - { description: "With a good clock, n1 does not serve the read.", with: { "faults[0].disabled": true }, expect: "outcome(c1, 2) == fail and check(linearizable) == valid" }
   - { description: "n1 cannot reach a majority, so it does not serve the read, whatever its clock shows.", with: { reads: read-index }, expect: "outcome(c1, 2) != ok and check(linearizable) == valid" }
 lesson: ./leases.md
 next: pairs/prevote

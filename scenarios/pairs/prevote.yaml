@@ -8,7 +8,7 @@ cluster:
   program: raft
   options: { electionTimeout: 150ms..300ms, heartbeatInterval: 50ms, initialLeader: n1, preVote: false, checkQuorum: false }
 network: { latency: "lognormal(3ms, 0.3)" }
-workload: { clients: 3, rate: 30/s, keys: 1, until: 11s }
+workload: { clients: 3, rate: 30/s, keys: 1, mix: { read: 50, write: 50 }, until: 11s }
 faults:
   - { at: 1s, cut: [[n1, n2, n3, n4], n5], for: 600ms, every: 1s, until: 8s }
 run: { until: 12s }
@@ -39,4 +39,4 @@ claims:
   - { description: "Each failure is shorter than the election timeout, so there is no election.", with: { outage: 50ms }, expect: "metric(elections) == 0" }
 lesson: ./prevote.md
 next: pairs/commit-wait
-view: { figure: { kind: history, title: Roles, lanes: [replicas], from: 0s, to: 8s } }
+view: { figure: { kind: history, title: Roles, lanes: [replicas], from: 0s, to: 4s } }

@@ -18,7 +18,7 @@ workload:
     - { at: 800ms, client: c2, read: x }
     - { at: 1.1s, client: c1, write: [x, 2] }
     - { at: 2s, client: c2, read: x }
-    - { at: 2.3s, client: c2, write: [x, 3] }
+    - { at: 2.45s, client: c2, write: [x, 3] }
     - { at: 4s, client: c2, read: x }
 faults:
   - { at: 1s, cut: [n1, [n2, n3]] }
@@ -33,8 +33,8 @@ params:
 checks: [linearizable: invalid, primary-backup/*]
 metrics: [operations-ok, operations-info, discarded-writes, stale-reads, write-latency mean]
 predict:
-  question: "n1 has acknowledged x = 2 and crashes 40 ms later; n2 takes over. What does c2 read at 2 s?"
-  at: 1.2s
+  question: "n1 is about to acknowledge x = 2 and then crash. n2 will take over. What does c2 read at 2 s?"
+  at: 1.05s
   choices: ["1, the old value", "2, the acknowledged value", Nothing until n1 restarts]
   answer: 1
   revealAt: 2.32s

@@ -10,22 +10,27 @@ cluster:
 network: { latency: 5ms }
 workload:
   clients: 3
-  thinkTime: exponential(20ms)
-  mix: { read: 70, write: 30 }
-  keys: 1
   target: n2
-  readTarget: leader-hint
-run: { until: 4s }
+  readTarget: n5
+  script:
+    - { at: 20ms, client: c1, write: [x, 1] }
+    - { at: 85ms, client: c2, read: x }
+    - { at: 110ms, client: c1, write: [x, 2] }
+    - { at: 114ms, client: c2, read: x }
+    - { at: 126ms, client: c3, read: x }
+    - { at: 180ms, client: c3, read: x }
+run: { until: 300ms }
 seed: 2
 params:
   servers: { path: cluster.nodes, choices: [5, 6, 7, 9], label: nodes including the master }
   reads: { path: cluster.options.reads, choices: [tail, any], label: reads served by }
-  readTarget: { path: workload.readTarget, choices: [leader-hint, random], label: read target }
+  readTarget: { path: workload.readTarget, choices: [n5, leader-hint, random], label: read target }
   latency: { path: network.latency, choices: [1ms, 5ms, 20ms], label: network latency }
 checks: [linearizable, chain/*]
 metrics: [read-latency p50, write-latency p50, read-latency min, write-latency min, operations-ok]
 predict:
   question: "A message takes 5 ms, and a disk write 2 ms. A read takes 10 ms. How long does a write to the four servers take?"
+  at: 15ms
   choices: ["22 ms", "33 ms", "48 ms"]
   answer: 2
   revealAt: 80ms
@@ -36,11 +41,10 @@ claims:
   - { description: "The median write takes more than three times as long as the median read.", expect: "metric(write-latency p50) > 3 * metric(read-latency p50)" }
   - { description: "Every read returns the latest value.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
   - { description: "A server never has an update that its predecessors lack.", expect: "check(chain/update-propagation) == valid" }
-  - { description: "Writes take 61 ms, and reads still take 10 ms.", with: { servers: 9 }, expect: "metric(write-latency p50) == 61ms and metric(read-latency p50) == 10ms" }
-  - { description: "It is not linearizable: servers near the head return writes that the tail does not have yet.", with: { reads: any, readTarget: random }, expect: "check(linearizable) == invalid" }
+  - { description: "Writes take 61 ms, and reads still take 10 ms.", with: { servers: 9, readTarget: n9 }, expect: "metric(write-latency p50) == 61ms and metric(read-latency p50) == 10ms" }
+  - { description: "It is not linearizable: c2 reads 2 at the head, and afterward c3 reads the older 1 at the tail.", with: { reads: any, workload.overrides: { c2: { readTarget: n2 } } }, expect: "result(c2, 2) == 2 and result(c3, 1) == 1 and check(linearizable) == invalid" }
 lesson: ./chain-reads.md
 next: replication/chain-tail-fails
 view:
-  figure: { kind: history, from: 0s, to: 270ms }
+  figure: { kind: history, from: 0s, to: 200ms }
   selected: n5
-  positions: { n1: [0.5, 0.18], n2: [0.27, 0.68], n3: [0.42, 0.68], n4: [0.57, 0.68], n5: [0.72, 0.68], c1: [0.06, 0], c2: [0.94, 0.3], c3: [0.06, 0.72] }

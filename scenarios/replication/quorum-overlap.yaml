@@ -44,7 +44,7 @@ claims:
   - { description: "When n3 is alone it has the latest value, but the read fails.", expect: "outcome(c2, 3) == fail" }
   - { description: "No read is stale.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
   - { description: "Every read succeeds, but the first returns the outdated 1.", with: { r: 1 }, expect: "metric(reads-ok) == 3 and result(c2, 1) == 1" }
-  - { description: "The write of 2 times out, because n3 cannot acknowledge it.", with: { w: 3 }, expect: "outcome(c1, 2) == info" }
+  - { description: "The write of 2 times out, because n3 cannot acknowledge it. n1 and n2 have stored it anyway, so c2 still reads 2.", with: { w: 3 }, expect: "outcome(c1, 2) == info and result(c2, 1) == 2" }
 lesson: ./quorum-overlap.md
 next: replication/quorum-too-small
 view: { selected: n3, figure: { kind: history } }

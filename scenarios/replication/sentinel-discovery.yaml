@@ -43,4 +43,5 @@ lesson: ./sentinel-discovery.md
 next: replication/split-brain
 view:
   selected: store1
+  result: "Lost writes: job {discarded-writes of job}, shop {discarded-writes of shop}"
   figure: { kind: history, title: Roles, lanes: [store], to: 22s }

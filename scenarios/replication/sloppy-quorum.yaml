@@ -30,7 +30,7 @@ checks: [linearizable: invalid, quorum/*]
 metrics: [stale-reads, operations-ok, operations-info, operations-fail]
 predict:
   question: "n4 and n5 acknowledged the 2. They crash at 5 s, and the partition heals at 6 s. What does c2 read at 7 s?"
-  at: 4.5s
+  at: 3.5s
   choices: ["1, the old value", "2, the acknowledged value", "An error"]
   answer: 1
   revealAt: 7.03s
@@ -42,7 +42,7 @@ claims:
   - { description: "No hinted handoff takes place.", expect: "count(handoff) == 0" }
   - { description: "With all three owners up and connected, c2 reads 1: the 2 is lost while n4 and n5 are down.", expect: "result(c2, 2) == 1" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
-  - { description: "The handoff completes in time, and c2 reads 2 at 7 s.", with: { crash: 6.8s }, expect: "count(handoff) > 0 and result(c2, 2) == 2" }
+  - { description: "The handoff completes in time, and c2 reads 2 at 7 s. Its read during the partition is still stale.", with: { crash: 6.8s }, expect: "count(handoff) > 0 and result(c2, 2) == 2" }
   - { description: "c1's write times out, so no acknowledged write is lost.", with: { sloppy: false }, expect: "outcome(c1, 2) == info and check(linearizable) == valid" }
 lesson: ./sloppy-quorum.md
 next: replication/tombstone-resurrection

@@ -25,7 +25,6 @@ workload:
     - { at: 1s, client: c2, write: [order, 1] }
     - { at: 5s, client: c3, read: order }
     - { at: 8s, client: c2, write: [order, 2] }
-    - { at: 9s, client: c2, read: order }
     - { at: 9s, client: c3, read: order }
     - { at: 17s, client: c3, read: order }
 faults:
@@ -49,14 +48,17 @@ predict:
 claims:
   - { description: "n2 takes over after 1.4 to 2.4 s.", expect: "leader(at=5s) == n2 and metric(time-to-leader) > 1383ms and metric(time-to-leader) < 2407ms" }
   - { description: "There is one primary just before 6 s, and there are two at 7 s and still at 15 s.", expect: "leaders(at=5.9s) == 1 and leaders(at=7s) == 2 and leaders(at=15s) == 2" }
-  - { description: "n1 acknowledges c2's write, and c2 reads it back.", expect: "outcome(c2, 2) == ok and result(c2, 3) == 2" }
+  - { description: "n1 acknowledges c2's write.", expect: "outcome(c2, 2) == ok" }
   - { description: "The write is never visible at n2.", expect: "result(c3, 2) == 1 and result(c3, 3) == 1" }
   - { description: "When n1 learns of n2, it steps down and discards ten seconds of writes.", expect: "role(n1, at=17s) == backup and count(truncate, from=15s) == 1" }
   - { description: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "About 5,000 writes are discarded.", expect: "metric(lost-updates) > 4700 and metric(lost-updates) < 5300" }
-  - { description: "n1 reaches no backup and cannot acknowledge writes, so none is lost.", with: { mode: semi-sync }, expect: "metric(lost-updates) == 0 and check(linearizable) == valid" }
+  - { description: "n1 reaches no backup and cannot acknowledge writes, so none is lost. c2's write waits until n2 accepts it at 16 s.", with: { mode: semi-sync }, expect: "metric(lost-updates) == 0 and check(linearizable) == valid" }
   - { description: "Fencing alone does not help, because n1 asks no other node. About 5,000 writes are still lost.", with: { fencing: true }, expect: "metric(lost-updates) > 4700 and metric(lost-updates) < 5300" }
 lesson: ./stale-primary.md
 next: replication/sentinel-discovery
-view: { selected: n1, figure: { kind: history, lanes: [n1, n2, c2, c3] } }
+view:
+  selected: n1
+  result: "Lost writes: {lost-updates}"
+  figure: { kind: history, lanes: [n1, n2, c2, c3] }

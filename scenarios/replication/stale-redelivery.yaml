@@ -39,8 +39,8 @@ predict:
 claims:
   - { description: "The index applies the deletion.", expect: "outcome(reader1, 1) == ok and result(reader1, 1) == none" }
   - { description: "Two seconds later, the row is back in the index but not in the database.", expect: "result(reader1, 2) == 1 and outcome(editor1, 3) == ok and result(editor1, 3) == none" }
-  - { description: "With per-key ordering, the deletion is delayed but is applied last.", with: { orderByKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
-  - { description: "A write that is redelivered before the deletion is harmless.", with: { visibilityTimeout: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { description: "With per-key ordering, the deletion is applied last. It is delayed, so the read at 2.5 s is stale.", with: { orderByKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { description: "The write is still applied twice, but it is redelivered before the deletion, so the row stays deleted.", with: { visibilityTimeout: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
 lesson: ./stale-redelivery.md
 next: replication/text-merge
 view: { selected: search1, figure: { kind: history } }

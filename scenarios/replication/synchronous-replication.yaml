@@ -12,8 +12,8 @@ network:
   latency: 5ms
   links: [{ between: [n3, [n1, n2]], latency: 40ms }]
 workload:
-  clients: 2
-  thinkTime: exponential(40ms)
+  clients: 1
+  thinkTime: 5ms
   mix: { read: 0, write: 100 }
   target: n1
   policy: { preset: failover, timeout: 2s, deadline: 4s }

@@ -49,6 +49,11 @@ claims:
   - { description: "A deletion and an insertion just before the deleted text, 10 ms later, both take effect.", expect: 'result(c3, 2) == "Ahoy,  my dear old friend!"' }
   - { description: "No character is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
   - { description: "The result is the same if the deletion and the insertion are concurrent.", with: { "workload.script[10].at": 3.2s }, expect: 'result(c3, 2) == "Ahoy,  my dear old friend!" and check(convergence) == valid' }
+  - description: "c1's words keep their place, because deleted characters keep their IDs."
+    with:
+      workload.script[2]: { at: 1.3s, client: c2, delete: [note, 0, 5] }
+      workload.script[4]: { at: 1.6s, client: c2, insert: [note, 0, Ahoy] }
+    expect: 'result(c1, 5) == "Ahoy my dear!" and check(convergence) == valid'
   - { description: "The merged text is the same.", with: { replication: state }, expect: "result(c1, 5) == \"Hello my dear old friend!\" and check(convergence) == valid" }
 lesson: ./text-merge.md
 next: consistency/cp-partition

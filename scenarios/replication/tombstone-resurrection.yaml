@@ -38,9 +38,9 @@ claims:
   - { description: "The read at 7 s also returns nothing, but it repairs two replicas with the old value.", expect: "outcome(c2, 2) == ok and result(c2, 2) == none and count(read-repair, from=7s, to=7.1s) == 2" }
   - { description: "The next read returns the deleted value.", expect: "result(c2, 3) == 1 and metric(resurrected-keys) == 1" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
-  - { description: "With r = 3, the read at 7 s already returns the deleted value.", with: { cluster.options.r: 3 }, expect: "result(c2, 2) == 1" }
-  - { description: "With a tombstone TTL of six seconds, the same read repair deletes the row at n3, and it stays deleted.", with: { tombstoneTtl: 6s }, expect: "count(read-repair, from=7s, to=7.1s) == 1 and outcome(c2, 3) == ok and result(c2, 3) == none" }
-  - { description: "With a tombstone TTL of six seconds, all three replicas have purged the tombstone by 9 s.", with: { tombstoneTtl: 6s }, expect: "count(forget, to=9s) == 3 and metric(resurrected-keys) == 0" }
+  - { description: "No. With three responses required, the read at 3 s fails, and the one at 7 s already returns the deleted value.", with: { cluster.options.r: 3 }, expect: "outcome(c2, 1) == fail and result(c2, 2) == 1" }
+  - { description: "Now the same read repair deletes the row at n3, and it stays deleted.", with: { tombstoneTtl: 6s }, expect: "count(read-repair, from=7s, to=7.1s) == 1 and outcome(c2, 3) == ok and result(c2, 3) == none" }
+  - { description: "All three replicas have purged the tombstone by 9 s.", with: { tombstoneTtl: 6s }, expect: "count(forget, to=9s) == 3 and metric(resurrected-keys) == 0" }
 lesson: ./tombstone-resurrection.md
 next: replication/stale-redelivery
 view: { selected: n3, figure: { kind: history } }

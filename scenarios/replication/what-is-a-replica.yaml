@@ -26,8 +26,8 @@ params:
 checks: [linearizable]
 metrics: [operations-ok, stale-reads]
 predict:
-  question: c1 wrote x = 2 to n1, and now n1 has crashed. c2 is about to read x from n3. What does it get?
-  at: 2.2s
+  question: c1 wrote x = 2 to n1 at 1.2 s, and copying it takes 0.4 s. At 2 s, n1 will crash. What does c2 get when it then reads x from n3?
+  at: 1.3s
   choices: ["2, the latest value", "1, the old value", "An error, because the data was on n1"]
   answer: 1
   revealAt: 2.62s

@@ -677,6 +677,8 @@ export interface ReplicaValues {
   }[];
   /** Whether a value conflicts with that of another replica, and not because of replication lag. */
   readonly hasDiverged?: boolean;
+  /** Whether the replica leads a term, and no other replica leads a later one. */
+  readonly isLatestLeader?: boolean;
   /** Number of other keys that the replica stores. */
   readonly otherKeys: number;
 }

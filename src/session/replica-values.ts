@@ -18,9 +18,18 @@ interface Replica {
 /** Returns the values to show on each replica, by node ID. The replicas of a store all show the same keys. */
 export function replicaValuesOf(cluster: Cluster): ReadonlyMap<number, ReplicaValues> {
   const stores = new Map<string | undefined, Replica[]>();
-  for (const node of cluster.nodes) {
-    const { program, state, status, spec } = node;
-    if (status === "down" || state === undefined || (program.display.kind ?? "store") !== "store") continue;
+  const running = cluster.nodes.filter(
+    ({ program, state, status }) =>
+      status !== "down" && state !== undefined && (program.display.kind ?? "store") === "store",
+  );
+  for (const node of running) {
+    const { program, spec } = node;
+    const isPeer = (other: Node): boolean => other.program === program && other.spec.group === spec.group;
+    const state =
+      program.store?.displayedState?.(
+        node.state,
+        running.filter(isPeer).map((peer) => peer.state),
+      ) ?? node.state;
     const contents = program.store?.contents?.(state);
     if (contents === undefined) continue;
     const applied = program.store?.appliedLogs?.(state)?.map(({ length }) => length) ?? [];
@@ -82,6 +91,7 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
   return {
     shown,
     ...(hasDiverged && { hasDiverged }),
+    ...(isLatestLeader(replica, all) && { isLatestLeader: true }),
     otherKeys: contents.size - keys.filter((key) => contents.has(key)).length,
   };
 }
@@ -96,6 +106,11 @@ function isReplaced(replica: Replica, all: readonly Replica[]): boolean {
   const { program, spec } = replica.node;
   if (term === undefined || program.replication?.needsMajority?.(spec.options) === true) return false;
   return all.some((other) => (leadingTerm(other) ?? term) > term);
+}
+
+function isLatestLeader(replica: Replica, all: readonly Replica[]): boolean {
+  const term = leadingTerm(replica) ?? 0;
+  return term > 0 && all.every((other) => (leadingTerm(other) ?? 0) <= term);
 }
 
 function leadingTerm({ node: { program, state } }: Replica): number | undefined {

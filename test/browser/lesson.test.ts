@@ -51,7 +51,7 @@ browserTest(
       20,
     );
     await page.getByRole("slider", { name: "Time in the run" }).press("End");
-    await until("the run stops at the question", async () => (await playedTime(page)) === "2.200 s");
+    await until("the run stops at the question", async () => (await playedTime(page)) === "1.300 s");
     await goToStep(page, "Predict");
     await page.getByRole("radio", { name: "2, the latest value" }).check();
     await page.getByRole("button", { name: "Next: Watch" }).click();

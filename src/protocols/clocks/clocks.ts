@@ -191,8 +191,11 @@ function describe(state: ClocksState, names: NodeNames): NodeDescription {
   const { stamp, received, from, past, ordered, unordered, backwards } = state;
   const lastEvent =
     received === null ? "local" : `received from ${names(from)}, sent at ${clock.format(received)}`;
+  // A physical clock has moved on since the last timestamp, whereas a counter has not.
+  const label = ["physical", "hybrid"].includes(state.options.clock) ? "last event" : "clock";
+  const rounded = clock.format(stamp).replace(/\d+\.\d+/, (ms) => String(Math.round(Number(ms))));
   return {
-    brief: `clock ${clock.format(stamp)}`,
+    brief: state.events === 0 ? "no events" : `${label} ${rounded}`,
     rows: [
       ["clock", state.options.clock],
       ["timestamp", clock.format(stamp)],

@@ -1,5 +1,7 @@
 import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
 import { describeClientMessage, keyRows, logCells, logRow } from "../replicated-log/describe.ts";
+import { entryAt, lastIndex } from "../replicated-log/log.ts";
+import { executeOnce } from "../state-machine.ts";
 import { neededAcks } from "./replication.ts";
 import type { AnyMessage, Append } from "./messages.ts";
 import { roleOf } from "./roles.ts";
@@ -33,6 +35,26 @@ function primaryRows(state: PrimaryBackupState, names: NodeNames): Row[] {
 
 function candidateRows({ role, promises }: PrimaryBackupState, names: NodeNames): Row[] {
   return role === "candidate" ? [["promised by", promises.map(names).join(" ")]] : [];
+}
+
+/**
+ * Returns a backup's state after applying the logged writes that its primary has acknowledged. Without that primary, it
+ * applies the whole log, as a takeover would. A node that serves reads is shown with the values that it would return.
+ */
+export function displayedState(
+  state: PrimaryBackupState,
+  replicas: readonly PrimaryBackupState[],
+): PrimaryBackupState {
+  if (state.role === "primary" || state.options.reads === "any") return state;
+  const primary = replicas.find(({ self }) => self === state.primary);
+  const acknowledged = Math.min(lastIndex(state.log), primary?.acknowledged ?? Infinity);
+  if (acknowledged <= state.acknowledged) return state;
+  const machine = { store: state.machine.store.fork(), sessions: state.machine.sessions.fork() };
+  for (let index = state.acknowledged + 1; index <= acknowledged; index++) {
+    const command = entryAt(state.log, index)?.command;
+    if (command) executeOnce(machine, command);
+  }
+  return { ...state, acknowledged, machine };
 }
 
 /** Returns a short summary of a message. Log positions are written as index/epoch. */

@@ -18,7 +18,7 @@ import {
 } from "../replicated-log/log.ts";
 import { triggersBug, untriggeredBug } from "../bug.ts";
 import { acknowledge, applyUpTo, sendHeartbeats, shipTo, skipCountdowns } from "./replication.ts";
-import { describe, describeCell, describeMessage } from "./describe.ts";
+import { describe, describeCell, describeMessage, displayedState } from "./describe.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, sizeBytes, type AnyMessage, type Append, type AppendReply } from "./messages.ts";
 import { primaryBackupOptions, primaryBackupProblems, type PrimaryBackupOptions } from "./options.ts";
@@ -148,6 +148,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
   server: { checksFences: true },
   store: {
     contents: ({ machine }) => machine.store,
+    displayedState,
     appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
     log: ({ log }) => commandsOf(log),
     committedCount: ({ acknowledged }) => acknowledged,

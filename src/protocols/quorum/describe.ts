@@ -1,4 +1,4 @@
-import { pluralize } from "../../base/index.ts";
+import { pluralize, take } from "../../base/index.ts";
 import { toCanonicalJson, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
 import { newestOf, type Copy } from "./copies.ts";
 import type { QuorumState } from "./state.ts";
@@ -18,7 +18,10 @@ export function describe(state: QuorumState, names: NodeNames): NodeDescription 
   if (pending.size > 0) rows.push(["coordinating", formatOperationCount(pending.size)]);
   if (storage.outbox.length > 0)
     rows.push(["waiting for fsync", pluralize(storage.outbox.length, "message")]);
-  return { rows: [...rows, ...hintRows(state, names), ...keyRows(state, names)] };
+  const hints = hintRows(state, names);
+  const hasTombstone = take(state.copies.values(), MAX_KEYS).some((copy) => newestOf(copy).value === null);
+  const brief = hints.length > 0 ? "holds a hint" : hasTombstone ? "holds a tombstone" : undefined;
+  return { ...(brief && { brief }), rows: [...rows, ...hints, ...keyRows(state, names)] };
 }
 
 export function describeCell(cell: string, value: unknown): string {

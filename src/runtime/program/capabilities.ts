@@ -172,6 +172,13 @@ export interface StoreCapability<S, O> {
    */
   contents?(state: S): ReadonlyMap<string, Value> | undefined;
   /**
+   * Returns the state whose `contents` the topology view shows, without modifying `state`. A standby that serves no reads
+   * uses it to show the writes that it has stored but not yet applied. Default: `state`.
+   *
+   * @param replicas - The states of the system's replicas that are not down, including this one.
+   */
+  displayedState?(state: S, replicas: readonly S[]): S;
+  /**
    * Returns this node's log of client commands, including those that the node has yet to apply. Metrics use the log to
    * count acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
    */

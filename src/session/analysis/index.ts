@@ -66,7 +66,7 @@ export {
 export { EventClasses, type EventClass } from "./trace/event-classes.ts";
 export { flightOf, flightsAt, progressOf, type Flight } from "./trace/in-flight.ts";
 export { declaredVariants, overlayVariants, runChartOf, type RunChart } from "./figures/variants.ts";
-export { isStaleRead, isStaleReplica } from "./trace/staleness.ts";
+export { isStaleRead, replicaFlaw } from "./trace/staleness.ts";
 export { contactOf, isAboutRoles, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";
 export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";

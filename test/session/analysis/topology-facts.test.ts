@@ -9,8 +9,8 @@ import {
   historyOf,
   isBackground,
   isStaleRead,
-  isStaleReplica,
   loadOf,
+  replicaFlaw,
   retryChainOf,
   retryLoopAt,
   RunData,
@@ -42,7 +42,7 @@ test("marks the replicas and the read that miss the latest acknowledged write", 
     return nodes.flatMap(({ values }, node) =>
       values === undefined
         ? []
-        : `${JSON.stringify(values.shown[0]!.value)}${isStaleReplica(info, data, node, values, event) ? " stale" : ""}`,
+        : `${JSON.stringify(values.shown[0]!.value)} ${replicaFlaw(info, data, node, values, event)}`.trim(),
     );
   };
   expect(await at(3.3e6)).toEqual(["2", "2", "1 stale", "1 stale", "1 stale"]);
@@ -51,6 +51,44 @@ test("marks the replicas and the read that miss the latest acknowledged write", 
   const stale = data.operations.all.filter((operation) => isStaleRead(info, data, operation));
   expect(stale.map(({ invokeUs }) => invokeUs)).toEqual([4.5e6]);
   expect(info.nodes[contactOf(data, stale[0]!, data.columns.lastAt(5e6))]!.name).toBe("n1");
+});
+
+async function flawsAt({ session, info, data }: Awaited<ReturnType<typeof run>>, timeUs: number) {
+  const { nodes, event } = await session.frame({ event: data.columns.lastAt(timeUs) });
+  return nodes.flatMap(({ values }, node) => (values ? replicaFlaw(info, data, node, values, event) : []));
+}
+
+test.each([
+  ["sync", 0],
+  ["semi-sync", 1],
+  ["async", 2],
+  ["sync, reads: any", 2],
+])("with mode: %s, up to %d of two backups are stale", async (mode, expected) => {
+  const text = readFileSync("scenarios/replication/synchronous-replication.yaml", "utf8");
+  const opened = await run(text.replace("mode: semi-sync", `mode: ${mode}`));
+  const counts = [];
+  for (let timeUs = 3e6; timeUs < 5e6; timeUs += 17_000)
+    counts.push((await flawsAt(opened, timeUs)).filter(Boolean).length);
+  expect(Math.max(...counts)).toBe(expected);
+});
+
+test("does not call the successor of a stale primary stale", async () => {
+  expect(await flawsAt(await gallery("replication/stale-primary"), 9.5e6)).toEqual([
+    "diverged",
+    "lacks a write",
+    "stale",
+  ]);
+});
+
+test.each([
+  ["clocks/clock-skew", 580e3, 1, "last event 530 ms"],
+  ["clocks/lamport-and-vector", 580e3, 1, "clock 4"],
+  ["replication/tombstone-resurrection", 4e6, 0, "holds a tombstone"],
+  ["replication/tombstone-resurrection", 6e6, 0, undefined],
+  ["replication/sloppy-quorum", 4e6, 3, "holds a hint"],
+])("in %s at %d µs, labels node %d with %s", async (name, timeUs, node, brief) => {
+  const { session, data } = await gallery(name);
+  expect((await session.frame({ event: data.columns.lastAt(timeUs) })).nodes[node]!.brief).toBe(brief);
 });
 
 test("calls a read stale however many operations ago the write was", async () => {

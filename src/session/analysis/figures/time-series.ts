@@ -42,13 +42,15 @@ export function nodesNamed({ nodes }: RunInfo, target: string): number[] {
 const REPAIRS = ["heal", "restart", "resume"];
 
 export function faultMarksOf({ info, data }: RunSoFar): FaultMark[] {
-  return data.faults.spans
+  const marks = data.faults.spans
     .filter(({ kind }) => !REPAIRS.includes(kind))
     .map(({ text, startUs, endUs = info.untilUs }) => ({
       label: formatFaultName(text),
       fromUs: startUs,
       toUs: endUs,
     }));
+  // The two directions of a failed link are separate faults with identical marks.
+  return Array.from(new Map(marks.map((mark) => [JSON.stringify(mark), mark])).values());
 }
 
 /** The look of a series that is the only one of its name in a chart. */

@@ -6,11 +6,24 @@ import { Operations, outcomeAt, siblingsOf, type Operation } from "./operations.
 /** The number of a key's updates before its latest acknowledged write that are searched for concurrent ones. */
 const MAX_OVERLAP = 300;
 
+/** Names what is wrong with a replica's values just after `event`, or returns "" if nothing is. */
+export function replicaFlaw(
+  info: RunInfo,
+  data: RunData,
+  node: number,
+  values: ReplicaValues,
+  event: number,
+): "" | "stale" | "lacks a write" | "diverged" {
+  if (!isStaleReplica(info, data, node, values, event)) return values.hasDiverged === true ? "diverged" : "";
+  // A "stale leader" is one that has been replaced, so its successor needs another label.
+  return values.isLatestLeader === true ? "lacks a write" : "stale";
+}
+
 /**
  * Returns whether a replica lacks an acknowledged write just after `event`. If the history does not decide that,
  * as for sets and counters, the replica is stale if another one has applied more updates and has a different value.
  */
-export function isStaleReplica(
+function isStaleReplica(
   info: RunInfo,
   { operations }: RunData,
   node: number,

@@ -1,6 +1,6 @@
 import { memo, useContext, type ReactNode } from "react";
 import { capitalize, clamp, sum } from "../../../base/index.ts";
-import { isAboutRoles, isStaleReplica, type NodeFrame, type NodePhase } from "../../../session/index.ts";
+import { isAboutRoles, replicaFlaw, type NodeFrame, type NodePhase } from "../../../session/index.ts";
 import { nameInGroup, spokenName } from "../../run/data/groups.ts";
 import { useDifference } from "../../run/state/difference-store.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
@@ -59,8 +59,7 @@ export const Replica = memo(function Replica({
   const { x, y, r, labelWidth } = place;
   const { name } = info.nodes[node]!;
   const values = phase.status === "down" || (isFigure && isAboutRoles(info)) ? undefined : frame?.values;
-  const isStale = values !== undefined && isStaleReplica(info, data, node, values, frameEvent);
-  const flaw = isQuestionPending ? "" : isStale ? "stale" : values?.hasDiverged === true ? "diverged" : "";
+  const flaw = values && !isQuestionPending ? replicaFlaw(info, data, node, values, frameEvent) : "";
   const style = phase.status === "down" ? "down" : styleOfRole(phase.role);
 
   const mark = isInGroup && textWidth(name) > r * 1.5 ? nameInGroup(info.nodes[node]!) : name;
@@ -100,7 +99,7 @@ export const Replica = memo(function Replica({
   return (
     <g
       transform={`translate(${x} ${y})`}
-      className={`replica ${style} ${phase.status} ${flaw === "" ? "" : "is-stale"}`}
+      className={`replica ${style} ${phase.status} ${flaw === "" || values?.isLatestLeader ? "" : "is-stale"}`}
     >
       {(place.label !== undefined || (!hasName && (isSelected || style === "leader"))) && (
         <g className="node-label">
@@ -178,13 +177,7 @@ function statusLines(
 }
 
 /** Draws a square for each recent log entry, colored by term. Uncommitted entries are dashed. */
-function LogStrip({
-  log,
-  y,
-}: {
-  readonly log: NonNullable<NodeFrame["log"]>;
-  readonly y: number;
-}): ReactNode {
+function LogStrip({ log = [], y }: Pick<NodeFrame, "log"> & { readonly y: number }): ReactNode {
   return log.map(({ index, term, committed }, position) => (
     <rect
       key={index}

@@ -1,3 +1,4 @@
+import { capitalize } from "../../../base/index.ts";
 import { TRANSACTION, type Value } from "../../../history/index.ts";
 import {
   formatClientOperation,
@@ -23,9 +24,10 @@ export function formatValues(
     const whole = [`${only.key} = ${set}`, set, set.slice(1, -1)].find((form) => form.length <= maxChars);
     if (whole !== undefined) return [whole];
   }
-  if (maxLines === 1 && shown.length > 1) {
-    const row = shown.map(({ key, value }) => `${key}=${formatValue(value, Infinity)}`).join(" ");
-    if (row.length <= maxChars) return [row];
+  if (shown.length > maxLines && (maxLines === 1 || otherKeys === 0)) {
+    const pairs = shown.map(({ key, value }) => `${key}=${formatValue(value, Infinity)}`);
+    const rows = [pairs.splice(0, pairs.length - maxLines + 1).join(" "), ...pairs];
+    if (rows.every((row) => row.length <= maxChars)) return rows;
   }
   const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
   const lines = visible.map(({ key, value }) => {
@@ -71,7 +73,10 @@ export function describeResult(operation: Operation, event: number, isStale: boo
   const text = f === TRANSACTION ? plain.replaceAll(/(?<!,) /g, "\u00A0") : plain;
   if (outcome === "open") return { headline: text, detail: "pending", tone: "pending" };
   if (outcome === "ok") {
-    const headline = text.replace(/^read /, "Reads ").replace(/^write /, "Writes ");
+    const headline = text
+      .replace(/^add (\S+) (.+)/, "Adds $2 to $1")
+      .replace(/^remove (\S+) (.+)/, "Removes $2 from $1")
+      .replace(/^(read|write|delete) /, (_, verb: string) => `${capitalize(verb)}s `);
     // The replica may hold another value by now.
     const time = `at ${formatSeconds(operation.completeUs, operation.completeUs < 1e6 ? 2 : 1)} s`;
     if (isStale) return { headline, detail: `stale, ${time}`, tone: "stale" };

@@ -16,7 +16,8 @@ test("abbreviates sets and many keys", () => {
   expect(format({ cart: ["milk", "eggs", "tea"] }, 18)).toEqual(["{milk, eggs, tea}"]);
   expect(format({ cart: ["bread", "milk"] }, 12)).toEqual(["bread, milk"]);
   expect(format({ cart: ["milk", "eggs", "tea", "jam"] }, 18)).toEqual(["cart = {milk, +3}"]);
-  expect(format({ x: 1, y: 2, z: 3 }, 12)).toEqual(["x = 1", "+2 keys"]);
+  expect(format({ x: 1, y: 2, z: 3 }, 12)).toEqual(["x=1 y=2", "z=3"]);
+  expect(format({ x: 1, y: 12_345_678, z: 3 }, 12)).toEqual(["x = 1", "+2 keys"]);
   expect(format({ k7: 1 }, 12, 99)).toEqual(["k7 = 1", "+99 keys"]);
 });
 
@@ -59,4 +60,13 @@ test("shows every key on a single line if they all fit", () => {
   const shown = ["x", "y", "z"].map((key, value) => ({ key, value, isBehind: false }));
   expect(formatValues({ shown, otherKeys: 0 }, 11, 1)).toEqual(["x=0 y=1 z=2"]);
   expect(formatValues({ shown, otherKeys: 0 }, 10, 1)).toEqual(["x = 0"]);
+});
+
+test.each([
+  ["add", "milk", "Adds milk to cart"],
+  ["remove", "milk", "Removes milk from cart"],
+  ["write", null, "Deletes cart"],
+])("describes an acknowledged %s of %s", (f, input, headline) => {
+  const update = { f, key: "cart", input, outcome: "ok", completeEvent: 5, completeUs: 1 } as Operation;
+  expect(describeResult(update, 5, false).headline).toBe(headline);
 });

@@ -1,0 +1,36 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { createSession, historyOf, RunData } from "../../src/session/index.ts";
+import { open } from "../scenario/open.ts";
+
+/** The original run and the variants of each lesson whose key figure is the history of scripted clients. */
+const runs = readdirSync("scenarios", { recursive: true, encoding: "utf8" })
+  .filter((file) => file.endsWith(".md"))
+  .flatMap((lesson) => {
+    const file = lesson.replace(/md$/, "yaml");
+    const text = readFileSync(`scenarios/${file}`, "utf8");
+    if (!text.includes("kind: history") || !/^ {2}script:/m.test(text)) return [];
+    return [[], ...open(text).variantClaims.map(({ set }) => set)].map((set) => [file, set, text] as const);
+  });
+
+test.each(runs)("the history of %s with %j is legible and agrees with the verdict", async (file, set, text) => {
+  const session = createSession(() => performance.now());
+  const opened = await session.open({ file, text, set });
+  if (!opened.ok) throw new Error(opened.error[0]!.problem);
+  const info = opened.value;
+  const data = new RunData(info);
+  for (let done = false; !done;) {
+    const progress = await session.advance(50);
+    data.append(progress);
+    done = progress.done;
+  }
+  const { checks } = await session.report();
+  const lanes = historyOf({ info, data }, info.figure!, info.untilUs, checks).lanes.map(({ bars }) =>
+    bars.filter(({ operation }) => operation !== undefined),
+  );
+  const covering = lanes.flatMap((bars) => bars.filter((bar, index) => bar.fromUs < (bars[index - 1]?.toUs ?? 0)));
+  expect(covering, "operations that are drawn over another").toEqual([]);
+  const verdict = checks.find(({ name }) => name === "linearizable")?.verdict;
+  if (lanes.flat().length > 0 && (verdict === "valid" || verdict === "invalid"))
+    expect(lanes.flat().some(({ kind }) => kind === "violation"), "marks a violation").toBe(verdict === "invalid");
+});
