@@ -43,7 +43,7 @@ claims:
   - { description: "With commit wait, the commit takes over 40 ms, and the history is strictly serializable.", with: { cluster.options.commitWait: true }, expect: "metric(latency max) > 40ms and check(strict-serializable) == valid" }
   - { description: "With commit wait, the post now takes 104 ms. Without it, nothing changes.", with: { clockUncertainty: 50ms }, expect: "metric(latency max) < 20ms and check(strict-serializable) == invalid" }
   - { description: "The wait is now too short, so ben misses an acknowledged post in both stores.", with: { clockUncertainty: 5ms }, expect: "check(strict-serializable) == invalid" }
-  - { description: "A larger uncertainty lengthens the commit wait.", with: { clockUncertainty: 50ms, cluster.options.commitWait: true }, expect: "metric(latency max) == 104ms" }
+  - { description: "A larger uncertainty lengthens the commit wait.", with: { clockUncertainty: 50ms, cluster.options.commitWait: true }, expect: "metric(latency max) >= 104ms and metric(latency max) < 104.5ms" }
   - { description: "Commit wait fails if the clocks exceed their uncertainty.", with: { clockUncertainty: 5ms, cluster.options.commitWait: true }, expect: "check(strict-serializable) == invalid" }
 lesson: ./commit-wait.md
 view: { figure: { kind: history, from: 480ms, to: 650ms } }

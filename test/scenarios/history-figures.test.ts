@@ -24,7 +24,7 @@ test.each(runs)("the history of %s with %j is legible and agrees with the verdic
     data.append(progress);
     done = progress.done;
   }
-  const { checks } = await session.report();
+  const { checks } = await session.evaluate();
   const lanes = historyOf({ info, data }, info.figure!, info.untilUs, checks).lanes.map(({ bars }) =>
     bars.filter(({ operation }) => operation !== undefined),
   );
