@@ -48,7 +48,7 @@ claims:
   - { description: "Both clients read 3. c1's write of 2 is lost, although it was acknowledged and read.", expect: "result(c1, 4) == 3 and result(c2, 4) == 3" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "After the partition, both clients read both values, 2 and 3. The linearizability check cannot decide such reads.", with: { conflicts: siblings }, expect: "result(c1, 4) == '{\"siblings\":[2,3]}' and result(c2, 4) == result(c1, 4)" }
-  - { description: "c1's side becomes unavailable during the partition, and this history is linearizable. The write that timed out may still take effect later.", with: { w: 3, r: 3 }, expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail and check(linearizable) == valid" }
+  - { description: "c1's side becomes unavailable during the partition, and this history is linearizable. Its write of 2 times out, but takes effect after the partition.", with: { w: 3, r: 3 }, expect: "outcome(c1, 2) == info and outcome(c1, 3) == fail and result(c2, 4) == 2 and check(linearizable) == valid" }
 lesson: ./ap-partition.md
 next: consistency/follower-reads
 view: { selected: n1, figure: { kind: history } }

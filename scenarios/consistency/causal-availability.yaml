@@ -50,5 +50,5 @@ claims:
 lesson: ./causal-availability.md
 next: clocks/clock-skew
 view:
-  result: "{operations-fail} errors, {stale-reads} stale reads"
+  result: "{stale-reads} stale reads"
   figure: { kind: time-series, title: Outcomes, series: [goodput, stale-reads, errors], to: 21s }

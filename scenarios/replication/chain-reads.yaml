@@ -41,7 +41,7 @@ claims:
   - { description: "The median write takes more than three times as long as the median read.", expect: "metric(write-latency p50) > 3 * metric(read-latency p50)" }
   - { description: "Every read returns the latest value.", expect: "metric(stale-reads) == 0 and check(linearizable) == valid" }
   - { description: "A server never has an update that its predecessors lack.", expect: "check(chain/update-propagation) == valid" }
-  - { description: "Writes take 61 ms, and reads still take 10 ms.", with: { servers: 9, readTarget: n9 }, expect: "metric(write-latency p50) == 61ms and metric(read-latency p50) == 10ms" }
+  - { description: "Writes take 47 ms, and reads still take 10 ms.", with: { servers: 7, readTarget: n7 }, expect: "metric(write-latency p50) == 47ms and metric(read-latency p50) == 10ms" }
   - { description: "It is not linearizable: c2 reads 2 at the head, and afterward c3 reads the older 1 at the tail.", with: { reads: any, workload.overrides: { c2: { readTarget: n2 } } }, expect: "result(c2, 2) == 2 and result(c3, 1) == 1 and check(linearizable) == invalid" }
 lesson: ./chain-reads.md
 next: replication/chain-tail-fails

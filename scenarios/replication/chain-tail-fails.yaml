@@ -44,7 +44,7 @@ claims:
   - { description: "n4 catches up on the updates that it missed and rejoins as the tail.", expect: "role(n4, at=3s) == tail and role(n3, at=3s) == middle and result(c2, 3) == 3" }
   - { description: "A server never has an update that its predecessors lack.", expect: "check(chain/update-propagation) == valid and check(linearizable) == valid" }
   - { description: "n3 becomes the head, and all six operations succeed.", with: { crashedNode: n2 }, expect: "role(n3, at=1.5s) == head and metric(operations-ok) == 6 and check(linearizable) == valid" }
-  - { description: "No data is lost, but requests succeed only after the master is back. A read takes 0.8 s.", with: { crashedNode: n1 }, expect: "metric(read-latency max) > 800ms and metric(read-latency max) < 850ms and check(linearizable) == valid" }
+  - { description: "No data is lost, but once the leases expire, requests stall until the master is back. A read takes 0.8 s.", with: { crashedNode: n1 }, expect: "metric(read-latency max) > 800ms and metric(read-latency max) < 850ms and check(linearizable) == valid" }
 lesson: ./chain-tail-fails.md
 next: replication/quorum-overlap
 view:

@@ -19,7 +19,7 @@ workload:
   policy: { preset: failover, timeout: 10s, deadline: 20s }
   overrides:
     c1: { target: n1 }
-    c2: { target: n1, maxOperations: 0 }
+    c2: { target: n1, maxOperations: 0, policy: { timeout: 2s, retry: { maxAttempts: 1 } } }
     c3: { target: n2, maxOperations: 0 }
   script:
     - { at: 1s, client: c2, write: [order, 1] }
@@ -54,7 +54,7 @@ claims:
   - { description: "Between 2,700 and 6,300 acknowledged writes are lost.", expect: "metric(lost-updates) > 2700 and metric(lost-updates) < 6300" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
   - { description: "About 5,000 writes are discarded.", expect: "metric(lost-updates) > 4700 and metric(lost-updates) < 5300" }
-  - { description: "n1 reaches no backup and cannot acknowledge writes, so none is lost. c2's write waits until n2 accepts it at 16 s.", with: { mode: semi-sync }, expect: "metric(lost-updates) == 0 and check(linearizable) == valid" }
+  - { description: "n1 reaches no backup and cannot acknowledge writes, so none is lost. c2's write times out.", with: { mode: semi-sync }, expect: "outcome(c2, 2) == info and metric(lost-updates) == 0 and check(linearizable) == valid" }
   - { description: "Fencing alone does not help, because n1 asks no other node. About 5,000 writes are still lost.", with: { fencing: true }, expect: "metric(lost-updates) > 4700 and metric(lost-updates) < 5300" }
 lesson: ./stale-primary.md
 next: replication/sentinel-discovery

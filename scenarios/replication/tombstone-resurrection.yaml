@@ -43,4 +43,4 @@ claims:
   - { description: "All three replicas have purged the tombstone by 9 s.", with: { tombstoneTtl: 6s }, expect: "count(forget, to=9s) == 3 and metric(resurrected-keys) == 0" }
 lesson: ./tombstone-resurrection.md
 next: replication/stale-redelivery
-view: { selected: n3, figure: { kind: history } }
+view: { selected: n3, figure: { kind: history, lanes: [c1, c2, n2], annotations: [forget] } }

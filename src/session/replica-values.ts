@@ -1,6 +1,7 @@
 import { isLeadingRole, take, valuesOf } from "../base/index.ts";
 import { toCanonicalJson, type Value } from "../history/index.ts";
 import { FENCE_KEY_PREFIX, type Cluster, type Node } from "../runtime/index.ts";
+import { siblingsOf } from "./analysis/trace/operations.ts";
 import type { ReplicaValues } from "./api.ts";
 
 /** A store with more keys than this shows only those that a script uses, or else the one that was updated last. */
@@ -75,7 +76,7 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
       const value = contents.get(key) ?? null;
       const text = toCanonicalJson(value);
       const isBehind = ahead.some((other) => toCanonicalJson(other.contents.get(key) ?? null) !== text);
-      return { key, value, isBehind };
+      return { key, value: siblingsOf(value) ?? value, isBehind };
     });
   const rivals = isReplaced(replica, all)
     ? all.filter((other) => isAhead(replica, other))

@@ -72,6 +72,12 @@ test.each([
   expect(Math.max(...counts)).toBe(expected);
 });
 
+test("does not call a replica stale if one of its siblings is the latest write", async () => {
+  const text = readFileSync("scenarios/consistency/ap-partition.yaml", "utf8");
+  const opened = await run(text.replace("versions: vector", "versions: vector, conflicts: siblings"));
+  expect(await flawsAt(opened, 9e6)).toEqual(["", "", "", "", ""]);
+});
+
 test("does not call the successor of a stale primary stale", async () => {
   expect(await flawsAt(await gallery("replication/stale-primary"), 9.5e6)).toEqual([
     "diverged",

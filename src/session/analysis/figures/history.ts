@@ -84,7 +84,9 @@ function violatingOperations({ data }: RunSoFar, checks: readonly CheckView[]): 
     checks.flatMap(({ verdict, witness = [] }) => {
       const operations =
         verdict === "invalid" ? witness.flatMap((entry) => data.operations.ofEntry(entry) ?? []) : [];
-      return operations.sort((a, b) => a.completeEvent - b.completeEvent).findLast(hasValidResponse) ?? [];
+      const completed = operations.filter(hasValidResponse).sort((a, b) => a.completeEvent - b.completeEvent);
+      // A write returns no value, so the wrong result is that of a read, even if the write completes later.
+      return completed.findLast(({ f }) => f !== "write") ?? completed.at(-1) ?? [];
     }),
   );
 }
