@@ -25,7 +25,7 @@ test.each(runs)("the history of %s with %j is legible and agrees with the verdic
     done = progress.done;
   }
   const { checks } = await session.evaluate();
-  const lanes = historyOf({ info, data }, info.figure!, info.untilUs, checks).lanes.map(({ bars }) =>
+  const lanes = historyOf({ info, data, computedUs: info.untilUs, done: true }, info.figure!, info.untilUs, checks).lanes.map(({ bars }) =>
     bars.filter(({ operation }) => operation !== undefined),
   );
   const covering = lanes.flatMap((bars) => bars.filter((bar, index) => bar.fromUs < (bars[index - 1]?.toUs ?? 0)));

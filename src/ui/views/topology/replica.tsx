@@ -177,8 +177,8 @@ function statusLines(
 }
 
 /** Draws a square for each recent log entry, colored by term. Uncommitted entries are dashed. */
-function LogStrip({ log = [], y }: Pick<NodeFrame, "log"> & { readonly y: number }): ReactNode {
-  return log.map(({ index, term, committed }, position) => (
+function LogStrip({ log, y }: Pick<NodeFrame, "log"> & { readonly y: number }): ReactNode {
+  return log?.map(({ index, term, committed }, position) => (
     <rect
       key={index}
       className={committed ? "log-cell" : "log-cell open"}
