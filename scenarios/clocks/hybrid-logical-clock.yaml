@@ -17,6 +17,7 @@ params:
   clock: { path: cluster.options.clock, choices: [physical, lamport, vector, hybrid], label: clock }
   step: { path: "faults[0].by", choices: ["0", -300ms, 300ms], label: clock step on n1 }
 checks: [clocks/*]
+metrics: [timestamp-inversions]
 predict:
   question: "At 1.5 s, a faulty time server sets n1's physical clock back by 300 ms. What happens to n1's timestamps?"
   at: 1500ms
@@ -25,11 +26,14 @@ predict:
   revealAt: 1560ms
   explanation: The time part never decreases, and the counter distinguishes the events.
 claims:
-  - { description: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and count(backwards) == 0" }
+  - { description: "A cause has a smaller timestamp than its effect, although the clocks are 60 ms apart and one is set back.", expect: "check(clocks/clock-condition) == valid and metric(timestamp-inversions) == 0" }
   - { description: "No hybrid clock is behind its own physical clock, or ahead of all of them.", expect: "check(clocks/hybrid-bound) == valid" }
   - { description: "Like a Lamport clock, it does not show which events are concurrent.", expect: "count(ordered) > 0 and count(concurrent) == 0" }
-  - { description: "Some effects now have smaller timestamps than their causes.", with: { clock: physical }, expect: "violated(clocks/clock-condition) and count(backwards) > 0" }
+  - { description: "Some effects now have smaller timestamps than their causes.", with: { clock: physical }, expect: "violated(clocks/clock-condition) and metric(timestamp-inversions) > 0" }
   - { description: "Causes still precede effects, and no timestamp is ahead of the fastest clock, now n1's.", with: { step: 300ms }, expect: "check(clocks/clock-condition) == valid and check(clocks/hybrid-bound) == valid" }
 lesson: ./hybrid-logical-clock.md
 next: transactions/lost-update
-view: { selected: n1, figure: { kind: history, title: Timestamps, from: 1350ms, to: 1800ms } }
+view:
+  selected: n1
+  result: "{timestamp-inversions} messages go back in time"
+  figure: { kind: history, title: Timestamps, from: 1350ms, to: 1800ms }

@@ -1,4 +1,5 @@
 import { callMetrics } from "./call-metrics.ts";
+import { clockMetrics } from "./clock-metrics.ts";
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { unknownIfMismatched } from "./stores/down-stores.ts";
@@ -35,6 +36,7 @@ const dataMetrics: readonly Metric[] = [
 export const commonMetrics: readonly Metric[] = [
   ...electionMetrics,
   inDoubtMetric,
+  ...clockMetrics,
   ...operationMetrics,
   ...dataMetrics.map(unknownIfMismatched),
   ...recoveryMetrics,
