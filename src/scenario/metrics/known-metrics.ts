@@ -17,6 +17,7 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", true, undefined, undefined, undefined, ["split-votes", "term-increase", "skipped-faults"]],
   ["1 or 0", true, undefined, undefined, undefined, ["first-election-split"]],
   ["ms", false, undefined, undefined, undefined, ["in-doubt max"]],
+  ["", false, undefined, undefined, undefined, ["timestamp-inversions", "undetected-concurrency", "messages", "network-delivered", "network-dropped", "network-dropped loss", "network-dropped partition", "network-dropped down", "network-dropped overflow", "network-dropped closed", "network-dropped fault", "events"]],
   ["ms", true, "clients", undefined, "estimate", ["latency mean", "latency sd", "latency p10", "latency p25", "latency p50", "latency p75", "latency p90", "latency p95", "latency p99", "latency p99.9", "read-latency mean", "read-latency sd", "read-latency p10", "read-latency p25", "read-latency p50", "read-latency p75", "read-latency p90", "read-latency p95", "read-latency p99", "read-latency p99.9", "write-latency mean", "write-latency sd", "write-latency p10", "write-latency p25", "write-latency p50", "write-latency p75", "write-latency p90", "write-latency p95", "write-latency p99", "write-latency p99.9", "cas-latency mean", "cas-latency sd", "cas-latency p10", "cas-latency p25", "cas-latency p50", "cas-latency p75", "cas-latency p90", "cas-latency p95", "cas-latency p99", "cas-latency p99.9"]],
   ["ms", true, "clients", undefined, "exact", ["latency min", "latency max", "read-latency min", "read-latency max", "write-latency min", "write-latency max", "cas-latency min", "cas-latency max", "queue-time", "service-time", "network-time", "backoff-time", "pool-wait-time", "store-time", "retry-time"]],
   ["per s", true, "clients", undefined, "exact", ["goodput", "throughput", "request-rate"]],
@@ -40,7 +41,6 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", true, "replicas", "resource", undefined, ["resource-utilization", "resource-waiters mean", "resource-waiters max"]],
   ["", false, undefined, "samples", "exact", ["error-budget"]],
   ["ms", false, undefined, "samples", undefined, ["time-to-detect 1h", "time-to-detect 6h", "time-to-detect 3d"]],
-  ["", false, undefined, undefined, undefined, ["messages", "network-delivered", "network-dropped", "network-dropped loss", "network-dropped partition", "network-dropped down", "network-dropped overflow", "network-dropped closed", "network-dropped fault", "events"]],
 ];
 
 /** Generated from the entries of the built-in programs, for threads that do not load them. */
