@@ -386,7 +386,7 @@ browserTest(
     const { page, problems } = await openPage(FIRST, STILL);
     await page.getByRole("button", { name: "Share" }).waitFor();
     await chooseLessonOption(page, "Edit lesson");
-    expect(await page.getByLabel("Asked at").inputValue()).toBe("2.2s");
+    expect(await page.getByLabel("Asked at").inputValue()).toBe("1.3s");
     await page
       .getByLabel("Text, in Markdown")
       .fill("# It survives\n\n## Setup\n\nThree copies.\n\n## Explain\n\nThe secret.");
