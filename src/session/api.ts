@@ -147,6 +147,8 @@ export interface BranchInfo {
   readonly seed: string;
   /** A description of the edit, such as `crash n3 at 2.1 s` or `loss: 0.1`. */
   readonly description: string;
+  /** What each of the edits since the parent changed. */
+  readonly edits: readonly ("text" | "seed" | "variant" | "setting" | "question" | "fault")[];
   readonly computedUs: number;
   readonly done: boolean;
   readonly fingerprint?: string;

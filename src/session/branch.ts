@@ -127,6 +127,11 @@ export function editsText(change: Change): boolean {
   return change.do !== "set" && change.do !== "variant" && change.do !== "seed";
 }
 
+function kindOf(change: Change): BranchInfo["edits"][number] {
+  if (change.do === "set") return change.path === "predict" ? "question" : "setting";
+  return change.do === "text" || change.do === "seed" || change.do === "variant" ? change.do : "fault";
+}
+
 export function toBranchInfo(branch: Branch): BranchInfo {
   const { id, name, parent, seed, description, done, fingerprint, timeline } = branch;
   return {
@@ -136,6 +141,7 @@ export function toBranchInfo(branch: Branch): BranchInfo {
     divergeUs: branch.divergeUs,
     seed,
     description,
+    edits: branch.changes.map(kindOf),
     computedUs: done ? branch.scenario.untilUs : (timeline?.frontier.nowUs ?? 0),
     done,
     ...(fingerprint === undefined ? {} : { fingerprint }),

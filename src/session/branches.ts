@@ -110,7 +110,8 @@ export class Branches {
     // Most changes apply to the active branch (`from`). A `text` change replaces the whole scenario, so the new branch
     // is saved as just `parent` plus this one change. Apply it to `parent` here too, so that restoring the saved run
     // gives the same result.
-    const changed = applyChange(change.do === "text" ? parent : from, change);
+    const base = change.do === "text" ? parent : from;
+    const changed = applyChange(base, change);
     if (!changed.ok) return changed;
     if (!amends && this.listed(this.active).length >= MAX_BRANCHES) return err([tooManyBranches]);
     if (isSameRecipe(changed.value, from)) return ok({ branch: from, keepFrom: from.id });
@@ -121,7 +122,7 @@ export class Branches {
     const branch = this.#add(changed.value, {
       parent,
       changes: amends ? composeChanges(from.changes, change) : [change],
-      description: formatChangeLabel(change, from, changed.value),
+      description: formatChangeLabel(change, base, changed.value),
       editKey,
       before: from.id,
       set: withSettings(from.set, change),
@@ -280,6 +281,7 @@ export class Branches {
   #replace(from: Branch, branch: Branch): void {
     from.isReplaced = true;
     if (from.isNamed) this.rename(branch, from.name);
+    else branch.name = this.#uniqueName(branch.description, [from.id, branch.id]);
     const replaced = Array.from(this.all.values()).filter((other) => other.isReplaced);
     for (const old of replaced.slice(0, Math.max(0, replaced.length - MAX_REPLACED))) this.all.delete(old.id);
   }
@@ -335,8 +337,8 @@ export class Branches {
       .reduce((sum, branch) => sum + branch.changes.length * changeCost(branch), 0);
   }
 
-  #uniqueName(wanted: string): string {
-    const names = new Set(this.infos().map(({ name }) => name));
+  #uniqueName(wanted: string, ignored: readonly number[] = []): string {
+    const names = new Set(this.infos().flatMap(({ id, name }) => (ignored.includes(id) ? [] : name)));
     let name = wanted;
     for (let count = 2; names.has(name); count++) name = `${wanted} (${count})`;
     return name;

@@ -16,6 +16,7 @@ import {
   replaceFault,
   type Scenario,
 } from "../scenario/index.ts";
+import { differencesAt } from "./analysis/compare/differing-settings.ts";
 import type { Change } from "./api.ts";
 import { hasOwnQuestion, isReplacement, redefinesLesson, settingsOf } from "./branch.ts";
 import { seedError } from "./saved.ts";
@@ -149,8 +150,40 @@ export function formatChangeLabel(change: Change, before: Recipe, after: Recipe)
     case "seed":
       return `seed ${change.seed}`;
     case "text":
-      return "edited scenario";
+      return formatTextEdit(before.scenario, after.scenario);
   }
+}
+
+const MAX_NAMED_PARTS = 2;
+
+/** Names the most significant part of a text edit: `added cache`, `db.concurrency: 8` or `edited db, faults`. */
+function formatTextEdit(before: Scenario, after: Scenario): string {
+  if (isReplacement(before, after)) return "replaced scenario";
+  const all = differencesAt([], before.written, after.written);
+  const [first] = all;
+  if (first === undefined) return "edited comments or formatting";
+  const list = (verb: string, differences: typeof all): string[] => {
+    const names = [...new Set(differences.map(({ path }) => (path[0] === "predict" ? "question" : path[0])))];
+    const rest = names.length > MAX_NAMED_PARTS ? ` and ${names.length - MAX_NAMED_PARTS} more` : "";
+    return names.length === 0 ? [] : [`${verb} ${names.slice(0, MAX_NAMED_PARTS).join(", ")}${rest}`];
+  };
+  const whole = all.filter(({ path }) => path.length === 1);
+  const structural = [
+    ...list(
+      "added",
+      whole.filter(({ a }) => a === undefined),
+    ),
+    ...list(
+      "removed",
+      whole.filter(({ b }) => b === undefined),
+    ),
+  ];
+  if (structural.length > 0) return structural.join("; ");
+  // Students can see a branch's name, so it must not contain a question's answer.
+  const isSetting = all.length === 1 && first.path.length > 1 && first.path[0] !== "predict";
+  return isSetting && ["string", "number", "boolean"].includes(typeof first.b)
+    ? formatSettingLabel(first.path.join("."), String(first.b))
+    : list("edited", all)[0]!;
 }
 
 function formatFaultEntry({ scenario, seed }: Recipe, entry: number): string {

@@ -109,7 +109,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     edit: (change) => enqueueParse(async () => edit(current(), change, await import("./change.ts"))),
     undo: () => enqueue(() => goTo(current(), (shown) => current().branches.before(shown))),
     redo: () => enqueue(() => goTo(current(), (shown) => current().branches.after(shown))),
-    show: (branch, fresh) => enqueue(() => show(current(), shownBranch(branch), fresh === true)),
+    show: (branch, fresh) => enqueue(() => choose(current(), shownBranch(branch), fresh === true)),
     info: (branch, fresh) => enqueue(() => describeBranch(current(), shownBranch(branch), fresh === true)),
     rename: (branch, name) => enqueue(() => rename(current(), shownBranch(branch), name)),
     remove: (branch) => enqueue(() => remove(current(), shownBranch(branch))),
@@ -346,6 +346,12 @@ function edit(
 function goTo(open: SessionState, where: (shown: Branch) => Branch | undefined): RunInfo {
   const target = where(open.branches.active);
   return target === undefined ? infoOf(open, open.branches.active) : show(open, target, false);
+}
+
+/** Unlike undo, choosing a replaced branch returns it to the tree, so that a comparison with its successor is saved. */
+function choose(open: SessionState, branch: Branch, fresh: boolean): RunInfo {
+  if (branch !== open.branches.active) branch.isReplaced = false;
+  return show(open, branch, fresh);
 }
 
 function show(open: SessionState, branch: Branch, fresh: boolean): RunInfo {

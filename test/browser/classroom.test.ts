@@ -330,7 +330,7 @@ browserTest(
       await openTab(student.page, "Run");
       await student.page.locator(".run-tab").waitFor();
       const text = await student.page.locator("body").innerText();
-      expect(text.includes("edited scenario")).toBe(link === withBranches);
+      expect(text.includes("replaced scenario")).toBe(link === withBranches);
       expect([...problems, ...student.problems]).toEqual([]);
     }
   },

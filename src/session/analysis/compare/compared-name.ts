@@ -28,7 +28,7 @@ function nameOf(run: RunInfo, other: RunInfo): string | undefined {
   const shared = new Set(lineageOf(other).map(({ id }) => id));
   const changes = lineage.filter(({ id }) => !shared.has(id));
   // A text edit can change anything, and can undo the changes before it.
-  const hasTextEdit = changes.some(({ description }) => description === "edited scenario");
+  const hasTextEdit = changes.some(({ edits }) => edits.includes("text"));
   const paths = changes.flatMap(({ description }) => SETTING.exec(description)?.[1] ?? []);
   const hasOverride = new Set(paths).size < paths.length;
   if (hasOverride || changes.length === 0 || changes.length > MAX_NAMED_CHANGES || hasTextEdit)

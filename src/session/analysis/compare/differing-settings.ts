@@ -7,7 +7,11 @@ type Variant = Pick<RunInfo, "text" | "seed">;
 
 /** Lists every difference between the inputs of two runs. A map that only one of them has is a single row. */
 export function differingSettings(a: Variant, b: Variant): RowPair[] {
-  return differencesAt([], inputsOf(a), inputsOf(b));
+  return differencesAt([], inputsOf(a), inputsOf(b)).map((one) => ({
+    label: one.path.join(" › "),
+    a: formatValue(one.a),
+    b: formatValue(one.b),
+  }));
 }
 
 /** Returns the parts of a scenario that determine its run and verdicts. */
@@ -17,12 +21,17 @@ function inputsOf({ text, seed }: Variant): object {
   return { ...settings, run: { ...(run as object), seed } };
 }
 
-function differencesAt(path: readonly string[], a: unknown, b: unknown): RowPair[] {
+/** Lists the values that differ in two scenarios. The path of a component's setting starts with the component. */
+export function differencesAt(
+  path: readonly string[],
+  a: unknown,
+  b: unknown,
+): { path: string[]; a: unknown; b: unknown }[] {
   if (isDeepEqual(a, b)) return [];
   if (isRecord(a) && isRecord(b))
     return Object.keys({ ...a, ...b }).flatMap((key) => differencesAt([...path, key], a[key], b[key]));
   const isComponent = path.length > 1 && ["services", "clients"].includes(path[0]!);
-  return [{ label: path.slice(isComponent ? 1 : 0).join(" › "), a: formatValue(a), b: formatValue(b) }];
+  return [{ path: path.slice(isComponent ? 1 : 0), a, b }];
 }
 
 function formatValue(value: unknown, isNested = false): string {

@@ -21,7 +21,10 @@ import {
   type RunSoFar,
 } from "./run-series.ts";
 
-export type TimeSeriesSpec = Omit<Figure, "kind">;
+export type TimeSeriesSpec = Omit<Figure, "kind"> & {
+  /** Whether the labels already say which series are sums of node peaks, so that the title need not. */
+  readonly labelsSums?: boolean;
+};
 
 /** Returns a scenario's key figure. The default is load and goodput if the clients generate load, and else the history. */
 export function figureOf(info: RunInfo): Figure {
@@ -128,9 +131,8 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
   const title =
     spec.title ??
     (spec.series === undefined ? LOAD_TITLE : first.name.startsWith("latency") ? "Latency" : subject);
-  const hasUnlabeledSum = lines.some(
-    (one) => one.label?.startsWith(SUM_PREFIX) !== true && isSumOfPeaks(run, one.name, one.nodes),
-  );
+  const hasUnlabeledSum =
+    spec.labelsSums !== true && lines.some((one) => isSumOfPeaks(run, one.name, one.nodes));
   return {
     title: hasUnlabeledSum ? `${title}, sum of node peaks` : title,
     unit: cumulative ? "total" : unit === "requests" && isQueue ? "messages" : unit,
@@ -174,7 +176,6 @@ function minWindowUs({ nodes }: RunInfo): number {
 }
 
 const LOAD_TITLE = "Load and goodput";
-const SUM_PREFIX = "Sum of";
 
 interface Request {
   readonly name: SeriesName;
@@ -278,10 +279,11 @@ export function standardCharts(
   const peak = `${formatTime(intervalOf(info, {}))} peak`;
   const at = (title: string, ...names: SeriesName[]): TimeSeriesSpec => ({
     title: `${title} at ${system!.name}`,
+    labelsSums: true,
     // The topology shows a backlog at the playhead, and the chart its peak in each interval.
     series: names.map((name) => {
       const series = `${name} of ${system!.name}`;
-      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as ${SUM_PREFIX} ${peak}s`;
+      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as Sum of ${peak}s`;
       return ["queue-length", "consumer-lag"].includes(name) ? `${series} as ${peak}` : series;
     }),
   });

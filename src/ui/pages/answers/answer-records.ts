@@ -1,6 +1,7 @@
 import { csvFormatRow } from "d3-dsv";
 import { details } from "virtual:gallery-details";
-import type { Answers, GivenAnswer, Question } from "../../run/state/answers-store.ts";
+import { hashValue } from "../../../base/index.ts";
+import { questionKey, type Answers, type GivenAnswer, type Question } from "../../run/state/answers-store.ts";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { findExercise } from "../../views/exercises/exercise.ts";
 import { exerciseHash } from "../../views/common/exercise-state.ts";
@@ -12,13 +13,14 @@ type Row = Readonly<Record<(typeof COLUMNS)[number], string>>;
 
 /** Returns one human-readable row per answer. */
 function rowsOf(all: readonly Answers[]): Row[] {
+  const titleOf = versionedTitles(all);
   return all.flatMap(({ student, group, given }) =>
     given.map((answer) => {
-      const { title, question, choice } = resolveAnswer(answer);
+      const { question, choice } = resolveAnswer(answer);
       return {
         class: group,
         student,
-        lesson: title,
+        lesson: titleOf(answer),
         question: question?.question ?? "",
         answer: choice,
         right: question === undefined ? "" : question.answer === answer.choice ? "yes" : "no",
@@ -26,6 +28,18 @@ function rowsOf(all: readonly Answers[]): Row[] {
       };
     }),
   );
+}
+
+/** Returns a function that names an answer's lesson, with its version if several in `all` have the same title. */
+export function versionedTitles(all: readonly Answers[]): (answer: GivenAnswer) => string {
+  const distinct = new Map(all.flatMap(({ given }) => given).map((one) => [questionKey(one), one]));
+  const titles = Array.from(distinct.values(), (one) => resolveAnswer(one).title);
+  return (answer) => {
+    const { title } = resolveAnswer(answer);
+    if (titles.indexOf(title) === titles.lastIndexOf(title)) return title;
+    const version = answer.question && `version ${hashValue(questionKey(answer)).slice(0, 4)}`;
+    return `${title} (${version ?? "built-in"})`;
+  };
 }
 
 export function toCsv(all: readonly Answers[]): string {

@@ -3,7 +3,7 @@ import { pluralize, sum } from "../../../base/index.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { replaceUrl } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
-import { questionKey } from "../../run/state/answers-store.ts";
+import { questionKey, type GivenAnswer } from "../../run/state/answers-store.ts";
 import {
   clearSubmissions,
   importSubmissions,
@@ -13,7 +13,8 @@ import {
   type Tally,
 } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
-import { resolveAnswer } from "./answer-records.ts";
+import { orderChoices } from "../../views/common/choice-order.ts";
+import { resolveAnswer, versionedTitles } from "./answer-records.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { Form, Select, SubmitButton, TextButton } from "../../shared/components/controls.tsx";
@@ -32,6 +33,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   }, [added]);
   const groups = [...new Set(all.map((one) => one.group))].sort();
   const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
+  const titleOf = versionedTitles(shown);
   return (
     <>
       <SiteHeader place="teach" />
@@ -62,7 +64,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
           <>
             <h2>{pluralize(shown.length, "student")}</h2>
             {tallyAnswers(shown).map((tally) => (
-              <Question key={questionKey(tally)} tally={tally} />
+              <Question key={questionKey(tally)} tally={tally} titleOf={titleOf} />
             ))}
             <p className="actions">
               <ExportButtons all={shown} />
@@ -117,12 +119,14 @@ function ImportStatus({ result: { students, errors } }: { readonly result: Impor
   );
 }
 
-function Question({ tally }: { readonly tally: Tally }): ReactNode {
+function Question({ tally, titleOf }: { tally: Tally; titleOf: (answer: GivenAnswer) => string }): ReactNode {
   const { counts, reasons } = tally;
-  const { title, hash, question } = resolveAnswer({ ...tally, choice: 1, reason: "" });
+  const answer = { ...tally, choice: 1, reason: "" };
+  const [title, { hash, question }] = [titleOf(answer), resolveAnswer(answer)];
   const total = sum(counts);
-  const choices = question?.choices ?? counts.map((_, index) => `answer ${index + 1}`);
-  const uniqueKey = createUniqueKeys();
+  const choices = question
+    ? orderChoices(question)
+    : counts.map((_, index) => ({ index, text: `answer ${index + 1}` }));
   return (
     <section className="tally" aria-label={title}>
       <h3>{hash === undefined ? title : <a href={hash}>{title}</a>}</h3>
@@ -131,11 +135,11 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
           "This question is not from a built-in lesson, so its answers are shown by number."}
       </p>
       <ul>
-        {choices.map((choice, index) => {
+        {choices.map(({ text: choice, index }) => {
           const count = counts[index] ?? 0;
           const given = reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason);
           return (
-            <li key={uniqueKey(choice)} style={{ backgroundSize: `${(100 * count) / total}%` }}>
+            <li key={index} style={{ backgroundSize: `${(100 * count) / total}%` }}>
               <span>{count}</span>
               <span>
                 {question?.answer === index + 1 ? (

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
+import { LessonOptions, useOwnLessons } from "../../views/scenario-list/lesson-options.tsx";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { useAsync } from "../../shared/browser/use-async.ts";
@@ -25,8 +25,8 @@ import { CourseSection } from "./course-section.tsx";
 import { START_COURSE, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import "./course-page.css";
 
-/** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
-export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
+/** Shows the course in a link, or edits a course and exports it as a link or a file. */
+export function CoursePage({ packed, isEditing }: { packed: string; isEditing?: boolean }): ReactNode {
   const draft = useCourseDraft((state) => state.course);
   const [course, showCourse] = useState(packed === "" ? draft : EMPTY_COURSE);
   const setCourse = (edited: Omit<Course, "name">): void => {
@@ -51,6 +51,19 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
   const setSteps = (changed: readonly CourseStep[]): void => setCourse({ ...course, steps: changed });
   const validated = parseCourseFile(serializeCourse(course));
   const hash = useAsync(course, courseHash);
+  if (packed !== "" && isEditing !== true && problem === "")
+    return (
+      <>
+        <SiteHeader place="learn" />
+        <main className="course-page page narrow">
+          <h1 className="visually-hidden">Course</h1>
+          {validated.ok && <CourseSection course={validated.value} />}
+          <a className="second" href={`#/course/${packed}?edit`}>
+            Edit a copy
+          </a>
+        </main>
+      </>
+    );
   return (
     <>
       <SiteHeader place="teach" />
@@ -176,12 +189,17 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
 /** Adds a lesson from the gallery, or a custom lesson by its link. */
 function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
   const { link, title } = useCourseDraft();
+  const own = useOwnLessons();
   const lessonHash = /#\/(?:x|run|lesson)\/.+$/.exec(link)?.[0];
   return (
     <div className="course-add">
-      <Select aria-label="Add a lesson" value="" onChange={onAdd}>
+      <Select
+        aria-label="Add a lesson"
+        value=""
+        onChange={(name) => onAdd(name, own.find(({ hash }) => hash === name)?.title)}
+      >
         <option value="">Add a lesson…</option>
-        <ScenarioOptions />
+        <LessonOptions own={own} />
       </Select>
       <details>
         <summary>Add a lesson of your own</summary>

@@ -39,7 +39,7 @@ export function OwnCourses(): ReactNode {
             <div className="actions">
               <TextButton
                 aria-label={`Edit ${course.title}`}
-                onClick={() => void courseHash(course).then(goTo)}
+                onClick={() => void courseHash(course).then((hash) => goTo(`${hash}?edit`))}
               >
                 Edit
               </TextButton>

@@ -1,5 +1,5 @@
 import { useEffect, type ReactNode } from "react";
-import { SpaceTime } from "../../views/diagram/space-time.tsx";
+import { Diagrams, Topologies } from "../run/run-tab.tsx";
 import { findScenario, firstScenario } from "../../shared/catalog/scenarios.ts";
 import { EngineStopped } from "../run/engine-stopped.tsx";
 import { InputErrors } from "../run/input-errors-on-demand.tsx";
@@ -10,7 +10,8 @@ import { useVisit } from "../../shared/navigation/url.ts";
 import { useRouteError } from "../../shared/navigation/route-error-store.ts";
 import { isRunRoute, parseRoute, type RunRoute } from "../../shared/navigation/route.ts";
 import { useOpenRoute } from "../open-run/open-route.ts";
-import { TopologyView } from "../../views/topology/topology-view.tsx";
+import { Picture } from "../../views/lesson/lesson-tab.tsx";
+import { useView } from "../../run/state/view-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
@@ -18,7 +19,7 @@ import { connectToHost } from "./host-page.ts";
 import "../run/lab.css";
 import "./embed-page.css";
 
-/** Renders a run inside an iframe: topology view, diagram, playback controls, and a link to the full web app. */
+/** Renders a run inside an iframe: a lesson's picture or the topology and diagram, with playback controls. */
 export function EmbedPage(): ReactNode {
   const visit = useVisit();
   const routeError = useRouteError((state) => state.routeError);
@@ -49,6 +50,7 @@ export function EmbedPage(): ReactNode {
 function Run({ route, visit }: { readonly route: RunRoute; readonly visit: number }): ReactNode {
   const phase = useRun((state) => state.phase);
   const title = useRun((state) => state.info?.title ?? "Opening…");
+  const isLesson = useView((state) => state.workspace === "lesson");
   useKeys(useIsPhone());
   useOpenRoute(route, visit);
   return (
@@ -59,10 +61,12 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
           <RunResult />
         </p>
         <InputErrors />
-        {phase === "bug" ? <EngineStopped /> : <TopologyView />}
-        <div className="views stack">
-          <SpaceTime />
-        </div>
+        {phase === "bug" ? <EngineStopped /> : isLesson ? <Picture hasTools={false} /> : <Topologies />}
+        {!isLesson && (
+          <div className="views stack">
+            <Diagrams />
+          </div>
+        )}
       </main>
       <div className="embed-foot">
         <PlaybackBar />

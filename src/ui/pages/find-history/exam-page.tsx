@@ -1,5 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import type { HistoryQuery } from "../../../experiments/index.ts";
+import { replaceUrl } from "../../shared/navigation/url.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { WitnessDrawing } from "../../views/consistency-map/witness/witness-drawing.tsx";
 import { EXAM_PAIRS, examSheet } from "./exam-pairs.ts";
@@ -11,12 +12,16 @@ import "../../views/consistency-map/map.css";
 import "./find.css";
 import "../handout/handout.css";
 
+const NUMBERS = EXAM_PAIRS.map((_, index) => index + 1);
+
 /** Generates an exam on consistency models, with a different history per question and an optional answer key. */
-export function ExamPage(): ReactNode {
-  const [count, setCount] = useState(4);
+export function ExamPage(url: { readonly sheet?: string; readonly questions?: string }): ReactNode {
+  const [count, setCount] = useState(NUMBERS.find((n) => String(n) === url.questions) ?? 4);
   const [hasKey, setKey] = useState(false);
   const [readyCount, setReadyCount] = useState(0);
-  const [sheet, setSheet] = useState(0);
+  const [sheet, setSheet] = useState(NUMBERS.find((n) => String(n) === url.sheet) ?? 1);
+  // An answer key that is printed later must belong to the same sheet.
+  useEffect(() => replaceUrl(`#/exam?sheet=${sheet}&questions=${count}`, {}), [sheet, count]);
   return (
     <>
       <SiteHeader place="teach" />
@@ -24,12 +29,7 @@ export function ExamPage(): ReactNode {
         <h1 className="handout-title">Exam questions</h1>
         <p className="handout-tools actions">
           <label>
-            Questions{" "}
-            <Select
-              value={count}
-              options={EXAM_PAIRS.map((_, index) => index + 1)}
-              onChange={(n) => setCount(Number(n))}
-            />
+            Questions <Select value={count} options={NUMBERS} onChange={(n) => setCount(Number(n))} />
           </label>
           <Checkbox checked={hasKey} onChange={setKey}>
             With answer key
@@ -37,7 +37,7 @@ export function ExamPage(): ReactNode {
           <OutlineButton
             onClick={() => {
               setReadyCount(0);
-              setSheet(sheet + 1);
+              setSheet((sheet % NUMBERS.length) + 1);
             }}
           >
             Another sheet
@@ -49,9 +49,10 @@ export function ExamPage(): ReactNode {
             {readyCount < count && `Searching for history ${readyCount + 1} of ${count}…`}
           </output>
         </p>
+        <p className="quiet">Sheet {sheet}</p>
         <ol className="exam">
           {/* Run one search at a time. */}
-          {examSheet(sheet, Math.min(count, readyCount + 1)).map((wanted, index) => (
+          {examSheet(sheet - 1, Math.min(count, readyCount + 1)).map((wanted, index) => (
             <li key={`${sheet} ${wanted.holds} ${wanted.broken}`}>
               <Question
                 query={wanted}

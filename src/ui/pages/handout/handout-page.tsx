@@ -1,6 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import {
   figureOf,
+  toLessonRun,
   type RunReport,
   type RunSoFar,
   type SavedRun,
@@ -117,7 +118,8 @@ async function loadLesson(name: string): Promise<Lesson> {
   if (!link.ok) return missing(link.error);
   const { run: saved, lesson } = link.value.state;
   const head = findScenario(scenarioName(saved.file) ?? "");
-  return { name, saved, text: lesson ?? (head && (await readLesson(head))) ?? "" };
+  const gallerySeed = lesson === undefined ? head?.seed : undefined;
+  return { name, saved, gallerySeed, text: lesson ?? (head && (await readLesson(head))) ?? "" };
 }
 
 function missing(problem: string): Lesson {
@@ -225,6 +227,7 @@ interface SheetRun extends RunSoFar {
 interface SheetSource {
   readonly name: string;
   readonly saved?: SavedRun;
+  readonly gallerySeed?: string | undefined;
 }
 
 /** Simulates scenarios one after another, and returns the runs so far. A run that fails is undefined. */
@@ -249,8 +252,11 @@ function useSheetRuns(sheets: readonly SheetSource[]): readonly (SheetRun | unde
   return runs;
 }
 
-async function simulateSheet(engine: Engine, { name, saved }: SheetSource): Promise<SheetRun | undefined> {
-  const source = saved ?? (await scenarioFile(name));
+async function simulateSheet(engine: Engine, sheet: SheetSource): Promise<SheetRun | undefined> {
+  const { name, saved, gallerySeed } = sheet;
+  // A link can show a changed run, to which the text and the answer key do not apply.
+  const shown = saved && (await engine.send((api) => api.restore(saved)));
+  const source = shown?.ok ? toLessonRun(saved!, shown.value, gallerySeed) : await scenarioFile(name);
   const run = source && (await simulate(engine, source));
   if (run?.info.pair === undefined) return run;
   const { file, text, seed, pair } = run.info;

@@ -12,7 +12,8 @@ import {
   type Prediction,
 } from "../../shared/catalog/scenarios.ts";
 import { beginBeforeQuestion, beginRun } from "../../views/lesson/begin-run.ts";
-import { reopenPair, secondSideOf } from "../../views/lesson/open-pair.ts";
+import { secondSideOf } from "../../../session/index.ts";
+import { reopenPair } from "../../views/lesson/open-pair.ts";
 import { beginLesson, commitPrediction, useLesson } from "../../run/state/lesson-store.ts";
 import { tabsOf, type LinkState, type RunPosition } from "../../run/link/link-state.ts";
 import { fromReadable, specifiesPosition, versionOf, viewOf } from "../../run/link/readable.ts";

@@ -17,6 +17,7 @@ import { useSelection } from "../../run/state/selection-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { shortestHashFor, captureEditedState, captureLinkState } from "../../run/link/capture-state.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 
 /** Debounce delay for URL updates. Browsers allow only a few updates per second. */
@@ -37,7 +38,7 @@ const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
  */
 export function syncUrl(): () => void {
   const visit = visitNow();
-  const treeAsOpened = serializeBranchTree();
+  const workAsOpened = serializeWork();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let editTimer: ReturnType<typeof setTimeout> | undefined;
   let lastEditMs = -MIN_EDIT_INTERVAL_MS;
@@ -49,7 +50,7 @@ export function syncUrl(): () => void {
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || phase !== "ready" || info === undefined) return;
     const state = await (isEdit ? captureEditedState() : captureLinkState());
-    const written = state && (await buildHistoryEntry(state, serializeBranchTree() !== treeAsOpened));
+    const written = state && (await buildHistoryEntry(state, serializeWork() !== workAsOpened));
     if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
     if (written === undefined) return schedule();
     // If the URL that the user typed or clicked already describes the current state, keep its spelling instead of
@@ -149,9 +150,8 @@ function canonicalHash(hash: string): string {
   return route.page === "run" ? runHash(route) : hash;
 }
 
-/** Serializes the branch tree so that edits can be detected by comparison. */
-function serializeBranchTree(): string {
-  return JSON.stringify(
-    runNow().info?.branches.map(({ name, parent, description, seed }) => [name, parent, description, seed]),
-  );
+/** Serializes the scenario, its branches and the lesson's text so that edits can be detected by comparison. */
+function serializeWork(): string {
+  const tree = runNow().info?.branches.map(({ name, parent, seed }) => [name, parent, seed]);
+  return JSON.stringify([tree, runNow().info?.text, currentRunOrigin().lesson]);
 }

@@ -104,7 +104,7 @@ function Progress(): ReactNode {
   const leftS = Math.ceil((1 - fraction) / fractionPerMs / 1_000);
   // To confirm an outage, the checks continue the run. They usually end well before the limit, at an unknown time.
   const [running, stopped] = done
-    ? [`Checking… ${percent}% of the event limit`, "Stopped without a verdict"]
+    ? [`Checking… up to ${leftS} s left`, "Stopped without a verdict"]
     : [`Simulating: ${percent}%, ${leftS} s left`, `Stopped at ${percent}%`];
   return (
     <span className="quiet">

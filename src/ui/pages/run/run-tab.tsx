@@ -96,24 +96,26 @@ function Views({ isStacked }: { readonly isStacked: boolean }): ReactNode {
   );
 }
 
-function Topologies(): ReactNode {
+export function Topologies(): ReactNode {
   return useCompared((state) => state.info !== undefined) ? <CompareTopology /> : <TopologyView />;
 }
 
-function Diagrams(): ReactNode {
+export function Diagrams(): ReactNode {
   return useCompared((state) => state.info !== undefined) ? <CompareDiagram /> : <SpaceTime />;
 }
 
-/** Shows the topology. For a run with services, the default charts appear below it. */
+/** Shows the topology. For a run with services, the default charts appear below it, if both fit. */
 function Overview(): ReactNode {
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const isCompared = useCompared((state) => state.info !== undefined);
+  const isProjector = useTheme((state) => state.isProjector);
+  const fitsCharts = useIsTall() || !isProjector;
   return (
     <>
       <div className="center pane">
         <Topologies />
       </div>
-      {hasServices && !isCompared && (
+      {hasServices && !isCompared && fitsCharts && (
         <div className="overview-charts stack">
           <Charts />
         </div>

@@ -5,7 +5,8 @@ import { useRun } from "../../run/state/run-store.ts";
 import { goTo, visitNow } from "../../shared/navigation/url.ts";
 import { toggleProjector, useTheme } from "../../shared/theme/theme-store.ts";
 import { useSavedCourses } from "../../views/courses/course-storage.ts";
-import { ScenarioChooser, ScenarioOptions } from "../../views/scenario-list/scenario-options.tsx";
+import { LessonOptions, useOwnLessons } from "../../views/scenario-list/lesson-options.tsx";
+import { ScenarioChooser } from "../../views/scenario-list/scenario-options.tsx";
 import { setShareOpen } from "../../views/share/share-store.ts";
 import { SiteCard, SitePage, SiteSection } from "../../views/site/site-page.tsx";
 import { OwnCourses } from "../courses/own-courses.tsx";
@@ -14,6 +15,9 @@ import { Options } from "../../shared/components/controls.tsx";
 /** Lists the tools for preparing, giving and assessing a class. */
 export function TeachPage(): ReactNode {
   const savedCourses = useSavedCourses((state) => state.courses);
+  const own = useOwnLessons();
+  // Editing and sharing continue the stored run, so that they do not create a second copy.
+  const stored = own.map((one) => ({ ...one, hash: `#/saved/${one.id}?workspace=lesson` }));
   return (
     <SitePage
       place="teach"
@@ -34,19 +38,25 @@ export function TeachPage(): ReactNode {
             <ScenarioChooser
               tool="Class link"
               onChoose={(name) => openLesson(name, () => setShareOpen(true, true))}
-            />
+            >
+              <LessonOptions own={stored} />
+            </ScenarioChooser>
           </SiteCard>
           <SiteCard
             title="Present a lesson"
             description="Projector mode has large type and works with a presentation remote."
           >
-            <ScenarioChooser tool="Present" onChoose={present} />
+            <ScenarioChooser tool="Present" onChoose={present}>
+              <LessonOptions own={own} />
+            </ScenarioChooser>
           </SiteCard>
           <SiteCard
             title="Write a lesson"
             description="Start from a built-in lesson, and write your own text and question."
           >
-            <ScenarioChooser tool="Write" onChoose={(name) => openLesson(name, startWriting)} />
+            <ScenarioChooser tool="Write" onChoose={(name) => openLesson(name, startWriting)}>
+              <LessonOptions own={stored} />
+            </ScenarioChooser>
           </SiteCard>
           <SiteCard
             title="Create a course"
@@ -65,12 +75,12 @@ export function TeachPage(): ReactNode {
             <ScenarioChooser
               tool="Handout"
               prompt="Choose a course or lesson"
-              onChoose={(name) => goTo(`#/handout/${name}`)}
+              onChoose={(name) => goTo(`#/handout/${name.replace("#/", "")}`)}
             >
               <optgroup label="Courses">
                 <Options options={[...savedCourses, ...courses].map(({ name, title }) => [name, title])} />
               </optgroup>
-              <ScenarioOptions />
+              <LessonOptions own={own} />
             </ScenarioChooser>
           </SiteCard>
           <SiteCard
@@ -97,7 +107,7 @@ export function TeachPage(): ReactNode {
 
 function present(name: string): void {
   if (!useTheme.getState().isProjector) toggleProjector();
-  goTo(`#/lesson/${name}`);
+  openLesson(name, () => {});
 }
 
 /** Opens a lesson, and calls `onOpen` once it is being simulated, unless the user has moved on. */
@@ -108,5 +118,5 @@ function openLesson(name: string, onOpen: () => void): void {
     stop();
     if (visitNow().count === visit) onOpen();
   });
-  goTo(`#/lesson/${name}`);
+  goTo(name.startsWith("#") ? name : `#/lesson/${name}`);
 }

@@ -146,10 +146,11 @@ function formatSelection(selection: Selection, nodes: readonly string[]): string
 /** Returns a copy of a link's state that opens the run at time 0 in the same tab, with the default view settings. */
 export function resetLinkPosition(state: LinkState): LinkState {
   const { workspace } = state.position.view;
-  // The start of a run has no second branch to compare.
+  const { compared } = state.position;
   const view = {
     ...DEFAULT_SAVED_VIEW,
-    ...(workspace === "lesson" || workspace === "edit" ? { workspace } : {}),
+    ...(workspace === undefined ? {} : { workspace }),
   };
-  return { ...state, position: { event: -1, timeUs: 0, selection: defaultSelection(), view } };
+  const position = { event: -1, timeUs: 0, selection: defaultSelection(), view };
+  return { ...state, position: compared === undefined ? position : { ...position, compared } };
 }

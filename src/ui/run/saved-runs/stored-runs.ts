@@ -1,5 +1,6 @@
 import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction } from "idb";
 import { err, ok, type Result } from "../../../base/index.ts";
+import { toLessonRun, type SavedRun } from "../../../session/index.ts";
 import { toLinkJson, type LinkJson } from "../link/write-link.ts";
 import type { LinkState } from "../link/link-state.ts";
 import { runNow } from "../state/run-store.ts";
@@ -80,9 +81,11 @@ export function unusedRunName(title: string, taken: readonly (string | undefined
 
 function recordOf(id: string, state: LinkState): StoredRun {
   const { run, position } = state;
+  const { info } = runNow();
   return {
     id,
-    title: runNow().info?.title ?? run.file,
+    title: info?.title ?? run.file,
+    ...(info && (state.lesson !== undefined || info.hasOwnQuestion) && { lessonRun: toLessonRun(run, info) }),
     savedMs: Date.now(),
     branches: run.branches.length + 1,
     timeUs: position.timeUs,
@@ -106,6 +109,8 @@ export interface StoredRun {
   readonly branches: number;
   readonly timeUs: number;
   readonly state: LinkJson;
+  /** The run that the user's own lesson text or question describes, if there is one. */
+  readonly lessonRun?: SavedRun;
 }
 
 interface Schema extends DBSchema {

@@ -18,11 +18,11 @@ export type Route =
   | ({ readonly page: "run"; readonly isFirst: boolean } & RunUrlParams)
   | { readonly page: "file" }
   | { readonly page: "answers" }
-  | { readonly page: "exam" }
+  | { readonly page: "exam"; readonly sheet?: string; readonly questions?: string }
   | { readonly page: "quiz"; readonly course: string; readonly group: string | undefined }
   | { readonly page: "handout"; readonly of: string }
   | { readonly page: "class"; readonly added: string }
-  | { readonly page: "course"; readonly packed: string }
+  | { readonly page: "course"; readonly packed: string; readonly isEditing?: boolean }
   | { readonly page: "history"; readonly packed: string }
   | { readonly page: "new"; readonly template: string }
   | { readonly page: "link"; readonly packed: string; readonly workspace?: string }
@@ -133,9 +133,9 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
     };
   const siteRoute = parseSiteRoute(path);
   if (siteRoute !== undefined) return siteRoute;
-  if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
-  if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };
-  if (path === "file" || path === "answers" || path === "exam") return { page: path };
+  if (path === "matrix" || path === "find" || path === "exam")
+    return { ...Object.fromEntries(new URLSearchParams(query)), page: path };
+  if (path === "file" || path === "answers") return { page: path };
   if (path.startsWith("new/")) return { page: "new", template: path.slice(4) };
   if (path.startsWith("quiz/"))
     return {
@@ -151,6 +151,7 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   const tab = workspace === null ? {} : { workspace };
   if (kind === "x") return { page: "link", packed: rest, ...tab };
   if (kind === "class") return { page: kind, added: rest };
+  if (kind === "course" && query === "edit") return { page: kind, packed: rest, isEditing: true };
   if (kind === "course" || kind === "history") return { page: kind, packed: rest };
   if ((kind === "saved" || kind === "exercise") && rest !== "") return { page: kind, id: rest, ...tab };
   return (kind === "run" || kind === "lesson") && /^[\w-]+(?:\/[\w-]+)*$/.test(rest)

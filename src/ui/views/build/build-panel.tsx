@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
-import { runNow, useRun } from "../../run/state/run-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent, connect } from "./wiring.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
@@ -18,7 +18,7 @@ const COMPONENT_TYPES: readonly (readonly [kind: Kind, title: string, descriptio
   ["cache", "Cache", "serves repeated reads"],
   ["queue", "Queue", "buffers updates for workers"],
   ["stream", "Stream", "a partitioned log with consumer groups"],
-  ["store", "Store", "five-node consensus"],
+  ["store", "Store", "Raft, primary-backup, quorum or another protocol"],
 ];
 
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
@@ -75,10 +75,7 @@ export async function addAndSelect(kind: Kind): Promise<void> {
 
 function add(data: Data, kind: Kind, warn?: Warn): ReturnType<typeof addComponent> {
   const selection = selectionNow();
-  const selected = selection.kind === "group" ? selection.name : undefined;
-  const nodes = runNow().info?.nodes ?? [];
-  const stores = nodes.flatMap(({ displayKind, group }) => (displayKind === "store" ? (group ?? []) : []));
-  return addComponent(data, kind, selected, stores, warn);
+  return addComponent(data, kind, selection.kind === "group" ? selection.name : undefined, warn);
 }
 
 /** Shows where a new component would go: in the topology view, and in words such as `Adds orders → cache → store`. */

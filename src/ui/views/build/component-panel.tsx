@@ -7,7 +7,15 @@ import { ParameterSettings } from "../inspector/parameters/parameter-settings.ts
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
 import { SettingsTree } from "./settings-tree.tsx";
-import { componentsOf, endpointsOf, hasEditableCalls, type Change, type Component } from "./systems.ts";
+import {
+  componentsOf,
+  endpointsOf,
+  hasEditableCalls,
+  STORES,
+  withStoreProgram,
+  type Change,
+  type Component,
+} from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { addEndpoint, connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
 import { Select, ToolButton } from "../../shared/components/controls.tsx";
@@ -75,6 +83,8 @@ function Wiring({ component, all }: { component: Component; all: readonly Compon
     if (await apply((data, warn) => removeComponent(data, name, warn), `${name} removed`))
       select({ kind: "none" });
   };
+  const setProgram = (program: string): void =>
+    void apply((data, warn) => withStoreProgram(data, component, program, warn), `${name} runs ${program}`);
   const wire = (to: string): void => {
     if (calls.includes(to)) void apply((data) => disconnect(data, name, to), `${name} no longer calls ${to}`);
     else void apply((data, warn) => connect(data, name, to, warn), `${name} calls ${to}`);
@@ -86,6 +96,12 @@ function Wiring({ component, all }: { component: Component; all: readonly Compon
           <Trash2Icon />
         </ToolButton>
       </ValueField>
+      {kind === "store" && (
+        <label className="build-field">
+          program
+          <Select value={String(component.settings["program"])} options={STORES} onChange={setProgram} />
+        </label>
+      )}
       <ParameterSettings component={name} />
       {hasEditableCalls(kind) && endpoints.length === 0 && others.length > 0 && (
         <fieldset className="build-calls actions">

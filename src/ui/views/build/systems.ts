@@ -22,6 +22,21 @@ export const PALETTE: Readonly<Record<Kind, Data>> = {
   store: { program: "raft", nodes: 5 },
 };
 
+/** The programs that a store can run. All of them serve reads and writes of keys. */
+export const STORES =
+  "raft multi-paxos primary-backup chain quorum abd causal multi-leader redis spanner transactional single-node".split(
+    " ",
+  );
+
+/** Changes a store's program, and removes the options of the previous one. */
+export function withStoreProgram(data: Data, store: Component, program: string, warn?: Warn): Data {
+  if ("options" in store.settings) warn?.(`The options of ${store.name} were reset.`);
+  const key = "replicas" in store.settings ? "replicas" : "nodes";
+  const before = store.settings[key] ?? 1;
+  const nodes = ["single-node", "transactional"].includes(program) ? 1 : before === 1 ? 3 : before;
+  return withChanges(data, store, { program, [key]: nodes, options: undefined });
+}
+
 const DEFAULT_PROGRAM = "service";
 
 /** A client group or a system in a scenario, with the systems that it calls. */
@@ -42,7 +57,8 @@ export function componentsOf(data: Data): readonly Component[] {
     const kind = (Object.keys(PALETTE) as Kind[]).find(
       (one) => sectionOf(one) === "services" && programOf(PALETTE[one]) === programOf(entryOf(value)),
     );
-    return componentOf(name, kind ?? "other", value);
+    const isStore = STORES.includes(String(programOf(entryOf(value))));
+    return componentOf(name, isStore ? "store" : (kind ?? "other"), value);
   });
   return [...clients, ...systems];
 }

@@ -258,17 +258,8 @@ interface Added {
  * - A load balancer is inserted in front of a service, and a cache in front of a store or service.
  * - Any other component is called by the selected service, or else by the last service in the call chain.
  * - A queue or stream is added together with a service that consumes it.
- *
- * @param stores - The systems that the current run displays as stores. The scenario's data alone does not show whether
- *   a program outside the palette is a store.
  */
-export function addComponent(
-  data: Data,
-  kind: Kind,
-  selected?: string,
-  stores: readonly string[] = [],
-  warn?: Warn,
-): Added {
+export function addComponent(data: Data, kind: Kind, selected?: string, warn?: Warn): Added {
   const all = componentsOf(data);
   const name = unusedName(NAMES[kind], all);
   const chosen = all.find((one) => one.name === selected);
@@ -281,7 +272,7 @@ export function addComponent(
   });
   if (kind === "clients") return { name, data: connect(put(data), name, entryPoint(all, chosen), warn) };
   if (kind === "cache") {
-    const isStore = (one: Component): boolean => one.kind === "store" || stores.includes(one.name);
+    const isStore = (one: Component): boolean => one.kind === "store";
     const isBackend = chosen !== undefined && (chosen.kind === "service" || isStore(chosen));
     return inFrontOf((isBackend ? chosen : (all.find(isStore) ?? service))?.name ?? entryPoint(all, chosen));
   }
@@ -297,7 +288,7 @@ export function addComponent(
     if (kind === "service") return inFrontOf(entryPoint(all, undefined));
     const caller = addComponent(data, "service");
     warn?.(`Requests now pass through a new service, ${caller.name}, which calls ${name}.`);
-    return addComponent(caller.data, kind, undefined, stores, warn);
+    return addComponent(caller.data, kind, undefined, warn);
   }
   const added = connect(put(data), service.name, name, warn);
   if (kind !== "queue" && kind !== "stream") return { name, data: added };

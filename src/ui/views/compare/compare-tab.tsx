@@ -1,7 +1,8 @@
 import { useMemo, useState, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { differingSettings, hasLoad, overlayRuns } from "../../../session/index.ts";
-import { useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
+import { useView } from "../../run/state/view-store.ts";
+import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
 import { PlaybackBar } from "../playback/playback-bar.tsx";
 import { CompareHead, Overlay } from "./compare-parts.tsx";
 import { Mitigations } from "./mitigations.tsx";
@@ -12,6 +13,14 @@ import { CompareTopology } from "./compare-topology.tsx";
 import { hasMitigations } from "./mitigation-store.ts";
 import { CompareDiagram } from "./compare-diagram.tsx";
 import "./compare-tab.css";
+
+// An applied mitigation is compared with its baseline only in this tab. The other tabs show the mitigated system.
+useView.subscribe(({ workspace }, before) => {
+  if (before.workspace !== "compare" || workspace === "compare") return;
+  const { info } = runNow();
+  const { edits, parent } = info?.branches.find(({ id }) => id === info.branch) ?? {};
+  if (edits?.includes("variant") && parent === useCompared.getState().info?.branch) compareWith(undefined);
+});
 
 /** Compares two branches if the user has chosen them, and otherwise the mitigations of a system under load. */
 export function CompareTab(): ReactNode {

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { formatTime, pluralize } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import {
   formatMitigationCells,
   formatMitigationNotes,
@@ -8,8 +8,8 @@ import {
 } from "../../../experiments/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { compareWith, edit } from "../../run/engine/run-controller.ts";
-import { runNow, useCompared } from "../../run/state/run-store.ts";
-import { useView } from "../../run/state/view-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
+import { formatTimeEstimate } from "../../shared/format/time.ts";
 import { shortName } from "../../shared/components/fit-text.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { lineClass, lineStyleOf } from "../charts/kit/line-style.ts";
@@ -88,7 +88,7 @@ function Progress({ info }: { readonly info: RunInfo }): ReactNode {
       <span className="compare-progress actions">
         <progress aria-label="Runs computed" max={progress?.expected} value={progress?.runs} />
         {progress === undefined ? "Diagnosing the baseline" : `${progress.runs} of ${progress.expected} runs`}
-        {remainingMs !== undefined && `, about ${formatTime(Math.ceil(remainingMs / 1_000) * 1e6)} left`}
+        {remainingMs !== undefined && `, ${formatTimeEstimate(remainingMs)} left`}
         <TextButton onClick={() => stopMitigations("canceled")}>Cancel</TextButton>
       </span>
     );
@@ -202,14 +202,9 @@ function Estimate({
   );
 }
 
-/** Creates a branch with the mitigation, and compares it with the baseline until the user opens another tab. */
+/** Creates a branch with the mitigation, and compares it with the baseline. */
 async function apply({ name, set }: MitigationOutcome): Promise<void> {
   const baseline = runNow().info;
   await edit({ do: "variant", name, set });
   if (runNow().info?.branch !== baseline?.branch) compareWith(baseline?.branch);
-  const unsubscribe = useView.subscribe(({ workspace }) => {
-    if (workspace === "compare") return;
-    unsubscribe();
-    if (useCompared.getState().info?.text === baseline?.text) compareWith(undefined);
-  });
 }

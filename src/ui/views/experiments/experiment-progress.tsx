@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { formatTime, pluralize } from "../../../base/index.ts";
 import type { ExperimentState } from "../../run/worker-pool/use-experiment.ts";
 import { workerPoolSize } from "../../run/worker-pool/worker-pool.ts";
-import { formatInteger } from "../../shared/format/time.ts";
+import { formatInteger, formatTimeEstimate } from "../../shared/format/time.ts";
 import { TextButton } from "../../shared/components/controls.tsx";
 import "./experiment.css";
 
@@ -58,13 +58,4 @@ function formatProgress(props: Props): string {
   if (runs <= cached) return count;
   const remainingMs = (Math.max(0, expected - runs) * elapsedMs) / (runs - cached);
   return `${count}, ${formatTimeEstimate(remainingMs)} ${bound === "at most" ? "until the limit" : "left"}`;
-}
-
-/** Formats a wall-clock estimate in round numbers: `about 12 s`, `about 3 min`, `about 2 hours`. */
-export function formatTimeEstimate(ms: number): string {
-  const seconds = ms / 1_000;
-  if (seconds < 1) return "less than 1 s";
-  if (seconds < 99) return `about ${Math.round(seconds)} s`;
-  if (seconds < 5_400) return `about ${Math.round(seconds / 60)} min`;
-  return `about ${Math.round(seconds / 3_600)} hours`;
 }

@@ -22,10 +22,10 @@ export function describeUserChanges(
   const edits: string[] = [];
   let at = branches.find(({ id }) => id === branch);
   while (at?.parent !== undefined) {
-    const { description, parent } = at;
-    if (description === "edited scenario") edits.push("the scenario's text");
+    const { parent } = at;
     // Settings and named variants, such as "Retry budget", are already in `set`.
-    else if (!/^(\S+: |[A-Z]|seed |edited question)/.test(description)) edits.push("the faults");
+    if (at.edits.includes("text")) edits.push("the scenario's text");
+    if (at.edits.includes("fault")) edits.push("the faults");
     at = branches.find(({ id }) => id === parent);
   }
   const isOtherSeed = originalSeed === undefined ? seed !== branches[0]?.seed : seed !== originalSeed;

@@ -240,7 +240,11 @@ function useRemote(back: () => void, forward: () => void): void {
     if (!isTimeline && controlHandlesKey(target, event.key)) return;
     event.preventDefault();
     event.stopPropagation();
-    move();
+    const text = document.querySelector("[data-mode=projector] .lesson-text");
+    // A remote cannot scroll, so it shows the rest of a long step before it leaves the step.
+    if (move === forward && text !== null && text.scrollHeight - text.scrollTop > text.clientHeight + 8)
+      text.scrollBy(0, 0.8 * text.clientHeight);
+    else move();
   };
   // Capturing takes precedence over the playback shortcuts, which use these keys for key events.
   useWindowEvent("keydown", onKeyDown, true);

@@ -33,7 +33,7 @@ export function LessonTab(): ReactNode {
   );
 }
 
-function Picture({ hasTools }: { readonly hasTools: boolean }): ReactNode {
+export function Picture({ hasTools }: { readonly hasTools: boolean }): ReactNode {
   const pair = useRun((state) => state.info?.pair);
   const hasFigure = !useIsHidden("views");
   if (pair !== undefined) return <PairFigure pair={pair} />;

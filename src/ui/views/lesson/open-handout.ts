@@ -7,14 +7,12 @@ import { goTo } from "../../shared/navigation/url.ts";
 export async function openHandout(): Promise<void> {
   const { entry } = currentRunOrigin();
   if (entry !== undefined && runNow().info?.hasOwnQuestion !== true) return goTo(`#/handout/${entry.name}`);
-  const [{ captureEditedState, resetLinkPosition }, { linkHash }, { withLessonRun }] = await Promise.all([
+  const [{ captureEditedState, resetLinkPosition }, { linkHash }] = await Promise.all([
     import("../../run/link/capture-state.ts"),
     import("../../run/link/write-link.ts"),
-    import("../share/shown-branch.ts"),
   ]);
   const state = await captureEditedState();
   if (state === undefined) return;
-  const printed = withLessonRun(state, runNow().info!) ?? state;
-  const hash = await linkHash(resetLinkPosition(printed), await galleryText(state.run.file));
+  const hash = await linkHash(resetLinkPosition(state), await galleryText(state.run.file));
   goTo(hash.replace("#/", "#/handout/"));
 }

@@ -1,5 +1,5 @@
 import { useEffect, type ReactNode } from "react";
-import { figureOf, pairOutcome, type PairInfo } from "../../../session/index.ts";
+import { figureOf, isPairInSync, pairOutcome, secondSideOf, type PairInfo } from "../../../session/index.ts";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
 import { noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
@@ -12,7 +12,7 @@ import { useTheme } from "../../shared/theme/theme-store.ts";
 import { KeyFigure } from "../charts/key-figure.tsx";
 import { ComparedRunProvider, syncComparedStores } from "../compare/compared-run-provider.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
-import { isPairInSync, reopenPair, secondSideOf } from "./open-pair.ts";
+import { reopenPair } from "./open-pair.ts";
 import "./pair-figure.css";
 
 /** Shows both runs of a pair in two columns: the nodes, the key figure and the outcomes. */
@@ -26,8 +26,9 @@ export function PairFigure({ pair }: { readonly pair: PairInfo }): ReactNode {
   );
   // A phone has room for one picture of each run: the nodes while the run plays, and the key figure afterward.
   const isAfterRun = useView(({ step }) => step === "explain" || step === "try");
+  const isBeforeRun = useView(({ step }) => step === undefined || step === "predict");
   const shared = {
-    outcomes: hidesDetails ? [] : pair.outcomes,
+    outcomes: hidesDetails || (isPhone && isBeforeRun) ? [] : pair.outcomes,
     hasFigure: hasFigure && (!isPhone || isAfterRun),
     hasTopology: !(hasFigure && isPhone && isAfterRun),
   };

@@ -5,6 +5,7 @@ import type { LinkState } from "../../run/link/link-state.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
+import { hasLesson as isLessonOpen, useLesson } from "../../run/state/lesson-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { DownloadRun } from "./downloads.tsx";
@@ -113,9 +114,11 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
 
 function prepare(start: LinkState, hide: string, group: string): LinkState {
   const { course } = useView.getState();
-  // Students start at the first step, because a later one would skip the question.
+  // Students start at the lesson's first step, because a later step or another tab would skip the question.
+  const isTaught = isLessonOpen(useLesson.getState()) && !hide.includes("lesson");
   const view = {
     ...start.position.view,
+    ...(isTaught && start.position.view.workspace !== "lesson" && { workspace: undefined }),
     step: undefined,
     course,
     hide,

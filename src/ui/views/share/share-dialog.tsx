@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { ClassSection } from "./class-section.tsx";
 import { DownloadRun, DownloadScenario } from "./downloads.tsx";
 import { ExportMenu } from "./export-menu.tsx";
@@ -77,6 +77,7 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
 function ReproductionInfo({ shared: { state } }: { readonly shared: Shared }): ReactNode {
   const info = useRun((run) => run.info);
   const fingerprint = useRun((run) => run.fingerprint);
+  const other = useCompared((run) => run.info);
   if (info === undefined) return null;
   const { timeUs, stateHash } = state.position;
   return (
@@ -84,6 +85,7 @@ function ReproductionInfo({ shared: { state } }: { readonly shared: Shared }): R
       <h3>Reproduce this run</h3>
       <dl>
         <Fact term="command" text={info.command} />
+        {other && <Fact term="second run" text={other.command} />}
         <Fact term="seed" text={info.seed} />
         {fingerprint === undefined ? (
           <div>

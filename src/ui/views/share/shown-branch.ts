@@ -1,16 +1,21 @@
-import type { RunInfo, SavedRun } from "../../../session/index.ts";
+import {
+  pathTo,
+  squashBranches,
+  toLessonRun,
+  withPath,
+  type RunInfo,
+  type SavedRun,
+} from "../../../session/index.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { scenarioName } from "../../shared/catalog/scenarios.ts";
-import { differsFromLesson, toLessonRun } from "../common/lesson-run.ts";
-
-type Branches = SavedRun["branches"];
+import { differsFromLesson } from "../common/lesson-run.ts";
 
 /** Returns the state with the run that the lesson was written for, or undefined if it already shows that run. */
 export function withLessonRun(state: LinkState, info: RunInfo): LinkState | undefined {
   const hasLesson = (info.predict ?? state.lesson ?? currentRunOrigin().entry) !== undefined;
   if (!hasLesson || !differsFromLesson(info)) return undefined;
-  const run = toLessonRun(state.run, info);
+  const run = toLessonRun(state.run, info, currentRunOrigin().entry?.seed);
   // Events are numbered differently in that run, so only the time carries over.
   const { timeUs, view } = state.position;
   return withoutOtherBranches(
@@ -62,18 +67,4 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   // the title and another the systems. The app would mistake a single branch with both changes for a new scenario with
   // its own question, and would grade answers against the outdated question.
   return withPath({ ...run, file, ...source }, after);
-}
-
-/** Returns the path of branches from `main` (exclusive) to the branch with the given index. */
-function pathTo(run: SavedRun, branchIndex: number): Branches {
-  const branch = run.branches[branchIndex - 1];
-  return branch === undefined ? [] : [...pathTo(run, branch.parent), branch];
-}
-
-function squashBranches(path: Branches): Branches {
-  return path.slice(-1).map((last) => ({ ...last, changes: path.flatMap(({ changes }) => changes) }));
-}
-
-function withPath(run: SavedRun, path: Branches): SavedRun {
-  return { ...run, branches: path.map((branch, parent) => ({ ...branch, parent })), shown: path.length };
 }

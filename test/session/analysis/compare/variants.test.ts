@@ -76,3 +76,23 @@ run: { until: 1s }`;
   expect(report.operations.fail).toBe(1);
   expect(formatRequestCounts(report).map(({ value }) => value)).toEqual(["1", "1", "0", "0", "0"]);
 });
+
+test.each([
+  ["shop.maxInFlight: 7", SHOP.replace("500", "7")],
+  ["added db", SHOP.replace("500 }", "500, calls: db }, db: {}")],
+  ["added api; removed shop", SHOP.replaceAll("shop", "api")],
+  ["edited shop, people", SHOP.replace("500", "7").replace("10/s", "5/s")],
+  ["added question", `${SHOP}\npredict: { question: Why?, choices: [a, b], answer: 2 }`],
+  ["edited comments or formatting", `${SHOP} # note`],
+])("names a text edit after its difference from the parent: %s", async (name, text) => {
+  const runs = await runsAfter(LONGER, { do: "text", text: `${text}\n` }, { do: "text", text });
+  expect(runs.at(-1)!.branches.map((branch) => branch.name)).toEqual(["main", name]);
+});
+
+test("saves both runs when a changed seed is compared with another seed and the sides are swapped", async () => {
+  const session = createSession(() => 0);
+  await session.open({ file: "shop.yaml", text: SHOP });
+  for (const seed of ["7", "8"]) await session.edit({ do: "seed", seed });
+  for (const branch of [1, 2]) await session.show(branch);
+  expect((await session.save()).branches.map(({ name }) => name)).toEqual(["seed 7", "seed 8"]);
+});

@@ -116,3 +116,15 @@ test("includes all choices of a custom question, even those that no student pick
     "Exam,Does it recover?,At once,no,\r\n7b,Student a,Exam,Does it recover?,Yes,yes,",
   );
 });
+
+test("labels the versions of a lesson that have the same title", () => {
+  const own = (answer: number) => ({
+    lesson: "CAP theorem: CP or AP",
+    question: { question: "Which?", choices: ["a", "b"], answer },
+  });
+  const given = [{ lesson: "pairs/cap" }, own(1), own(2)].map((one) => ({ ...one, choice: 1, reason: "" }));
+  const labels = toCsv([{ id: "1", student: "Ada", group: "", given }]).match(
+    /\((built-in|version \w{4})\)/g,
+  )!;
+  expect([labels[0], new Set(labels).size]).toEqual(["(built-in)", 3]);
+});

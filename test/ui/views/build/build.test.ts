@@ -227,7 +227,7 @@ run: { until: 5s }`;
     ],
     [
       "a new stream",
-      (data, warn) => addComponent(data, "stream", "orders", [], warn).data,
+      (data, warn) => addComponent(data, "stream", "orders", warn).data,
       ["orders calls events only for writes.", "A new service, consumers, consumes events."],
     ],
     [
@@ -240,7 +240,7 @@ run: { until: 5s }`;
       (data, warn) => removeComponent(data, "jobs", warn),
       ["orders now calls workers.", "Also removed 1 fault that referred to jobs."],
     ],
-    ["a new service", (data, warn) => addComponent(data, "service", "orders", [], warn).data, []],
+    ["a new service", (data, warn) => addComponent(data, "service", "orders", warn).data, []],
   ])("of %s are reported", (_, change, expected) => {
     const effects: string[] = [];
     const data = dataOf(after(START, add("store"), add("queue")));
@@ -254,7 +254,7 @@ it("puts a new cache in front of a store, not a stream", () => {
     clients: { users: { calls: "api" } },
     services: { api: { calls: ["log", "db"] }, log: { program: "stream" }, db: { program: "quorum" } },
   };
-  expect(addComponent(data, "cache", undefined, ["db"]).data).toMatchObject({
+  expect(addComponent(data, "cache").data).toMatchObject({
     services: { api: { calls: ["log", "cache"] }, cache: { calls: "db" } },
   });
 });

@@ -9,7 +9,7 @@ import {
   type Variations,
 } from "../../../../experiments/index.ts";
 import { workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
-import { formatInteger } from "../../../shared/format/time.ts";
+import { formatInteger, formatTimeEstimate } from "../../../shared/format/time.ts";
 import {
   Form,
   OutlineButton,
@@ -38,7 +38,6 @@ import { VaryField } from "./vary-field.tsx";
 import { InvalidInputError, type Result } from "../../../../base/index.ts";
 import { findParam } from "../../../../scenario/migrate/v1-params.ts";
 import { DEBOUNCED, useExperiment } from "../../../run/worker-pool/use-experiment.ts";
-import { formatTimeEstimate } from "../../../views/experiments/experiment-progress.tsx";
 
 /** Returns the metrics to measure in addition to the scenario's own. */
 export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[] {

@@ -1,0 +1,94 @@
+import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { browserTest } from "./browser.ts";
+import { chooseLessonOption, goToStep, waitForStep } from "./lesson-steps.ts";
+import { openShare, openTab, selectFromMenu, until, waitForRun } from "./run-page-steps.ts";
+
+const CAP = "#/lesson/pairs/cap";
+const STILL = { reducedMotion: "reduce" } as const;
+
+const navigate = (page: Page, hash: string) => page.evaluate((to) => (location.hash = to), hash);
+
+async function copiedHash(page: Page, name: string): Promise<string> {
+  const link = async () => (await page.getByRole("button", { name }).getAttribute("title")) ?? "";
+  await until("there is a link", async () => (await link()).includes("#/"));
+  return new URL(await link()).hash;
+}
+
+browserTest(
+  "an edited lesson is offered in Teach and in a course, whose link has no editor",
+  async ({ openPage }) => {
+    const { page } = await openPage(CAP, STILL);
+    await waitForRun(page);
+    await goToStep(page, "Predict");
+    await page.waitForURL(/step=predict/);
+    await chooseLessonOption(page, "Edit lesson");
+    await page.getByLabel("Text, in Markdown").fill("## Setup\n\nMy own words.");
+    await page.waitForURL(/#\/x\//);
+    const choose = async (hash: string, name: string): Promise<void> => {
+      await navigate(page, hash);
+      const list = page.getByRole("combobox", { name });
+      await list.selectOption(await list.locator("[label='Your lessons'] option").getAttribute("value"));
+    };
+    await choose("#/teach", "Handout");
+    await page.getByText("My own words.").waitFor();
+    await choose("#/teach", "Write");
+    expect(await page.getByLabel("Text, in Markdown").inputValue()).toContain("My own words.");
+    await choose("#/course", "Add a lesson");
+    const student = (await openPage(await copiedHash(page, "Copy link"), STILL)).page;
+    const start = student.getByRole("link", { name: /^Start with lesson 1/ });
+    await start.waitFor();
+    expect(await student.getByRole("textbox").count()).toBe(0);
+    await start.click();
+    await student.getByText("My own words.").waitFor();
+  },
+);
+
+browserTest("a class link from the Edit tab starts with the lesson", async ({ openPage }) => {
+  const { page } = await openPage("#/run/pairs/cap?workspace=edit", STILL);
+  await waitForRun(page);
+  await openShare(page);
+  await waitForStep((await openPage(await copiedHash(page, "Copy link for a class"), STILL)).page, "Setup");
+});
+
+browserTest("the handout for a link to a changed run prints the lesson's run", async ({ openPage }) => {
+  const { page } = await openPage(`${CAP}?set=partitionDuration=200ms`, STILL);
+  await waitForRun(page);
+  await openTab(page, "Edit");
+  await page.getByLabel("title", { exact: true }).fill("Monday");
+  await page.keyboard.press("Enter");
+  await page.getByRole("heading", { name: "Monday" }).waitFor();
+  const link = await (await openShare(page)).getByRole("textbox", { name: "Link to this run" }).inputValue();
+  await navigate(page, new URL(link).hash.replace("#/", "#/handout/"));
+  await page.getByLabel("With answers").check();
+  await page.locator(".plot text", { hasText: "stale" }).first().waitFor();
+});
+
+browserTest("an embedded pair shows both runs", async ({ openPage }) => {
+  const { page } = await openPage(`?embed=1${CAP}`, STILL);
+  for (const name of [/^CP/, /^AP/])
+    await page.getByRole("region", { name }).locator(".node").first().waitFor();
+});
+
+browserTest("a reload keeps the exam sheet", async ({ openPage }) => {
+  const { page } = await openPage("#/exam?questions=1");
+  await page.getByRole("button", { name: "Another sheet" }).click();
+  await page.waitForURL(/sheet=2/);
+  const question = await page.locator(".exam .read").innerText();
+  await page.reload();
+  expect(await page.locator(".exam .read").innerText()).toBe(question);
+});
+
+browserTest("a remote shows the rest of a long step before the next step", async ({ openPage }) => {
+  const { page } = await openPage(`${CAP}?step=explain`, {
+    ...STILL,
+    viewport: { width: 1280, height: 560 },
+  });
+  await waitForRun(page);
+  await selectFromMenu(page, "Projector mode");
+  const text = page.locator(".lesson-text[data-step=explain]");
+  await text.press("PageDown");
+  await until("the text has scrolled", () => text.evaluate(({ scrollTop }) => scrollTop > 0));
+  await text.press("PageDown");
+  await waitForStep(page, "Try");
+});
