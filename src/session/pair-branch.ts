@@ -1,3 +1,4 @@
+import { shellQuote } from "../base/index.ts";
 import type { PairInfo, RunInfo, SavedBranch, SavedRun } from "./api.ts";
 
 /** Returns the branch that holds a pair's second run. */
@@ -21,6 +22,12 @@ export function isPairInSync(info: RunInfo | undefined): boolean {
   let at = branchOf(info?.branch);
   while (at?.edits.every((edit) => edit === "question") === true && at.id !== first) at = branchOf(at.parent);
   return at !== undefined && at.id === first;
+}
+
+/** Returns the command for the compared run. The second run of a pair uses the file of the first. */
+export function comparedCommand(run: RunInfo, other: RunInfo): string {
+  if (!isPairInSync(run) || other.branch !== secondSideOf(run)) return other.command;
+  return [run.command, ...run.pair!.set.map((one) => `--set ${shellQuote(one.join("="))}`)].join(" ");
 }
 
 /** Returns a saved tree in which the pair's second run is a branch of the run shown. */

@@ -92,3 +92,14 @@ browserTest("a remote shows the rest of a long step before the next step", async
   await text.press("PageDown");
   await waitForStep(page, "Try");
 });
+
+browserTest("a link keeps the question after a change was reset", async ({ openPage }) => {
+  const { page } = await openPage("#/lesson/consistency/cp-partition?step=try", STILL);
+  await waitForRun(page);
+  await page.locator(".value-to-try[aria-pressed=false]").first().click();
+  const reset = page.getByRole("button", { name: "Reset" });
+  await reset.click();
+  await reset.waitFor({ state: "hidden" });
+  const link = await (await openShare(page)).getByRole("textbox", { name: "Link to this run" }).inputValue();
+  await (await openPage(new URL(link).hash, STILL)).page.getByText("Step 5 of 5").waitFor();
+});

@@ -24,6 +24,7 @@ export {
   type KeyEvent,
   type KeyEventKind,
 } from "./key-events/key-events.ts";
+export { paceAt, slowdownPoints } from "./key-events/pace.ts";
 export { mostRelevantEvent, narratedKinds, recentKeyEvents } from "./key-events/select-key-events.ts";
 export {
   estimateThroughputLimit,

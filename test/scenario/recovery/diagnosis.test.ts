@@ -293,7 +293,7 @@ it("leads with the bottleneck that fails requests, and names the others", () => 
     ),
   ).toMatchObject({
     headline: "Retries keep db saturated",
-    detail: expect.stringContaining("In addition, the load exceeds the capacity of w."),
+    detail: expect.stringContaining("Elsewhere, the load exceeds the capacity of w."),
     others: [{ path: ["q", "w"], bottleneck: { capacity: near(10), offered: near(80) } }],
   });
   const services = `api: { concurrency: 50, policy: { timeout: 200ms }, endpoints: { e: [{ call: ads, optional: true }, db] } }, ads: { concurrency: 1, serviceTime: 200ms }, db: { concurrency: 4, serviceTime: 100ms, queueSize: 2 }`;

@@ -69,7 +69,7 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
         )}
       </main>
       <div className="embed-foot">
-        <PlaybackBar />
+        <PlaybackBar compact={isLesson} />
         <LinkToApp />
       </div>
     </>

@@ -104,13 +104,15 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   // Open the lesson, with or without its question. The question is asked in these cases:
   //
   // - The scenario is not from the gallery and has a question.
-  // - The run is an unedited gallery scenario.
+  // - The branch shown is an unedited gallery scenario.
   // - A teacher prepared the link for a class (`hide` is set), and the main branch has the lesson's original seed and
   //   settings. Other branches may contain edits.
   else if (!showsLessonEarly)
     openLesson(
       request,
-      entry === undefined || (isMainUnmodified && hide !== undefined) ? info?.predict : predict,
+      entry === undefined || (isMainUnmodified && (hide !== undefined || !info?.questionWrittenFor))
+        ? info?.predict
+        : predict,
     );
   const { atUs, isEditing } = historyEntryState();
   // The editor applies any part of the question that was typed just before a reload.

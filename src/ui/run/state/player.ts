@@ -1,5 +1,4 @@
-import { paceAt, slowdownPoints } from "./pace.ts";
-import type { KeyEvent, RunData } from "../../../session/index.ts";
+import { paceAt, slowdownPoints, type KeyEvent, type RunData } from "../../../session/index.ts";
 import { playheadNow, startOfRun, usePlayhead, type Direction, type Playhead } from "./playhead-store.ts";
 import { isCutShort, runNow } from "./run-store.ts";
 import { useView } from "./view-store.ts";

@@ -1,5 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
+import { lessonFiles, withKey, editedFileName } from "../../../session/index.ts";
 import { edit, openRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
@@ -11,7 +12,6 @@ import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { ChangedRunNotice } from "./changed-run.tsx";
-import { lessonFiles, withKey } from "./lesson-files.ts";
 import { differsFromLesson } from "../common/lesson-run.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
@@ -94,7 +94,11 @@ function ChooseRun(): ReactNode {
 async function adoptRun(): Promise<void> {
   const { file, text, seed } = runNow().info!;
   write(useLesson.getState().text);
-  await openRun({ file, text: withKey(text, "seed", JSON.stringify(seed)) }, playheadNow().timeUs);
+  // With the original name, the run's command would reproduce the original run.
+  await openRun(
+    { file: editedFileName(file, 0, []), text: withKey(text, "seed", JSON.stringify(seed)) },
+    playheadNow().timeUs,
+  );
 }
 
 function finish(): void {

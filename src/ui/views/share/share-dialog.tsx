@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { comparedCommand } from "../../../session/index.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { Dialog } from "../../shared/components/dialog.tsx";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -85,7 +86,7 @@ function ReproductionInfo({ shared: { state } }: { readonly shared: Shared }): R
       <h3>Reproduce this run</h3>
       <dl>
         <Fact term="command" text={info.command} />
-        {other && <Fact term="second run" text={other.command} />}
+        {other && <Fact term="second run" text={comparedCommand(info, other)} />}
         <Fact term="seed" text={info.seed} />
         {fingerprint === undefined ? (
           <div>

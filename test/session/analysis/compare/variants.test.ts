@@ -85,7 +85,7 @@ test.each([
   ["added question", `${SHOP}\npredict: { question: Why?, choices: [a, b], answer: 2 }`],
   ["edited comments or formatting", `${SHOP} # note`],
 ])("names a text edit after its difference from the parent: %s", async (name, text) => {
-  const runs = await runsAfter(LONGER, { do: "text", text: `${text}\n` }, { do: "text", text });
+  const runs = await runsAfter(LONGER, { do: "text", text: SHOP.replace("500", "9") }, { do: "text", text });
   expect(runs.at(-1)!.branches.map((branch) => branch.name)).toEqual(["main", name]);
 });
 

@@ -113,7 +113,7 @@ test("includes all choices of a custom question, even those that no student pick
   const { all } = useClass.getState();
   expect(tallyAnswers(all).map((tally) => tally.question)).toEqual([question, revised]);
   expect(toCsv(all)).toContain(
-    "Exam,Does it recover?,At once,no,\r\n7b,Student a,Exam,Does it recover?,Yes,yes,",
+    "Exam (version cbca),Does it recover?,At once,no,\r\n7b,Student a,Exam (version 26e0),Does it recover?,Yes,yes,",
   );
 });
 

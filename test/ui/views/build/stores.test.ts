@@ -17,6 +17,7 @@ test.each(STORES)("a store that is changed to %s serves requests", async (progra
   const opened = await session.open({ file: "shop.yaml", text: JSON.stringify(data) });
   expect(opened.ok ? [] : opened.error).toEqual([]);
   while (!(await session.advance(50)).done);
-  const { succeeded, started } = (await session.evaluate()).requests;
-  expect(succeeded / started).toBeGreaterThan(0.8);
+  const { requests, warnings = [] } = await session.evaluate();
+  expect(warnings.join()).not.toContain("does not support");
+  expect(requests.succeeded / requests.started).toBeGreaterThan(0.8);
 });

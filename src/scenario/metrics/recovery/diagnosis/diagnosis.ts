@@ -247,10 +247,8 @@ function combine([first, ...rest]: readonly Diagnosis[]): Diagnosis | undefined 
     if (one.bottleneck !== undefined && !isKnown && others.length < MAX_BOTTLENECKS - 1) others.push(one);
   }
   if (others.length === 0) return first;
-  const sentences = others.map(({ headline }) =>
-    headline.startsWith("The bottleneck")
-      ? `${headline.replace("The", first.bottleneck === undefined ? "One" : "Another")}.`
-      : `In addition, ${headline.charAt(0).toLowerCase()}${headline.slice(1)}.`,
+  const sentences = others.map(
+    ({ headline }) => `Elsewhere, ${headline.charAt(0).toLowerCase()}${headline.slice(1)}.`,
   );
   return { ...first, detail: [first.detail, ...sentences].join(" "), others };
 }

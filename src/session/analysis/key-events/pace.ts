@@ -1,4 +1,4 @@
-import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../../../session/index.ts";
+import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "./key-events.ts";
 
 /**
  * Sets the speed of slow-motion playback: a message with the median latency takes this many wall-clock seconds to

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { paceAt } from "../../../../src/ui/run/state/pace.ts";
+import { paceAt } from "../../../../src/session/analysis/key-events/pace.ts";
 
 const FRAME_S = 1 / 60;
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { KeyEventIndex } from "../../../../src/session/analysis/key-events/key-events.ts";
-import { paceAt, slowdownPoints } from "../../../../src/ui/run/state/pace.ts";
+import { paceAt, slowdownPoints } from "../../../../src/session/analysis/key-events/pace.ts";
 
 const FLIGHT_US = 5_000;
 const MINUTE_US = 60e6;
