@@ -31,7 +31,8 @@ export function comparedCommand(run: RunInfo, other: RunInfo): string {
 }
 
 /** Returns a saved tree in which the pair's second run is a branch of the run shown. */
-export function withSecondSide({ fingerprint: _, ...run }: SavedRun, pair: PairInfo): SavedRun {
+export function withSecondSide(saved: SavedRun, pair: PairInfo): SavedRun {
+  const { fingerprint: _, ...run } = saved;
   const second = pairBranch(pair);
   const { branches, shown } = withoutBranch(run, second.name);
   return { ...run, shown, branches: [...branches, { ...second, parent: shown }] };

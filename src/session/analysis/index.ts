@@ -19,7 +19,6 @@ export { measureCost, type AvailabilityStats, type Latency } from "./cost.ts";
 export {
   KEY_EVENT_KINDS,
   KeyEventIndex,
-  MAJOR_EVENT_KINDS,
   NARRATED_KINDS,
   type KeyEvent,
   type KeyEventKind,
