@@ -55,11 +55,11 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
   useOpenRoute(route, visit);
   return (
     <>
+      <header className="embed-result">
+        <RunResult />
+      </header>
       <main className="center pane">
         <h1 className="visually-hidden">{title}</h1>
-        <p className="embed-result">
-          <RunResult />
-        </p>
         <InputErrors />
         {phase === "bug" ? <EngineStopped /> : isLesson ? <Picture hasTools={false} /> : <Topologies />}
         {!isLesson && (

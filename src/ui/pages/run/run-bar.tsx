@@ -4,6 +4,7 @@ import { hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.t
 import { isStopped as isRunStopped, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
+import { formatTimeEstimate } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
 import { isBuiltIn } from "../../views/common/exercise-state.ts";
@@ -102,9 +103,11 @@ function Progress(): ReactNode {
   if (fractionPerMs <= 0 && !isStopped)
     return <span className="quiet">{done ? "Checking…" : `Simulating: ${percent}%`}</span>;
   const leftS = Math.ceil((1 - fraction) / fractionPerMs / 1_000);
+  // The first few percent include the start of a worker, which would inflate the estimate.
+  const limit = percent < 5 ? "" : ` up to ${formatTimeEstimate(leftS * 1_000)} left`;
   // To confirm an outage, the checks continue the run. They usually end well before the limit, at an unknown time.
   const [running, stopped] = done
-    ? [`Checking… up to ${leftS} s left`, "Stopped without a verdict"]
+    ? [`Checking…${limit}`, "Stopped without a verdict"]
     : [`Simulating: ${percent}%, ${leftS} s left`, `Stopped at ${percent}%`];
   return (
     <span className="quiet">
