@@ -55,9 +55,9 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
   useOpenRoute(route, visit);
   return (
     <>
-      <header className="embed-result">
+      <section className="embed-result" aria-label="Result">
         <RunResult />
-      </header>
+      </section>
       <main className="center pane">
         <h1 className="visually-hidden">{title}</h1>
         <InputErrors />
