@@ -19,11 +19,11 @@ export { measureCost, type AvailabilityStats, type Latency } from "./cost.ts";
 export {
   KEY_EVENT_KINDS,
   KeyEventIndex,
-  MAJOR_EVENT_KINDS,
   NARRATED_KINDS,
   type KeyEvent,
   type KeyEventKind,
 } from "./key-events/key-events.ts";
+export { paceAt, slowdownPoints } from "./key-events/pace.ts";
 export { mostRelevantEvent, narratedKinds, recentKeyEvents } from "./key-events/select-key-events.ts";
 export {
   estimateThroughputLimit,

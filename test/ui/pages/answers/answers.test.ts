@@ -113,6 +113,18 @@ test("includes all choices of a custom question, even those that no student pick
   const { all } = useClass.getState();
   expect(tallyAnswers(all).map((tally) => tally.question)).toEqual([question, revised]);
   expect(toCsv(all)).toContain(
-    "Exam,Does it recover?,At once,no,\r\n7b,Student a,Exam,Does it recover?,Yes,yes,",
+    "Exam (version cbca),Does it recover?,At once,no,\r\n7b,Student a,Exam (version 26e0),Does it recover?,Yes,yes,",
   );
+});
+
+test("labels the versions of a lesson that have the same title", () => {
+  const own = (answer: number) => ({
+    lesson: "CAP theorem: CP or AP",
+    question: { question: "Which?", choices: ["a", "b"], answer },
+  });
+  const given = [{ lesson: "pairs/cap" }, own(1), own(2)].map((one) => ({ ...one, choice: 1, reason: "" }));
+  const labels = toCsv([{ id: "1", student: "Ada", group: "", given }]).match(
+    /\((built-in|version \w{4})\)/g,
+  )!;
+  expect([labels[0], new Set(labels).size]).toEqual(["(built-in)", 3]);
 });
