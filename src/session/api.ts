@@ -228,6 +228,11 @@ export interface RunInfo {
   readonly figure?: Figure | undefined;
   /** The settings of each of the key figure's `variants`, which apply to the scenario as written. */
   readonly variantSettings?: readonly RunInfo["set"][] | undefined;
+  /** The client policies that `reconfigure` faults set. */
+  readonly policyChanges?: readonly {
+    readonly atUs: number | undefined;
+    readonly policy: NodeInfo["policy"];
+  }[];
   /** Message and timer names, indexed by `TraceColumns.tag` for deliveries, drops and timers. */
   readonly tags: readonly TagInfo[];
   /** The fault plan: the scenario's entries in order, followed by those that a nemesis generated. */

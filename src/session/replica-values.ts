@@ -66,7 +66,9 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
       const value = contents.get(key) ?? null;
       const text = toCanonicalJson(value);
       const isBehind = ahead.some((other) => toCanonicalJson(other.contents.get(key) ?? null) !== text);
-      return { key, value, isBehind };
+      // A lease is stored as `TOKEN@EXPIRY`, and releasing it sets the expiry to 0.
+      const lease = key.startsWith("lock:") ? /^"\d+@(\d+)"$/.exec(text) : null;
+      return { key, value: lease === null ? value : lease[1] === "0" ? "free" : "leased", isBehind };
     });
   const rivals = isReplaced(replica, all)
     ? all.filter((other) => isAhead(replica, other))

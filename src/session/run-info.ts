@@ -84,7 +84,12 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
           ]
         : [],
     figure: scenario.document.view?.figure,
-    variantSettings: scenario.document.view?.figure?.variants?.map((one) => toSettingTexts(one.with ?? {})),
+    variantSettings: variantSettingsOf(scenario, set),
+    policyChanges: scenario.document.faults.flatMap((fault) =>
+      "reconfigure" in fault && !fault.disabled && fault.to.policy !== undefined
+        ? { atUs: fault.at.kind === "constant" ? fault.at.us : undefined, policy: limitsOf(fault.to.policy) }
+        : [],
+    ),
     positions: scenario.document.view?.positions ?? {},
     tags: tagsOf(cluster),
     faults: faultsOf(branch),
@@ -144,6 +149,24 @@ function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "
       ...(explanation === undefined ? {} : { explanation }),
     },
   };
+}
+
+const WORKLOAD_PATH = /^(clients\.[^.]+|workload)\.(rate|mix)\b/;
+
+/** Variants are comparable only under the same workload, so they inherit the run's, unless it is what they vary. */
+function variantSettingsOf(
+  { document, params }: Branch["scenario"],
+  set: RunInfo["set"],
+): RunInfo["variantSettings"] {
+  const pathOf = (name: string): string => params.find((param) => param.name === name)?.path ?? name;
+  const variants = document.view?.figure?.variants?.map((one) => toSettingTexts(one.with ?? {}));
+  const varied = new Set(variants?.flat().map(([name]) => pathOf(name)));
+  const inherited = set.filter(([name]) => WORKLOAD_PATH.test(pathOf(name)) && !varied.has(pathOf(name)));
+  return variants?.map((own) => inherited.concat(own));
+}
+
+function limitsOf({ timeoutUs, deadlineUs, retry }: CallPolicy): NonNullable<NodeInfo["policy"]> {
+  return { timeoutUs: Math.min(timeoutUs, deadlineUs), maxAttempts: retry?.maxAttempts ?? 1 };
 }
 
 /** Returns a function that lists the new settings of all `reconfigure` faults that may select a given node. */
@@ -249,12 +272,7 @@ function nodeInfo(
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(slo === undefined ? {} : { slo }),
     ...(kind === "client" ? { load } : {}),
-    ...(policy && {
-      policy: {
-        timeoutUs: Math.min(policy.timeoutUs, policy.deadlineUs),
-        maxAttempts: policy.retry?.maxAttempts ?? 1,
-      },
-    }),
+    ...(policy && { policy: limitsOf(policy) }),
     ...(isHedging ? { isHedging: true } : {}),
     ...(costUs > 0 && { cpuPerEventUs: costUs }),
     ...(program.replication?.needsMajority?.(options) === true ? { needsMajority: true } : {}),

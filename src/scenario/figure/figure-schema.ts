@@ -53,8 +53,13 @@ export const figureSchema = z.strictObject({
     .min(2)
     .max(MAX_VARIANTS)
     .optional()
-    .describe("For `time-series` with one line: runs to draw on the same axes, with the same seed."),
-  cumulative: z.boolean().optional().describe("For `time-series`: shows rates as running totals."),
+    .describe(
+      "For `time-series` with one line: runs to draw on the same axes, with the seed, `rate` and `mix` of the open run.",
+    ),
+  cumulative: z
+    .boolean()
+    .optional()
+    .describe("For `time-series`: shows rates as running totals since `from`."),
   interval: positiveDuration
     .optional()
     .describe("For `time-series`: the time per point, a multiple of 100ms. Default: at most 75 points."),

@@ -45,8 +45,8 @@ export {
   type QueueLoad,
   type StreamLoad,
 } from "./load/component-load.ts";
-export { exchangeOf, type Exchange } from "./load/exchange.ts";
-export { callRate, nodeRate, retryLoopAt, utilizationOf, type RetryLoop } from "./load/flows.ts";
+export { exchangeOf, roundAttempts, type Exchange } from "./load/exchange.ts";
+export { callRate, nodeRates, retryLoopAt, utilizationOf, type RetryLoop } from "./load/flows.ts";
 export { findOverloadOnset, latestIncidentFaults } from "./load/incident.ts";
 export { BIN_US } from "./load/latencies.ts";
 export { clientLatencyBreakdown, residenceTimeBreakdown } from "./load/latency-breakdown.ts";

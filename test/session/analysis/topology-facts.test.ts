@@ -5,21 +5,24 @@ import {
   chartedWindow,
   contactOf,
   createSession,
+  estimateThroughputLimit,
   flightsAt,
   historyOf,
   isBackground,
   isStaleRead,
   isStaleReplica,
   loadOf,
+  nodeRates,
   retryChainOf,
   retryLoopAt,
   RunData,
+  timeSeriesOf,
   utilizationOf,
 } from "../../../src/session/index.ts";
 
-async function run(text: string) {
+async function run(text: string, set: [string, string][] = []) {
   const session = createSession(() => performance.now());
-  const opened = await session.open({ file: "facts.yaml", text });
+  const opened = await session.open({ file: "facts.yaml", text, set });
   if (!opened.ok) throw new Error(opened.error[0]!.problem);
   const info = opened.value;
   const data = new RunData(info);
@@ -32,7 +35,8 @@ async function run(text: string) {
   return { session, info, data };
 }
 
-const gallery = (name: string) => run(readFileSync(`scenarios/${name}.yaml`, "utf8"));
+const gallery = (name: string, ...set: [string, string][]) =>
+  run(readFileSync(`scenarios/${name}.yaml`, "utf8"), set);
 
 test("marks the replicas and the read that miss the latest acknowledged write", async () => {
   // n1 and n2 have c1's write of 2. On the other side of the partition, c2 has since written 3.
@@ -212,12 +216,60 @@ test("shows the key of an acknowledged write that every replica lacks", async ()
   expect(nodes[3]!.values!.shown).toMatchObject([{ key: "x", value: null }]);
 });
 
-test("averages a low rate over 10 requests, unless a time series shows it too", async () => {
+test("keeps a burst out of a later low rate, and earlier requests out of a running total", async () => {
+  const { info, data } = await gallery("overload/fixed-window-burst", ["algorithm", "sliding-log"]);
+  const load = loadOf(info, data);
+  expect(chartedWindow(info, load, 4e6, false).map((row) => load.timeAt(row))).toEqual([2.5e6, 4e6]);
+  const { series } = timeSeriesOf({ info, data, computedUs: info.untilUs, done: true }, info.figure!, 2.5e6);
+  expect(series[0]!.values.at(-1)).toBe(100);
+});
+
+test("attributes errors to the replica that returns them", async () => {
+  const { info, data } = await gallery("overload/black-hole-server");
+  const load = loadOf(info, data);
+  const rates = load.group("shop")!.nodes.map((node) => nodeRates(load, node, [50, 250])!);
+  expect(rates.map(({ errors, offered }) => Math.round((100 * errors) / offered))).toEqual([0, 0, 0, 0, 100]);
+});
+
+test("follows a client's policy through a temporary change", async () => {
+  const change = "{ at: 2s, for: 1s, reconfigure: people, to: { policy: { timeout: 3s } } }";
+  const { info, data } = await gallery(
+    "overload/stall-tolerance",
+    ["faults[0]", change],
+    ["run.until", "10s"],
+  );
+  const load = loadOf(info, data);
+  const initial = { timeoutUs: 5e5, maxAttempts: 3 };
+  const policies = [1e6, 2.5e6, 4e6].map((timeUs) => load.policyAt(load.group("people")!.nodes[0]!, timeUs));
+  expect(policies).toEqual([initial, { timeoutUs: 3e6, maxAttempts: 1 }, initial]);
+});
+
+test("runs a figure's variants under the workload of the open run", async () => {
+  const { info } = await gallery("services/join-or-fan-out", ["views", "1"], ["sources", "1"]);
+  expect(info.variantSettings!.map((set) => Object.fromEntries(set))).toEqual([
+    { views: "1" },
+    { views: "1", sources: "1", copies: "201" },
+  ]);
+});
+
+test("estimates the throughput of a saturated service within 2%, with or without a retry storm", async () => {
+  const loads = [
+    await gallery("overload/metastable-failure"),
+    await gallery("overload/metastable-failure", ["load", "100/s"]),
+  ].map(({ info, data }) => loadOf(info, data));
+  const saturated = loads[0]!.rate("orders", "served", loads[0]!.rowAt(30e6), 15e6)!;
+  for (const load of loads)
+    expect(Math.abs(estimateThroughputLimit(load, "orders", -1)!.perSecond / saturated - 1)).toBeLessThan(
+      0.02,
+    );
+});
+
+test("averages a low rate over 10 requests", async () => {
   const { info, data } = await gallery("services/n-plus-one-calls");
   const load = loadOf(info, data);
   const timesUs = (isKeyFigure: boolean): number[] =>
     chartedWindow(info, load, 7e6, isKeyFigure).map((row) => load.timeAt(row));
   // At 2 req/s, 10 requests take 5 s.
   expect(timesUs(true)).toEqual([2e6, 7e6]);
-  expect(timesUs(false)).toEqual([6.8e6, 7e6]);
+  expect(timesUs(false)).toEqual([2e6, 7e6]);
 });

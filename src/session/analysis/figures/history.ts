@@ -135,7 +135,11 @@ function tracedBars(
     }
     if (kind === "wait") {
       const isStuck = violations !== undefined && endUs === Infinity;
-      return [{ ...bar, label: `waits for ${resource}${outcome}`, kind: isStuck ? "violation" : "pending" }];
+      const held = data.traced
+        .slice(0, index)
+        .findLast((one) => one.operation === operation && one.kind === "hold" && one.endUs > startUs);
+      const label = `${held === undefined ? "" : `holds ${held.resource}, `}waits for ${resource}${outcome}`;
+      return [{ ...bar, label, kind: isStuck ? "violation" : "pending" }];
     }
     const request = data.operations.all[operation]!;
     const text = formatClientOperation(request, "open");

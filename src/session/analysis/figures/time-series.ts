@@ -1,5 +1,5 @@
 /** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
-import { clamp, formatFaultName, formatTime, sum } from "../../../base/index.ts";
+import { countLeading, formatFaultName, formatTime, sum } from "../../../base/index.ts";
 import {
   LIMIT_SERIES,
   parseSeries,
@@ -94,7 +94,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     all.filter((_, at) => allTimesUs[at]! >= from && allTimesUs[at]! <= Math.min(to, untilUs));
   const valuesOf = (name: Quantity, nodes: readonly number[]): SeriesValues => {
     const values = seriesValues(run, name, nodes, interval);
-    return inRange(cumulative ? runningTotal(values, allTimesUs) : values, seenUs);
+    return inRange(cumulative ? runningTotal(values, allTimesUs, from) : values, seenUs);
   };
   const requests = (spec.series ?? LOAD_SERIES).flatMap((text) => requestsOf(info, text));
   const lines = requests.filter(({ name }) => !LIMIT_SERIES.includes(name));
@@ -146,10 +146,13 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
 /** A rate that is computed from fewer requests is mostly noise. */
 const MIN_WINDOW_REQUESTS = 10;
 
+/** A curve shows means over whole runs, so the rates next to it are averaged over this many chart intervals. */
+const CURVE_INTERVALS = 10;
+
 /**
  * Returns the rows of the samples that bound the point that the standard charts, or the key figure, show at a time.
- * Before the first point, they bound the time so far. If the key figure has no time series to agree with, a low request
- * rate gets a longer window.
+ * Before the first point, they bound the time so far. Unless the key figure has rates to agree with, a low request rate
+ * gets a longer window, which does not extend across the start or end of a fault.
  */
 export function chartedWindow(
   info: RunInfo,
@@ -157,20 +160,32 @@ export function chartedWindow(
   timeUs: number,
   isKeyFigure: boolean,
 ): readonly [fromRow: number, toRow: number] {
-  const spec: TimeSeriesSpec = isKeyFigure && info.figure?.kind === "time-series" ? info.figure : {};
-  const ends = pointTimes(info.untilUs, intervalOf(info, spec)).filter((endUs) => endUs <= timeUs);
+  const figure = isKeyFigure ? figureOf(info) : undefined;
+  const spec = figure?.kind === "time-series" ? figure : undefined;
+  const intervalUs = intervalOf(info, spec ?? {});
+  const ends = pointTimes(info.untilUs, intervalUs).filter((endUs) => endUs <= timeUs);
   const toUs = ends.at(-1) ?? timeUs;
-  const minUs = isKeyFigure && figureOf(info).kind !== "time-series" ? minWindowUs(info) : 0;
-  return [load.rowAt(clamp(toUs - minUs, 0, ends.at(-2) ?? 0)), load.rowAt(toUs)];
+  const [from, to] = [load.rowAt(ends.at(-2) ?? 0), load.rowAt(toUs)];
+  if (spec !== undefined && showsRates(spec)) return [from, to];
+  const curveUs = figure?.kind === "curve" ? CURVE_INTERVALS * intervalUs : 0;
+  const extended = Math.min(lowRateStart(load, to), load.rowAt(toUs - curveUs));
+  return [Math.min(from, Math.max(extended, load.rowAt(load.periodAt(toUs - 1)[0]))), to];
 }
 
-/** Returns the time in which the clients send enough requests for a rate, or 0 if their rate is not configured. */
-function minWindowUs({ nodes }: RunInfo): number {
-  const peaks = nodes
-    .filter((node) => node.hasLoad)
-    .map(({ load }) => load?.rate?.reduce((peak, [, perUs]) => Math.max(peak, perUs), 0) ?? Infinity);
-  const total = sum(peaks);
-  return total > 0 ? Math.round(MIN_WINDOW_REQUESTS / total) : 0;
+function showsRates({ series = LOAD_SERIES, cumulative = false }: TimeSeriesSpec): boolean {
+  const { unit } = SERIES[parseSeries(series[0]!)!.name as SeriesName];
+  return !cumulative && (unit === RATE_UNIT || unit === "%");
+}
+
+/** Returns the row from which the clients' configured rate yields enough requests by the row `to`, excluding any burst. */
+function lowRateStart(load: RunLoad, to: number): number {
+  const clients = load.groups.filter(({ kind }) => kind === "clients").map(({ name }) => load.series(name));
+  const perSecond = sum(clients.map((series) => series.at("load", to) ?? 0));
+  if (perSecond === 0) return to;
+  const first = load.rowAt(load.timeAt(to) - Math.round((MIN_WINDOW_REQUESTS * 1e6) / perSecond));
+  const hasBurst = (skipped: number): boolean =>
+    sum(clients.map((series) => series.between("started", first + skipped, to))) > 2 * MIN_WINDOW_REQUESTS;
+  return first + countLeading(to - first, hasBurst);
 }
 
 const LOAD_TITLE = "Load and goodput";
@@ -191,10 +206,12 @@ function requestsOf(info: RunInfo, text: string): Request[] {
   return nodes.map((node) => ({ name, of: info.nodes[node]!.name, label, nodes: [node] }));
 }
 
-function runningTotal(rates: SeriesValues, timesUs: readonly number[]): SeriesValues {
+function runningTotal(rates: SeriesValues, timesUs: readonly number[], fromUs: number): SeriesValues {
   let total = 0;
-  return rates.map(
-    (rate = 0, at) => (total += Math.round((rate * (timesUs[at]! - (timesUs[at - 1] ?? 0))) / 1e6)),
+  return rates.map((rate = 0, at) =>
+    timesUs[at]! <= fromUs
+      ? 0
+      : (total += Math.round((rate * (timesUs[at]! - (timesUs[at - 1] ?? 0))) / 1e6)),
   );
 }
 

@@ -56,12 +56,12 @@ export function declaredVariants(
     label: name,
     chart: others[index],
   }));
-  const same = (info.variantSettings ?? []).findIndex(
-    (set) => JSON.stringify(set) === JSON.stringify(info.set),
-  );
+  const same = (info.variantSettings ?? []).findIndex((set) => keyOf(set) === keyOf(info.set));
   const own = { label: lines[same]?.label ?? "This run", chart, area: {} };
   return same < 0 ? [...lines, own] : lines.with(same, own);
 }
+
+const keyOf = (set: RunSoFar["info"]["set"]): string => JSON.stringify(set.map(String).sort());
 
 const isLine = ({ isLimit }: Series): boolean => isLimit !== true;
 

@@ -56,7 +56,7 @@ export function estimateThroughputLimit(
     // Each element of `measured` has a capacity that was measured over a few seconds. Prefer the long-term capacity if
     // it is available. The topology view shows the long-term value on the service's label, and this estimate should
     // agree with it.
-    const capacity = load.periodCapacity(service, row);
+    const capacity = load.periodCapacity(service, row) ?? unimpededCapacity(load, service, windows);
     const estimates = measured
       .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
       .sort((a, b) => a - b);
@@ -119,6 +119,24 @@ function comparableWindows(load: RunLoad, row: number): Window[] {
       windows.push([end, meanUs]);
   }
   return windows;
+}
+
+/**
+ * Returns a service's median capacity over the windows in which its dependencies neither queue nor fail its calls. Unlike
+ * the calls per request, it can be measured during a retry storm, which often has most of a run's requests.
+ */
+function unimpededCapacity(load: RunLoad, service: string, windows: readonly Window[]): number | undefined {
+  const dependencies = reachableFrom(load, service, false).filter(({ name }) => name !== service);
+  const capacities = windows
+    .filter(
+      ([row, meanUs]) =>
+        ["failed", "degraded", "expired"].every((measure) => !load.rate(service, measure, row, meanUs)) &&
+        dependencies.every(({ name }) => load.meanOf(name, "queued", row) < 1),
+    )
+    .flatMap(([row, meanUs]) => load.slotCapacity(service, row, meanUs) ?? [])
+    .sort((a, b) => a - b);
+  // A minority of the windows may be atypical, such as those before a cache has warmed up.
+  return 2 * capacities.length > windows.length ? percentile(capacities, 0.5) : undefined;
 }
 
 interface Measurement {

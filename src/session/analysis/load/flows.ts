@@ -48,17 +48,20 @@ export function callRate(
   return { sent: toUs > fromUs ? (count * 1e6) / (toUs - fromUs) : 0, retries: 0 };
 }
 
-/** Returns the rate of one node's counter between two samples, or undefined if the node has no such counter. */
-export function nodeRate(
+/**
+ * Returns the requests per second that one node receives between two samples, and those that it rejects or fails.
+ * Returns undefined if the node does not count them.
+ */
+export function nodeRates(
   load: RunLoad,
   node: number,
-  measure: string,
   [from, row]: readonly [number, number],
-): number | undefined {
-  const [[before = 0], [now]] = [load.levels(measure, [node], from), load.levels(measure, [node], row)];
-  return now === undefined || row <= from
-    ? undefined
-    : ((now - before) * 1e6) / (load.timeAt(row) - load.timeAt(from));
+): Record<"offered" | "errors", number> | undefined {
+  if (row <= from || load.levels("offered", [node], row).length === 0) return undefined;
+  const rate = (measure: string): number =>
+    ((sum(load.levels(measure, [node], row)) - sum(load.levels(measure, [node], from))) * 1e6) /
+    (load.timeAt(row) - load.timeAt(from));
+  return { offered: rate("offered"), errors: sum(["failed", "rejected", "throttled", "shed"].map(rate)) };
 }
 
 /** Fractions of a service's capacity. The remainder is idle. */
@@ -112,7 +115,7 @@ export function retryLoopAt(
   const queued = queuedAt(row);
   const timeouts = load.rate(clients.name, "timeouts", row, window) ?? 0;
   // Only the requests that were sent within the last timeout can still have a client waiting for them.
-  const from = rowBefore(info.nodes[clients.nodes[0]!]!.policy!.timeoutUs);
+  const from = rowBefore(load.policyAt(clients.nodes[0]!, load.timeAt(row))?.timeoutUs ?? Infinity);
   const recent =
     load.series(clients.name).between("attempts", from, row) -
     (exchange.rejected * (load.timeAt(row) - load.timeAt(from))) / 1e6;
@@ -126,7 +129,7 @@ export function retryLoopAt(
     timeouts,
     queued,
     growth: queued - queuedAt(rowBefore(LOOP_WINDOW_US)),
-    timedOut: queued === 0 || timeouts === 0 ? 0 : clamp(1 - recent / queued, 0, 1),
+    timedOut: queued === 0 || (timeouts === 0 && exchange.sent > 0) ? 0 : clamp(1 - recent / queued, 0, 1),
     utilization: Math.min(1, server.kind === "service" ? working + blocked : cpu),
   };
 }

@@ -1,6 +1,6 @@
 import { sum, addToGroup, countLeading, mean, percentile } from "../../../base/index.ts";
 import { strictestSlo } from "../../../metrics/index.ts";
-import type { RunInfo } from "../../api.ts";
+import type { FaultSpan, NodeInfo, RunInfo } from "../../api.ts";
 import { phaseAt, type NodeStatus } from "../trace/node-history.ts";
 import type { RunData } from "../run-data.ts";
 import { Samples } from "../trace/samples.ts";
@@ -237,6 +237,16 @@ export class RunLoad {
     if (!senders.some(({ isHedging }) => isHedging)) return "retries";
     const origins = senders.filter(({ displayKind }) => displayKind !== "load-balancer");
     return origins.every(({ policy }) => policy?.maxAttempts === 1) ? "hedges" : "retries and hedges";
+  }
+
+  /** Returns a client's timeout and attempt limit at a time. Undefined if the fault that set them cannot be identified. */
+  policyAt(node: number, timeUs: number): NodeInfo["policy"] {
+    const change = this.#data.faults.spans.findLast(
+      (span) => span.kind === "reconfigure" && span.nodes.includes(node) && isInEffect(span, timeUs),
+    );
+    if (change === undefined) return this.#info.nodes[node]!.policy;
+    const matches = this.#info.policyChanges?.filter(({ atUs }) => atUs === change.startUs);
+    return matches?.length === 1 ? matches[0]!.policy : undefined;
   }
 
   hasOtherBottleneck(nodes: readonly number[]): boolean {
@@ -504,12 +514,7 @@ export class RunLoad {
    */
   configurationAt(row: number): string {
     const timeUs = this.timeAt(row);
-    const faults = this.#data.faults.spans.filter(
-      ({ kind, startUs, endUs = Infinity }) =>
-        kind !== "load" &&
-        startUs <= timeUs &&
-        (timeUs < endUs || (kind === "reconfigure" && endUs === startUs)),
-    );
+    const faults = this.#data.faults.spans.filter((span) => span.kind !== "load" && isInEffect(span, timeUs));
     const slots = this.#systems.map(({ name }) => this.series(name).at("concurrency", Math.max(0, row)));
     return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
   }
@@ -697,4 +702,9 @@ export function loadOf(info: RunInfo, data: RunData): RunLoad {
   if (load === undefined) loads.set(data, (load = new RunLoad(info, data)));
   load.extend();
   return load;
+}
+
+/** A reconfiguration without a duration is permanent. */
+function isInEffect({ kind, startUs, endUs = Infinity }: FaultSpan, timeUs: number): boolean {
+  return startUs <= timeUs && (timeUs < endUs || (kind === "reconfigure" && endUs === startUs));
 }

@@ -37,7 +37,8 @@ export function KeyFigure(): ReactNode {
   // A concept page shows a run of its own, to which the question of an earlier lesson does not apply.
   const isHidden = useLesson(isWithheld) && runNow().info !== undefined;
   const figure = run && figureOf(run.info);
-  const seenUs = useSeenUs(figure?.kind === "history" ? run!.info.untilUs / HISTORY_STEPS : BIN_US);
+  const spanUs = figure?.to === undefined ? run?.info.untilUs : figure.to - (figure.from ?? 0);
+  const seenUs = useSeenUs(figure?.kind === "history" ? spanUs! / HISTORY_STEPS : BIN_US);
   const minTop = useOriginalPeak(run, seenUs, isHidden ? undefined : checks);
   const { charts, error } = useDeclaredVariants(run?.info);
   if (run === undefined || figure === undefined) return null;

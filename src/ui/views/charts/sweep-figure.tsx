@@ -64,7 +64,8 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
     const cellAt = (column: number, row: number) => {
       const value = values[column * y.labels.length + row];
       const place = `${x!.title} ${x!.labels[column]}, ${y.title} ${y.labels[row]}`;
-      return { value, text: textOf(value), description: `${place}: ${textOf(value)} ${unit}` };
+      const text = isProportion && seeds === 1 && value !== undefined ? ["no", "yes"][value]! : textOf(value);
+      return { value, text, description: `${place}: ${textOf(value)} ${unit}` };
     };
     return (
       <HeatMap
@@ -94,7 +95,7 @@ export function SweepFigure({ figure, info, isHidden }: Props): ReactNode {
       {...{ title, unit, note, series, format, selected, onSelect }}
       x={{ title: axisTitle, labels, positions: axisPositions(labels) }}
       isContinuous={isNumericAxis(labels)}
-      limits={Object.entries(figure.limits ?? {}).map(([label, value]) => ({
+      limits={Object.entries(isHidden ? {} : (figure.limits ?? {})).map(([label, value]) => ({
         label,
         value: isProportion ? value / 100 : value,
       }))}

@@ -39,7 +39,7 @@ export function Timeline({ compact }: { readonly compact: boolean }): ReactNode 
   const isPhone = useIsPhone();
   const textSize = useTextSize();
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
-  const marks = useFaultMarks(untilUs);
+  const marks = useFaultMarks(untilUs).filter(({ isDisabled }) => !compact || !isDisabled);
   const branches = useBranchRows();
   const hasBranches = !compact && !isPhone && branches.count > 0;
   const x = timeScale(Math.max(1, untilUs), timelineEnds(width, hasBranches, textSize));

@@ -1,32 +1,10 @@
-import type { Exchange } from "../../../session/index.ts";
+import { roundAttempts, type Exchange } from "../../../session/index.ts";
 import { formatInteger, formatRate } from "../../shared/format/time.ts";
 
 /** Describes why a service rejects requests. */
 export function rejectionCause({ rejected, overflowed }: Exchange): string {
   if (rejected === overflowed) return "queue full";
   return overflowed === 0 ? "throttled or shed" : "full, throttled or shed";
-}
-
-/**
- * Rounds the clients' request rates for display so that they add up: new requests (`first`) + `retries` - `unsent` =
- * `sent`.
- *
- * `unsent` is the difference that balances the sum:
- *
- * - It is positive if the clients queued or rejected new requests instead of sending them.
- * - It is negative if they sent extra requests, such as ones queued earlier or several for one operation.
- */
-export function roundAttempts({
-  first,
-  retries,
-  sent,
-}: Exchange): Record<"retries" | "unsent" | "sent", number> {
-  const firstSent = Math.round(Math.abs(first + retries - sent) < 0.5 ? first : sent - retries);
-  return {
-    retries: Math.round(sent) - firstSent,
-    unsent: Math.round(first) - firstSent,
-    sent: Math.round(sent),
-  };
 }
 
 /**

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
-import { exchangeOf, type Exchange } from "../../../../src/session/analysis/load/exchange.ts";
+import { roundAttempts, exchangeOf, type Exchange } from "../../../../src/session/analysis/load/exchange.ts";
 import { callRate } from "../../../../src/session/analysis/load/flows.ts";
 import {
   pointTimes,
@@ -10,7 +10,7 @@ import {
   type Quantity,
 } from "../../../../src/session/analysis/figures/run-series.ts";
 import { nodesNamed } from "../../../../src/session/analysis/figures/time-series.ts";
-import { formatSent, rejectionCause, roundAttempts } from "../../../../src/ui/views/services/exchange.ts";
+import { formatSent, rejectionCause } from "../../../../src/ui/views/services/exchange.ts";
 import { groupFacts } from "../../../../src/ui/views/services/group-facts.ts";
 import {
   limitApplies,

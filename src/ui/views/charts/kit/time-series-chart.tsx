@@ -60,10 +60,11 @@ export function TimeSeriesChart(props: TimeSeriesChartProps): ReactNode {
     ...props.series,
     ...limits.map(({ label, value }) => ({ label, values: timesUs.map(() => value), isLimit: true })),
   ];
+  const maxLimit = MAX_LIMIT_RATIO * Math.max(peak, props.top ?? 0);
   const isDrawn = (one: Series): boolean =>
     one.isLimit !== true ||
     (one.values.some((value) => value !== undefined) &&
-      (peak === 0 || props.isLogarithmic === true || peakOf(one) <= MAX_LIMIT_RATIO * peak));
+      (peak === 0 || props.isLogarithmic === true || peakOf(one) <= maxLimit));
   const drawn = series.filter(isDrawn);
   const top = Math.max(props.top ?? 0, ...drawn.map(peakOf));
   const [unit, divisor] = props.unit === "ms" && top >= MIN_MS_AS_SECONDS ? ["s", 1_000] : [props.unit, 1];
@@ -129,8 +130,10 @@ function Drawing(props: DrawingProps): ReactNode {
     textSize,
   };
   const values = series.flatMap((one) => one.values.filter((value) => value !== undefined));
+  // A logarithmic axis has no zero, so an extra tick at the bottom stands for it.
+  const hasZeroTick = isLogarithmic && values.includes(0);
   const low = isLogarithmic
-    ? Math.min(props.top || 1, ...values.filter((value) => value > 0))
+    ? Math.min(props.top || 1, ...values.filter((value) => value > 0)) / (hasZeroTick ? 10 : 1)
     : Math.min(0, ...values);
   const isInteger = props.top >= 1 && values.every(Number.isInteger);
   const { y, ticks } = valueScale([low, props.top || low], vertical, { isLogarithmic, isInteger });
@@ -146,11 +149,16 @@ function Drawing(props: DrawingProps): ReactNode {
         : format(line.values[point]),
     y: y(Math.max(low, line.values.findLast((value) => value !== undefined) ?? low)),
   }));
+  const yTicks = ticks.map((tick, at) => ({
+    at: y(tick),
+    label: format(hasZeroTick && at === 0 ? 0 : tick),
+  }));
+  const isEarlier = point >= 0 && point < (lines[0]?.values.length ?? 0) - 1;
   const pointAt = (event: MouseEvent<SVGElement>): number => bisectCenter(xs, pointOf(event).x);
   return (
     <>
       <Faults {...{ plot, x, faults }} hasLabels={isTall} />
-      <YAxis plot={plot} ticks={ticks.map((tick) => ({ at: y(tick), label: format(tick) }))} />
+      <YAxis plot={plot} ticks={yTicks} />
       <TimeAxis {...{ plot, width, x }} hasTitle={isTall} />
       <Lines {...{ series, xs, y }} />
       {pointed !== undefined && (
@@ -158,6 +166,11 @@ function Drawing(props: DrawingProps): ReactNode {
       )}
       {playhead && <PlayheadLine {...{ plot, x }} clock={playhead} />}
       <LineLabels {...{ labels, layout, plot }} />
+      {isTall && isEarlier && layout.place === "beside" && (
+        <text className="ta tb end" x={width} y={height - textSize / 3}>
+          Values at {formatInstant(timesUs[point]!)}
+        </text>
+      )}
       {xs.length > 0 && (
         <rect
           className={onSeek === undefined ? "plot-target passive" : "plot-target"}

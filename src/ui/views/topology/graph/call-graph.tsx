@@ -2,7 +2,7 @@ import { memo, useContext, useMemo, useState, type ReactNode } from "react";
 import {
   callGraphOf,
   callRate,
-  nodeRate,
+  nodeRates,
   type CallGroup,
   type LinkFrame,
   type RunData,
@@ -94,9 +94,10 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const loadLines = (node: number): Line[] => {
     if (now === undefined || data.samples === undefined) return [];
     const { load, row, window } = now;
-    const offered = nodeRate(load, node, "offered", load.rowsOf(row, window));
+    const { offered, errors = 0 } = nodeRates(load, node, load.rowsOf(row, window)) ?? {};
     const rate: Line[] = offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"]];
-    return load.isEjected(node, row) ? [...rate, ["ejected", "tf tb"]] : rate;
+    if (load.isEjected(node, row)) return [...rate, ["ejected", "tf tb"]];
+    return errors > (offered ?? 0) / 2 ? [...rate, [`${formatMean(errors)} errors/s`, "tf tb"]] : rate;
   };
   const hasMessages = data.samples === undefined || layout.groups.some(({ group }) => group.isExpanded);
   return (
@@ -180,7 +181,7 @@ const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProp
   for (const name of path)
     for (const { from, to } of layout.routes)
       if (to === name && states.get(from)!.blocked > 0.5) path.add(from);
-  const hasRates = data.samples !== undefined && !isScripted(info);
+  const hasRates = now.row >= 0 && !isScripted(info);
   return (
     <>
       {layout.routes.map((route) => {
@@ -270,7 +271,7 @@ function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNo
       <path className="legend-blocked" d="M104 -4h16" />
       <path className="call-line" d="M0 14h16" strokeWidth="3" />
       <path className="call-retries" d="M104 14h16" strokeWidth="3" />
-      {["Utilization", "Blocked on a call", "Calls (req/s)", repeats].map((text, index) => (
+      {["Utilization", "Blocked", "Calls (req/s)", repeats].map((text, index) => (
         <text key={text} className="t3" x={22 + (index % 2) * 104} y={index < 2 ? 0 : 18}>
           {text}
         </text>

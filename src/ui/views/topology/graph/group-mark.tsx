@@ -180,7 +180,7 @@ function Shape({
           <path className="ring-working" d={arc(ring, 0, working)} strokeWidth={thickness} />
           <path className="ring-blocked" d={arc(ring, working, working + blocked)} strokeWidth={thickness} />
           <text className="mid tb ring-text" y="4">
-            {Math.round(working * 100)}%
+            {state.sampledUs !== 0 && `${Math.round(working * 100)}%`}
           </text>
         </>
       ) : kind === "store" && nodes.length > 1 && nodes.length <= MAX_DRAWN_NODES ? (

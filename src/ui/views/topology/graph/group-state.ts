@@ -106,7 +106,7 @@ function captionsOf(
       leaders > 1 ? [`${leaders} leaders`, "tf tb"] : [status, leader === undefined ? "tf" : "tl"];
     return [...(status === "" ? [] : [lead]), [pluralize(nodes.length, "node"), "t2"]];
   }
-  if (data.samples === undefined) return [];
+  if (data.samples === undefined || (kind === "clients" && row < 0)) return [];
   if (kind === "clients") {
     const { retries, sent, inTime, errors } = exchangeOf(load, group, row, window);
     // There is space for only one word.
@@ -120,15 +120,19 @@ function captionsOf(
   if (kind === "load-balancer") {
     const backend = load.group(info.calls.find(({ from }) => from === name)?.to ?? "");
     const [healthy, all] = [load.serversInUse(name, row), backend?.nodes.length ?? 0];
-    return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} healthy`), ["Load balancer", "t2"]];
+    const title = nodes.length > 1 ? `${nodes.length} balancers` : "Load balancer";
+    return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} in use`), [title, "t2"]];
   }
   if (kind !== "service") return formatSystemLabels(load, group, row, window).map((text) => [text, "t2"]);
   const { rejected, failed, capacity } = load.service(name, row, window);
   const degraded = load.rate(name, "degraded", row, window) ?? 0;
+  const { blocked } = utilizationOf(load, name, row, window);
+  const isBlocked = blocked > 0.5 && nodes.every((node) => load.statusOf(node, timeUs) === "up");
   return [
     ...when(rejected, `${formatRate(rejected)} rejected`),
     ...when(failed, `${formatMean(failed)} errors/s`),
     ...when(degraded, `${formatRate(degraded)} degraded`, "tc"),
+    ...when(Number(isBlocked), `${formatWholePercent(blocked)} blocked`),
     ...(capacity === undefined ? [] : [[`Capacity ${formatRate(capacity)}`, "t2"] as const]),
   ];
 }

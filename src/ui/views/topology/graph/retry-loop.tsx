@@ -1,6 +1,7 @@
 import { useContext, type ReactNode } from "react";
 import { clamp, formatTime, pluralize } from "../../../../base/index.ts";
 import { retryLoopAt, type RetryChain, type RetryLoop } from "../../../../session/index.ts";
+import { useRun } from "../../../run/state/run-store.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import { describeStopped } from "../../services/data/load-labels.ts";
 import { formatWholePercent } from "../../services/data/system-labels.ts";
@@ -60,6 +61,7 @@ export function RetryLoopFigure({
   ...view
 }: DrawingProps & { readonly chain: RetryChain }): ReactNode {
   const now = useLoad(useContext(IsFigure));
+  const obstacle = useRun((state) => state.frame?.nodes[chain.clients.nodes[0]!]?.obstacles?.[0]);
   if (now === undefined) return null;
   const { load, row, timeUs } = now;
   const { clients, server, store } = chain;
@@ -75,7 +77,7 @@ export function RetryLoopFigure({
     space / Math.max(1, load.peak, loop.first + loop.retries),
     (space * 0.36) / Math.max(1, load.maxLoad(clients.name)),
   );
-  const { timeoutUs, maxAttempts } = info.nodes[clients.nodes[0]!]!.policy!;
+  const { timeoutUs, maxAttempts = 1 } = load.policyAt(clients.nodes[0]!, timeUs) ?? {};
   const stopped = describeStopped(load, server.nodes, timeUs).join(", ");
   const storeStatus =
     store &&
@@ -103,15 +105,15 @@ export function RetryLoopFigure({
         <text className="tb loop-title" x="1" y={top - 10}>
           {pluralize(clients.nodes.length, "client")}
         </text>
-        {!isNarrow && (
+        {!isNarrow && timeoutUs !== undefined && (
           <text className="t2" x="12" y={(top + bottom) / 2 - 6}>
-            Timeout {formatTime(timeoutUs)}
+            {timeoutUs < Number.MAX_SAFE_INTEGER ? `Timeout ${formatTime(timeoutUs)}` : "No timeout"}
             <tspan x="12" dy="18">
               {maxAttempts < Number.MAX_SAFE_INTEGER ? pluralize(maxAttempts, "attempt") : "No retry limit"}
             </tspan>
           </text>
         )}
-        <Flows {...{ frame, loop, scale, repeats }} />
+        <Flows {...{ frame, loop, scale, repeats }} idleText={loop.sent === 0 ? obstacle : undefined} />
         <Queue frame={frame} loop={loop} longest={load.maxQueueLength(server.name, row)} />
         <g className={loop.utilization >= 0.95 || stopped !== "" ? "loop-server saturated" : "loop-server"}>
           <text className="tb loop-title" x={serverLeft} y={top - 10}>
@@ -155,16 +157,15 @@ interface PartProps {
 }
 
 /** Draws the bands. Requests run to the right along the top, and their outcomes return along the bottom. */
-function Flows({ frame, loop, scale, repeats }: PartProps & { scale: number; repeats: string }): ReactNode {
+function Flows(
+  props: PartProps & { scale: number; repeats: string; idleText: string | undefined },
+): ReactNode {
+  const { frame, loop, scale, repeats, idleText = `No ${repeats.replace("and", "or")}` } = props;
   const title = { retries: "Retries", hedges: "Hedges" }[repeats] ?? "Resent";
   const { width, isNarrow, top, boxBottom, bottom, clientsRight, queueLeft, queueRight, serverLeft } = frame;
   const widthOf = (rate: number): number => (rate > 0 ? Math.max(1.5, rate * scale) : 0);
-  const [first, retries, failed, good] = [
-    widthOf(loop.sent - loop.retries),
-    widthOf(loop.retries),
-    widthOf(loop.errors),
-    widthOf(loop.inTime),
-  ];
+  const [first, retries] = [widthOf(loop.sent - loop.retries), widthOf(loop.retries)];
+  const [failed, good] = [widthOf(loop.errors), widthOf(loop.inTime)];
   const left = isNarrow ? 10 : 22;
   const firstY = top + 8 + first / 2;
   const goodY = bottom - 12 - good / 2;
@@ -189,6 +190,7 @@ function Flows({ frame, loop, scale, repeats }: PartProps & { scale: number; rep
       .join("");
   const size = Math.min(7, retries / 2 - 2);
   const limited = formatSent(loop);
+  const isLocal = loop.sent + loop.timeouts === 0;
   return (
     <>
       <path className="band first" d={`M${left} ${firstY}H${queueLeft}`} strokeWidth={first} />
@@ -211,7 +213,7 @@ function Flows({ frame, loop, scale, repeats }: PartProps & { scale: number; rep
       )}
       <Return
         className="failed"
-        path={fall(downX + outer, failedY, corner + outer)}
+        path={isLocal ? `M${clientsRight} ${failedY}` : fall(downX + outer, failedY, corner + outer)}
         left={left}
         y={failedY}
         width={failed}
@@ -228,7 +230,7 @@ function Flows({ frame, loop, scale, repeats }: PartProps & { scale: number; rep
         {isNarrow ? "New" : "New requests"} <tspan className="tb">{perSecond(loop.first)}</tspan>
       </text>
       {loop.retries === 0 ? (
-        <Lines lines={[[`No ${repeats.replace("and", "or")}`, "t3"]]} x={center.x} y={center.y + 4} />
+        <Lines lines={[[idleText, props.idleText ? "tf tb" : "t3"]]} x={center.x} y={center.y + 4} />
       ) : isNarrow ? (
         <Lines
           lines={[
