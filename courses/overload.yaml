@@ -22,7 +22,7 @@ steps:
   - lesson: overload/black-hole-server
     because: The least loaded server is a good choice, unless it is idle because it fails fast.
   - lesson: overload/thread-pool-exhaustion
-    because: So far, one service was slow. It can also take down the callers that block on it.
+    because: A server that hangs instead of failing can take down the callers that block on it.
   - lesson: overload/circuit-breaker-false-trip
     because: A circuit breaker stops such calls, but it must attribute each failure to the right service.
   - lesson: overload/circuit-breaker-with-retries

@@ -21,7 +21,7 @@ predict:
 claims:
   - { description: "With a 1 s timeout, every search succeeds.", with: { timeout: 1s }, expect: "metric(operations-fail) == 0 and metric(operations-ok) > 0" }
   - { description: "A 200 ms timeout is also long enough.", with: { timeout: 200ms }, expect: "metric(operations-fail) < 50" }
-  - { description: "With a 100 ms timeout, more than half of the searches fail.", with: { timeout: 100ms }, expect: "metric(operations-fail) > metric(operations-ok)" }
+  - { description: "With a 100 ms timeout, the outage starts later, but more than half of the searches fail.", with: { timeout: 100ms }, expect: "metric(operations-fail) > metric(operations-ok)" }
   - { description: "With an 80 ms timeout, nearly all searches fail, and utilization exceeds 95%.", expect: "metric(operations-fail) > metric(operations-ok) * 20 and metric(utilization) > 0.95" }
   - { description: "With cancellation, less than 1% of the searches fail at 80 ms.", with: { services.search.cancellable: true, clients.people.policy.propagateCancellation: true }, expect: "metric(operations-fail) < metric(operations) * 0.01" }
 lesson: ./aggressive-timeouts.md

@@ -28,5 +28,11 @@ claims:
 lesson: ./black-hole-server.md
 next: overload/thread-pool-exhaustion
 view:
+  result: "{operations-fail} requests fail"
   selected: shop5
-  figure: { kind: time-series, title: Requests per server, series: [offered-load of shop by node] }
+  figure:
+    kind: time-series
+    title: Requests per server
+    series: [offered-load of shop1, offered-load of shop2, offered-load of shop3, offered-load of shop4, offered-load of shop5 as shop5 (broken)]
+    interval: 2s
+    limits: { Even split: 40 }

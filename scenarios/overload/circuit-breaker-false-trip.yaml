@@ -28,8 +28,8 @@ claims:
   - { description: "For 30 s after the burst, no request reaches the shop, although it is idle.", expect: "metric(operations-ok, from=11s, to=40s) == 0 and metric(operations, from=11s, to=40s) > 0" }
   - { description: "If the bulkhead queues the burst instead of rejecting it, no request fails.", with: { bulkhead: { maxConcurrent: 10, queueSize: 500 } }, expect: "metric(operations-fail) == 0" }
   - { description: "With cockatiel's circuit breaker, the outage lasts 10 s instead of 30 s.", with: { clients.page.policy: { preset: cockatiel-sampling, bulkhead: 10 } }, expect: "metric(operations-ok, from=21s, to=40s) > 60" }
-  - { description: "A minimum of 200 calls is too low: the window also includes the calls before the burst.", with: { clients.page.policy.circuitBreaker.minCalls: 200 }, expect: "metric(operations-ok, from=11s, to=39s) == 0" }
-  - { description: "With a minimum of 250 calls, the breaker stays closed.", with: { clients.page.policy.circuitBreaker.minCalls: 250 }, expect: "metric(operations-fail, from=11s) == 0" }
+  - { description: "A minimum of 200 calls is too low: the breaker also counts the calls before the burst.", with: { clients.page.policy.circuitBreaker.minCalls: 200 }, expect: "metric(operations-ok, from=11s, to=39s) == 0" }
+  - { description: "With a minimum of 250 calls, the breaker stays closed. The bulkhead still rejects most of the burst.", with: { clients.page.policy.circuitBreaker.minCalls: 250 }, expect: "metric(operations-fail, from=11s) == 0" }
 lesson: ./circuit-breaker-false-trip.md
 next: overload/circuit-breaker-with-retries
 view:

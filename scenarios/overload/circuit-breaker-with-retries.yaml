@@ -22,8 +22,8 @@ params:
   retryOn: { path: clients.page.policy.retry.retryOn, choices: ["[timeout, error, circuit-open]", "[timeout, error]"], label: retry on }
 metrics: [attempts from 10s to 16s, attempts from 44s to 54s]
 predict:
-  question: "In the first outage, the breaker opened after about 200 requests. It has just closed. How many requests get through in the second?"
-  at: 43900ms
+  question: "In the first outage, the breaker opened after about 200 requests. It has just closed, and the shop hangs again. How many get through this time?"
+  at: 44s
   choices: ["Fewer, because it remembers the failures", "About 200 again", "About 700"]
   answer: 3
   revealAt: 54s
@@ -37,9 +37,10 @@ claims:
 lesson: ./circuit-breaker-with-retries.md
 next: overload/lifo-under-overload
 view:
+  result: "{attempts from 44s to 54s} sent in the second outage"
   figure:
     kind: time-series
     title: Calls sent and short-circuited
-    series: [offered-load of shop as Sent to the shop, rejected of page as Breaker open, goodput]
+    series: [offered-load of shop as Sent to the shop, rejected of page as Short-circuited, goodput]
     interval: 1s
     to: 60s

@@ -18,12 +18,12 @@ params:
   orders: { path: services.orders.policy.propagateDeadline, choices: [false, true], label: orders propagates deadlines }
 metrics: [recovered, recovery-time, operations-ok from 5s]
 predict:
-  question: "The stock service is resuming with about 400 requests in its queue. When do clients get responses in time again?"
-  at: 9s
+  question: "The stock service is about to resume with about 400 requests in its queue. When do clients get responses in time again?"
+  at: 8900ms
   choices: ["Immediately", "After about three seconds", "After about ten seconds"]
   answer: 3
   revealAt: 22s
-  explanation: "New requests wait behind the backlog, which shrinks by only 25 per second."
+  explanation: "New requests wait behind the backlog, which shrinks by only 25 per second. Full recovery takes four more seconds."
 claims:
   - { description: "About 400 requests are queued when the stock service resumes, and none of them succeeds.", expect: "metric(queue-length max of stock, to=9s) > 360 and metric(queue-length max of stock, to=9s) < 440 and metric(goodput, from=5.1s, to=10.1s) == 0/s" }
   - { description: "Without deadline propagation, recovery takes more than eight seconds.", expect: "metric(recovery-time) > 8s" }

@@ -13,11 +13,11 @@ params:
   algorithm: { path: services.api.rateLimit.algorithm, choices: [fixed-window, sliding-window, sliding-log, token-bucket], label: rate-limiting algorithm }
 metrics: [requests-served from 1800ms to 2500ms, requests-throttled from 1800ms to 2500ms]
 predict:
-  question: "The burst will last 700 ms. How many of its requests does the limiter admit?"
+  question: "The burst will last 700 ms, and the current window ends at about 2.4 s. How many of the burst's requests does the limiter admit?"
   at: 1700ms
   choices: ["About 70", "About 100", "About 200"]
   answer: 3
-  revealAt: 2600ms
+  revealAt: 2500ms
   explanation: "The burst spans two windows, and each admits up to 100 requests."
 claims:
   - { description: "Nearly 200 requests are admitted within 700 ms.", expect: "metric(requests-served, from=1800ms, to=2500ms) > 190" }
@@ -37,5 +37,5 @@ view:
     series: [goodput as Admitted]
     cumulative: true
     limits: { Limit per second: 100 }
-    from: 1s
+    from: 1500ms
     to: 3s

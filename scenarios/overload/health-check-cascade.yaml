@@ -31,4 +31,4 @@ claims:
   - { description: "At 280 requests per second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "count(health) == 2 and metric(recovered) == 1" }
 lesson: ./health-check-cascade.md
 next: overload/outlier-ejection
-view: { figure: { kind: time-series, series: [healthy-backends of gateway], interval: 500ms } }
+view: { figure: { kind: time-series, title: Servers that the balancer uses, series: [healthy-backends of gateway as In use], interval: 500ms } }

@@ -15,16 +15,17 @@ params:
 metrics: [latency p50, latency p99, attempts, operations, utilization]
 predict:
   question: "Hedging after 50 ms cuts the p99 latency from 500 ms to less than 80 ms. How many extra requests does it cost?"
-  choices: ["About 3% more", "About 50% more", "Twice as many"]
+  at: 3s
+  choices: ["Less than 5% more", "About 50% more", "Twice as many"]
   answer: 1
   revealAt: 5s
   explanation: "Only lookups that take longer than 50 ms are sent twice."
 claims:
   - { description: "The p99 latency is half a second.", expect: "metric(latency p99) > 490ms" }
   - { description: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five percent more requests.", with: { hedging: { delay: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
-  - { description: "At peak load, the median latency without hedging is below 30 ms, and the p90 is above 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
+  - { description: "At peak load, the median latency without hedging is below 30 ms, but more than one lookup in ten takes over 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
   - { description: "At peak load, a hedge after 5 ms causes an outage.", with: { load: 2000/s, hedging: { delay: 5ms } }, expect: "metric(latency p50) > 1s" }
-  - { description: "A hedge after 50 ms also causes an outage at peak load.", with: { load: 2000/s, hedging: { delay: 50ms } }, expect: "metric(latency p50) > 1s" }
+  - { description: "A hedge after 50 ms causes an outage at peak load: it doubles the requests.", with: { load: 2000/s, hedging: { delay: 50ms } }, expect: "metric(latency p50) > 1s" }
   - { description: "So does a hedge after 140 ms, the 95th percentile at peak load.", with: { load: 2000/s, hedging: { delay: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
 lesson: ./hedged-requests.md
 next: overload/power-of-two-choices

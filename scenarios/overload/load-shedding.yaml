@@ -27,7 +27,7 @@ claims:
   - { description: "CoDel with its default interval rejects too few requests for a long time.", with: { loadShedding: codel }, expect: "metric(goodput, from=5s, to=19s) < 300/s" }
   - { description: "CoDel with a shorter interval does as well as the queue timeout.", with: { loadShedding: { algorithm: codel, interval: 20ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
   - { description: "A limit of 20 requests in flight lets two in three requests succeed.", with: { maxInFlight: 20 }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
-  - { description: "An adaptive limit that starts at 10 lets almost two in three requests succeed.", with: { maxInFlight: { algorithm: gradient, initialLimit: 10, minLimit: 4 } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
+  - { description: "An adaptive limit that starts at 10 lets two in three requests succeed.", with: { maxInFlight: { algorithm: gradient, initialLimit: 10, minLimit: 4 } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
   - { description: "AIMD with its default latency threshold of 5 s admits too many requests, so none is served in time.", with: { maxInFlight: aimd }, expect: "metric(goodput, from=5s, to=19s) < 1/s" }
   - { description: "AIMD with a latency threshold of 100 ms serves two in three.", with: { maxInFlight: { algorithm: aimd, latencyThreshold: 100ms } }, expect: "metric(goodput, from=5s, to=19s) > 380/s" }
   - { description: "A rate limit below the capacity leaves the remaining capacity unused.", with: { rateLimit: 300/s }, expect: "metric(goodput, from=5s, to=19s) < 305/s" }

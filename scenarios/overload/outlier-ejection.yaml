@@ -17,8 +17,8 @@ params:
   ejectionDuration: { path: services.front.passiveHealthCheck.ejectionDuration, choices: [1s, 11s], label: ejection duration }
 metrics: [recovery-time, operations-fail]
 predict:
-  question: "Both servers crashed at 5 s and are restarting now, 0.8 s later. When do requests succeed again?"
-  at: 5800ms
+  question: "Both servers are about to crash, and will restart 0.8 s later. How soon after the restart do requests succeed?"
+  at: 4900ms
   choices: ["Immediately", "After about one second", "After about ten seconds"]
   answer: 3
   revealAt: 16s

@@ -15,6 +15,7 @@ params:
 metrics: [latency mean from 30s to 145s, latency p99 from 30s to 145s]
 predict:
   question: "Suppose that the balancer samples two random servers and picks the less busy one. How does the mean latency change?"
+  at: 10s
   choices: ["It falls by about a tenth", "It falls to about a third", "It does not change, because the load is the same"]
   answer: 2
   revealAt: 30s
@@ -22,10 +23,10 @@ predict:
 claims:
   - { description: "With random selection, the mean latency is nine times the service time.", expect: "metric(latency mean, from=30s, to=145s) > 400ms" }
   - { description: "With round robin, the mean latency is five times the service time.", with: { algorithm: round-robin }, expect: "metric(latency mean, from=30s, to=145s) > 220ms and metric(latency mean, from=30s, to=145s) < 320ms" }
-  - { description: "With two choices, the mean latency is three times the service time.", with: { algorithm: power-of-two-choices }, expect: "metric(latency mean, from=30s, to=145s) < 170ms" }
-  - { description: "With least connections, it is twice the service time.", with: { algorithm: least-connections }, expect: "metric(latency mean, from=30s, to=145s) < 110ms" }
+  - { description: "With two choices, the mean latency is about three times the service time.", with: { algorithm: power-of-two-choices }, expect: "metric(latency mean, from=30s, to=145s) < 170ms" }
+  - { description: "With least connections, the mean latency is about twice the service time.", with: { algorithm: least-connections }, expect: "metric(latency mean, from=30s, to=145s) < 110ms" }
   - { description: "With ten balancers and two choices, the mean latency is about 200 ms.", with: { algorithm: power-of-two-choices, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
-  - { description: "With ten balancers and least connections, the mean latency is also about 200 ms.", with: { algorithm: least-connections, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
+  - { description: "With ten balancers and least connections, the mean latency is about 200 ms.", with: { algorithm: least-connections, services.gateway.replicas: 10, clients.people.target: random }, expect: "metric(latency mean, from=30s, to=145s) > 180ms and metric(latency mean, from=30s, to=145s) < 220ms" }
 lesson: ./power-of-two-choices.md
 next: overload/black-hole-server
 view:

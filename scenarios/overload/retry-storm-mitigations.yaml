@@ -39,6 +39,7 @@ claims:
 lesson: ./retry-storm-mitigations.md
 next: overload/aggressive-timeouts
 view:
+  result: "Recovery time: {recovery-time}"
   figure:
     kind: time-series
     title: Goodput after a change at 14 s

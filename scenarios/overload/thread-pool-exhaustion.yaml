@@ -19,7 +19,7 @@ metrics: [operations-ok from 8s to 18s, operations from 8s to 18s]
 predict:
   question: "Only 5% of pages need reviews, and 16 of the 20 threads are usually idle. How many pages are served while reviews hang?"
   at: 4900ms
-  choices: ["None, after about two seconds", "About half", "About 95%"]
+  choices: ["None, within two seconds", "About half", "About 95%"]
   answer: 1
   revealAt: 10s
   explanation: "Ten calls per second each block a thread, so all 20 are soon taken."
@@ -32,7 +32,9 @@ claims:
 lesson: ./thread-pool-exhaustion.md
 next: overload/circuit-breaker-false-trip
 view:
+  result: "From 8 to 18 s: {operations-ok from 8s to 18s} of {operations from 8s to 18s} served"
   figure:
     kind: time-series
     title: Threads of the site
     series: [active of site as Busy threads, concurrency of site as Pool size]
+    interval: 1s

@@ -30,12 +30,12 @@ predict:
 claims:
   - { description: "No request fails, but the last fan waits more than ten seconds for a ticket, although the service needs only two seconds for all of them.", expect: "metric(operations-fail) == 0 and metric(latency max) > 10s" }
   - { description: "With a random backoff of up to two seconds, the last fan waits about two seconds.", with: { jitter: 0%..200% }, expect: "metric(operations-fail) == 0 and metric(latency max) < 2500ms" }
-  - { description: "Exponential backoff without jitter is worse: the retries stay synchronized and arrive later.", with: { multiplier: 2 }, expect: "metric(operations-ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
-  - { description: "With a random backoff of up to two seconds, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
+  - { description: "Exponential backoff without jitter is worse: the retries stay synchronized and arrive later. Half of the fans still wait when the run ends.", with: { multiplier: 2 }, expect: "metric(operations-ok, from=0s, to=3s) > 100 and metric(latency max) > 15s" }
+  - { description: "With this jitter, the service is about 80% utilized during the sale.", with: { jitter: 0%..200% }, expect: "metric(utilization, from=1s, to=3s) > 0.75 and metric(utilization, from=1s, to=3s) < 0.85" }
 lesson: ./thundering-herd.md
 next: overload/hedged-requests
 view:
-  result: "The last fan waits {latency max}"
+  result: "{operations-ok} tickets sold in {latency max}"
   figure:
     kind: time-series
     title: Offered load and goodput

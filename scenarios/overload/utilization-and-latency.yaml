@@ -14,9 +14,10 @@ params:
 metrics: [latency mean, utilization, queue-time, service-time, latency p99]
 predict:
   question: "At 50% utilization, the mean latency is 20 ms. What is it at 95%?"
+  at: 10s
   choices: ["About 20 ms, because there is still spare capacity", "About 40 ms, in proportion to the load", "About 200 ms"]
   answer: 3
-  revealAt: 10s
+  revealAt: 20s
   explanation: "The mean latency is the service time divided by the idle fraction: 10 ms / 0.05."
 claims:
   - { description: "At 50% utilization, the mean latency is twice the service time.", expect: "metric(latency mean) > 18ms and metric(latency mean) < 22ms" }

@@ -31,8 +31,20 @@ predict:
 claims:
   - { description: "About 90% of checkouts succeed.", expect: "metric(availability) > 0.88 and metric(availability) < 0.92" }
   - { description: "With two attempts per call, more than 99.5% of checkouts succeed.", with: { attempts: 2 }, expect: "metric(availability) > 0.995" }
-  - { description: "With a perfect tax service, about 92% of checkouts succeed.", with: { tax: 0% }, expect: "metric(availability) > 0.905 and metric(availability) < 0.935" }
+  - { description: "With a perfect tax service, only about 2% more checkouts succeed.", with: { tax: 0% }, expect: "metric(availability) > 0.905 and metric(availability) < 0.935" }
   - { description: "If the tax service is down, no checkout succeeds, even with retries.", with: { attempts: 2, tax: 100%, run.until: 15s }, expect: "metric(operations-ok) == 0" }
 lesson: ./availability-chain.md
 next: services/graceful-degradation
-view: { figure: { kind: time-series, series: [availability], interval: 2s, limits: { One service: 98 } } }
+view:
+  figure:
+    kind: time-series
+    title: Errors so far
+    series:
+      - errors as Checkout page
+      - server-errors of accounts as accounts
+      - server-errors of cart as cart
+      - server-errors of prices as prices
+      - server-errors of tax as tax
+      - server-errors of stock as stock
+    cumulative: true
+    interval: 1s

@@ -46,3 +46,4 @@ view:
     title: Orders and charges
     series: [new-requests as Orders, offered-load of bank as Charges]
     cumulative: true
+    interval: 1s

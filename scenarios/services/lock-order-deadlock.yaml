@@ -31,10 +31,11 @@ predict:
 claims:
   - { description: "Requests succeed for about seven seconds. After the deadlock, no request succeeds.", expect: "violated(no-deadlock) and metric(availability to 7s) == 1 and metric(operations-ok from 7100ms) == 0" }
   - { description: "If both endpoints take the locks in the same order, every request succeeds.", with: { refund: bank.ordered-refund }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
-  - { description: "A 200 ms lock timeout breaks each deadlock, and about 2% of requests fail.", with: { timeout: 200ms }, expect: "violated(no-deadlock) and metric(error-rate) > 0.01 and metric(error-rate) < 0.03" }
+  - { description: "Deadlocks still form. A 200 ms lock timeout breaks each one, and about 2% of requests fail.", with: { timeout: 200ms }, expect: "violated(no-deadlock) and metric(error-rate) > 0.01 and metric(error-rate) < 0.03" }
 lesson: ./lock-order-deadlock.md
 next: services/pool-deadlock
 view:
+  result: "{availability} succeed"
   figure:
     kind: history
     title: One payment and one refund

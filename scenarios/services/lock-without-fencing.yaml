@@ -27,7 +27,7 @@ checks: [mutual-exclusion: invalid, no-lost-updates: invalid]
 metrics: [operations, operations-ok, operations-fail]
 predict:
   question: "The first worker has read 0. During its pause, the second will increment the counter. What happens when the first resumes?"
-  at: 1050ms
+  at: 1100ms
   choices: ["It writes 1, and an increment is lost", "It notices that its lease has expired, and stops", "The database rejects its write"]
   answer: 1
   revealAt: 7s
@@ -35,7 +35,7 @@ predict:
 claims:
   - { description: "Both increments succeed, but their critical sections overlap, and one increment is lost.", expect: "metric(operations-ok) == 2 and violated(mutual-exclusion) and violated(no-lost-updates)" }
   - { description: "With fencing, both workers still believe that they hold the lock, but the late write fails, and no acknowledged increment is lost.", with: { fencing: true }, expect: "metric(operations-ok) == 1 and metric(operations-fail) == 1 and check(mutual-exclusion) == valid and check(no-lost-updates) == valid" }
-  - { description: "Even if the holder renews its lease, an increment is lost.", with: { renew: 500ms }, expect: "violated(no-lost-updates)" }
+  - { description: "Even if the holder renews its lease, an increment is lost, because the pause also stops the renewals.", with: { renew: 500ms }, expect: "violated(no-lost-updates)" }
   - { description: "A 10 s lease outlasts this pause, but the second request waits for more than four seconds.", with: { ttl: 10s }, expect: "check(no-lost-updates) == valid and metric(latency min) > 4s" }
 lesson: ./lock-without-fencing.md
 next: services/orchestrated-saga
@@ -45,4 +45,4 @@ view:
     title: Workers that believe they hold the lock
     series: [resource-holders of workers]
     interval: 100ms
-    limits: { Lease limit: 1 }
+    limits: { Intended maximum: 1 }

@@ -50,7 +50,7 @@ claims:
   - { description: "About one saga in ten is compensated, and the crash leaves some sagas half done.", expect: "violated(saga-atomicity) and metric(sagas-compensated) > 0.07 * metric(sagas-completed) and metric(sagas-compensated) < 0.15 * metric(sagas-completed)" }
   - { description: "With a durable log, every saga completes or is rolled back, and repeated steps are deduplicated.", with: { durable: true }, expect: "check(saga-atomicity) == valid and metric(requests-deduplicated) > 0" }
   - { description: "Without the crash, every saga completes or is rolled back.", with: { faults: [] }, expect: "check(saga-atomicity) == valid" }
-  - { description: "With a durable log but without idempotent charges, some customers pay twice.", with: { durable: true, idempotent: false }, expect: "violated(saga-atomicity) and metric(server-requests of payments endpoint charge) > metric(sagas-completed) + metric(sagas-compensated)" }
+  - { description: "With a durable log but without idempotent charges, every saga finishes, but some customers pay twice.", with: { durable: true, idempotent: false }, expect: "violated(saga-atomicity) and metric(server-requests of payments endpoint charge) > metric(sagas-completed) + metric(sagas-compensated)" }
 lesson: ./orchestrated-saga.md
 next: services/choreographed-saga
 view: { figure: { kind: time-series, title: Unfinished sagas, series: [sagas-unfinished of orders] } }

@@ -38,11 +38,12 @@ claims:
   - { description: "A pool of 20 connections also deadlocks.", with: { size: 20 }, expect: "violated(no-deadlock)" }
   - { description: "With a pool of 51 connections, every request succeeds.", with: { size: 51 }, expect: "check(no-deadlock) == valid and metric(availability) == 1" }
   - { description: "With an acquire timeout of 1 s, requests fail instead of hanging, but the service does not recover.", with: { services.orders.pools.connections.acquireTimeout: 1s }, expect: "metric(acquire-timeouts) > 0 and metric(operations-ok from 10s) == 0" }
-  - { description: "With an acquire timeout of 250 ms, the service recovers.", with: { services.orders.pools.connections.acquireTimeout: 250ms }, expect: "metric(acquire-timeouts) > 0 and metric(availability from 10s) == 1" }
+  - { description: "With an acquire timeout of 250 ms, deadlocks still form during the backlog, but the service recovers.", with: { services.orders.pools.connections.acquireTimeout: 250ms }, expect: "metric(acquire-timeouts) > 0 and metric(availability from 10s) == 1" }
 lesson: ./pool-deadlock.md
 next: services/lock-without-fencing
 view:
   figure:
     kind: time-series
     title: Connection pool
-    series: [resource-holders of orders, resource-waiters of orders, pool-size of orders]
+    series: [resource-holders of orders as In use, resource-waiters of orders as Waiting, pool-size of orders]
+    interval: 100ms

@@ -34,5 +34,6 @@ view:
   figure:
     kind: time-series
     title: Calls per tier
-    series: [new-requests as Users, offered-load of gateway as Gateway, offered-load of orders as Orders, offered-load of db as Database]
-    interval: 500ms
+    series: [offered-load of db as Database, offered-load of orders as Orders, offered-load of gateway as Gateway, new-requests as Users]
+    interval: 1s
+    to: 10s

@@ -29,4 +29,4 @@ claims:
   - { description: "If the crash is at 5 s instead of 10 s, recovery takes about half as long.", with: { crash: 5s }, expect: "metric(recovery-time) > 1200ms and metric(recovery-time) < 1350ms" }
 lesson: ./snapshots-and-replay.md
 next: services/burn-rate-alerts
-view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors] } }
+view: { figure: { kind: time-series, title: Goodput and errors, series: [goodput, errors], interval: 100ms } }

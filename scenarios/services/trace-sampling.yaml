@@ -24,6 +24,7 @@ params:
 metrics: [operations, server-errors of shop, server-requests of traces endpoint failure, requests of traces]
 predict:
   question: "About 100 of 2,500 requests will fail. How likely is it that at least one failure has a trace?"
+  at: 5s
   choices: ["About 1%", "About 63%", "More than 99%"]
   answer: 2
   revealAt: 25s
@@ -35,7 +36,7 @@ claims:
 lesson: ./trace-sampling.md
 next: pairs/cap
 view:
-  result: "{server-requests of traces endpoint failure} of {server-errors of shop} failures have a trace"
+  result: "{requests of traces} traces show {server-requests of traces endpoint failure} of {server-errors of shop} failures"
   figure:
     kind: curve
     title: Failures and their traces
