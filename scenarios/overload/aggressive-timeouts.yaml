@@ -26,4 +26,4 @@ claims:
   - { description: "With cancellation, less than 1% of the searches fail at 80 ms.", with: { services.search.cancellable: true, clients.people.policy.propagateCancellation: true }, expect: "metric(operations-fail) < metric(operations) * 0.01" }
 lesson: ./aggressive-timeouts.md
 next: overload/thundering-herd
-view: { figure: { kind: curve, vary: { timeout: [60ms, 80ms, 100ms, 150ms, 200ms] }, metrics: [goodput] } }
+view: { figure: { kind: curve, title: Mean goodput over 30 s, vary: { timeout: [60ms, 80ms, 100ms, 150ms, 200ms] }, metrics: [goodput] } }

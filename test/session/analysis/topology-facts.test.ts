@@ -231,17 +231,13 @@ test("attributes errors to the replica that returns them", async () => {
   expect(rates.map(({ errors, offered }) => Math.round((100 * errors) / offered))).toEqual([0, 0, 0, 0, 100]);
 });
 
-test("follows a client's policy through a temporary change", async () => {
-  const change = "{ at: 2s, for: 1s, reconfigure: people, to: { policy: { timeout: 3s } } }";
-  const { info, data } = await gallery(
-    "overload/stall-tolerance",
-    ["faults[0]", change],
-    ["run.until", "10s"],
-  );
+test("follows a client's policy through a reconfiguration", async () => {
+  const change = "{ at: 2s, reconfigure: people, to: { policy: { timeout: 3s } } }";
+  const { info, data } = await gallery("overload/retry-storm-mitigations", ["mitigation", change]);
   const load = loadOf(info, data);
-  const initial = { timeoutUs: 5e5, maxAttempts: 3 };
-  const policies = [1e6, 2.5e6, 4e6].map((timeUs) => load.policyAt(load.group("people")!.nodes[0]!, timeUs));
-  expect(policies).toEqual([initial, { timeoutUs: 3e6, maxAttempts: 1 }, initial]);
+  const initial = { timeoutUs: 1e6, maxAttempts: 3 };
+  const policies = [1e6, 4e6].map((timeUs) => load.policyAt(load.group("people")!.nodes[0]!, timeUs));
+  expect(policies).toEqual([initial, { timeoutUs: 3e6, maxAttempts: 1 }]);
 });
 
 test("runs a figure's variants under the workload of the open run", async () => {

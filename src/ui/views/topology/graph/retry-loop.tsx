@@ -265,7 +265,7 @@ function Flows(
         </text>
       )}
       {loop.errors > 0 && (
-        <text className="mid" x={labelX} y={bottom + 6}>
+        <text className="mid" x={isLocal ? clientsRight + 56 : labelX} y={bottom + 6}>
           Failed <tspan className="tb">{perSecond(loop.errors)}</tspan>
         </text>
       )}
