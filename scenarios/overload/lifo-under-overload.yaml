@@ -26,7 +26,6 @@ claims:
 lesson: ./lifo-under-overload.md
 next: overload/deadline-propagation
 view:
-  result: "From 20 s: {operations-ok from 20s to 39s} of {operations from 20s to 39s} succeed"
   figure:
     kind: time-series
     title: Goodput by queue order

@@ -39,5 +39,5 @@ claims:
 lesson: ./graceful-degradation.md
 next: services/retry-amplification
 view:
-  result: "Page latency in the outage: {latency p50 from 5s to 13s}"
+  result: "Pages in the outage: {latency p50 from 5s to 13s}"
   figure: { kind: time-series, title: Goodput and errors, series: [goodput as Pages served, errors] }

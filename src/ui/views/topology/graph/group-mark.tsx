@@ -109,7 +109,7 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
       </Pressable>
       {!isExpanded && (
         <g aria-hidden="true">
-          {state.queued > 0 && <Queue length={state.queued} place={place} />}
+          {state.queued > 0 && <Queue state={state} place={place} />}
           {badges > 0 && (
             <g className="bottleneck-badge" transform={`translate(0 ${top + 1})`}>
               <rect x="-38" width="76" height="16" rx="3" />
@@ -214,18 +214,12 @@ function arc(r: number, from: number, to: number): string {
   return `M${at(from)}A${r} ${r} 0 0 1 ${at((from + to) / 2)}A${r} ${r} 0 0 1 ${at(to)}`;
 }
 
-function Queue({
-  length,
-  place: { y, r, group },
-}: {
-  readonly length: number;
-  readonly place: GroupPlace;
-}): ReactNode {
+function Queue({ state, place: { y, r, group } }: Pick<Props, "state" | "place">): ReactNode {
   const x = -r - 8 - QUEUE_WIDTH / 2;
   return (
     <>
       <path className="queue-cells" d={`M${-r - 4} 0h${-QUEUE_WIDTH}`} />
-      <Lines lines={[[formatInteger(length), "tf tb"]]} x={x} y={Math.max(-15, 9 - y)} />
+      <Lines lines={[[formatInteger(state.queued), "tf tb"]]} x={x} y={Math.max(-15, 9 - y)} />
       {r > 24 && <Lines lines={[[group.kind === "stream" ? "Lag" : "Queue", "tf"]]} x={x} y={24} />}
     </>
   );

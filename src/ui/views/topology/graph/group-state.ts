@@ -106,7 +106,8 @@ function captionsOf(
       leaders > 1 ? [`${leaders} leaders`, "tf tb"] : [status, leader === undefined ? "tf" : "tl"];
     return [...(status === "" ? [] : [lead]), [pluralize(nodes.length, "node"), "t2"]];
   }
-  if (data.samples === undefined || (kind === "clients" && row < 0)) return [];
+  if (data.samples === undefined) return [];
+  if (kind === "clients" && row < 0) return [["Clients", "t2"]];
   if (kind === "clients") {
     const { retries, sent, inTime, errors } = exchangeOf(load, group, row, window);
     // There is space for only one word.
