@@ -78,7 +78,11 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
       const isBehind = ahead.some((other) => toCanonicalJson(other.contents.get(key) ?? null) !== text);
       // A lease is stored as `TOKEN@EXPIRY`, and releasing it sets the expiry to 0.
       const lease = key.startsWith("lock:") ? /^"\d+@(\d+)"$/.exec(text) : null;
-      return { key, value: lease === null ? (siblingsOf(value) ?? value) : lease[1] === "0" ? "free" : "leased", isBehind };
+      return {
+        key,
+        value: lease === null ? (siblingsOf(value) ?? value) : lease[1] === "0" ? "free" : "leased",
+        isBehind,
+      };
     });
   const rivals = isReplaced(replica, all)
     ? all.filter((other) => isAhead(replica, other))

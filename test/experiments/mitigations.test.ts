@@ -589,3 +589,16 @@ test("adds a timeout to calls that a fault can lose", () => {
     value: { recovery: { kind: "recovered" } },
   });
 });
+
+test("tries longer timeouts after a slowdown, and names the mitigations that do harm", async () => {
+  const text = SMALL.replace("concurrency: 2", "concurrency: 20").replace(
+    "pause: shop, for: 1s",
+    "reconfigure: shop, to: { serviceTime: 2s }",
+  );
+  const ranking = await mitigate(text, { seeds: 4 });
+  expect(ranking.mitigations.map(({ name }) => name)).toContain("Longer timeouts");
+  // A limit for the slow service also rejects most requests before the slowdown.
+  expect(formatMitigationNotes(ranking).join("\n")).toContain(
+    "Lower availability than the baseline: Rate limit.",
+  );
+});

@@ -62,6 +62,9 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ([reason, group]) => `${group.map(({ name }) => name).join(", ")} (${reason})`,
   );
   const idle = mitigations.filter((one) => measurementsOf(one) === measurementsOf(baseline));
+  const harmful = mitigations.filter(
+    ({ availability }) => (availability?.high ?? 1) < (baseline.availability?.low ?? 0),
+  );
   return [
     seeds === 1
       ? "One seed gives no confidence interval for a mean."
@@ -73,6 +76,9 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
         ]
       : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
+    ...(harmful.length === 0
+      ? []
+      : [`Lower availability than the baseline: ${harmful.map(({ name }) => name).join(", ")}.`]),
     ...(idle.length === 0
       ? []
       : [`Same results as the baseline: ${idle.map(({ name }) => name).join(", ")}.`]),

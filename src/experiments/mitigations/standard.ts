@@ -119,12 +119,15 @@ export function standardMitigations(
   // Timeouts that are too short cause failures without a fault, or without any congestion.
   const isUnprovoked =
     diagnosis?.loop !== "none" && (scenario.document.faults.length === 0 || site.path.length === 0);
+  const canSlowDown = scenario.document.faults.some((fault) =>
+    ["reconfigure", "slow-node", "slow-link"].some((kind) => kind in fault),
+  );
   const proposers = {
     ...STANDARD,
     ...(site.path.length > 1 && AT_BOTTLENECK),
     ...(scenario.document.faults.length > 0 &&
       callsWithoutTimeout(site).length > 0 && { Timeouts: addTimeouts }),
-    ...(isUnprovoked && { "Longer timeouts": longerTimeouts }),
+    ...((isUnprovoked || canSlowDown) && { "Longer timeouts": longerTimeouts }),
   };
   return Object.entries(proposers).map(([name, propose]) => {
     const proposal = others.map(propose).reduce(extend, propose(site));

@@ -525,3 +525,41 @@ it.each([
 it("has nothing to say about a protocol without saturation", () => {
   expect(galleryDiagnosis("consensus/leader-partition")).toBeUndefined();
 });
+
+it("does not compare request counts if only some endpoints are retried", () => {
+  const scenarioOf = (cheap: string, costly: string, faults: string): string => `lightcone: 2
+title: T
+services: { db: { concurrency: 4, endpoints: { cheap: { serviceTime: 10ms }, costly: { serviceTime: 250ms } } } }
+clients:
+  u: { calls: db, arrivals: constant, rate: 50/s, mix: { cheap: 1 }, ${cheap} }
+  v: { calls: db, arrivals: constant, mix: { costly: 1 }, ${costly} }
+faults: [${faults}]
+run: { until: 20s }`;
+  // The first attempts need 5.5 of the 4 slots.
+  expect(diagnose(scenarioOf(RETRIES, "rate: 20/s, policy: {}", ""))).toMatchObject({
+    headline: "The bottleneck is db",
+    loop: "unknown",
+  });
+  // The first attempts need 2.5 slots, and all attempts 6.5.
+  expect(diagnose(scenarioOf("policy: {}", `rate: 8/s, ${RETRIES}`, PAUSE))).toMatchObject({
+    loop: "client-retries",
+    retrying: ["v"],
+  });
+});
+
+it("counts the time that slots wait for calls against the capacity", () => {
+  const services =
+    "api: { concurrency: 2, serviceTime: constant(18500us), calls: db }, db: { concurrency: 9, serviceTime: constant(1300us) }";
+  // With the round trip, a request holds its slot for 20 ms.
+  expect(diagnosisOf(services, "calls: api, rate: 150/s, policy: {}").bottleneck!.capacity).toBeCloseTo(
+    100,
+    0,
+  );
+});
+
+it("names a timeout that is shorter than the service time", () => {
+  const services = "api: { concurrency: 99, serviceTime: 1ms, calls: db, policy: { timeout: 10ms } }, " + DB;
+  expect(diagnosisOf(services, "calls: api, rate: 20/s, policy: {}").headline).toBe(
+    "No bottleneck, but most responses to api arrive after its timeout",
+  );
+});

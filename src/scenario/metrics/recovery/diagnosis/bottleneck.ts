@@ -199,6 +199,11 @@ export function ownUtilization(nodes: readonly Node[], window: LoadWindow): numb
   return Math.min(1, ratio(window.rate(nodes, "busy-core-time"), Math.min(...available)));
 }
 
+/** Returns the fraction of the nodes' slots that is in use, including those that wait for a call. */
+export function slotUtilization(nodes: readonly Node[], window: LoadWindow): number {
+  return Math.min(1, ratio(window.rate(nodes, "busy-slot-time"), window.rate(nodes, "available-slot-time")));
+}
+
 /** Returns the mean number of slots whose requests wait for a call, a pool or a lock. */
 export function blockedSlots(nodes: readonly Node[], window: LoadWindow): number {
   const working = window.rate(nodes, "busy-core-time") / 1e6 + window.mean(nodes, "run-queue-length");
@@ -358,10 +363,7 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   const option = kind === "queue" || kind === "stream" ? deliveryLimit(nodes, window) : undefined;
   if (option !== undefined) return { ...limit("deliveries"), resource: option };
   if (kind !== "service") return undefined;
-  const isFull = nodes.some(
-    (node) =>
-      ratio(window.rate([node], "busy-slot-time"), window.rate([node], "available-slot-time")) >= SATURATED,
-  );
+  const isFull = nodes.some((node) => slotUtilization([node], window) >= SATURATED);
   const isBlocked = blockedSlots(nodes, window) >= MIN_BLOCKED * window.mean(nodes, "active");
   if (isFull && isBlocked) return limit("concurrency");
   const { maxInFlight, queueSize } = nodes[0]!.spec.options as { maxInFlight?: unknown; queueSize?: number };

@@ -7,7 +7,7 @@ import { meanUs } from "../../../../kernel/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { loadOf } from "../load-plan.ts";
-import { flowThrough, ownUtilization, type Limit } from "./bottleneck.ts";
+import { flowThrough, ownUtilization, slotUtilization, type Limit } from "./bottleneck.ts";
 import { isAsync, policiesOf, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
@@ -66,6 +66,9 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   const clients = Array.from(reachable([bottleneck], ({ callers }) => callers)).filter(
     (one) => one.kind === "clients" && window.rate(one.nodes, "started") > 0,
   );
+  if (repeatsChangeMix(bottleneck, clients, repeaters, window)) return undefined;
+  // Slots that wait for a call are not available for more work.
+  const used = Math.max(utilization, kind === "work" ? slotUtilization(nodes, window) : 0);
   const [minFactor, maxFactor] =
     repeaters.length === 0 ? [1, 1] : speedupWithoutRepeats(clients, repeaters, window);
   const rates = [
@@ -81,9 +84,41 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
     // Two standard errors of a Poisson count.
     margin: Math.max(MARGIN, 2 / Math.sqrt(requests)),
     throughput: own.throughput,
-    capacity: isOwnWork && isMeasurable ? own.throughput / utilization : undefined,
+    capacity: isOwnWork && isMeasurable ? own.throughput / used : undefined,
     repeaters,
   };
+}
+
+/**
+ * Returns whether repeats can favor some endpoints of a service. Endpoints differ in cost, so a count of requests then
+ * does not show how much work the first attempts need.
+ */
+function repeatsChangeMix(
+  { nodes }: Component,
+  clients: readonly Component[],
+  repeaters: readonly Repeater[],
+  window: LoadWindow,
+): boolean {
+  if (repeaters.length === 0 || !hasDifferentEndpoints(nodes)) return false;
+  return clients.length !== 1 || !retriesEverything(clients[0]!.nodes, repeaters, window);
+}
+
+/** Returns whether the cost of a request to a service can depend on its endpoint. */
+export function hasDifferentEndpoints(nodes: Limit["nodes"]): boolean {
+  const { endpoints = {} } = nodes[0]!.spec.options as { endpoints?: object };
+  return new Set(Object.values(endpoints).map((steps) => JSON.stringify(steps))).size > 1;
+}
+
+/** Returns whether only clients repeat requests, and nearly all attempts of these clients time out. */
+function retriesEverything(
+  clients: Limit["nodes"],
+  repeaters: readonly Repeater[],
+  window: LoadWindow,
+): boolean {
+  return (
+    repeaters.every(({ loop }) => loop === "client-retries") &&
+    window.rate(clients, "timeouts") >= (1 - 2 * MARGIN) * window.rate(clients, "attempts")
+  );
 }
 
 /**
@@ -133,10 +168,7 @@ function speedupWithoutRepeats(
     const cycleUs = (1e6 * nodes.length) / window.rate(nodes, "started");
     const factorAt = (latencyUs: number): number => Math.max(1, cycleUs / (meanUs(thinkTime) + latencyUs));
     const min = factorAt(Math.min(timeoutUs, deadlineUs));
-    const isTimingOut =
-      repeaters.every(({ loop }) => loop === "client-retries") &&
-      window.rate(nodes, "timeouts") >= (1 - 2 * MARGIN) * window.rate(nodes, "attempts");
-    return [min, isTimingOut ? min : factorAt(0)];
+    return [min, retriesEverything(nodes, repeaters, window) ? min : factorAt(0)];
   });
   return [Math.min(...bounds.map(([min]) => min)), Math.max(...bounds.map(([, max]) => max))];
 }

@@ -24,6 +24,7 @@ import {
   inFlightBehind,
   ownUtilization,
   pausedFraction,
+  slotUtilization,
   type BottleneckKind,
   type Bulkhead,
   type Evidence,
@@ -31,7 +32,14 @@ import {
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
 import { MARGIN, measureDemand, narrowToOverloaded, type Demand, type Repeater } from "./demand.ts";
-import { findEjections, findFeedback, findRetryLoop, type Feedback, type FeedbackLoop } from "./feedback.ts";
+import {
+  findEjections,
+  findFeedback,
+  findRetryLoop,
+  lateFraction,
+  type Feedback,
+  type FeedbackLoop,
+} from "./feedback.ts";
 import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
@@ -184,7 +192,10 @@ export function diagnose(
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const bulkhead = failed < 0.01 || hasFault ? undefined : findBulkhead(system.components);
-  const cause = describeStopped(system.components) ?? describeLocalRejections(system.components, final);
+  const cause =
+    describeStopped(system.components) ??
+    describeLocalRejections(system.components, final) ??
+    (failed < MARGIN ? undefined : describeLateResponses(system.components, final));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, endUs)!)
@@ -241,6 +252,13 @@ function describeLocalRejections(components: readonly Component[], window: LoadW
     ({ nodes }) => ratio(window.rate(nodes, "rejected-locally"), window.rate(nodes, "started")) >= MARGIN,
   );
   return group && `the policy of ${group.name} rejects requests`;
+}
+
+/** Names the innermost caller that receives most of its responses after its timeout. */
+function describeLateResponses(components: readonly Component[], window: LoadWindow): string | undefined {
+  const callers = components.filter(({ nodes }) => lateFraction(nodes, window) > 0.5);
+  const caller = callers.find(({ callees }) => !callees.some((one) => callers.includes(one)));
+  return caller && `most responses to ${caller.name} arrive after its timeout`;
 }
 
 /** Returns the first diagnosis, with the different bottlenecks that the others have found. */
@@ -310,8 +328,7 @@ function describeSpareCapacity(services: readonly Component[], window: LoadWindo
 
 /** Like the metric `utilization`, counts the slots that wait for a call. */
 function utilizationOf(nodes: Limit["nodes"], window: LoadWindow): number {
-  const slots = ratio(window.rate(nodes, "busy-slot-time"), window.rate(nodes, "available-slot-time"));
-  return Math.max(slots, ownUtilization(nodes, window));
+  return Math.max(slotUtilization(nodes, window), ownUtilization(nodes, window));
 }
 
 function explain(
@@ -610,7 +627,7 @@ function describeDemand(
 ): string {
   const supply =
     capacity === undefined
-      ? `${tense("serves", "served")} ${formatNumber(throughput)}`
+      ? `${tense("serves", "served")} ${formatNumber(throughput)}${["work", "cores"].includes(limit.kind) ? ", which may be below its capacity" : ""}`
       : `${tense("can", "could")} serve ${formatNumber(capacity)}`;
   const heldBack =
     offered > (1 + 2 * MARGIN) * arrivals

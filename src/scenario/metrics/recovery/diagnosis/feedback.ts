@@ -5,7 +5,14 @@
 import { sum } from "../../../../base/index.ts";
 import { loadOf } from "../load-plan.ts";
 import { ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
-import { MARGIN, repeatersOnRoutes, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
+import {
+  hasDifferentEndpoints,
+  MARGIN,
+  repeatersOnRoutes,
+  type Demand,
+  type Repeater,
+  type RepeatKind,
+} from "./demand.ts";
 import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 /**
@@ -123,7 +130,9 @@ export function findRetryLoop(
   const healthyUtilization = ownUtilization(limit.nodes, before);
   const utilization = growth.reduce((product, one) => product * Math.max(1, one), healthyUtilization);
   const margin = Math.max(MARGIN, 2 * Math.sqrt(before.perSecond(1) / before.rate(limit.nodes, "served")));
-  if (!(utilization * (1 + margin) < 1) || isDraining || (repeaters[0]?.fraction ?? 0) < MIN_RETRIED)
+  // A few retries of an expensive endpoint can be most of the work.
+  const minRetried = hasDifferentEndpoints(limit.nodes) ? MARGIN : MIN_RETRIED;
+  if (!(utilization * (1 + margin) < 1) || isDraining || (repeaters[0]?.fraction ?? 0) < minRetried)
     return unknown;
   return { loop: repeaters[0]!.loop, repeaters, healthyUtilization };
 }
@@ -131,7 +140,8 @@ export function findRetryLoop(
 /** The fraction of some tier's arrivals that must be repeats for `findRetryLoop` to blame them. */
 const MIN_RETRIED = 0.25;
 
-function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
+/** Returns the fraction of the responses to some callers that arrive after their timeout. */
+export function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
   return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
 }
 
