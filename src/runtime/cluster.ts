@@ -378,7 +378,9 @@ export class Cluster {
     network.route(from, to, this.kernel.queue.nowUs, kind, sizeBytes);
     const isCopied = network.copyDelayUs >= 0;
     this.#schedule(from, to, tag, network.delayUs, isCopied ? markCopy(message, 1) : message);
-    if (isCopied) this.#schedule(from, to, tag, network.copyDelayUs, markCopy(message, 2));
+    if (!isCopied) return;
+    countOffered(this.nodes[to], message);
+    this.#schedule(from, to, tag, network.copyDelayUs, markCopy(message, 2));
   }
 
   /** Sends a message over a connection. Returns false if the link does not use connections. */

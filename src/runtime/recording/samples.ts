@@ -470,7 +470,7 @@ export function isRetry(request: ClientRequest): boolean {
 
 /**
  * Adds a request to its receiver's offered load. This is called when the request is sent, so the offered load includes
- * requests that a paused, crashed or unreachable node never sees.
+ * requests that a paused, crashed or unreachable node never sees. A copy made by the network counts too.
  */
 export function countOffered(receiver: Node, message: Message): void {
   if (!isLoad(message)) return;

@@ -563,3 +563,24 @@ it("names a timeout that is shorter than the service time", () => {
     "No bottleneck, but most responses to api arrive after its timeout",
   );
 });
+
+it.each([
+  ["a queue", "", 25],
+  ["a queue", "", 36],
+  ["rejections", "queueSize: 5, ", 32],
+])("finds %s (%s) after a client group joins at %i s", (_, limit, start) => {
+  const clients = `calls: db, rate: 20/s, policy: {} }, late: { calls: db, arrivals: constant, rate: 130/s, from: ${start}s, policy: {}`;
+  expect(diagnosisOf(DB.replace("{ ", `{ ${limit}`), clients, "", 40)).toMatchObject({
+    headline: "The load exceeds the capacity of db",
+    isOngoing: true,
+    bottleneck: { offered: near(150), capacity: near(100) },
+  });
+});
+
+it("counts the requests that the network duplicates", () => {
+  const fault = "{ at: 1s, duplicate: [c, db], probability: 100% }";
+  expect(diagnosisOf(DB, "calls: db, rate: 70/s, policy: {}", fault)).toMatchObject({
+    headline: "The load exceeds the capacity of db",
+    bottleneck: { offered: near(140) },
+  });
+});

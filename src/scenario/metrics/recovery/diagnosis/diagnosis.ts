@@ -99,6 +99,9 @@ const MAX_QUEUES = 20;
 const MAX_BOTTLENECKS = 4;
 /** A shorter time after the last fault shows little but that fault. */
 const MIN_FINAL_US = 2_000_000;
+/** A collapse has at least this many waiting and rejected requests, and this multiple of their earlier number. */
+const MIN_COLLAPSE = 20;
+const COLLAPSE_FACTOR = 5;
 
 /**
  * Diagnoses a finished run. Examines the end of the load first. If nothing is congested then, examines the recovery
@@ -131,7 +134,8 @@ export function diagnose(
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
   const cycles = drain === undefined ? cyclesOfPause(system, faults, endUs) : undefined;
-  const final = cycles ?? secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
+  const settled = secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
+  const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
   const afterLoad =
     endUs < untilUs - MIN_FINAL_US ? system.window(untilUs - MIN_FINAL_US, untilUs) : undefined;
   const endsIdle = afterLoad !== undefined && findQueues(system.components, afterLoad).length === 0;
@@ -219,6 +223,29 @@ export function diagnose(
     retrying: [],
     ...(bulkhead ? explainBulkhead(bulkhead) : burst && explainBurst(burst)),
   };
+}
+
+/**
+ * Returns the end of a window if a system collapses within that window, as in a spontaneous retry storm. Averages over
+ * the whole window would hide the collapse.
+ */
+function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow | undefined {
+  const start = whole.slice(0, Math.ceil(whole.samples.length / 10));
+  const hasCollapsed = (window: LoadWindow): boolean =>
+    findQueues(system.components, window).some(
+      ({ nodes }) =>
+        congestionOf(nodes, window) >= Math.max(MIN_COLLAPSE, COLLAPSE_FACTOR * congestionOf(nodes, start)),
+    );
+  let found: LoadWindow | undefined;
+  // Each step back checks only the start of its span, so the result starts after the collapse.
+  for (let spanUs = MIN_FINAL_US; spanUs < whole.toUs - whole.fromUs; spanUs *= 2) {
+    const fromUs = whole.toUs - spanUs;
+    const added = system.window(fromUs, fromUs + Math.max(MIN_FINAL_US, spanUs / 8));
+    if (added === undefined) continue;
+    if (!hasCollapsed(added)) break;
+    found = system.window(fromUs, whole.toUs);
+  }
+  return found;
 }
 
 /** Returns the later cycles of a pause that repeats until the end. A single phase would misstate the capacity. */
