@@ -45,6 +45,9 @@ test("derives the values of the mitigations from the diagnosis", () => {
     "More capacity": { "services.payments.concurrency": "16" },
     "Queue timeout at the bottleneck": { "services.payments.queueTimeout": expect.stringMatching(/^\d+ms$/) },
   });
+  expect(Object.keys(shop["Load shedding at every tier"]!).sort()).toEqual(
+    ["checkout", "frontend", "payments"].map((name) => `services.${name}.queueTimeout`),
+  );
   expect(shop["Larger bottleneck"]).toEqual({ "services.payments.concurrency": "16" });
   const plan = planOf(SMALL);
   // 100 requests per second drain 20 requests in half of the timeout, and 90% of the capacity is 90 per second.

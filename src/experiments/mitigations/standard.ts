@@ -105,8 +105,9 @@ const AT_BOTTLENECK: typeof STANDARD = {
   "Queue timeout at the bottleneck": (site) =>
     loadShedding(
       { system: site.path.at(-1)!, throughput: 0 },
-      { ...site, timeoutUs: Math.min(site.timeoutUs, ...site.calls.map(({ policy }) => timeoutOf(policy))) },
+      { ...site, timeoutUs: shortestTimeoutUs(site) },
     ),
+  "Load shedding at every tier": sheddingAtEveryTier,
   "Larger bottleneck": (site) => doubleResource({ ...site, path: site.path.slice(-1) }),
 };
 
@@ -351,6 +352,26 @@ function loadShedding({ system: queue }: Guarded, { timeoutUs }: Site): Proposal
   if (options.loadShedding !== undefined) return "the service has its own `loadShedding` settings";
   if (isShorter) return PRESENT;
   return changeOption(queue, "queueTimeout", formatDuration(waitUs), `Queue timeout ${formatTime(waitUs)}`);
+}
+
+/** Shedding at one service can just move the queue to the next one. */
+function sheddingAtEveryTier(site: Site): Proposal {
+  const timeoutUs = shortestTimeoutUs(site);
+  const tiers = new Set([...site.calls.map(({ to }) => to), ...site.path]);
+  const changes = Array.from(tiers).flatMap((system) => {
+    const proposal = loadShedding({ system, throughput: 0 }, { ...site, timeoutUs });
+    return typeof proposal === "string" ? [] : { system, set: proposal.set };
+  });
+  if (changes.length < 2) return "fewer than two services could shed more";
+  return {
+    change: `Queue timeout ${formatTime(Math.ceil(timeoutUs / 2))}${at(changes.map(({ system }) => system))}`,
+    set: changes.flatMap(({ set }) => set),
+  };
+}
+
+/** Returns the shortest timeout on the way to the bottleneck. */
+function shortestTimeoutUs({ timeoutUs, calls }: Site): number {
+  return Math.min(timeoutUs, ...calls.map(({ policy }) => timeoutOf(policy)));
 }
 
 /** Requests that wait for a pool or lock have left the service's queue, so its timeout does not shed them. */

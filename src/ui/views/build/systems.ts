@@ -22,24 +22,29 @@ export const PALETTE: Readonly<Record<Kind, Data>> = {
   store: { program: "raft", nodes: 5 },
 };
 
-const STORES_WITH_CAS = ["raft", "multi-paxos", "primary-backup", "chain", "redis", "single-node"];
-/** The programs that a store can run. All of them serve reads and writes of keys. */
-export const STORES = STORES_WITH_CAS.concat(
-  "quorum abd causal multi-leader spanner transactional".split(" "),
-);
+/** The replication protocols that the editor offers for a store. */
+export const STORES = [
+  "raft",
+  "multi-paxos",
+  "primary-backup",
+  "chain",
+  "redis",
+  "quorum",
+  "abd",
+  "causal",
+  "multi-leader",
+  "spanner",
+];
 
 /** Changes a store's program, and removes the options of the previous one. */
 export function withStoreProgram(data: Data, store: Component, program: string, warn?: Warn): Data {
   if ("options" in store.settings) warn?.(`The options of ${store.name} were reset.`);
-  const key = "replicas" in store.settings ? "replicas" : "nodes";
-  const before = store.settings[key] ?? 1;
-  const nodes = ["single-node", "transactional"].includes(program) ? 1 : before === 1 ? 3 : before;
-  let next = withChanges(data, store, { program, [key]: nodes, options: undefined });
-  for (const one of STORES_WITH_CAS.includes(program) ? [] : componentsOf(data)) {
+  let next = withChanges(data, store, { program, options: undefined });
+  for (const one of componentsOf(data)) {
     const hasEndpoints = one.calls.some((name) => "endpoints" in mapAt(mapAt(data, "services"), name));
     const hasOwnOperations = hasEndpoints || ["mix", "kind", "script"].some((own) => own in one.settings);
     if (one.kind !== "clients" || hasOwnOperations) continue;
-    warn?.(`${program} has no compare-and-set, so ${one.name} now sends only reads and writes.`);
+    warn?.(`Not every store has compare-and-set, so ${one.name} now sends only reads and writes.`);
     next = withChanges(next, one, { mix: { read: 50, write: 50 } });
   }
   return next;

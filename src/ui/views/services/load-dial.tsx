@@ -141,7 +141,7 @@ export function LoadBar({ load, clients, row, rate, safe, onChange }: BarProps):
           {capacity === undefined
             ? `No maximum load estimate${isComputed ? `: ${explainMissingLimit(load, clients.calls[0] ?? "", row)}` : " yet"}`
             : `Estimated maximum load ${row < 0 ? "without faults" : "now"}: about ${formatMean(capacity.perSecond)} req/s, limited by ${capacity.service}`}
-          {capacity !== undefined && has("cache") && " at this hit ratio"}
+          {capacity !== undefined && has("cache") && ", assuming the same cache hit ratio"}
           {capacity !== undefined && (has("stream") || has("queue")) && ", excluding consumers"}
         </span>
         <span>{formatInteger(top)}</span>
