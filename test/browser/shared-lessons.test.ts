@@ -103,3 +103,12 @@ browserTest("a link keeps the question after a change was reset", async ({ openP
   const link = await (await openShare(page)).getByRole("textbox", { name: "Link to this run" }).inputValue();
   await (await openPage(new URL(link).hash, STILL)).page.getByText("Step 5 of 5").waitFor();
 });
+
+browserTest("each Try button starts from the lesson's run", async ({ visit }) => {
+  const { page } = await visit("#/lesson/overload/retry-storm?step=try");
+  await page.getByTitle("Max attempts: 1").click();
+  await page.getByText("Without retries, the backlog drains").waitFor();
+  await page.getByTitle(/^Pause duration: 200/).click();
+  await page.getByText("The backlog is too small").waitFor();
+  expect(await page.getByTitle("Max attempts: 1").getAttribute("aria-pressed")).toBe("false");
+});

@@ -78,7 +78,8 @@ const FAULT_NAMES: Readonly<Record<string, string>> = {
 export function formatFaultName(description: string): string {
   const text = description.replace(/ \[.*\]$/, "");
   const [, kind = "", target = ""] = /^(\S+) (.*?)(?:: .*| for \S+)?$/.exec(text) ?? [];
-  if (kind === "load") return `Load ${/ to (\S+)/.exec(target)?.[1] ?? "change"}`;
+  if (kind === "load")
+    return `Load ${target.includes(" over ") ? "ramps to " : ""}${/ to (\S+)/.exec(target)?.[1] ?? "change"}`;
   if (Object.hasOwn(FAULT_NAMES, kind))
     return FAULT_NAMES[kind]!.replace("$", () => target.replaceAll(" ", ", "));
   const label = formatFaultLabel(text);

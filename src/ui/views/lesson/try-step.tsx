@@ -79,7 +79,7 @@ export function TryStep({ text }: { readonly text: string }): ReactNode {
     <>
       <Markdown
         text={text}
-        codeToTry={(code) => renderValueButton(params, code, change, disabled)}
+        codeToTry={(code) => renderValueButton(params, code, (name, value) => run([[name, value]]), disabled)}
         claimToTry={renderClaimButton}
       />
       <section className="lesson-note lesson-try" aria-label="Things to try">
