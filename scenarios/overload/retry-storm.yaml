@@ -32,7 +32,8 @@ claims:
   - { description: "Starting two seconds after the pause, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }
   - { description: "Without retries, the backlog drains and goodput recovers.", with: { maxAttempts: 1 }, expect: "metric(recovered) == 1" }
   - { description: "The backlog is too small to start a retry storm, so goodput recovers.", with: { pause: 200ms }, expect: "metric(recovered) == 1" }
-  - { description: "The spare capacity drains the backlog despite the retries, so goodput recovers.", with: { rate: 200/s }, expect: "metric(recovered) == 1" }
+  - { description: "The spare capacity drains the backlog despite the retries, so goodput recovers.", with: { rate: 100/s }, expect: "metric(recovered) == 1" }
+  - { description: "Even at 40% of the capacity, retries sustain the outage.", with: { rate: 200/s }, expect: "metric(recovered) == 0" }
 lesson: ./retry-storm.md
 next: overload/stall-tolerance
 view: { selected: n1, figure: { kind: time-series } }
