@@ -476,3 +476,17 @@ browserTest("a reload reopens the lesson editor", async ({ openPage }) => {
   await waitForStep(page, "Setup");
   await page.waitForFunction(() => (history.state as { isEditing?: boolean }).isEditing !== true);
 });
+
+browserTest("the lesson editor keeps typed work across an immediate reload", async ({ openPage }) => {
+  const { page } = await openPage(`${SHORT_PARTITION}&step=try`, STILL);
+  await page.getByRole("button", { name: "Reset" }).waitFor();
+  await chooseLessonOption(page, "Edit lesson");
+  await page.getByRole("button", { name: "Use the changed run" }).click();
+  await page.waitForURL(/#\/x\//);
+  await page.getByLabel("Explanation").fill("Reworded.");
+  const text = page.getByLabel("Text, in Markdown");
+  await text.fill("## Setup\n\nTyped.");
+  await page.reload();
+  await until("the text is restored", async () => (await text.inputValue()) === "## Setup\n\nTyped.");
+  expect(await page.getByLabel("Explanation").inputValue()).toBe("Reworded.");
+});

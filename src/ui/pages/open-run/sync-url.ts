@@ -103,9 +103,11 @@ export function syncUrl(): () => void {
     useRun.subscribe((now, before) => now.info !== before.info && onEdit()),
     // A reload restores the tab even if playback never pauses.
     useView.subscribe((now, before) => TAB_KEYS.some((key) => now[key] !== before[key]) && onEdit()),
-    useLesson.subscribe(({ isEditing }, before) => {
+    useLesson.subscribe(({ isEditing, text }, before) => {
+      if (isEditing && text !== before.text) onEdit();
+      const editId = isEditing ? (historyEntryState().editId ?? Date.now()) : undefined;
       if (isEditing !== before.isEditing && visitNow() === visit && isUrlInSync())
-        replaceUrl(location.hash, { ...historyEntryState(), isEditing });
+        replaceUrl(location.hash, { ...historyEntryState(), isEditing, editId });
     }),
     useCompared.subscribe(onRun),
   ];
@@ -135,7 +137,7 @@ async function buildHistoryEntry(
   const { answer, reason, isEditing } = useLesson.getState();
   const { models, hide } = useView.getState();
   const note = {
-    ...(isEditing && { isEditing }),
+    ...(isEditing && { isEditing, editId: historyEntryState().editId ?? Date.now() }),
     ...(unsaved === undefined ? {} : { unsaved }),
     ...(hide === undefined ? {} : { classHash: historyEntryState().classHash ?? visitNow().hash }),
     ...(answer === undefined ? {} : { answer, reason }),
