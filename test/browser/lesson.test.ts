@@ -485,8 +485,15 @@ browserTest("the lesson editor keeps typed work across an immediate reload", asy
   await page.waitForURL(/#\/x\//);
   await page.getByLabel("Explanation").fill("Reworded.");
   const text = page.getByLabel("Text, in Markdown");
+  await page.getByLabel("Correct answer number").fill("3");
   await text.fill("## Setup\n\nTyped.");
   await page.reload();
   await until("the text is restored", async () => (await text.inputValue()) === "## Setup\n\nTyped.");
   expect(await page.getByLabel("Explanation").inputValue()).toBe("Reworded.");
+  expect(await page.getByLabel("Correct answer number").inputValue()).toBe("3");
+  await text.fill("More.");
+  await page.getByRole("link", { name: "Teach", exact: true }).click();
+  await text.waitFor({ state: "detached" });
+  await page.goBack();
+  await until("the text survives navigation", async () => (await text.inputValue()) === "More.");
 });

@@ -112,3 +112,14 @@ browserTest("each Try button starts from the lesson's run", async ({ visit }) =>
   await page.getByText("The backlog is too small").waitFor();
   expect(await page.getByTitle("Max attempts: 1").getAttribute("aria-pressed")).toBe("false");
 });
+
+browserTest("a lesson shows no picture for a time that is not computed yet", async ({ openPage }) => {
+  const { page } = await openPage(
+    "#/lesson/overload/retry-storm?step=explain&at=3000s&set=run.until%3D3000s",
+    STILL,
+  );
+  await page.getByText(/^Computing the run up to/).waitFor();
+  await expect
+    .poll(() => page.locator(".lesson-figures").evaluate((one) => getComputedStyle(one).opacity))
+    .toBe("0");
+});

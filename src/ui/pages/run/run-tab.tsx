@@ -12,9 +12,7 @@ import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { handlePageKeys } from "../../views/playback/keys.ts";
-import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
-import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
-import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { Computing, PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
 import { edit } from "../../run/engine/run-controller.ts";
@@ -136,19 +134,6 @@ function TopologyToggle(): ReactNode {
     >
       {isTall ? <ChevronDownIcon /> : <ChevronUpIcon />}
     </ToolButton>
-  );
-}
-
-/** Shows a placeholder over the diagram, charts, and tables until the simulation reaches the playhead. */
-function Computing(): ReactNode {
-  const targetUs = usePlayhead((state) => (state.isProvisional ? state.timeUs : undefined));
-  const computedUs = useRun((state) => (targetUs === undefined ? 0 : state.computedUs));
-  if (targetUs === undefined || computedUs >= targetUs) return null;
-  return (
-    <p className="views-computing quiet">
-      Computing the run up to {formatTimestamp(targetUs)}
-      {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
-    </p>
   );
 }
 

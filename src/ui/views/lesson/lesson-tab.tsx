@@ -5,7 +5,7 @@ import { useIsHidden } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { KeyFigure } from "../charts/key-figure.tsx";
 import { useExerciseName } from "../common/exercise-state.ts";
-import { PlaybackBar } from "../playback/playback-bar.tsx";
+import { Computing, PlaybackBar } from "../playback/playback-bar.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
 import { LessonColumn } from "./lesson-column.tsx";
 import { useQuestionLimit } from "./use-question-limit.ts";
@@ -26,6 +26,7 @@ export function LessonTab(): ReactNode {
     <div className={isEditing ? "lesson-tab editing" : "lesson-tab"}>
       {hasTools ? <ExercisePanel name={exercise} /> : isEditing ? <WriteLesson /> : <LessonColumn />}
       <main className="lesson-picture">
+        <Computing />
         <Picture hasTools={hasTools} />
         <PlaybackBar compact={!hasTools} />
       </main>

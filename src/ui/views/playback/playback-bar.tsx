@@ -112,3 +112,16 @@ const PROJECTED_SHORTCUTS: readonly (readonly [keys: readonly string[], does: st
   [["PgUp", "PgDn"], "key event"],
   [["Ctrl+K"], "find"],
 ];
+
+/** Replaces the pictures of a run until the simulation reaches the playhead. */
+export function Computing(): ReactNode {
+  const targetUs = usePlayhead((state) => (state.isProvisional ? state.timeUs : undefined));
+  const computedUs = useRun((state) => (targetUs === undefined ? 0 : state.computedUs));
+  if (targetUs === undefined || computedUs >= targetUs) return null;
+  return (
+    <p className="views-computing quiet">
+      Computing the run up to {formatTimestamp(targetUs)}
+      {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
+    </p>
+  );
+}

@@ -1,4 +1,5 @@
 import { useMemo, useState, type ReactNode } from "react";
+import { editedFileName } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { resetLinkPosition, shortestHashFor } from "../../run/link/capture-state.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
@@ -23,7 +24,7 @@ const PERMISSIONS = [
   ["views", "see diagram, events and history"],
 ] as const;
 
-/** The permissions that are withheld and the class code, by scenario file. */
+/** The permissions that are withheld and the class code, by scenario. An edited copy shares them. */
 const useClassSettings = createPersistedStore<Record<string, typeof DEFAULTS>>("lightcone-class-links", {});
 const DEFAULTS = { hidden: ["changes"], group: "" };
 
@@ -33,11 +34,10 @@ const DEFAULTS = { hidden: ["changes"], group: "" };
  */
 export function ClassSection({ state }: { readonly state: LinkState }): ReactNode {
   const info = runNow().info!;
-  const { hidden, group } = useClassSettings((all) => all[info.file] ?? DEFAULTS);
-  const setHidden = (next: string[]): void =>
-    useClassSettings.setState({ [info.file]: { hidden: next, group } });
-  const setGroup = (next: string): void =>
-    useClassSettings.setState({ [info.file]: { hidden, group: next } });
+  const key = editedFileName(info.file, 0, []);
+  const { hidden, group } = useClassSettings((all) => all[key] ?? DEFAULTS);
+  const setHidden = (next: string[]): void => useClassSettings.setState({ [key]: { hidden: next, group } });
+  const setGroup = (next: string): void => useClassSettings.setState({ [key]: { hidden, group: next } });
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(false);
   const [keepsChanges, setKeepsChanges] = useState(false);
   const [hasBranches, setHasBranches] = useState(
