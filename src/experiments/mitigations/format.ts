@@ -62,8 +62,10 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ([reason, group]) => `${group.map(({ name }) => name).join(", ")} (${reason})`,
   );
   const idle = mitigations.filter((one) => measurementsOf(one) === measurementsOf(baseline));
+  // A value that is the same for every seed has no interval.
+  const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
   const harmful = mitigations.filter(
-    ({ availability }) => (availability?.high ?? 1) < (baseline.availability?.low ?? 0),
+    ({ availability }) => seeds > 1 && (availability?.high ?? availability?.value ?? 1) < floor,
   );
   return [
     seeds === 1

@@ -584,3 +584,23 @@ it("counts the requests that the network duplicates", () => {
     bottleneck: { offered: near(140) },
   });
 });
+
+it.each([
+  ["load: c, to: 200/s", 135, 100],
+  ["slow-node: db, factor: 10", 70, 55],
+])("averages over the cycles of a repeating %s", (fault, load, capacity) => {
+  const faults = `{ at: 4s, every: 6s, ${fault}, for: 3s }`;
+  expect(diagnosisOf(DB, `calls: db, rate: 70/s, ${RETRIES}`, faults, 39.5)).toMatchObject({
+    headline: "The load exceeds the capacity of db even without retries",
+    bottleneck: { firstAttempts: near(load), capacity: near(capacity) },
+  });
+});
+
+it("names a rate limit that rejects more than a slow replica holds up", () => {
+  const services = "db: { replicas: 3, concurrency: 1, serviceTime: constant(21ms), rateLimit: 9/s }";
+  const fault = "{ at: 2s, slow-node: db2, factor: 5 }";
+  expect(diagnosisOf(services, "calls: db, rate: 90/s, policy: {}", fault).bottleneck).toMatchObject({
+    kind: "rate-limit",
+    nodes: ["db1", "db2", "db3"],
+  });
+});

@@ -174,7 +174,11 @@ export function findLimit(queue: Component, evidence: Evidence): Limit | undefin
     const component = path.at(-1)!;
     visited.add(component);
     const own = ownLimit(component, evidence, minUtilization);
-    if (own !== undefined && own.utilization >= SATURATED) return { ...own, path };
+    if (own !== undefined && own.utilization >= SATURATED) {
+      // A saturated replica does not explain the requests that the rate limits of the others reject.
+      const throttled = window.rate(component.nodes, "throttled") - window.rate(own.nodes, "throttled");
+      if (throttled <= congestionOf(own.nodes, window)) return { ...own, path };
+    }
     const behind = blockingCallees(component, window, path.length > 1).flatMap((callee) =>
       visited.has(callee) ? [] : (search([...path, callee]) ?? []),
     );

@@ -133,7 +133,7 @@ export function diagnose(
   const recoveredUs =
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
-  const cycles = drain === undefined ? cyclesOfPause(system, faults, endUs) : undefined;
+  const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
   const settled = secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
   const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
   const afterLoad =
@@ -231,10 +231,10 @@ export function diagnose(
  */
 function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow | undefined {
   const start = whole.slice(0, Math.ceil(whole.samples.length / 10));
-  const hasCollapsed = (window: LoadWindow): boolean =>
+  const hasCollapsed = (window: LoadWindow, before = start): boolean =>
     findQueues(system.components, window).some(
       ({ nodes }) =>
-        congestionOf(nodes, window) >= Math.max(MIN_COLLAPSE, COLLAPSE_FACTOR * congestionOf(nodes, start)),
+        congestionOf(nodes, window) >= Math.max(MIN_COLLAPSE, COLLAPSE_FACTOR * congestionOf(nodes, before)),
     );
   let found: LoadWindow | undefined;
   // Each step back checks only the start of its span, so the result starts after the collapse.
@@ -245,11 +245,14 @@ function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow |
     if (!hasCollapsed(added)) break;
     found = system.window(fromUs, whole.toUs);
   }
-  return found;
+  if (found === undefined) return undefined;
+  // A system that oscillates was congested earlier too, so the whole window describes it.
+  const earlier = system.window(whole.fromUs, 2 * found.fromUs - found.toUs);
+  return hasCollapsed(found, earlier) ? found : undefined;
 }
 
-/** Returns the later cycles of a pause that repeats until the end. A single phase would misstate the capacity. */
-function cyclesOfPause(
+/** Returns the later cycles of a fault that repeats until the end. One phase would misstate the load or capacity. */
+function cyclesOfFault(
   system: MeasuredSystem,
   faults: readonly Disturbance[],
   endUs: number,
@@ -258,7 +261,7 @@ function cyclesOfPause(
   const startsUs = faults
     .slice(faults.findLastIndex(({ key }) => key !== last?.key) + 1)
     .map(({ fromUs }) => fromUs);
-  if (last?.kind !== "pause" || startsUs.length < 3 || endUs - last.fromUs > last.fromUs - startsUs.at(-2)!)
+  if (last?.key === undefined || startsUs.length < 3 || endUs - last.fromUs > last.fromUs - startsUs.at(-2)!)
     return undefined;
   return system.window(startsUs[Math.floor((startsUs.length - 1) / 2)]!, last.fromUs);
 }
