@@ -31,7 +31,7 @@ claims:
 lesson: ./dual-write.md
 next: messages/outbox
 view:
-  result: "Missing: {updates-undelivered of warehouse} in warehouse, {updates-undelivered of database} in database"
+  result: "Warehouse lacks {updates-undelivered of warehouse}, database {updates-undelivered of database}"
   figure:
     kind: time-series
     title: Difference between database and warehouse

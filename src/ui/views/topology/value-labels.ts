@@ -27,7 +27,8 @@ export function formatValues(
   if (shown.length > maxLines && (maxLines === 1 || otherKeys === 0)) {
     const pairs = shown.map(({ key, value }) => `${key}=${formatValue(value, Infinity)}`);
     const rows = [pairs.splice(0, pairs.length - maxLines + 1).join(" "), ...pairs];
-    if (rows.every((row) => row.length <= maxChars)) return rows;
+    // These rows are mostly digits, which are wide if bold. A single line can use its full width.
+    if (rows.every((row) => row.length <= maxChars - (maxLines > 1 ? 2 : 0))) return rows;
   }
   const visible = shown.slice(0, shown.length > maxLines ? Math.max(1, maxLines - 1) : maxLines);
   const lines = visible.map(({ key, value }) => {
