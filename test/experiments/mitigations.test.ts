@@ -246,7 +246,10 @@ test("addresses the redeliveries of a queue that is overloaded even without them
     "Lower prefetch": { "services.q.prefetch": "1" },
     "Rate limit": { "clients.u.policy.rateLimit": "4.5/s" },
   });
-  expect(plan.skipped).toContainEqual({ name: "Retry budget", reason: "no caller retries" });
+  expect(plan.skipped).toContainEqual({
+    name: "Retry budget",
+    reason: "no retries were found on the way to the bottleneck",
+  });
 });
 
 test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
@@ -604,4 +607,21 @@ test("tries longer timeouts after a slowdown, and names the mitigations that do 
   expect(formatMitigationNotes(ranking).join("\n")).toContain(
     "Lower availability than the baseline: Rate limit.",
   );
+});
+
+test("changes the retries that hold a service's slots, and enlarges a service that rejects bursts", () => {
+  const settingsFor = (services: string) =>
+    settingsOf(
+      planOf(
+        `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { c: { calls: api, rate: 60/s, policy: {} } }\nrun: { until: 10s }`,
+      ),
+    );
+  const retrying =
+    "api: { concurrency: 5, calls: db, policy: { retry: { maxAttempts: 4, initialBackoff: 500ms } } }";
+  expect(settingsFor(`${retrying}, db: { serviceTime: 1ms, errorRate: 40% }`)["Fewer attempts"]).toEqual({
+    "services.api.policy.retry.maxAttempts": "1",
+  });
+  expect(settingsFor("api: { concurrency: 2, serviceTime: 20ms, queueSize: 0 }")["More capacity"]).toEqual({
+    "services.api.concurrency": "4",
+  });
 });

@@ -70,7 +70,7 @@ interface Guarded {
 type Proposal = Omit<Mitigation, "name"> | string;
 
 const PRESENT = "already in place";
-const NO_RETRIES = "no caller retries";
+const NO_RETRIES = "no retries were found on the way to the bottleneck";
 const NO_QUEUE = "no service has a lasting queue";
 const NO_OPTION = "the system with the queue has no such setting";
 /** Stands in for the timeout if no caller has one. */
@@ -178,6 +178,9 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     systems.some((one) => redelivers(one, diagnosis)) || diagnosis?.bottleneck?.kind === "deliveries";
   // Without a measured load, the diagnosis does not know who retries.
   const candidates = path.length > 0 && diagnosis?.bottleneck?.offered === undefined ? calls : clientCalls;
+  // A service that has run out of slots also holds them during its own retries.
+  const isBlocking = ({ from }: Call): boolean =>
+    from === path.at(-1) && diagnosis?.bottleneck?.kind === "concurrency";
   const guarded = guardedOf(path, edges, diagnosis);
   const timeoutUs = Math.min(
     ...(path.length === 0 ? clientCalls : callsTo(guarded.at(-1)!.system)).map(({ policy }) =>
@@ -192,8 +195,10 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     guarded,
     calls,
     clientCalls,
-    retrying: calls.filter(
-      (call) => seen.includes(call) || (!isBehindQueue && candidates.includes(call) && retries(call)),
+    retrying: all.filter(
+      (call) =>
+        seen.includes(call) ||
+        (retries(call) && (isBlocking(call) || (!isBehindQueue && candidates.includes(call)))),
     ),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
@@ -585,8 +590,10 @@ function moreCapacity(site: Site): Proposal {
 
 function doubleResource(site: Site): Proposal {
   const { scenario, path, edges, diagnosis } = site;
-  const { kind, resource = "" } = diagnosis?.bottleneck ?? {};
   const bottleneck = path.at(-1);
+  // A service can reject bursts although it has spare slots on average.
+  const fallback = bottleneck && kindOf(bottleneck) === "service" ? "concurrency" : undefined;
+  const { kind = fallback, resource = "" } = diagnosis?.bottleneck ?? {};
   if (bottleneck === undefined || kind === undefined) return "no bottleneck was found";
   const { cores, pools, connections, contention, maxInFlight } = optionsOf(bottleneck);
   const { cpuPerEvent } = bottleneck.settings;

@@ -604,3 +604,18 @@ it("names a rate limit that rejects more than a slow replica holds up", () => {
     nodes: ["db1", "db2", "db3"],
   });
 });
+
+it.each(["db", "worker"])(
+  "counts a queue's arrivals as first attempts while it redelivers to %s",
+  (consumer) => {
+    const worker =
+      consumer === "db" ? "" : "worker: { concurrency: 200, serviceTime: 1ms, calls: db, policy: {} }, ";
+    const services = `q: { program: queue, consumer: ${consumer}, visibilityTimeout: 1s, prefetch: 300 }, ${worker}${DB}`;
+    expect(
+      diagnosisOf(services, "calls: q, rate: 60/s, mix: { write: 1 }, policy: {}", PAUSE, 30),
+    ).toMatchObject({
+      loop: "redeliveries",
+      bottleneck: { system: "db", firstAttempts: near(60) },
+    });
+  },
+);

@@ -76,6 +76,8 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
     ...(clients.length === 0 ? [] : [sum(clients.map((one) => window.rate(one.nodes, "started")))]),
   ];
   const requests = Math.min(...rates) / window.perSecond(1);
+  // If only repeats get through, nothing shows how many first attempts are held back.
+  if (requests === 0 && repeaters.length > 0) return undefined;
   return {
     arrivals: own.offered,
     offered: own.offered * scale.offered,
@@ -252,6 +254,14 @@ class Routes {
    * @param retried - The fraction of the arrivals that are repeats, if the component measures it.
    */
   scaleInto(callee: Component, retried: number | undefined): Scale | undefined {
+    const [caller, ...others] = callee.callers;
+    if (
+      caller?.kind === "queue" &&
+      others.length === 0 &&
+      callee.kind === "service" &&
+      redelivers(caller, this.#window)
+    )
+      return this.#scaleOfDeliveries(caller, callee);
     const sources = this.#sourcesOf(callee, retried);
     if (sources === undefined) return undefined;
     if (sources.length === 0) return UNSCALED;
@@ -274,6 +284,25 @@ class Routes {
         ...same[0]!,
         fraction: sum(same.map(({ fraction }) => fraction)),
       })),
+    };
+  }
+
+  /**
+   * Returns the scale of a queue's deliveries to its consumer. Redeliveries can crowd out new messages, so the first
+   * attempts are the queue's arrivals, not its first deliveries.
+   */
+  #scaleOfDeliveries(queue: Component, consumer: Component): Scale | undefined {
+    const window = this.#window;
+    const delivered = window.rate(consumer.nodes, "offered");
+    const isCyclic = reachable([consumer], ({ callees }) => callees).has(queue);
+    const scale = isCyclic || delivered === 0 ? undefined : this.scaleInto(queue, retriedAt(queue, window));
+    if (scale === undefined) return undefined;
+    const arrived = window.rate(queue.nodes, "offered") / delivered;
+    const repeated = window.rate(queue.nodes, "redelivered") / delivered;
+    return {
+      offered: arrived * scale.offered + repeated,
+      firstAttempts: arrived * scale.firstAttempts,
+      repeaters: [...scale.repeaters, ...repeatsInto(consumer, window, repeated)],
     };
   }
 
@@ -336,6 +365,8 @@ class Routes {
     const window = this.#window;
     if (!window.has(nodes, "offered")) return system === this.#path[0] ? undefined : 1;
     const { offered, admitted } = flowThrough(system, window);
+    // Messages that wait for a redelivery return to the backlog, so its growth does not show what was let through.
+    if (redelivers(system, window) && Math.abs(offered - admitted) > 2 * MARGIN * offered) return undefined;
     // A request can expire in the queue or after it has made its calls. Without a queue, all of them have made them.
     const expired = abortedRate(system, window);
     if (expired > MARGIN * offered && mean(window.backlog(nodes)) >= 1) return undefined;
@@ -393,6 +424,10 @@ function abortedRate(system: Component, window: LoadWindow): number {
   if (expired === 0 || isCancelable(system)) return expired;
   const policies = Array.from(reachable(system.callers, ({ callers }) => callers)).flatMap(policiesOf);
   return policies.some((policy) => policy?.propagateDeadline === true) ? expired : 0;
+}
+
+function redelivers({ nodes }: Component, window: LoadWindow): boolean {
+  return window.rate(nodes, "redelivered") > MARGIN * window.rate(nodes, "offered");
 }
 
 function isCancelable({ nodes }: Component): boolean {
