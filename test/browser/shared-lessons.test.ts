@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { browserTest } from "./browser.ts";
-import { chooseLessonOption, goToStep, waitForStep } from "./lesson-steps.ts";
+import { answerQuestion, chooseLessonOption, goToStep, waitForStep } from "./lesson-steps.ts";
 import { openShare, openTab, selectFromMenu, until, waitForRun } from "./run-page-steps.ts";
 
 const CAP = "#/lesson/pairs/cap";
@@ -122,4 +122,26 @@ browserTest("a lesson shows no picture for a time that is not computed yet", asy
   await expect
     .poll(() => page.locator(".lesson-figures").evaluate((one) => getComputedStyle(one).opacity))
     .toBe("0");
+});
+
+browserTest("a class link has the answer that was typed just before a reload", async ({ openPage }) => {
+  const { page } = await openPage(`${CAP}?set=partitionDuration%3D200ms&step=try`, STILL);
+  await page.getByRole("button", { name: "Reset" }).waitFor();
+  await chooseLessonOption(page, "Edit lesson");
+  await page.getByRole("button", { name: "Use the changed run" }).click();
+  await page.waitForURL(/#\/x\//);
+  await page.getByLabel("Correct answer number").fill("3");
+  await page.getByLabel("Text, in Markdown").fill("## Setup\n\nA.\n\n## Explain\n\nB.");
+  await page.reload();
+  await page.getByLabel("Correct answer number").waitFor();
+  await page.getByRole("button", { name: "Done" }).click();
+  await page.getByRole("button", { name: "Lesson options" }).waitFor();
+  await openShare(page);
+  const student = (await openPage(await copiedHash(page, "Copy link for a class"), STILL)).page;
+  await answerQuestion(student, "Both return 2");
+  await goToStep(student, "Explain");
+  await student
+    .getByText(/^Correct/)
+    .first()
+    .waitFor();
 });

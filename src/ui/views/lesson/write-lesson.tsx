@@ -42,7 +42,7 @@ const fileOf = ({ info, source }: RunState): string | undefined =>
 
 /** Editor for a lesson's text and question. Both are saved as the user types. Claims are edited in the scenario. */
 export function WriteLesson(): ReactNode {
-  const text = useLesson((state) => state.text);
+  const { text, isOpening } = useLesson();
   const file = useRun(fileOf);
   const isChanged = useRun(({ info }) => differsFromLesson(info));
   // The author needs the whole run, including the part after the question.
@@ -53,7 +53,7 @@ export function WriteLesson(): ReactNode {
   return (
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
-        {file !== undefined && <Question key={file} file={file} />}
+        {file !== undefined && !isOpening && <Question key={file} file={file} />}
         <TextField
           label="Text, in Markdown, with the sections Setup, Watch, Explain and Try"
           value={text}

@@ -40,12 +40,12 @@ const CAPTION = 18;
 
 /** Lays out the replicas of a cluster and their clients. A network partition moves its sides apart. */
 export function layoutCluster(input: ClusterInput): ClusterLayout {
-  const { sides, bridges, width, height, prefersRow } = input;
-  const count = sides.flat().length;
-  const minPitch = prefersRow ? PITCH.min : PITCH.withValue;
-  const fitsRow =
-    bridges.length === 0 && count <= 7 && count * minPitch + (sides.length - 1) * WALL_GAP <= width;
-  return fitsRow && (prefersRow || height < 200 || width < 480) ? layoutRow(input) : layoutRings(input);
+  const { sides, bridges, height, prefersRow } = input;
+  const [count, gaps] = [sides.flat().length, (sides.length - 1) * WALL_GAP];
+  const width = Math.max(input.width, Math.min(count, 7) * PITCH.min + gaps);
+  const fitsRow = count <= 7 && (prefersRow || count * PITCH.withValue + gaps <= width);
+  const isRow = fitsRow && bridges.length === 0 && (prefersRow || height < 200 || width < 480);
+  return (isRow ? layoutRow : layoutRings)({ ...input, width });
 }
 
 /** Puts the replicas in a row, and each client below its replica. */
@@ -200,7 +200,7 @@ export function ringOf(count: number, box: Box, labelHeight: number, turn: Turn,
     const padX = hasLabels ? Math.max(r + 4, Math.min(LABEL_WIDTH / 2, (box.x1 - box.x0) / 5)) : r + 4;
     const padY = r + 4 + (hasLabels ? labelHeight : 0);
     const ry = Math.max(0, (box.y1 - box.y0) / 2 - padY);
-    const rx = Math.min((box.x1 - box.x0) / 2 - padX, count > 12 ? Infinity : Math.max(ry * 2.2, 130));
+    const rx = clamp((box.x1 - box.x0) / 2 - padX, 0, count > 12 ? Infinity : Math.max(ry * 2.2, 130));
     const points = unit.map(({ x, y }) => ({
       x: (box.x0 + box.x1) / 2 + x * rx,
       y: (box.y0 + box.y1) / 2 + y * Math.min(ry, count > 12 ? ry : count > 3 ? 170 : 110),

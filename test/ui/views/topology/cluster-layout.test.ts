@@ -133,3 +133,14 @@ test("marks only the faults that no wall shows, and those of a stack once", () =
   const cuts = range(3, 40).map((from) => ({ from, to: 0, kind: "cut" }) as const);
   expect(visibleFaults(layout([3], 40), cuts)).toHaveLength(1);
 });
+
+test.each([true, false])(
+  "a narrow view keeps each replica on its side of the wall (row: %s)",
+  (prefersRow) => {
+    for (const width of [120, 190, 260])
+      for (const majority of [2, 4, 8]) {
+        const { places, walls } = layout([1, majority], 2, { width, prefersRow });
+        expect(range(0, majority + 1).filter((node) => places[node]!.x < walls[0]!.x)).toEqual([0]);
+      }
+  },
+);
