@@ -57,7 +57,10 @@ it.each([
   ["overload/retry-storm.yaml", "rate", "100/s", "Before the pause, every request succeeds."],
   ["overload/retry-storm.yaml", "rate", "200/s", "Before the pause, every request succeeds."],
 ] as const)("%s with %s=%s satisfies the claim: %s", (file, name, value, say) => {
-  const run = createRun(open(file, [[name, value]]));
+  // The claims for this variant would take the place of the scenario's general claims.
+  const claims = scenarios.get(file)!.document.claims.filter(({ description }) => description === say);
+  const written = claims.map((claim) => ({ description: say, expect: claim.expect }));
+  const run = createRun(open(file, [[name, value], ["claims", JSON.stringify(written)]]));
   run.advance();
   expect(run.result().claims.find((claim) => claim.description === say)?.verdict).toBe("valid");
 });

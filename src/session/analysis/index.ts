@@ -66,7 +66,7 @@ export {
 export { EventClasses, type EventClass } from "./trace/event-classes.ts";
 export { flightOf, flightsAt, progressOf, type Flight } from "./trace/in-flight.ts";
 export { declaredVariants, overlayVariants, runChartOf, type RunChart } from "./figures/variants.ts";
-export { isStaleRead, replicaFlaw } from "./trace/staleness.ts";
+export { isStaleRead, replicaFlaw, violatingOperations } from "./trace/staleness.ts";
 export { contactOf, isAboutRoles, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";
 export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";
@@ -87,7 +87,7 @@ export type {
   TimeSeries,
   Tone,
 } from "./figures/figure-data.ts";
-export { historyOf, violatingOperations } from "./figures/history.ts";
+export { historyOf } from "./figures/history.ts";
 export { latencyGridOf } from "./figures/latency-grid.ts";
 export type { RunSoFar } from "./figures/run-series.ts";
 export {

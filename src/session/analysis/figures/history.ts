@@ -2,8 +2,8 @@ import { formatTime, isLeadingRole } from "../../../base/index.ts";
 import type { Figure } from "../../../scenario/index.ts";
 import type { CheckView } from "../../api.ts";
 import { coneOf, extendCone, isInFuture, isInPast, type LightCone } from "../causality/light-cone.ts";
-import { formatClientOperation, hasValidResponse, type Operation } from "../trace/operations.ts";
-import { isStaleRead } from "../trace/staleness.ts";
+import { formatClientOperation, type Operation } from "../trace/operations.ts";
+import { isStaleRead, violatingOperations } from "../trace/staleness.ts";
 import { annotationBars, lockLanes } from "./annotations.ts";
 import type { History, HistoryBar, HistoryMessage } from "./figure-data.ts";
 import type { RunSoFar } from "./run-series.ts";
@@ -76,22 +76,6 @@ export function historyOf(
       (message) => message.from.timeUs >= fromUs && message.to.timeUs <= Math.min(seenUs, toUs),
     ),
   };
-}
-
-/** Returns the operation that completes the witness of each violated check. */
-export function violatingOperations(
-  { data }: Pick<RunSoFar, "data">,
-  checks: readonly CheckView[],
-): ReadonlySet<Operation> {
-  return new Set(
-    checks.flatMap(({ verdict, witness = [] }) => {
-      const operations =
-        verdict === "invalid" ? witness.flatMap((entry) => data.operations.ofEntry(entry) ?? []) : [];
-      const completed = operations.filter(hasValidResponse).sort((a, b) => a.completeEvent - b.completeEvent);
-      // A write returns no value, so the wrong result is that of a read, even if the write completes later.
-      return completed.findLast(({ f }) => f !== "write") ?? completed.at(-1) ?? [];
-    }),
-  );
 }
 
 function operationBar(

@@ -1,7 +1,7 @@
 import { toCanonicalJson, type Value } from "../../../history/index.ts";
-import type { ReplicaValues, RunInfo } from "../../api.ts";
+import type { CheckView, ReplicaValues, RunInfo } from "../../api.ts";
 import type { RunData } from "../run-data.ts";
-import { Operations, outcomeAt, siblingsOf, type Operation } from "./operations.ts";
+import { hasValidResponse, Operations, outcomeAt, siblingsOf, type Operation } from "./operations.ts";
 
 /** The number of a key's updates before its latest acknowledged write that are searched for concurrent ones. */
 const MAX_OVERLAP = 300;
@@ -86,4 +86,20 @@ function isOverwritten(
     first = Math.max(0, index - MAX_OVERLAP);
   }
   return latest === undefined ? undefined : true;
+}
+
+/** Returns the operation that completes the witness of each violated check. */
+export function violatingOperations(
+  { data }: { readonly data: RunData },
+  checks: readonly CheckView[],
+): ReadonlySet<Operation> {
+  return new Set(
+    checks.flatMap(({ verdict, witness = [] }) => {
+      const operations =
+        verdict === "invalid" ? witness.flatMap((entry) => data.operations.ofEntry(entry) ?? []) : [];
+      const completed = operations.filter(hasValidResponse).sort((a, b) => a.completeEvent - b.completeEvent);
+      // A write returns no value, so the wrong result is that of a read, even if the write completes later.
+      return completed.findLast(({ f }) => f !== "write") ?? completed.at(-1) ?? [];
+    }),
+  );
 }
