@@ -22,7 +22,12 @@ const define = (
 export const RATE_UNIT = "req/s";
 
 export const SERIES = {
-  "offered-load": define("Offered load", RATE_UNIT, "both", "Requests sent, including retries."),
+  "offered-load": define(
+    "Offered load",
+    RATE_UNIT,
+    "both",
+    "Requests sent, including retries. For replicas, also the copies that the network makes.",
+  ),
   "new-requests": define("New requests", RATE_UNIT, "clients", "Operations started, excluding retries."),
   goodput: define("Goodput", RATE_UNIT, "clients", "Operations that succeeded."),
   errors: define("Errors", RATE_UNIT, "clients", "Operations that failed or timed out."),
