@@ -66,8 +66,13 @@ export function beginRound(caller: Caller, call: Call): void {
   else call.retries!.pausedUs += nowUs - call.retries!.pausedSinceUs;
   call.rounds++;
   if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) layers.triggered.timeoutMultipliers = true;
-  call.hedges = policy.hedging && { nodes: [], dueUs: nowUs + policy.hedging.delayUs };
+  const hedging = hedgingOf(caller, policy);
+  call.hedges = hedging && { nodes: [], dueUs: nowUs + hedging.delayUs };
   beginAttempt(caller, call);
+}
+
+function hedgingOf({ ctx }: Caller, { hedging }: CallPolicy): CallPolicy["hedging"] {
+  return ctx.suppressed === "repeats" ? undefined : hedging;
 }
 
 /** Sends a hedged copy of the request, preferably to a node that has not yet received it. */
@@ -225,7 +230,7 @@ export function failAttempt(
   response?: ClientResponse,
 ): void {
   const { options, layers } = edgeOf(caller, call);
-  const { hedging } = options.policy;
+  const hedging = hedgingOf(caller, options.policy);
   closeAttempt(caller, call, attempt, error);
   retriesOf(call).lastError = error;
   if (attempt.number > 0) recordFailedRequest(caller, call, attempt, error, response);
@@ -283,7 +288,9 @@ function retryOrFail(
   const retries = retriesOf(call);
   if (call.hedges !== undefined) call.hedges.dueUs = Infinity;
   const canRetry =
-    errorInfo(error).retryable && (retry?.target !== "another" || hasUntriedNode(caller, edge, call));
+    ctx.suppressed !== "repeats" &&
+    errorInfo(error).retryable &&
+    (retry?.target !== "another" || hasUntriedNode(caller, edge, call));
   const skipsBackoff =
     wasSent && (isRedispatch || (retry?.target === "failover" && canFailOver(caller, edge, call, failure)));
   const waitUs = canRetry ? planRetry(edge, call, failure, response?.retryAfterUs, skipsBackoff) : NO_RETRY;

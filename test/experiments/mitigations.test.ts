@@ -215,8 +215,8 @@ test("limits the retries of every tier if their load cannot be measured", async 
   const plan = planOf(text);
   // Before the fault, 6 calls per second keep the database 60% busy, so it can take 5 requests per second.
   expect(plan.diagnosis).toMatchObject({
-    headline: "Retries between services keep db saturated",
-    detail: expect.stringMatching(/utilization was 6\d%/),
+    headline: "Retries keep db saturated",
+    detail: expect.stringContaining("without retries, db keeps up at a load of 6 req/s"),
   });
   expect(settingsOf(plan)["Fewer attempts"]).toMatchObject({
     "clients.u.policy.retry.maxAttempts": "1",

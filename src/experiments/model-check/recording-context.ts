@@ -31,6 +31,7 @@ export class RecordingContext implements Context {
   readonly peers: readonly NodeId[];
   readonly traced = false;
   readonly recordsHistory = true;
+  readonly suppressed = undefined;
   readonly recordsSpans = false;
   readonly recordsCalls = false;
   readonly seedHash = 0;

@@ -38,6 +38,7 @@ export class NodeContext implements Context {
   readonly #node: Node;
   readonly traced: boolean;
   readonly recordsHistory: boolean;
+  readonly suppressed: Context["suppressed"];
   readonly recordsSpans: boolean;
   readonly recordsCalls: boolean;
   readonly nodeCount: number;
@@ -59,6 +60,7 @@ export class NodeContext implements Context {
     this.#groups = groups;
     this.traced = cluster.kernel.trace.level !== "off";
     this.recordsHistory = cluster.observer === undefined;
+    this.suppressed = cluster.spec.suppressed;
     this.recordsSpans = cluster.recorder.spans !== undefined;
     this.recordsCalls = cluster.recorder.calls !== undefined;
     this.nodeCount = cluster.spec.nodes.length;

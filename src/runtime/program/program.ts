@@ -139,6 +139,14 @@ export interface PendingUpdate extends Operation {
 export const DISCONNECT_REASONS = ["refused", "closed", "silent"] as const;
 export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 
+/**
+ * The mechanisms that can sustain an overload, and that a control run can turn off:
+ *
+ * - `repeats`: retries, hedged requests and a queue's redeliveries. Redirects are still followed.
+ * - `ejections`: taking a backend out of rotation after failed requests or health checks.
+ */
+export type Suppressible = "repeats" | "ejections";
+
 /** A handler's only interface to the rest of the simulation. A node takes random numbers only from its own stream. */
 export interface Context {
   readonly self: NodeId;
@@ -191,6 +199,8 @@ export interface Context {
    * program must behave the same for both values of this flag.
    */
   readonly recordsHistory: boolean;
+  /** The mechanism that every node must turn off, because this is a control run that tests its effect. */
+  readonly suppressed: Suppressible | undefined;
   /** Whether the run records spans. The program must behave the same for both values of this flag. */
   readonly recordsSpans: boolean;
   /** Whether the run counts requests by endpoint and edge. This flag must not change the program's behavior. */

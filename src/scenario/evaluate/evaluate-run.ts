@@ -291,7 +291,9 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const recovery = done ? recoveryOfView(view) : undefined;
   const deadlock = checks.find(({ name, verdict }) => name === "no-deadlock" && verdict === "invalid");
   const diagnosis =
-    done && options.diagnoses === true ? diagnose(cluster, recovery, deadlock?.why) : undefined;
+    done && options.diagnoses === true
+      ? diagnose(cluster, recovery, deadlock?.why, view.extraRuns)
+      : undefined;
   const unreached = scenario.metrics.map((metric) => {
     // A recovery metric without a `to` clause measures the run's last fault. In an unfinished run, more faults may
     // follow, so the metric has no value yet.

@@ -52,7 +52,7 @@ export function requeueOrDeadLetter(
   // - It spares the message, because `rejections + expiries` has reached `maxDeliveries`.
   state.triggered.expiries ||=
     expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
-  if (failures >= maxDeliveries || expiries >= maxExpiries) {
+  if (failures >= maxDeliveries || expiries >= maxExpiries || ctx.suppressed === "repeats") {
     deadLetter(state, handle, ctx);
     return;
   }

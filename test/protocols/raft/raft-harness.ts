@@ -137,6 +137,7 @@ export class RaftHarness {
       cancels: () => false,
       traced: true,
       recordsHistory: true,
+      suppressed: undefined,
       recordsSpans: false,
       startSpan: () => NO_SPAN,
       endSpan: () => {},

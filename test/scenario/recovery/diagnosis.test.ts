@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
+import { Cluster } from "../../../src/runtime/index.ts";
 import { createRun, type Diagnosis } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 import { scaledRuns } from "../../thorough.ts";
@@ -218,7 +219,12 @@ it("accounts for the requests that closed-loop clients would start without retri
     )!;
   // Without retries, each client starts one request per second of think time plus second of timeout.
   expect(closed(300)).toMatchObject({ bottleneck: { firstAttempts: near(150) }, loop: "abandoned-work" });
-  expect(closed(170)).toMatchObject({ bottleneck: { firstAttempts: near(85) }, loop: "client-retries" });
+  // By the response time law, 170 clients saturate the database at a latency of 170 / 100 - 1 = 0.7 s, without timeouts.
+  expect(closed(170)).toMatchObject({
+    headline: "Retries keep db overloaded",
+    bottleneck: { firstAttempts: near(100) },
+    loop: "client-retries",
+  });
 });
 
 it("counts the late responses of a hot replica without those of the others", () => {
@@ -245,7 +251,7 @@ it("names both retries and hedges if a caller makes both", () => {
   const policy = "policy: { timeout: 500ms, hedging: { delay: 200ms }, retry: { maxAttempts: 2 } }";
   expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${policy}`, PAUSE)).toMatchObject({
     headline: "Retries and hedges keep db saturated",
-    detail: expect.stringContaining("Without retries and hedges from c,"),
+    detail: expect.stringContaining("without retries and hedges, db keeps up at a load of 60 req/s"),
     bottleneck: { firstAttempts: near(60) },
   });
 });
@@ -303,15 +309,90 @@ it("leads with the bottleneck that fails requests, and names the others", () => 
   });
 });
 
-it("finds the retries of clients from the healthy utilization if the load cannot be measured", () => {
+it("finds the retries of clients with a control run if the load cannot be measured", () => {
   const services = `${tier("api", "[db, db]", "concurrency: 10000")}, ${DB}`;
   expect(diagnosisOf(services, `calls: api, rate: 30/s, ${RETRIES}`, PAUSE)).toMatchObject({
     headline: "Retries keep db saturated",
-    detail: expect.stringMatching(
-      /^Retries from c add to its load\. Before the fault, its utilization was (59|60|61)%/,
-    ),
+    bottleneck: { firstAttempts: near(60) },
   });
 });
+
+it("names no loop if the control run does not finish", () => {
+  const run = createRun(open(SHOP));
+  run.advance();
+  let name = "";
+  const { diagnosis } = run.result({
+    diagnoses: true,
+    acceptsOutage: true,
+    onProgress: (current) => (name = current),
+    shouldStop: () => name === "control run without retries",
+  });
+  expect(diagnosis).toMatchObject({
+    headline: "The bottleneck is payments",
+    detail: expect.stringContaining("The control run without retries was interrupted."),
+    loop: "unknown",
+  });
+});
+
+it("does not single out one of several sources of retries", () => {
+  // The clients' retries alone would make 180 requests per second.
+  const api =
+    "api: { concurrency: 10000, serviceTime: 0, calls: db, policy: { timeout: 100ms, retry: { maxAttempts: 4 } } }";
+  expect(diagnosisOf(`${api}, ${DB}`, `calls: api, rate: 60/s, ${RETRIES}`, PAUSE)).toMatchObject({
+    headline: "Retries keep db saturated",
+    retrying: ["api", "c"],
+  });
+});
+
+it("does not blame ejections for an overload that lasts without them", () => {
+  // The pool serves 120 requests per second, but the clients make 300 attempts.
+  const services = `lb: { program: load-balancer, calls: api, policy: { timeout: 200ms }, passiveHealthCheck: { maxFailures: 3, ejectionDuration: 1s } }, api: { replicas: 3, concurrency: 1, serviceTime: constant(25ms) }`;
+  const pause = "{ at: 4s, pause: api, for: 2s }";
+  expect(diagnosisOf(services, `calls: lb, rate: 100/s, ${RETRIES}`, pause).loop).not.toBe("ejections");
+});
+
+it.each([
+  ["repeats", DB, "calls: db, policy: { timeout: 500ms%s }", ", retry: { maxAttempts: 3 }"],
+  ["repeats", DB, "calls: db, policy: { timeout: 500ms%s }", ", hedging: { delay: 50ms, onFailure: true }"],
+  [
+    "repeats",
+    `api: { calls: db, policy: { timeout: 1s%s } }, ${DB}`,
+    "calls: api, policy: {}",
+    ", retry: { maxAttempts: 3 }",
+  ],
+  [
+    "repeats",
+    `q: { program: queue, consumer: db, visibilityTimeout: 1s, maxDeliveries: 1%s }, ${DB}`,
+    "calls: q, mix: { write: 1 }, policy: {}",
+    "0",
+  ],
+  [
+    "ejections",
+    "lb: { program: load-balancer, calls: db, policy: { timeout: 1s }%s }, db: { replicas: 2 }",
+    "calls: lb, policy: {}",
+    ", passiveHealthCheck: { maxFailures: 1 }",
+  ],
+] as const)(
+  "runs the control without %s like a scenario without them (%#)",
+  (suppressed, services, clients, option) => {
+    const specOf = (value: string) =>
+      createRun(
+        open(
+          `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { c: { rate: 60/s, ${clients} } }\nfaults: [${PAUSE}]\nrun: { until: 10s }`.replace(
+            "%s",
+            value,
+          ),
+        ),
+      ).cluster.spec;
+    const fingerprintOf = (spec: Cluster["spec"]): string => {
+      const cluster = Cluster.create(spec, "1", "off");
+      cluster.run(spec.untilUs);
+      return cluster.fingerprint();
+    };
+    expect(fingerprintOf({ ...specOf(option), suppressed })).toBe(fingerprintOf(specOf("")));
+    expect(fingerprintOf(specOf(option))).not.toBe(fingerprintOf(specOf("")));
+  },
+);
 
 it("names a paused replica that holds the queue", () => {
   const db = "db: { replicas: 3, concurrency: 2, serviceTime: constant(20ms) }";
@@ -526,7 +607,7 @@ it("has nothing to say about a protocol without saturation", () => {
   expect(galleryDiagnosis("consensus/leader-partition")).toBeUndefined();
 });
 
-it("does not compare request counts if only some endpoints are retried", () => {
+it("tells whether retries are the loop if only some endpoints are retried", () => {
   const scenarioOf = (cheap: string, costly: string, faults: string): string => `lightcone: 2
 title: T
 services: { db: { concurrency: 4, endpoints: { cheap: { serviceTime: 10ms }, costly: { serviceTime: 250ms } } } }
@@ -537,8 +618,8 @@ faults: [${faults}]
 run: { until: 20s }`;
   // The first attempts need 5.5 of the 4 slots.
   expect(diagnose(scenarioOf(RETRIES, "rate: 20/s, policy: {}", ""))).toMatchObject({
-    headline: "The bottleneck is db",
-    loop: "unknown",
+    headline: "The load exceeds the capacity of db even without retries",
+    loop: "abandoned-work",
   });
   // The first attempts need 2.5 slots, and all attempts 6.5.
   expect(diagnose(scenarioOf("policy: {}", `rate: 8/s, ${RETRIES}`, PAUSE))).toMatchObject({

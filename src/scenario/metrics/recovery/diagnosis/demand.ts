@@ -3,11 +3,9 @@
  * reject requests. Each caller's part of the arrivals is therefore scaled by what the tiers on its routes hold back.
  */
 import { groupBy, mean, sum } from "../../../../base/index.ts";
-import { meanUs } from "../../../../kernel/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import { loadOf } from "../load-plan.ts";
-import { flowThrough, ownUtilization, slotUtilization, type Limit } from "./bottleneck.ts";
+import { flowThrough, slotUtilization, type Limit } from "./bottleneck.ts";
 import { isAsync, policiesOf, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
@@ -18,10 +16,6 @@ export interface Demand {
   readonly arrivals: number;
   /** The arrivals, plus those that the tiers in front hold back or reject. */
   readonly offered: number;
-  /** What `offered` would be without retries, hedges and redeliveries. With closed-loop clients, a lower bound. */
-  readonly firstAttempts: number;
-  /** The upper bound of `firstAttempts`. It is Infinity if closed-loop clients have no think time. */
-  readonly maxFirstAttempts: number;
   /** A load within this fraction of the capacity can be on either side of it, because arrivals are random. */
   readonly margin: number;
   /** The measured throughput. */
@@ -69,31 +63,29 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   if (repeatsChangeMix(bottleneck, clients, repeaters, window)) return undefined;
   // Slots that wait for a call are not available for more work.
   const used = Math.max(utilization, kind === "work" ? slotUtilization(nodes, window) : 0);
-  const [minFactor, maxFactor] =
-    repeaters.length === 0 ? [1, 1] : speedupWithoutRepeats(clients, repeaters, window);
-  const rates = [
-    own.offered * scale.firstAttempts,
-    ...(clients.length === 0 ? [] : [sum(clients.map((one) => window.rate(one.nodes, "started")))]),
-  ];
-  const requests = Math.min(...rates) / window.perSecond(1);
-  // If only repeats get through, nothing shows how many first attempts are held back.
+  const offered = own.offered * scale.offered;
+  // Repeats are not independent arrivals.
+  const started = sum(clients.map((one) => window.rate(one.nodes, "started")));
+  const requests = Math.min(offered, clients.length === 0 ? Infinity : started) / window.perSecond(1);
   if (requests === 0 && repeaters.length > 0) return undefined;
   return {
     arrivals: own.offered,
-    offered: own.offered * scale.offered,
-    firstAttempts: own.offered * scale.firstAttempts * minFactor,
-    maxFirstAttempts: own.offered * scale.firstAttempts * maxFactor,
-    // Two standard errors of a Poisson count.
-    margin: Math.max(MARGIN, 2 / Math.sqrt(requests)),
+    offered,
+    margin: marginOf(requests),
     throughput: own.throughput,
     capacity: isOwnWork && isMeasurable ? own.throughput / used : undefined,
     repeaters,
   };
 }
 
+/** Returns the relative error of a Poisson count: two standard errors, and at least `MARGIN`. */
+export function marginOf(count: number): number {
+  return Math.max(MARGIN, 2 / Math.sqrt(count));
+}
+
 /**
  * Returns whether repeats can favor some endpoints of a service. Endpoints differ in cost, so a count of requests then
- * does not show how much work the first attempts need.
+ * does not measure the load.
  */
 function repeatsChangeMix(
   { nodes }: Component,
@@ -106,7 +98,7 @@ function repeatsChangeMix(
 }
 
 /** Returns whether the cost of a request to a service can depend on its endpoint. */
-export function hasDifferentEndpoints(nodes: Limit["nodes"]): boolean {
+function hasDifferentEndpoints(nodes: Limit["nodes"]): boolean {
   const { endpoints = {} } = nodes[0]!.spec.options as { endpoints?: object };
   return new Set(Object.values(endpoints).map((steps) => JSON.stringify(steps))).size > 1;
 }
@@ -124,24 +116,6 @@ function retriesEverything(
 }
 
 /**
- * Narrows a limit to the replicas that could not serve their part of the first attempts, if the service as a whole
- * could. Retries then only spread the overload of a slow or hot replica to the others.
- */
-export function narrowToOverloaded(limit: Limit, window: LoadWindow): Limit {
-  const demand = limit.nodes.length > 1 ? measureDemand(limit, window) : undefined;
-  if (demand?.capacity === undefined || demand.firstAttempts > demand.capacity) return limit;
-  const firstAttemptsAt = (nodes: Limit["nodes"]): number =>
-    window.rate(nodes, "offered") - window.rate(nodes, "offered-retries");
-  const scale = ratio(demand.firstAttempts, firstAttemptsAt(limit.nodes));
-  const nodes = limit.nodes.filter((node) => {
-    const [load, completed] = [firstAttemptsAt([node]), window.rate([node], "served", "failed")];
-    const error = Math.sqrt(window.perSecond(load * scale * scale + completed));
-    return load * scale - 2 * error > completed / ownUtilization([node], window);
-  });
-  return nodes.length === 0 ? limit : { ...limit, nodes, utilization: ownUtilization(nodes, window) };
-}
-
-/**
  * Returns the rate by which a service's completions can differ from the work that it does. Requests that share cores or
  * wait for a call have used service time, but complete much later.
  */
@@ -150,29 +124,6 @@ function unfinishedRate(nodes: Limit["nodes"], window: LoadWindow): number {
   const change = inFlight.at(-1)! - queued.at(-1)! - (inFlight[0]! - queued[0]!);
   const isService = window.has(nodes, "run-queue-length");
   return isService ? window.perSecond(Math.abs(change) + window.mean(nodes, "run-queue-length")) : 0;
-}
-
-/**
- * Returns the bounds of the factor by which the clients' request rate would rise without repeats. A closed-loop client
- * starts no request while it retries, so its measured rate understates that load. Without retries, it would start one
- * per think time plus latency, and the latency is at most its timeout.
- */
-function speedupWithoutRepeats(
-  groups: readonly Component[],
-  repeaters: readonly Repeater[],
-  window: LoadWindow,
-): readonly [min: number, max: number] {
-  if (groups.length === 0) return [1, 1];
-  const bounds = groups.map(({ nodes }): readonly [number, number] => {
-    const thinkTime = loadOf(nodes[0]!)?.thinkTime;
-    if (thinkTime === undefined) return [1, 1];
-    const { timeoutUs, deadlineUs } = (nodes[0]!.spec.options as ClientOptions).policy;
-    const cycleUs = (1e6 * nodes.length) / window.rate(nodes, "started");
-    const factorAt = (latencyUs: number): number => Math.max(1, cycleUs / (meanUs(thinkTime) + latencyUs));
-    const min = factorAt(Math.min(timeoutUs, deadlineUs));
-    return [min, retriesEverything(nodes, repeaters, window) ? min : factorAt(0)];
-  });
-  return [Math.min(...bounds.map(([min]) => min)), Math.max(...bounds.map(([, max]) => max))];
 }
 
 interface Flow {
@@ -221,8 +172,8 @@ function cpuFlow({ nodes }: Limit, window: LoadWindow): Flow | undefined {
   };
 }
 
-/** The factors that turn a measured rate of requests into the two loads of a `Demand`. */
-type Scale = Pick<Demand, "offered" | "firstAttempts" | "repeaters">;
+/** The factor that turns a measured rate of requests into the offered load. */
+type Scale = Pick<Demand, "offered" | "repeaters">;
 
 /** One origin of a component's arrivals. */
 interface Source {
@@ -233,7 +184,7 @@ interface Source {
   readonly scale: Scale;
 }
 
-const UNSCALED: Scale = { offered: 1, firstAttempts: 1, repeaters: [] };
+const UNSCALED: Scale = { offered: 1, repeaters: [] };
 
 /** Follows all routes from a bottleneck back to the clients. Its methods return undefined rather than guess. */
 class Routes {
@@ -277,9 +228,6 @@ class Routes {
     const byCallers = groupBy(repeaters, ({ callers }) => callers.map(({ name }) => name).join());
     return {
       offered: sum(sources.map(({ weight, scale }) => weight * scale.offered)),
-      firstAttempts: sum(
-        sources.map((one) => one.weight * one.scale.firstAttempts * (isCounted ? 1 - one.retried : 1)),
-      ),
       repeaters: Array.from(byCallers.values(), (same) => ({
         ...same[0]!,
         fraction: sum(same.map(({ fraction }) => fraction)),
@@ -288,8 +236,8 @@ class Routes {
   }
 
   /**
-   * Returns the scale of a queue's deliveries to its consumer. Redeliveries can crowd out new messages, so the first
-   * attempts are the queue's arrivals, not its first deliveries.
+   * Returns the scale of a queue's deliveries to its consumer. Redeliveries can crowd out new messages, so the load
+   * includes the queue's arrivals, not its first deliveries.
    */
   #scaleOfDeliveries(queue: Component, consumer: Component): Scale | undefined {
     const window = this.#window;
@@ -301,7 +249,6 @@ class Routes {
     const repeated = window.rate(queue.nodes, "redelivered") / delivered;
     return {
       offered: arrived * scale.offered + repeated,
-      firstAttempts: arrived * scale.firstAttempts,
       repeaters: [...scale.repeaters, ...repeatsInto(consumer, window, repeated)],
     };
   }
@@ -329,10 +276,8 @@ class Routes {
     const rate = (1 - weight) * (arrivals ?? 0);
     if (systems.some((one) => this.#missesCalls(one, systems.length === 1 ? rate * (1 - repeats) : 0)))
       return undefined;
-    const isAlike = (["offered", "firstAttempts"] as const).every((key) => {
-      const values = scales.map((scale) => scale[key]);
-      return Math.max(...values) <= (1 + 2 * MARGIN) * Math.min(...values);
-    });
+    const factors = scales.map(({ offered }) => offered);
+    const isAlike = Math.max(...factors) <= (1 + 2 * MARGIN) * Math.min(...factors);
     // The split among the systems matters only if their scales differ. Their retries are not measured separately.
     const fractions = fractionsOf(systems, rate, window);
     if (!isAlike && (fractions === undefined || repeats >= MARGIN)) return undefined;
@@ -354,8 +299,7 @@ class Routes {
     const factor = this.#overloadOf(system);
     const scale = this.scaleInto(system, retriedAt(system, this.#window));
     if (factor === undefined || scale === undefined) return undefined;
-    const { offered, firstAttempts, repeaters } = scale;
-    this.#scales.set(system, { offered: offered * factor, firstAttempts: firstAttempts * factor, repeaters });
+    this.#scales.set(system, { ...scale, offered: scale.offered * factor });
     return this.#scales.get(system);
   }
 

@@ -13,6 +13,7 @@ import { sumBins, type Recovery } from "../../../../metrics/index.ts";
 import { describeFault, hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
 import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
+import type { ExtraRunOptions } from "../extra-run.ts";
 import {
   admittedWhenBusy,
   blockedSlots,
@@ -31,14 +32,15 @@ import {
   type Limit,
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
-import { MARGIN, measureDemand, narrowToOverloaded, type Demand, type Repeater } from "./demand.ts";
+import { ControlRuns, type Counterfactual } from "./counterfactual.ts";
+import { MARGIN, measureDemand, repeatersOnRoutes, type Demand, type Repeater } from "./demand.ts";
 import {
   findEjections,
   findFeedback,
-  findRetryLoop,
   lateFraction,
   type Feedback,
   type FeedbackLoop,
+  type Load,
 } from "./feedback.ts";
 import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
@@ -84,7 +86,7 @@ interface Bottleneck {
   readonly capacity?: number;
   /** The load that the bottleneck would receive if no tier in front of it queued or rejected requests. */
   readonly offered?: number;
-  /** What `offered` would be without retries, hedges and redeliveries. With closed-loop clients, a lower bound. */
+  /** `offered` in a control run without retries, hedges and redeliveries. */
   readonly firstAttempts?: number;
 }
 
@@ -108,12 +110,14 @@ const COLLAPSE_FACTOR = 5;
  * and the latest faults, and finally looks for a short burst.
  *
  * @param deadlock - The description of the deadlock that the run's checks found, if any.
+ * @param options - The limits of the control runs, which test a suspected feedback loop.
  * @returns Undefined if the run has too little load, or has neither services nor a saturated node.
  */
 export function diagnose(
   cluster: Cluster,
   recovery: Recovery | undefined,
   deadlock: string | undefined,
+  options: ExtraRunOptions | undefined,
 ): Diagnosis | undefined {
   const series = Array.from(requestLog(cluster).values()).flatMap((group) => Array.from(group.values()));
   if (sum(series.map(({ byStart }) => sum(byStart.requests))) < MIN_REQUESTS) return undefined;
@@ -125,6 +129,7 @@ export function diagnose(
   );
   const endUs = hasPending ? untilUs : lastStartUs;
   const system = new MeasuredSystem(cluster);
+  const controls = new ControlRuns(cluster, options);
   const faults = disturbancesOf(cluster, untilUs).filter(
     ({ hadEffect, fromUs }) => hadEffect && fromUs < endUs,
   );
@@ -157,7 +162,7 @@ export function diagnose(
     return combine(
       findQueues(system.components, window)
         .slice(0, MAX_QUEUES)
-        .flatMap((queue) => explain(queue, evidence, before, deadlock) ?? []),
+        .flatMap((queue) => explain(queue, evidence, before, deadlock, controls) ?? []),
     );
   };
   const examineBefore = (event: string, window: LoadWindow | undefined): Diagnosis | undefined => {
@@ -366,14 +371,15 @@ function explain(
   evidence: Evidence,
   before: LoadWindow | undefined,
   deadlock: string | undefined,
+  controls: ControlRuns,
 ): Diagnosis | undefined {
   const { window, isFinal: isOngoing } = evidence;
   const found = findLimit(queue, evidence);
   // With periodic arrivals, every sample can catch a request that waits only briefly.
   const keepsUp = window.rate(queue.nodes, "served") > (1 - MARGIN) * window.rate(queue.nodes, "offered");
   if (found === undefined && keepsUp && congestionOf(queue.nodes, window) < 2) return undefined;
-  const limit = found && narrowToOverloaded(found, window);
-  const demand = limit && measureDemand(limit, window);
+  const load = found && measureLoad(found, evidence, controls);
+  const { limit, demand, repeaters = [] } = load ?? {};
   const tense = (present: string, past: string): string => (isOngoing ? present : past);
   const common = {
     fromUs: window.fromUs,
@@ -386,43 +392,64 @@ function explain(
       (limit.kind === "cpu" || limit.nodes.length === queue.nodes.length)
         ? demand.throughput
         : Math.max(admittedWhenBusy(queue, window), healthyCapacity(queue, limit, evidence, before)),
-    retrying: namesOf(demand?.repeaters ?? []),
-    ...(limit !== undefined && { bottleneck: toBottleneck(limit, demand) }),
+    retrying: namesOf(repeaters),
+    ...(load !== undefined && { bottleneck: toBottleneck(load) }),
   };
   const target = limit?.path.at(-1) ?? queue;
   const balancer = findEjections(target, evidence);
-  if (balancer !== undefined) {
+  const pool: Limit = { kind: "work", path: [target], nodes: target.nodes, utilization: 1 };
+  const withoutEjections = balancer && controls.without("ejections", pool, evidence);
+  if (balancer !== undefined && "outcome" in withoutEjections! && withoutEjections.outcome === "fits") {
     const healthy = window.mean(balancer.nodes, "healthy") / balancer.nodes.length;
     return {
       headline: `Health check ejections ${tense("keep", "kept")} ${target.name} overloaded`,
-      detail: `${balancer.name} ${tense("uses", "used")} ${healthy.toFixed(1)} of ${target.nodes.length} replicas on average, although none ${tense("has", "had")} a fault. Together they could serve the load.`,
+      detail: `${balancer.name} ${tense("uses", "used")} ${healthy.toFixed(1)} of ${target.nodes.length} replicas on average, although none ${tense("has", "had")} a fault. ${describeControl("ejections", pool, withoutEjections)}`,
       ...common,
       loop: "ejections",
     };
   }
-  if (limit === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
-  const isStopped = ["deadlock", "unavailable", "lost-calls"].includes(limit.kind);
-  const feedback: Feedback = isStopped
-    ? { loop: "none" }
-    : demand === undefined
-      ? findRetryLoop(limit, evidence, before)
-      : findFeedback(limit, demand, evidence, before);
-  const repeaters = demand?.repeaters ?? feedback.repeaters ?? [];
+  if (load === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
+  const isStopped = STOPPED.includes(load.limit.kind);
+  const feedback: Feedback = isStopped ? { loop: "none" } : findFeedback(load, evidence, before);
   const sentences = [
-    limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
-    isStopped || demand === undefined ? "" : describeDemand(limit, demand, tense),
-    isStopped ? "" : describeFeedback(feedback, demand, repeaters, tense),
-    ...describeCircumstances(limit, evidence, tense),
+    load.limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
+    isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
+    isStopped ? "" : describeFeedback(feedback, load, tense),
+    ...describeCircumstances(load.limit, evidence, tense),
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
-    headline: headlineOf(limit, demand, feedback.loop, repeaters, tense),
+    headline: headlineOf(load, feedback.loop, tense),
     detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
     ...common,
     loop: feedback.loop,
-    retrying: namesOf(repeaters),
   };
+}
+
+/** The bottlenecks that complete nothing, however low their load is. */
+const STOPPED: readonly BottleneckKind[] = ["deadlock", "unavailable", "lost-calls"];
+
+type MeasuredLoad = Load & {
+  /** Why the control run did not finish. */
+  readonly stopReason?: string;
+};
+
+/** Measures the load on a bottleneck and, if some of it is repeated, what the load is without the repeats. */
+function measureLoad(found: Limit, evidence: Evidence, controls: ControlRuns): MeasuredLoad {
+  const { window } = evidence;
+  const demand = measureDemand(found, window);
+  const isStopped = STOPPED.includes(found.kind);
+  const repeaters = demand?.repeaters ?? (isStopped ? [] : repeatersOnRoutes(found.path.at(-1)!, window));
+  const load = { limit: found, demand, repeaters, control: undefined };
+  if (repeaters.length === 0 || isStopped) return load;
+  const control = controls.without("repeats", found, evidence);
+  if ("reason" in control) return { ...load, stopReason: control.reason };
+  if (control.outcome !== "overloaded" || control.nodes.length === found.nodes.length)
+    return { ...load, control };
+  // Retries only spread the overload of a slow or hot replica to the others.
+  const limit = { ...found, nodes: control.nodes, utilization: ownUtilization(control.nodes, window) };
+  return { limit, demand: measureDemand(limit, window), repeaters, control };
 }
 
 /**
@@ -576,14 +603,18 @@ function describeBacklog(queue: Component, window: LoadWindow, tense: Tense): st
   return `The queue length at ${labelOf(queue, queue.nodes)} ${tense("averages", "averaged")} ${formatNumber(mean(window.backlog(queue.nodes)))}.`;
 }
 
-function toBottleneck({ path, nodes, kind, resource }: Limit, demand: Demand | undefined): Bottleneck {
+function toBottleneck({ limit, demand, repeaters, control }: Load): Bottleneck {
+  const { path, nodes, kind, resource } = limit;
+  const isComparable = control?.nodes.length === nodes.length;
+  const firstAttempts = repeaters.length === 0 ? demand?.offered : isComparable ? control.offered : undefined;
   return {
     system: path.at(-1)!.name,
     nodes: nodes.map(({ name }) => name),
     kind,
     ...(resource !== undefined && { resource }),
     ...(demand?.capacity !== undefined && { capacity: demand.capacity }),
-    ...(demand !== undefined && { offered: demand.offered, firstAttempts: demand.firstAttempts }),
+    ...(demand !== undefined && { offered: demand.offered }),
+    ...(firstAttempts !== undefined && { firstAttempts }),
   };
 }
 
@@ -612,13 +643,7 @@ const RESOURCE_NAMES: Partial<Record<BottleneckKind, string>> = {
   "rate-limit": "rate limit",
 };
 
-function headlineOf(
-  limit: Limit,
-  demand: Demand | undefined,
-  loop: FeedbackLoop,
-  repeaters: readonly Repeater[],
-  tense: Tense,
-): string {
+function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackLoop, tense: Tense): string {
   const { kind, resource } = limit;
   const system = labelOf(limit.path.at(-1)!, limit.nodes);
   const is = tense("is", "was");
@@ -634,11 +659,15 @@ function headlineOf(
         : `${kind} "${resource}"`;
   const name = part === undefined ? system : `the ${part} of ${system}`;
   const kinds = repeatKindsOf(repeaters);
+  // The control run has no repeats at all, so it does not tell which of several sources is responsible.
+  const hasSeveralSources = repeaters.some((one) => one.loop !== loop);
   const isMixed =
-    loop !== "cache-misses" && (kinds.length > 1 || (loop === "service-retries" && kinds[0] === "hedges"));
+    loop !== "cache-misses" &&
+    (kinds.length > 1 || hasSeveralSources || (loop === "service-retries" && kinds[0] === "hedges"));
   const subject =
     LOOP_SUBJECTS[loop] && (isMixed ? capitalize(formatList(kinds, " and ")) : LOOP_SUBJECTS[loop]);
-  if (subject !== undefined) return `${subject} ${tense("keep", "kept")} ${name} saturated`;
+  if (subject !== undefined)
+    return `${subject} ${tense("keep", "kept")} ${name} ${control?.outcome === "serves" ? "overloaded" : "saturated"}`;
   if (loop === "abandoned-work")
     return `The load ${tense("exceeds", "exceeded")} the capacity of ${system} even without ${formatList(kinds, " and ") || "retries"}`;
   if (loop === "none" && demand?.capacity !== undefined) {
@@ -659,42 +688,56 @@ function describeDemand(
     capacity === undefined
       ? `${tense("serves", "served")} ${formatNumber(throughput)}${["work", "cores"].includes(limit.kind) ? ", which may be below its capacity" : ""}`
       : `${tense("can", "could")} serve ${formatNumber(capacity)}`;
-  const heldBack =
-    offered > (1 + 2 * MARGIN) * arrivals
-      ? `, of which upstream tiers let ${formatNumber(arrivals)} through`
-      : "";
-  const estimate = heldBack === "" ? "" : "an estimated ";
-  return `The offered load ${tense("is", "was")} ${estimate}${formatNumber(offered)} req/s${heldBack}; ${labelOf(limit.path.at(-1)!, limit.nodes)} ${supply}.`;
+  const name = labelOf(limit.path.at(-1)!, limit.nodes);
+  // A chart's offered load is what arrives, so the larger estimate has another name.
+  return offered > (1 + 2 * MARGIN) * arrivals
+    ? `The demand for ${name} ${tense("is", "was")} an estimated ${formatNumber(offered)} req/s, of which upstream tiers let ${formatNumber(arrivals)} through; it ${supply}.`
+    : `The offered load at ${name} ${tense("is", "was")} ${formatNumber(offered)} req/s; it ${supply}.`;
 }
 
 function describeFeedback(
-  { loop, through, missRatios = [], isMostlyLate, healthyUtilization }: Feedback,
-  demand: Demand | undefined,
-  repeaters: readonly Repeater[],
+  { loop, through, missRatios, isMostlyLate }: Feedback,
+  { limit, repeaters, control, stopReason }: MeasuredLoad,
   tense: Tense,
 ): string {
-  const [first, second] = missRatios.map((fraction) => formatPercent(fraction, 0));
+  const [first, second] = (missRatios ?? []).map((fraction) => formatPercent(fraction, 0));
   const names = namesOf(repeaters).filter((name) => name !== UNNAMED.client);
   const kinds = formatList(repeatKindsOf(repeaters), " and ") || "retries";
-  const repeats = names.length === 0 ? kinds : `${kinds} from ${formatList(names)}`;
-  const without =
-    repeaters.length > 0 &&
-    (demand === undefined
-      ? `${capitalize(repeats)} ${tense("add", "added")} to its load.`
-      : `Without ${repeats}, the load would be ${formatFirstAttempts(demand)}.`);
-  if (loop === "cache-misses")
-    return `${without === false ? "" : `${without} `}The miss ratio of ${through!.name} rose from ${first!} to ${second!}.`;
   return [
-    without,
+    repeaters.length > 0 &&
+      (names.length > 0 || control === undefined) &&
+      `${capitalize(kinds)}${names.length === 0 ? "" : ` from ${formatList(names)}`} ${tense("add", "added")} to its load.`,
+    control !== undefined && describeControl(kinds, limit, control),
+    stopReason !== undefined && `${capitalize(stopReason)}.`,
     isMostlyLate === true && `Most responses ${tense("arrive", "arrived")} after their caller's timeout.`,
-    healthyUtilization !== undefined &&
-      `Before the fault, its utilization was ${formatPercent(healthyUtilization, 0)}.`,
     through !== undefined &&
-      `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`,
+      (missRatios === undefined
+        ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
+        : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)
     .join(" ");
+}
+
+/** Reports what a control run measured in the same time span. */
+function describeControl(
+  mechanism: string,
+  { path }: Limit,
+  { outcome, nodes, offered, capacity, succeeded }: Counterfactual,
+): string {
+  const name = labelOf(path.at(-1)!, nodes);
+  const state: Record<Counterfactual["outcome"], string> = {
+    fits: capacity === undefined ? "keeps up" : "is draining its backlog",
+    serves: "is still saturated",
+    overloaded: "is still overloaded",
+    saturated: "is still saturated",
+    unclear: "is not clearly within its capacity",
+  };
+  const load = offered === undefined ? "" : ` at a load of ${formatNumber(offered)} req/s`;
+  const successes =
+    succeeded === undefined ? "" : `, and ${formatPercent(succeeded, 0)} of the requests succeed`;
+  return `In a control run without ${mechanism}, ${name} ${state[outcome]}${load}${successes}.`;
 }
 
 function namesOf(repeaters: readonly Repeater[]): string[] {
@@ -703,13 +746,6 @@ function namesOf(repeaters: readonly Repeater[]): string[] {
 
 function repeatKindsOf(repeaters: readonly Repeater[]): string[] {
   return Array.from(new Set(repeaters.flatMap(({ kinds }) => kinds)));
-}
-
-function formatFirstAttempts({ firstAttempts: min, maxFirstAttempts: max }: Demand): string {
-  if (max <= (1 + MARGIN) * min) return formatNumber(min);
-  const range =
-    max === Infinity ? `at least ${formatNumber(min)}` : `${formatNumber(min)} to ${formatNumber(max)}`;
-  return `${range}, because closed-loop clients would start more requests`;
 }
 
 function formatSpan({ fromUs, toUs }: LoadWindow): string {

@@ -1,0 +1,122 @@
+/**
+ * Tests a suspected feedback loop by experiment. A control run has the same scenario, seed and faults, but no repeats or
+ * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
+ */
+import { sum } from "../../../../base/index.ts";
+import type { Cluster, Suppressible } from "../../../../runtime/index.ts";
+import { createControl } from "../control-run.ts";
+import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
+import { loadOf } from "../load-plan.ts";
+import { findLimit, findQueues, ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
+import { MARGIN, marginOf, measureDemand, repeatersOnRoutes } from "./demand.ts";
+import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+
+/** The state of a bottleneck in a control run, during the diagnosed time span. */
+export interface Counterfactual {
+  /**
+   * - `fits`: its load is below its capacity. A backlog may still be draining.
+   * - `serves`: closed-loop clients keep it saturated, but their requests succeed.
+   * - `overloaded`: its load exceeds its capacity.
+   * - `saturated`: it is saturated, but its load is too close to its capacity to tell, or cannot be measured.
+   * - `unclear`: requests queue for another reason, or a stream still redelivers messages.
+   */
+  readonly outcome: "fits" | "serves" | "overloaded" | "saturated" | "unclear";
+  readonly window: LoadWindow;
+  /** The nodes that the figures cover. If only some of the bottleneck's nodes are overloaded, those nodes. */
+  readonly nodes: Limit["nodes"];
+  /** Their offered load in requests per second, if it can be measured. */
+  readonly offered?: number | undefined;
+  /** Their throughput at full utilization, or the measured throughput if that is unknown. Set if they are saturated. */
+  readonly capacity?: number | undefined;
+  /** The fraction of the requests of the bottleneck's clients that succeed, if it is sampled. */
+  readonly succeeded?: number | undefined;
+}
+
+/** The control runs of one run. Each is simulated when it is first needed, and only as far as needed. */
+export class ControlRuns {
+  readonly #cluster: Cluster;
+  readonly #options: ExtraRunOptions | undefined;
+  readonly #runs = new Map<Suppressible, Cluster>();
+
+  constructor(cluster: Cluster, options: ExtraRunOptions | undefined) {
+    this.#cluster = cluster;
+    this.#options = options;
+  }
+
+  /** Returns what becomes of `limit` without a mechanism, or the reason why the control run did not finish. */
+  without(suppressed: Suppressible, limit: Limit, evidence: Evidence): Counterfactual | Stop {
+    const { fromUs, toUs } = evidence.window;
+    const control =
+      this.#runs.get(suppressed) ??
+      createControl(this.#cluster, { ...this.#cluster.spec, suppressed, sampling: "all" });
+    this.#runs.set(suppressed, control);
+    const stop = runExtra(`control run without ${NAMES[suppressed]}`, control, this.#options, toUs);
+    if (stop !== undefined) return stop;
+    const system = new MeasuredSystem(control);
+    const path = limit.path.map(({ name }) => system.components.find((one) => one.name === name)!);
+    return examine(limit, path, { ...evidence, window: system.window(fromUs, toUs)!, hasDeadlock: false });
+  }
+}
+
+const NAMES: Readonly<Record<Suppressible, string>> = { repeats: "retries", ejections: "ejections" };
+
+/** @param path - The components of `limit.path` in the control run, which `evidence` describes. */
+function examine(limit: Limit, path: readonly Component[], evidence: Evidence): Counterfactual {
+  const { window } = evidence;
+  const bottleneck = path.at(-1)!;
+  const involved = Array.from(reachable([bottleneck], ({ callers }) => callers));
+  const groups = involved.filter(({ kind }) => kind === "clients");
+  const succeeded = successRatio(groups, window);
+  const common = { window, nodes: limit.nodes, succeeded };
+  const queues = findQueues(involved, window);
+  const found = queues
+    .map((queue) => findLimit(queue, evidence))
+    .find((one) => one?.path.at(-1) === bottleneck && one.kind === limit.kind);
+  if (found === undefined) {
+    if (queues.some((queue) => path.includes(queue))) return { ...common, outcome: "unclear" };
+    const offered = arrivalsAt(bottleneck, limit.nodes, window);
+    // A load at the capacity can go without a lasting queue for a while.
+    const margin = marginOf(Math.max(1, (offered ?? Infinity) / window.perSecond(1)));
+    const isClose = ownUtilization(limit.nodes, window) * (1 + margin) >= 1;
+    return { ...common, offered, outcome: isClose ? "unclear" : "fits" };
+  }
+  const demand = measureDemand(found, window);
+  const capacity = demand?.capacity ?? demand?.throughput;
+  const nodes = limit.nodes.filter(({ id }) => found.nodes.some((node) => node.id === id));
+  const isComparable = nodes.length === found.nodes.length;
+  const figures = isComparable ? { nodes, offered: demand?.offered, capacity } : {};
+  const fits =
+    demand === undefined ? isDraining(involved, window) : demand.offered * (1 + demand.margin) < capacity!;
+  if (fits) return { ...common, ...(nodes.length === limit.nodes.length && figures), outcome: "fits" };
+  if (!isComparable || repeatersOnRoutes(bottleneck, window).some(({ loop }) => loop === "redeliveries"))
+    return { ...common, outcome: "unclear" };
+  if (demand !== undefined && demand.offered * (1 - demand.margin) > capacity!)
+    return { ...common, ...figures, outcome: "overloaded" };
+  const isClosed = groups.every((one) => loadOf(one.nodes[0]!)?.thinkTime !== undefined);
+  return {
+    ...common,
+    ...figures,
+    outcome: isClosed && (succeeded ?? 0) >= 1 - MARGIN ? "serves" : "saturated",
+  };
+}
+
+/** Returns the requests per second that reach some nodes of a system. A store does not count them, but its clients do. */
+function arrivalsAt(system: Component, nodes: Limit["nodes"], window: LoadWindow): number | undefined {
+  if (window.has(nodes, "offered")) return window.rate(nodes, "offered");
+  const isDirect =
+    nodes.length === system.nodes.length && system.callers.every(({ kind }) => kind === "clients");
+  return isDirect ? sum(system.callers.map((group) => window.rate(group.nodes, "attempts"))) : undefined;
+}
+
+/** Returns the successes of some client groups per request that they start, or undefined if that is not sampled. */
+export function successRatio(groups: readonly Component[], window: LoadWindow): number | undefined {
+  const clients = groups.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
+  const started = window.rate(clients, "started");
+  return started === 0 ? undefined : Math.min(1, ratio(window.rate(clients, "ok"), started));
+}
+
+/** Returns whether the total backlog of some components falls by a tenth. */
+export function isDraining(components: readonly Component[], window: LoadWindow): boolean {
+  const backlogs = components.map(({ nodes }) => window.backlog(nodes));
+  return sum(backlogs.map((one) => one.at(-1)! - (1 - 2 * MARGIN) * one[0]!)) < 0;
+}
