@@ -54,7 +54,6 @@ browserTest("a class link from the Edit tab starts with the lesson", async ({ op
 browserTest("the handout for a link to a changed run prints the lesson's run", async ({ openPage }) => {
   const { page } = await openPage(`${CAP}?set=partitionDuration=200ms`, STILL);
   await waitForRun(page);
-  await page.getByRole("region", { name: /^AP/ }).locator(".node").first().waitFor();
   await openTab(page, "Edit");
   await page.getByLabel("title", { exact: true }).fill("Monday");
   await page.keyboard.press("Enter");

@@ -1,7 +1,7 @@
 import { useEffect } from "react";
 import { historyEntryState } from "../../shared/navigation/url.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
-import { closeRun, compareWith, openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
+import { closeRun, compareWith, openRun, showErrors } from "../../run/engine/run-controller.ts";
 import {
   findScenario,
   galleryText,
@@ -88,7 +88,7 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   }
   const shownEarly = useView.getState();
   const isOpen =
-    "saved" in run ? await openSaved(run.saved, request.position?.timeUs) : await openRun(run.source);
+    "saved" in run ? await openRun(run.saved, request.position?.timeUs) : await openRun(run.source);
   if (!isOpen || isCanceled()) return false;
   // The user may have chosen another step or tab while the engine was starting.
   const chosen = Object.entries(isFirst ? useView.getState() : {}).filter(

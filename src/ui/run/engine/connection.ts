@@ -11,6 +11,7 @@ let engine: Engine | undefined;
 let hasFailed = false;
 let onFailure: (message: string) => void = () => {};
 let generation = 0;
+let queue: { last: Promise<unknown> } = { last: Promise.resolve() };
 /**
  * Settles when the most recent request to open a scenario has finished and the UI has applied the response. Undefined
  * if no such request is pending.
@@ -24,9 +25,24 @@ export function onEngineFailure(listener: (message: string) => void): void {
   onFailure = listener;
 }
 
-/** Invalidates pending requests to the engine. Called when a scenario is opened or closed. */
-export function nextGeneration(): void {
+/**
+ * Invalidates pending requests to the engine. Called when a scenario is opened or closed. Tasks in the queue (see
+ * `enqueue`) are canceled too, unless the same work was reopened.
+ */
+export function nextGeneration(isSameWork = false): void {
   generation++;
+  if (!isSameWork) queue = { last: Promise.resolve() };
+}
+
+/**
+ * Runs `task` after the earlier tasks for the open work. Everything that changes or saves the work goes through this
+ * queue, so a task must not wait for a later one. Resolves to undefined if the work is closed or replaced first.
+ */
+export function enqueue<T>(task: () => Promise<T>): Promise<T | undefined> {
+  const captured = queue;
+  const result = captured.last.then(() => (captured === queue ? task() : undefined));
+  captured.last = result.catch(() => undefined);
+  return result;
 }
 
 /** Returns a token for the open scenario. Pass it to `isCurrent` to check whether that scenario is still open. */
@@ -55,11 +71,16 @@ export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
  * Like `sendToEngine`, but for a request about the open scenario. Returns undefined if that scenario is replaced before
  * the request is sent.
  */
-export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
+export function queryEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
+  return unlessReplaced(() => sendToEngine(request));
+}
+
+/** Runs `action` once no scenario is being opened, unless the open scenario has been replaced by then. */
+export async function unlessReplaced<T>(action: () => Promise<T>): Promise<T | undefined> {
   const captured = generation;
   // oxlint-disable-next-line no-unmodified-loop-condition -- `whileOpening` changes it.
   while (opening !== undefined) await opening;
-  return isCurrent(captured) ? sendToEngine(request) : undefined;
+  return isCurrent(captured) ? action() : undefined;
 }
 
 /**

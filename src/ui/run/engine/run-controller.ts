@@ -27,12 +27,14 @@ import {
 } from "./branch-runs.ts";
 import {
   currentGeneration,
+  enqueue,
   isCurrent,
   nextGeneration,
   onEngineFailure,
   queryEngine,
   sendToEngine,
   stopEngine,
+  unlessReplaced,
   whileOpening,
 } from "./connection.ts";
 import { inUse, pump, requestComparedFrame, requestFrame, whileChanging } from "./pump.ts";
@@ -47,24 +49,35 @@ onEngineFailure((message) => {
   useRun.setState({ phase: "bug", bug: { message, event } });
 });
 
-/** Opens a scenario. If it is invalid, the previous run stays open and the errors are put in the store. */
-export async function openRun(source: ScenarioSource, atUs = 0): Promise<boolean> {
-  return whileOpening(() => begin(source, atUs, (api) => api.open(source)));
+/** Opens a scenario, or a saved run with its branches. If it is invalid, the previous run stays open with the errors. */
+export function openRun(run: ScenarioSource | SavedRun, atUs = 0): Promise<boolean> {
+  return whileOpening(() => begin(run, atUs, false));
 }
 
-/** Opens a saved run with its branches and seeks to `atUs`. */
-export async function openSaved(saved: SavedRun, atUs = 0): Promise<boolean> {
-  const { file, text, seed, set } = saved;
-  return whileOpening(() => begin({ file, text, seed, set }, atUs, (api) => api.restore(saved), saved));
+/**
+ * Shows a revision of the open work at the same time. `revise` sees all earlier edits, and later edits apply to its
+ * result. The run is reopened unless the revision only shows another branch.
+ */
+export function reviseRun(revise: (saved: SavedRun, info: RunInfo) => SavedRun): Promise<void> {
+  const contentOf = ({ text, seed, set, branches }: SavedRun) => JSON.stringify([text, seed, set, branches]);
+  return enqueue(async () => {
+    const saved = await save();
+    if (saved === undefined) return;
+    const info = runNow().info!;
+    const run = revise(saved, info);
+    if (contentOf(run) === contentOf(saved)) return show(info.branches[run.shown]!.id);
+    if (await unlessReplaced(() => whileOpening(() => begin(run, playheadNow().timeUs, true)))) settle();
+  });
 }
 
-/** Serializes the open run and its branches. Returns undefined if no run is open. */
-export async function saveRun(): Promise<SavedRun | undefined> {
+/** Serializes the open run and its branches, with all edits so far. Returns undefined if no run is open. */
+export const saveRun = (): Promise<SavedRun | undefined> => enqueue(save);
+
+async function save(): Promise<SavedRun | undefined> {
   if (runNow().info === undefined) return undefined;
   const generation = currentGeneration();
   const saved = await queryEngine((api) => api.save());
-  if (saved !== undefined && isCurrent(generation)) lastSaved = saved;
-  return saved;
+  return saved !== undefined && isCurrent(generation) ? (lastSaved = saved) : undefined;
 }
 
 /** The last serialization of the open run. The branches live in the worker, so this is what survives a crash. */
@@ -73,25 +86,24 @@ let lastSaved: SavedRun | undefined;
 /** Starts a new engine after a crash, with the user's branches, edits, and playhead position. */
 export async function restartEngine(): Promise<void> {
   const { source, info } = runNow();
-  const { timeUs } = playheadNow();
   if (source === undefined) return;
-  const isOpen = lastSaved === undefined ? await openRun(source, timeUs) : await openSaved(lastSaved, timeUs);
+  const isOpen = await openRun(lastSaved ?? source, playheadNow().timeUs);
   // The crash may have come between an edit and its serialization.
   if (isOpen && info !== undefined && info.text !== runNow().info?.text)
     await edit({ do: "text", text: info.text });
 }
 
-type OpenFn = (
-  api: Parameters<Parameters<typeof queryEngine>[0]>[0],
-) => Promise<Result<RunInfo, readonly InputError[]>>;
-
-async function begin(source: ScenarioSource, atUs: number, open: OpenFn, saved?: SavedRun): Promise<boolean> {
+async function begin(run: ScenarioSource | SavedRun, atUs: number, isSameWork: boolean): Promise<boolean> {
+  const saved = "branches" in run ? run : undefined;
+  const source = saved ? { file: saved.file, text: saved.text, seed: saved.seed, set: saved.set } : run;
   if (runNow().phase === "bug") stopEngine();
   if (runNow().info === undefined || runNow().phase === "bug") useRun.setState({ ...emptyRun, source });
-  const opened = await whileChanging(() => sendToEngine(open));
+  const opened = await whileChanging(() =>
+    sendToEngine((api) => (saved ? api.restore(saved) : api.open(run))),
+  );
   if (opened === undefined) return false;
   if (opened.ok) {
-    nextGeneration();
+    nextGeneration(isSameWork);
     clearBranchCache();
     lastSaved = saved;
     useCompared.setState(emptyRun);
@@ -122,18 +134,30 @@ export function inject(faultYaml: string): Promise<readonly InputError[]> {
   return edit({ do: "inject", atUs: Math.ceil(playheadNow().timeUs), yaml: faultYaml });
 }
 
+const NOT_APPLIED = [
+  { file: "", line: 0, column: 0, problem: "the run was closed before the edit was applied" },
+];
+
 /**
- * Edits the scenario of the displayed run without moving the playhead. Resolves to the errors if the engine rejects the
- * edit. They are also displayed unless `showsErrors` is false.
+ * Edits the scenario of the displayed run without moving the playhead. Resolves to the errors if the edit was rejected
+ * or the run was closed first. The engine's errors are also displayed unless `showsErrors` is false.
  */
-export function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
-  return (lastEdit = applyEdit(change, showsErrors));
+export async function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
+  return (await enqueue(() => applyEdit(change, showsErrors))) ?? NOT_APPLIED;
 }
 
-let lastEdit: Promise<readonly InputError[]> | undefined;
-
-/** Resolves when the edits so far are displayed. An edit that rewrites the text must wait, or it would undo them. */
-export const whenEdited = async (): Promise<void> => void (await lastEdit);
+/** Like `edit`, but rewrites the scenario's text as it is after all earlier edits. Does not display errors. */
+export async function editText(
+  rewrite: (text: string, file: string) => Result<string, readonly InputError[]>,
+): Promise<readonly InputError[]> {
+  const errors = await enqueue(async () => {
+    const { info } = runNow();
+    const edited = info && rewrite(info.text, info.file);
+    if (edited?.ok !== true) return edited?.error;
+    return edited.value === info?.text ? [] : applyEdit({ do: "text", text: edited.value }, false);
+  });
+  return errors ?? NOT_APPLIED;
+}
 
 async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly InputError[]> {
   if (isHidden("changes")) {
@@ -148,7 +172,7 @@ async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly
   const result = await whileChanging(() => queryEngine((api) => api.edit(change)));
   if (result === undefined) {
     void pump();
-    return [];
+    return NOT_APPLIED;
   }
   const { timeUs } = playheadNow();
   // The fault's time was rounded up to a whole microsecond. Move the playhead to that time, so that it is not left just
@@ -160,29 +184,36 @@ async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly
   return result.ok ? [] : result.error;
 }
 
-export function undo(): Promise<void> {
-  return navigateBranches((api) => api.undo());
-}
-
-export function redo(): Promise<void> {
-  return navigateBranches((api) => api.redo());
-}
+export const undo = (): Promise<void> => enqueue(() => navigateBranches((api) => api.undo()));
+export const redo = (): Promise<void> => enqueue(() => navigateBranches((api) => api.redo()));
 
 /** Switches to another branch at the same virtual time. */
-export function showBranch(branch: number): Promise<void> {
-  if (branch === runNow().info?.branch) return Promise.resolve();
-  return navigateBranches((api) => api.show(branch, runOf(branch) === undefined));
-}
+export const showBranch = (branch: number): Promise<void> => enqueueFor(branch, show);
+export const removeBranch = (branch: number): Promise<void> => enqueueFor(branch, remove);
 
 export function renameBranch(branch: number, name: string): Promise<void> {
-  return navigateBranches((api) => api.rename(branch, name));
+  return enqueueFor(branch, (id) => navigateBranches((api) => api.rename(id, name)));
 }
 
-/**
- * Removes a branch and its descendants. They are first removed from the UI so that no request refers to a deleted
- * branch.
- */
-export async function removeBranch(branch: number): Promise<void> {
+/** Enqueues a task for a branch. Reopening renumbers the branches, but keeps their names and their order. */
+function enqueueFor(branch: number, task: (branch: number) => Promise<void>): Promise<void> {
+  const generation = currentGeneration();
+  const name = runNow().info?.branches.find(({ id }) => id === branch)?.name;
+  const namesakes = () => runNow().info?.branches.filter((one) => one.name === name) ?? [];
+  const index = namesakes().findIndex(({ id }) => id === branch);
+  return enqueue(async () => {
+    const id = isCurrent(generation) ? branch : namesakes()[index]?.id;
+    if (runNow().info?.branches.some((one) => one.id === id)) await task(id!);
+  });
+}
+
+async function show(branch: number): Promise<void> {
+  if (branch !== runNow().info?.branch)
+    await navigateBranches((api) => api.show(branch, runOf(branch) === undefined));
+}
+
+/** Removes a branch and its descendants. The UI leaves them first, so that no request refers to a deleted branch. */
+async function remove(branch: number): Promise<void> {
   const { info } = runNow();
   const parent = info?.branches.find(({ id }) => id === branch)?.parent;
   if (info === undefined || parent === undefined) return;
@@ -191,7 +222,7 @@ export async function removeBranch(branch: number): Promise<void> {
   // End the comparison if the compared branch is being removed, or if it is about to become the displayed branch.
   if (removed.has(compared) || (removed.has(info.branch) && compared === parent)) compareWith(undefined);
   const generation = currentGeneration();
-  if (removed.has(info.branch)) await showBranch(parent);
+  if (removed.has(info.branch)) await show(parent);
   if (isCurrent(generation)) await navigateBranches((api) => api.remove(branch));
 }
 

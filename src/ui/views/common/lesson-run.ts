@@ -1,10 +1,8 @@
 /** A lesson describes one run. Its editor, handout and class link all find that run through this module. */
 import { formatVariantName } from "../../../base/index.ts";
 import { lessonSeedOf, toLessonRun, type RunInfo } from "../../../session/index.ts";
-import { edit, openSaved, saveRun, showBranch } from "../../run/engine/run-controller.ts";
+import { edit, reviseRun } from "../../run/engine/run-controller.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
-import { playheadNow } from "../../run/state/playhead-store.ts";
-import { runNow } from "../../run/state/run-store.ts";
 
 /** Returns whether a run has other settings, faults or another seed than the lesson's run. */
 export function differsFromLesson(info: RunInfo | undefined): boolean {
@@ -16,18 +14,12 @@ export function differsFromLesson(info: RunInfo | undefined): boolean {
 }
 
 /** Returns to the lesson's run at the same time. The user's branches are kept. */
-export async function showLessonRun(): Promise<void> {
-  const saved = await saveRun();
-  const { info } = runNow();
-  if (saved === undefined || info === undefined) return;
-  const run = toLessonRun(saved, info, currentRunOrigin().entry?.seed);
-  if (run.seed === saved.seed && run.set.length === saved.set.length)
-    await showBranch(info.branches[run.shown]!.id);
-  else await openSaved(run, playheadNow().timeUs);
+export function showLessonRun(): Promise<void> {
+  return reviseRun((saved, info) => toLessonRun(saved, info, currentRunOrigin().entry?.seed));
 }
 
 /** Shows the lesson's run with the overrides in `set`, leaving out the user's other changes. */
-export async function varyLessonRun(set: RunInfo["set"]): Promise<void> {
-  await showLessonRun();
-  if (set.length > 0) await edit({ do: "variant", name: formatVariantName(set), set });
+export function varyLessonRun(set: RunInfo["set"]): void {
+  void showLessonRun();
+  if (set.length > 0) void edit({ do: "variant", name: formatVariantName(set), set });
 }

@@ -18,7 +18,7 @@ export function VariantClaims(): ReactNode {
   const uniqueKey = createUniqueKeys();
   return claims.map(({ description, set }) => (
     <li key={uniqueKey(description)}>
-      <OutlineButton disabled={isReadOnly} onClick={() => void varyLessonRun(set)}>
+      <OutlineButton disabled={isReadOnly} onClick={() => varyLessonRun(set)}>
         Try
       </OutlineButton>
       <span>

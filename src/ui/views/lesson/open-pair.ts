@@ -1,20 +1,16 @@
-import { withSecondSide, type RunInfo } from "../../../session/index.ts";
-import { openSaved, saveRun, whenEdited } from "../../run/engine/run-controller.ts";
-import { settle } from "../../run/state/player.ts";
-import { playheadNow } from "../../run/state/playhead-store.ts";
-import { runNow } from "../../run/state/run-store.ts";
+import { isPairInSync, secondSideOf, withSecondSide, type RunInfo } from "../../../session/index.ts";
+import { reviseRun } from "../../run/engine/run-controller.ts";
 
 /**
- * Opens the scenario again with its pair's second run as a branch of the run shown. The user's branches are kept.
+ * Makes the pair's second run a branch of the run shown. The user's branches are kept.
  *
- * @param set - Settings for both runs. Default: those of the open run.
+ * @param changeSettings - Returns the settings for both runs, given those of the open run.
  */
-export async function reopenPair(set?: RunInfo["set"]): Promise<void> {
-  const { info } = runNow();
-  const saved = await saveRun();
-  // Reopening would discard an edit made in the meantime.
-  await whenEdited();
-  if (saved === undefined || info?.pair === undefined || info.branch !== runNow().info?.branch) return;
-  await openSaved({ ...withSecondSide(saved, info.pair), set: set ?? saved.set }, playheadNow().timeUs);
-  settle();
+export function reopenPair(changeSettings?: (set: RunInfo["set"]) => RunInfo["set"]): Promise<void> {
+  return reviseRun((saved, info) => {
+    const isNeeded =
+      changeSettings !== undefined || !(isPairInSync(info) || secondSideOf(info) === info.branch);
+    if (info.pair === undefined || !isNeeded) return saved;
+    return { ...withSecondSide(saved, info.pair), set: changeSettings?.(saved.set) ?? saved.set };
+  });
 }

@@ -39,18 +39,18 @@ export function chooseControls({ params, thingsToTry = [] }: Pick<RunInfo, "para
 export function TryStep({ text }: { readonly text: string }): ReactNode {
   const info = useRun((state) => state.info);
   const claims = useRun((state) => state.report?.claims);
-  // Opening a pair reopens the run, which would discard a change made in the meantime.
   const disabled = useLesson((state) => state.isOpening);
   const [problem, setProblem] = useState("");
   if (info === undefined) return null;
-  const { params, pair, set, thingsToTry = [] } = info;
+  const { params, pair, thingsToTry = [] } = info;
   // A text that links to claims has chosen its own controls.
   const { knobs, buttons } = text.includes("](claim:") ? { knobs: [], buttons: [] } : chooseControls(info);
   // An unedited pair takes the settings as overrides, which change both sides at once and keep the URL readable.
   const usesOverrides = pair !== undefined && info.branch === 0;
-  const run = (settings: Settings): void => void (usesOverrides ? reopenPair : varyLessonRun)(settings);
+  const run = (settings: Settings): void =>
+    usesOverrides ? void reopenPair(() => settings) : varyLessonRun(settings);
   const change = (name: string, value: string): void => {
-    if (usesOverrides) run([...set.filter(([other]) => other !== name), [name, value]]);
+    if (usesOverrides) void reopenPair((set) => [...set.filter(([other]) => other !== name), [name, value]]);
     else
       void edit({ do: "set", path: name, value }, false).then(([first]) => setProblem(first?.problem ?? ""));
   };

@@ -1,7 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
 import { lessonFiles, withKey, editedFileName } from "../../../session/index.ts";
-import { edit, openRun } from "../../run/engine/run-controller.ts";
+import { edit, reviseRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { historyEntryState } from "../../shared/navigation/url.ts";
@@ -99,14 +99,18 @@ function ChooseRun(): ReactNode {
 }
 
 /** Makes the run shown the lesson's run, by opening it as a file of its own. */
-async function adoptRun(): Promise<void> {
-  const { file, text, seed } = runNow().info!;
+function adoptRun(): Promise<void> {
   write(typedNow().text ?? useLesson.getState().text);
-  // With the original name, the run's command would reproduce the original run.
-  await openRun(
-    { file: editedFileName(file, 0, []), text: withKey(text, "seed", JSON.stringify(seed)) },
-    playheadNow().timeUs,
-  );
+  return reviseRun(({ fingerprint: _, ...saved }, { file, text, seed }) => ({
+    ...saved,
+    // With the original name, the run's command would reproduce the original run.
+    file: editedFileName(file, 0, []),
+    text: withKey(text, "seed", JSON.stringify(seed)),
+    seed,
+    set: [],
+    branches: [],
+    shown: 0,
+  }));
 }
 
 function finish(): void {

@@ -109,7 +109,7 @@ test("computes a new run after closing one during an edit", async () => {
   await openRun(source);
   const edited = edit({ do: "inject", atUs: 0, yaml: "crash: n1" });
   closeRun();
-  expect(await edited).toEqual([]);
+  expect(await edited).toMatchObject([{ problem: "the run was closed before the edit was applied" }]);
   await openRun(source);
   await vi.waitFor(() => expect(useRun.getState().done).toBe(true));
 });

@@ -1,6 +1,6 @@
 import type { InputError, Result } from "../../../../base/index.ts";
 import { addNode, removeNode, resetNodePositions, setNodePosition } from "../../../../session/index.ts";
-import { edit } from "../../../run/engine/run-controller.ts";
+import { editText } from "../../../run/engine/run-controller.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { RelativePosition } from "../scene.ts";
@@ -44,21 +44,15 @@ function serviceNames(): ReadonlySet<string> {
 }
 
 async function applyTextEdit(
-  editText: (text: string, file: string) => Result<string, readonly InputError[]>,
+  rewrite: (text: string, file: string) => Result<string, readonly InputError[]>,
   successMessage: string,
   formatReferenceError?: (names: string) => string,
 ): Promise<void> {
-  const { info } = runNow();
-  if (info === undefined) return;
-  const edited = editText(info.text, info.file);
-  const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
-  const names =
-    edited.ok && formatReferenceError !== undefined ? describeReferences(edited.value, errors) : "";
-  const error =
-    names === "" || formatReferenceError === undefined
-      ? (errors[0]?.problem ?? "")
-      : formatReferenceError(names);
-  const errorLines = edited.ok ? linesOf(edited.value, errors) : [];
+  let edited: Result<string, readonly InputError[]> | undefined;
+  const errors = await editText((text, file) => (edited = rewrite(text, file)));
+  const names = edited?.ok && formatReferenceError ? describeReferences(edited.value, errors) : "";
+  const error = names === "" ? (errors[0]?.problem ?? "") : formatReferenceError!(names);
+  const errorLines = edited?.ok ? linesOf(edited.value, errors) : [];
   useTopologyEdit.setState({ moved: undefined, error, errorLines });
   if (error === "") announce(successMessage);
 }
