@@ -145,3 +145,49 @@ browserTest("a class link has the answer that was typed just before a reload", a
     .first()
     .waitFor();
 });
+
+/** Makes every later attempt to encode a link hang, so that the URL stays behind the user's edits. */
+const stallLinks = (page: Page) =>
+  page.evaluate(
+    () =>
+      void Object.assign(globalThis, {
+        CompressionStream: class extends TransformStream {
+          constructor() {
+            super({ transform: () => new Promise(() => {}) });
+          }
+        },
+      }),
+  );
+
+browserTest("a reload keeps a finished lesson that has not reached the URL", async ({ openPage }) => {
+  const { page, problems } = await openPage(`${CAP}?step=explain`, STILL);
+  await page.waitForURL(/at=/);
+  await stallLinks(page);
+  await chooseLessonOption(page, "Edit lesson");
+  await page.getByLabel("Explanation").fill("Reworded.");
+  await page.getByLabel("Text, in Markdown").fill("## Setup\n\nA.\n\n## Explain\n\nMy own words.");
+  await page.getByRole("button", { name: "Done" }).click();
+  await waitForStep(page, "Explain");
+  expect(page.url()).not.toContain("#/x/");
+  await page.reload();
+  await page.getByText("My own words.").waitFor();
+  await page.waitForURL(/#\/x\//);
+  const other = (await openPage(new URL(page.url()).hash, STILL)).page;
+  await chooseLessonOption(other, "Edit lesson");
+  expect(await other.getByLabel("Explanation").inputValue()).toBe("Reworded.");
+  expect(problems).toEqual([]);
+});
+
+browserTest("a reload keeps an applied YAML edit that has not reached the URL", async ({ openPage }) => {
+  const { page } = await openPage("#/run/consensus/lease-read?workspace=edit&editor=yaml", STILL);
+  await page.waitForFunction(() => history.state !== null);
+  await stallLinks(page);
+  await page.locator(".cm-line", { hasText: /^title:/ }).click();
+  await page.keyboard.press("End");
+  await page.keyboard.type(" on Monday");
+  const title = page.getByRole("heading", { level: 1, name: /on Monday$/ });
+  await title.waitFor();
+  expect(page.url()).not.toContain("#/x/");
+  await page.reload();
+  await title.waitFor();
+});

@@ -30,6 +30,7 @@ import { err, ok, type InputError, type Result } from "../../../base/index.ts";
 import { setShareOpen } from "../../views/share/share-store.ts";
 import { openedFile } from "../../views/file-import/opened-file.ts";
 import type { DecodedLink } from "../../run/link/read-link.ts";
+import { workAheadOfUrl } from "../../run/link/work-backup.ts";
 import { pause } from "../../run/state/player.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 
@@ -243,6 +244,8 @@ function showNotices({ notice, urlParams }: OpenRequest): void {
  * list of errors with source locations if a file is invalid.
  */
 async function resolveRoute(route: RunRoute): Promise<Result<OpenRequest, string | readonly InputError[]>> {
+  const state = workAheadOfUrl();
+  if (state) return fromLinkState(ok({ state }), route.page === "saved" ? route.id : undefined);
   switch (route.page) {
     case "run":
       return fromGallery(route);

@@ -16,8 +16,16 @@ import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-
 import { useSelection } from "../../run/state/selection-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { shortestHashFor, captureEditedState, captureLinkState } from "../../run/link/capture-state.ts";
+import {
+  shortestHashFor,
+  captureEditedState,
+  captureLinkState,
+  toLinkState,
+} from "../../run/link/capture-state.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { lastSavedRun, saveRun } from "../../run/engine/run-controller.ts";
+import { capturePosition } from "../../run/link/position.ts";
+import { backUpWork, workAheadOfUrl } from "../../run/link/work-backup.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 
 /** Debounce delay for URL updates. Browsers allow only a few updates per second. */
@@ -30,7 +38,7 @@ const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
  * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
  * Also autosaves edits in the browser.
  *
- * - Edits are written to the URL immediately.
+ * - Edits are backed up synchronously, and written to the URL as soon as possible.
  * - The position in the run is written once the UI is idle.
  * - During playback, only the time and the user's prediction are recorded, in the browser's history entry.
  *
@@ -38,17 +46,26 @@ const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
  */
 export function syncUrl(): () => void {
   const visit = visitNow();
-  const workAsOpened = serializeWork();
+  const workAsOpened = workAheadOfUrl() === undefined ? serializeWork() : "";
   let timer: ReturnType<typeof setTimeout> | undefined;
   let editTimer: ReturnType<typeof setTimeout> | undefined;
   let lastEditMs = -MIN_EDIT_INTERVAL_MS;
   let isEnded = false;
   let lastRecordedMs = 0;
+  let editCount = 0;
 
+  const backUp = (hash?: string): void => {
+    const run = lastSavedRun();
+    const isEdited = historyEntryState().workId !== undefined || serializeWork() !== workAsOpened;
+    if (!run || !runNow().info || !isEdited || visitNow() !== visit || !isUrlInSync()) return;
+    const { event: _, ...position } = capturePosition();
+    backUpWork(toLinkState(run, position), hash);
+  };
   const write = async (isEdit: boolean): Promise<void> => {
     const { phase, info } = runNow();
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || phase !== "ready" || info === undefined) return;
+    const editsBefore = editCount;
     const state = await (isEdit ? captureEditedState() : captureLinkState());
     const written = state && (await buildHistoryEntry(state, serializeWork() !== workAsOpened));
     if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
@@ -56,7 +73,8 @@ export function syncUrl(): () => void {
     // If the URL that the user typed or clicked already describes the current state, keep its spelling instead of
     // rewriting it in canonical form.
     const hash = written.hash === canonicalHash(visit.hash) ? visit.hash : written.hash;
-    replaceUrl(hash, written.note);
+    replaceUrl(hash, { ...written.note, workId: historyEntryState().workId });
+    if (editCount === editsBefore) backUp(location.hash);
   };
   /** Serializes writes so that an older state never overwrites a newer one. */
   let lastWrite = Promise.resolve();
@@ -81,6 +99,8 @@ export function syncUrl(): () => void {
     if (!isEnded) timer = setTimeout(writeNext, DEBOUNCE_MS, false);
   };
   const onEdit = (): void => {
+    editCount++;
+    backUp();
     editTimer ??= setTimeout(
       () => {
         editTimer = undefined;
@@ -105,15 +125,16 @@ export function syncUrl(): () => void {
     useView.subscribe((now, before) => TAB_KEYS.some((key) => now[key] !== before[key]) && onEdit()),
     useLesson.subscribe(({ isEditing, text }, before) => {
       if (isEditing && text !== before.text) onEdit();
-      const editId = isEditing ? (historyEntryState().editId ?? Date.now()) : undefined;
       if (isEditing !== before.isEditing && visitNow() === visit && isUrlInSync())
-        replaceUrl(location.hash, { ...historyEntryState(), isEditing, editId });
+        replaceUrl(location.hash, { ...historyEntryState(), isEditing });
     }),
     useCompared.subscribe(onRun),
   ];
   // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Write a URL
   // that encodes the run right away, even during playback.
   if (parseRoute(visit.hash, "").page === "file") writeNext(true);
+  // The backup of a lesson's text needs a serialized run.
+  else void saveRun();
   schedule();
   return () => {
     isEnded = true;
@@ -137,7 +158,7 @@ async function buildHistoryEntry(
   const { answer, reason, isEditing } = useLesson.getState();
   const { models, hide } = useView.getState();
   const note = {
-    ...(isEditing && { isEditing, editId: historyEntryState().editId ?? Date.now() }),
+    ...(isEditing && { isEditing }),
     ...(unsaved === undefined ? {} : { unsaved }),
     ...(hide === undefined ? {} : { classHash: historyEntryState().classHash ?? visitNow().hash }),
     ...(answer === undefined ? {} : { answer, reason }),

@@ -80,17 +80,14 @@ async function save(): Promise<SavedRun | undefined> {
   return saved !== undefined && isCurrent(generation) ? (lastSaved = saved) : undefined;
 }
 
-/** The last serialization of the open run. The branches live in the worker, so this is what survives a crash. */
+/** The last serialization of the open run, which has every displayed edit. It survives a crash of the worker. */
 let lastSaved: SavedRun | undefined;
+export const lastSavedRun = (): SavedRun | undefined => lastSaved;
 
 /** Starts a new engine after a crash, with the user's branches, edits, and playhead position. */
 export async function restartEngine(): Promise<void> {
-  const { source, info } = runNow();
-  if (source === undefined) return;
-  const isOpen = await openRun(lastSaved ?? source, playheadNow().timeUs);
-  // The crash may have come between an edit and its serialization.
-  if (isOpen && info !== undefined && info.text !== runNow().info?.text)
-    await edit({ do: "text", text: info.text });
+  const run = lastSaved ?? runNow().source;
+  if (run !== undefined) await openRun(run, playheadNow().timeUs);
 }
 
 async function begin(run: ScenarioSource | SavedRun, atUs: number, isSameWork: boolean): Promise<boolean> {
@@ -169,7 +166,10 @@ async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly
     offerMoreTime(untilUs, change);
     return [];
   }
-  const result = await whileChanging(() => queryEngine((api) => api.edit(change)));
+  const result = await whileChanging(async () => {
+    const response = await queryEngine((api) => api.edit(change));
+    return response?.ok === true ? (await save()) && response : response;
+  });
   if (result === undefined) {
     void pump();
     return NOT_APPLIED;
@@ -238,7 +238,8 @@ async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>
     const response = await queryEngine(request);
     const isEvicted =
       response !== undefined && response.keepRecords > 0 && runOf(response.branch) === undefined;
-    return isEvicted ? queryEngine((api) => api.show(response.branch, true)) : response;
+    const shown = isEvicted ? await queryEngine((api) => api.show(response.branch, true)) : response;
+    return shown && (await save()) && shown;
   });
   if (info !== undefined) await switchToBranch(info, playheadNow().timeUs);
   void pump();
@@ -312,10 +313,7 @@ export function editRejectedScenario(): void {
 /** Switches the UI to the engine's current branch. */
 async function switchToBranch(info: RunInfo, atUs: number): Promise<void> {
   const generation = currentGeneration();
-  if (info.branch === runNow().info?.branch) {
-    useRun.setState({ info, errors: [] });
-    return;
-  }
+  if (info.branch === runNow().info?.branch) return void useRun.setState({ info, errors: [] });
   const cached = runOf(info.branch);
   const run = cached ?? (await whileChanging(() => copyCommonPrefix(newRun(info), info)));
   if (!isCurrent(generation)) return;

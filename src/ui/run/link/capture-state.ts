@@ -32,9 +32,9 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
  * - The position omits the hash of the node states, which a link uses to verify that it reproduces the same run.
  */
 export async function captureEditedState(): Promise<LinkState | undefined> {
+  const run = await saveRun();
   const { event, ...rest } = capturePosition();
   const position = playheadNow().isProvisional || event === undefined ? rest : { ...rest, event };
-  const run = await saveRun();
   return run && toLinkState(run, position);
 }
 
@@ -42,7 +42,7 @@ export async function captureEditedState(): Promise<LinkState | undefined> {
  * Adds the user's own lesson. Omits the second run of a pair, which keeps the link short. Opening the scenario creates
  * that branch again.
  */
-function toLinkState(run: LinkState["run"], full: LinkState["position"]): LinkState {
+export function toLinkState(run: LinkState["run"], full: LinkState["position"]): LinkState {
   const { entry, lesson } = currentRunOrigin();
   const state = { run, position: full, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
   const { compared, ...position } = full;

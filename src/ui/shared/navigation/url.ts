@@ -46,9 +46,10 @@ export interface HistoryEntryState {
   /** The user's answer to the lesson's question: the index of the choice, or `skipped`. */
   readonly answer?: number | "skipped";
   readonly reason?: string;
-  /** Whether the lesson editor is open. `editId` identifies its draft. */
+  /** Whether the lesson editor is open. */
   readonly isEditing?: boolean;
-  readonly editId?: number | undefined;
+  /** ID of this entry's edited work (see `backUpWork`). */
+  readonly workId?: number | undefined;
   /** The playhead time if the run was playing when the user left. The position of a paused run is in the URL. */
   readonly atUs?: number;
   /**

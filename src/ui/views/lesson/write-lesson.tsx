@@ -4,7 +4,6 @@ import { lessonFiles, withKey, editedFileName } from "../../../session/index.ts"
 import { edit, reviseRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { historyEntryState } from "../../shared/navigation/url.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun, type RunState } from "../../run/state/run-store.ts";
@@ -28,13 +27,6 @@ const useQuestionDrafts = createPersistedStore<Readonly<Record<string, Predictio
   "lightcone-question-drafts",
   {},
 );
-
-/** The input of the latest editing session. It is stored on every keystroke, because the URL is updated later. */
-const useTyped = createPersistedStore<{ typed?: Typed }>("lightcone-lesson-draft", {});
-type Typed = { editId?: number | undefined; text?: string; question?: Prediction | undefined };
-const typedNow = ({ typed } = useTyped.getState(), { editId } = historyEntryState()): Typed =>
-  editId !== undefined && typed?.editId === editId ? typed : { editId };
-const storeTyped = (patch: Typed): void => useTyped.setState({ typed: { ...typedNow(), ...patch } });
 
 /** Identifies the open file by its content as well, because many files are named `scenario.yaml`. */
 const fileOf = ({ info, source }: RunState): string | undefined =>
@@ -100,7 +92,7 @@ function ChooseRun(): ReactNode {
 
 /** Makes the run shown the lesson's run, by opening it as a file of its own. */
 function adoptRun(): Promise<void> {
-  write(typedNow().text ?? useLesson.getState().text);
+  write(useLesson.getState().text);
   return reviseRun(({ fingerprint: _, ...saved }, { file, text, seed }) => ({
     ...saved,
     // With the original name, the run's command would reproduce the original run.
@@ -122,7 +114,6 @@ function finish(): void {
  * the user's version.
  */
 function write(text: string): void {
-  storeTyped({ text });
   setRunOrigin({ ...currentRunOrigin(), entry: undefined, lesson: text });
   useLesson.setState({ status: "ready", text });
 }
@@ -152,14 +143,11 @@ async function saveQuestion(file = ""): Promise<string> {
 }
 
 function Question({ file }: { readonly file: string }): ReactNode {
-  const [draft, setDraft] = useState(
-    () => typedNow().question ?? useQuestionDrafts.getState()[file] ?? currentQuestion(),
-  );
+  const [draft, setDraft] = useState(() => useQuestionDrafts.getState()[file] ?? currentQuestion());
   const [problem, setProblem] = useState("");
   const unsaved = useQuestionDrafts((state) => state[file]);
   const change = (patch: Partial<Prediction>): void => {
     setDraft({ ...draft, ...patch });
-    storeTyped({ question: { ...draft, ...patch } });
     useQuestionDrafts.setState({ [file]: { ...draft, ...patch } });
   };
   useEffect(() => {
@@ -167,16 +155,6 @@ function Question({ file }: { readonly file: string }): ReactNode {
     const timer = setTimeout(() => void saveQuestion(file).then(setProblem), SAVE_DELAY_MS);
     return () => clearTimeout(timer);
   }, [file, unsaved]);
-  useEffect(() => {
-    const { text, question } = typedNow();
-    if (text !== undefined) write(text);
-    if (question !== undefined) useQuestionDrafts.setState({ [file]: question });
-    // A later edit of the scenario takes precedence over the typed question.
-    return useRun.subscribe(({ info }, before) => {
-      const isEdited = info && before.info && info.text !== before.info.text;
-      if (isEdited && !useQuestionDrafts.getState()[file]) storeTyped({ question: undefined });
-    });
-  }, [file]);
   useEffect(() => () => void saveQuestion(file), [file]);
   return (
     <fieldset>

@@ -120,6 +120,7 @@ test("rejects a fault at the end of a run with a notice that offers a longer run
   FakeWorker.methods = {
     ...whole,
     open: () => ({ ok: true, value: infoOf(["n1"], { untilUs }) }),
+    save: () => ({}),
     edit: (change: Change) => {
       changes.push(change);
       return { ok: true, value: infoOf(["n1"], { untilUs: 2 * untilUs }) };
