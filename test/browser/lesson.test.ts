@@ -131,22 +131,19 @@ browserTest(
 
 const SHORT_PARTITION = `${CAP}?set=partitionDuration%3D200ms`;
 
-browserTest(
-  "a changed lesson names the change, and offers its original run with the question",
-  async ({ openPage }) => {
-    const { page, problems } = await openPage(`${SHORT_PARTITION}&hide=changes`, STILL);
-    const notice = lessonColumn(page).getByRole("note");
-    await notice.getByText("“partition duration” to 200ms").waitFor();
-    await goToStep(page, "Explain");
-    expect(await axeFindings(page)).toEqual([]);
-    await screenshot(page, "changed-lesson");
-    await notice.getByRole("button", { name: "Show the original run" }).click();
-    await page.getByRole("button", { name: "Next: Predict" }).waitFor();
-    expect(await notice.count()).toBe(0);
-    expect(hashOf(page)).toContain("hide=changes");
-    expect(problems).toEqual([]);
-  },
-);
+browserTest("a changed lesson names the change, and offers its original run", async ({ openPage }) => {
+  const { page, problems } = await openPage(`${SHORT_PARTITION}&hide=changes`, STILL);
+  const notice = lessonColumn(page).getByRole("note");
+  await notice.getByText("“partition duration” to 200ms").waitFor();
+  await goToStep(page, "Explain");
+  expect(await axeFindings(page)).toEqual([]);
+  await screenshot(page, "changed-lesson");
+  await notice.getByRole("button", { name: "Show the original run" }).click();
+  await notice.waitFor({ state: "detached" });
+  await lessonColumn(page).getByText("Step 4 of 4: Explain").waitFor();
+  expect(hashOf(page)).toContain("hide=changes");
+  expect(problems).toEqual([]);
+});
 
 for (const [lesson, value, result] of [
   [CAP, /^200\sms$/, "CP: not available"],
@@ -164,7 +161,7 @@ for (const [lesson, value, result] of [
       (await copy.getAttribute("title"))?.endsWith(`${lesson}?hide=changes`) === true;
     await until("the link has no change", isOriginal);
     await dialog.getByRole("checkbox", { name: "Use my changed run" }).check();
-    await dialog.getByText(lesson === CAP ? "will not get the question" : "will not be graded").waitFor();
+    await dialog.getByText("will not be graded").waitFor();
     await until("the link has the change", async () => !(await isOriginal()));
     await page.keyboard.press("Escape");
     await page.getByRole("button", { name: "Back", exact: true }).click();

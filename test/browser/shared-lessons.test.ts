@@ -104,6 +104,22 @@ browserTest("a link keeps the question after a change was reset", async ({ openP
   await (await openPage(new URL(link).hash, STILL)).page.getByText("Step 5 of 5").waitFor();
 });
 
+for (const lesson of ["#/lesson/consistency/cp-partition", CAP])
+  browserTest(`a link to a changed run of ${lesson} has its author's steps`, async ({ openPage }) => {
+    const { page } = await openPage(`${lesson}?step=try`, STILL);
+    await page.locator(".value-to-try[aria-pressed=false]").first().click();
+    await page.getByRole("button", { name: "Reset" }).waitFor();
+    await page.getByText("Step 5 of 5").waitFor();
+    const link = await (
+      await openShare(page)
+    )
+      .getByRole("textbox", { name: "Link to this run" })
+      .inputValue();
+    const reader = (await openPage(new URL(link).hash, STILL)).page;
+    await reader.getByRole("button", { name: "Reset" }).waitFor();
+    await reader.getByText("Step 5 of 5").waitFor();
+  });
+
 browserTest("each Try button starts from the lesson's run", async ({ visit }) => {
   const { page } = await visit("#/lesson/overload/retry-storm?step=try");
   await page.getByTitle("Max attempts: 1").click();

@@ -65,24 +65,19 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   const view = initialView(route, request);
   const { hide } = view;
   const hidesLesson = hide?.includes("lesson") === true;
-  // Load the lesson's question, which asks the user to predict the outcome, before opening the run. Otherwise, playback
-  // could show the outcome before the question appears.
-  const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
-  const isUnmodified = isMainUnmodified && !("saved" in run && run.saved.branches.length > 0);
-  // After a reload, an answered question stays part of the lesson even if the user has changed the run since.
-  const isAnswered = entry !== undefined && historyEntryState().answer !== undefined;
-  const predict =
-    entry !== undefined && (isUnmodified || isAnswered)
-      ? await readPrediction(entry).catch(() => undefined)
-      : undefined;
+  const { set = [], seed = entry?.seed } = "saved" in run ? run.saved : run.source;
+  // Under other settings, the lesson's question is asked but not graded. With another seed, it is not asked.
+  const hasOriginalSeed = entry === undefined || seed === entry.seed;
+  const isChanged = !hasOriginalSeed || set.length > 0 || ("saved" in run && run.saved.branches.length > 0);
+  const isUnmodified = entry !== undefined && !isEmbedded && !isChanged;
+  // Load the question before opening the run. Otherwise, playback could show the outcome before the question appears.
+  const predict = isUnmodified ? await readPrediction(entry).catch(() => undefined) : undefined;
   if (isCanceled()) return false;
   const isFirst = runNow().info === undefined;
   if (isFirst) setView({ ...view, ...tabsOf({ ...request.position, view, selection: { kind: "none" } }) });
   // Show the lesson before the engine has opened the run, because the engine takes seconds to start on a slow machine.
-  // Do not do so for an edited run from a link or file. Its edits may define a different question, which is not known
-  // until the engine has opened the run.
-  const showsLessonEarly =
-    isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "run");
+  // Do not do so for a changed run, because only the engine knows its question and whether an answer can be graded.
+  const showsLessonEarly = isFirst && isUnmodified && !hidesLesson;
   if (showsLessonEarly) {
     setRunOrigin(request);
     openLesson(request, predict);
@@ -102,19 +97,7 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...request, entry: undefined } : request, info.predict);
-  // Open the lesson, with or without its question. The question is asked in these cases:
-  //
-  // - The scenario is not from the gallery and has a question.
-  // - The branch shown is an unedited gallery scenario.
-  // - A teacher prepared the link for a class (`hide` is set), and the main branch has the lesson's original seed and
-  //   settings. Other branches may contain edits.
-  else if (!showsLessonEarly)
-    openLesson(
-      request,
-      entry === undefined || (isMainUnmodified && (hide !== undefined || !info?.questionWrittenFor))
-        ? info?.predict
-        : predict,
-    );
+  else if (!showsLessonEarly) openLesson(request, hasOriginalSeed ? info?.predict : undefined);
   const { atUs, isEditing } = historyEntryState();
   // The editor applies any part of the question that was typed just before a reload.
   if (isEditing === true) useLesson.setState({ isEditing });
@@ -185,18 +168,6 @@ function isHome(route: RunRoute): boolean {
  */
 function defaultStart({ page }: RunRoute): GalleryHead["view"] {
   return page === "new" && prefersReducedMotion() ? { from: "5s" } : undefined;
-}
-
-/**
- * Returns whether the run's main branch uses the gallery scenario's own seed and overrides none of its settings. Edits
- * in other branches do not affect the result.
- *
- * A gallery lesson can ask the user to predict the run's outcome. With another seed or other settings, the lesson's
- * answer may be wrong.
- */
-function hasOriginalSettings(run: OpenRequest["run"], { seed }: GalleryHead): boolean {
-  const { set = [], ...source } = "saved" in run ? run.saved : run.source;
-  return set.length === 0 && (source.seed === undefined || source.seed === seed);
 }
 
 function notifyPositionLoadFailed(): undefined {

@@ -24,10 +24,10 @@ export function withLessonRun(state: LinkState, info: RunInfo): LinkState | unde
   );
 }
 
-/** Returns whether a link omits the gallery lesson's question, as it does if the main branch has been changed. */
-export function dropsQuestion({ set, seed }: SavedRun, { hasOwnQuestion }: RunInfo): boolean {
+/** Returns whether a link omits the gallery lesson's question, as it does if the main branch has another seed. */
+export function dropsQuestion({ seed }: SavedRun, { hasOwnQuestion }: RunInfo): boolean {
   const { entry } = currentRunOrigin();
-  return entry !== undefined && hasOwnQuestion !== true && (set.length > 0 || seed !== entry.seed);
+  return entry !== undefined && hasOwnQuestion !== true && seed !== entry.seed;
 }
 
 export function withoutOtherBranches(state: LinkState, info: RunInfo): LinkState {
