@@ -124,6 +124,30 @@ for (const [kind, query] of [
     },
   );
 
+browserTest("the header wraps a long result instead of cutting it off", async ({ openPage }) => {
+  for (const address of [
+    "#/lesson/pairs/cap?step=explain",
+    await scenarioUrl("overloaded.yaml", OVERLOADED),
+  ]) {
+    const { page } = await openPage(address, { reducedMotion: "reduce" });
+    const result = page.locator(".workspace-bar .run-result", { hasText: /consistent|succeeded/ });
+    for (const width of [320, ...WIDTHS]) {
+      await page.setViewportSize({ width, height: 720 });
+      const cutOff = await result.evaluate((root) => {
+        const bar = root.closest(".workspace-bar")!.getBoundingClientRect();
+        return Array.from(root.querySelectorAll("b, span:not(.visually-hidden)"))
+          .filter((part) => {
+            const { right, bottom } = part.getBoundingClientRect();
+            return part.scrollWidth > part.clientWidth || right > innerWidth || bottom > bar.bottom;
+          })
+          .map((part) => part.textContent);
+      });
+      expect(cutOff, `${width} px`).toEqual([]);
+      if (width === 390 || width === 1280) await screenshot(page, `long-result-${address.length}-${width}`);
+    }
+  }
+});
+
 browserTest("a handout states the result only when answers are included", async ({ visit }) => {
   const { page, problems } = await visit("#/handout/consensus/lease-read");
   const answers = page.getByRole("checkbox", { name: "With answers" });

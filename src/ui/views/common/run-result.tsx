@@ -29,9 +29,9 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
   if (pair !== undefined && !lesson.isInBackground) {
     const headline = second && pairHeadline(pair, [report, second]);
     return (
-      <span className="run-result" title={headline}>
+      <span className="run-result">
         <span className="visually-hidden">Result: </span>
-        <b className="lesson-result truncate">{headline}</b>
+        <b className="lesson-result">{headline}</b>
       </span>
     );
   }
@@ -53,7 +53,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
       {own === undefined ? (
         <ResultMark conclusion={summary} />
       ) : (
-        <b className="lesson-result truncate">{own}</b>
+        <b className="lesson-result">{own}</b>
       )}
       {caveat !== undefined && <ResultMark conclusion={caveat} />}
       {problems.length > 0 && <span className="second">+{problems.length} more</span>}
