@@ -9,6 +9,7 @@ import {
 import type { Operation, Value } from "../../history/index.ts";
 import { shapesOf, toCausalOrder, type Shape } from "./history-shapes.ts";
 import { transactionShapesOf, type TransactionShape } from "./transaction-shapes.ts";
+import { explainOrder } from "./explain-order.ts";
 
 /**
  * A query for a history that satisfies one consistency model (the `holds` field) and violates another (the `broken`
@@ -124,7 +125,9 @@ function checkCandidate(
   const violated = checkLevel(broken);
   if (violated.verdict !== "invalid") return undefined;
   const satisfied = checkLevel(holds);
-  return satisfied.verdict === "valid" ? { operations, holds: satisfied, broken: violated } : undefined;
+  if (satisfied.verdict !== "valid") return undefined;
+  const why = explainOrder(operations, holds) ?? satisfied.why;
+  return { operations, holds: { ...satisfied, why }, broken: violated };
 }
 
 /**
