@@ -247,12 +247,8 @@ async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>
 
 /** Shows a second branch next to the current one, with the same playhead. Pass undefined to end the comparison. */
 export function compareWith(branch: number | undefined): void {
-  const { info } = runNow();
-  if (info === undefined || branch === undefined) {
-    useCompared.setState(emptyRun);
-    return;
-  }
-  void beginComparison(branch);
+  if (runNow().info === undefined || branch === undefined) useCompared.setState(emptyRun);
+  else void beginComparison(branch);
 }
 
 async function beginComparison(branch: number): Promise<void> {
@@ -313,7 +309,10 @@ export function editRejectedScenario(): void {
 /** Switches the UI to the engine's current branch. */
 async function switchToBranch(info: RunInfo, atUs: number): Promise<void> {
   const generation = currentGeneration();
-  if (info.branch === runNow().info?.branch) return void useRun.setState({ info, errors: [] });
+  if (info.branch === runNow().info?.branch) {
+    useRun.setState({ info, errors: [] });
+    return;
+  }
   const cached = runOf(info.branch);
   const run = cached ?? (await whileChanging(() => copyCommonPrefix(newRun(info), info)));
   if (!isCurrent(generation)) return;
