@@ -67,12 +67,14 @@ export function explainOrder(operations: readonly Operation[], model: string): s
 
 function explainViews(steps: readonly Step[], rule: string, precedes: Relation): string | undefined {
   const readers = new Set(steps.filter((step) => !writes(step)).map(({ operation }) => operation.process));
-  const views = Array.from(readers, (process) => {
-    const seen = steps.filter((step) => writes(step) || step.operation.process === process);
-    return state(`For p${process + 1}`, findOrder(seen, precedes));
-  });
+  const views = [...readers]
+    .toSorted((a, b) => a - b)
+    .map((process) => {
+      const seen = steps.filter((step) => writes(step) || step.operation.process === process);
+      return state(`For p${process + 1}`, findOrder(seen, precedes));
+    });
   if (views.includes(undefined)) return undefined;
-  return `Each process can order all writes and its own reads in a way that ${rule}. ${views.toSorted().join(" ")}`;
+  return `Each process can order all writes and its own reads in a way that ${rule}. ${views.join(" ")}`;
 }
 
 /** Splits each transaction into its snapshot and its commit. Transactions that write the same key must not overlap. */

@@ -50,11 +50,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
     <>
       <span className="visually-hidden">Result: </span>
       {side !== undefined && <b>{side} </b>}
-      {own === undefined ? (
-        <ResultMark conclusion={summary} />
-      ) : (
-        <b className="lesson-result">{own}</b>
-      )}
+      {own === undefined ? <ResultMark conclusion={summary} /> : <b className="lesson-result">{own}</b>}
       {caveat !== undefined && <ResultMark conclusion={caveat} />}
       {problems.length > 0 && <span className="second">+{problems.length} more</span>}
     </>

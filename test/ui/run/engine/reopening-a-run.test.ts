@@ -12,7 +12,7 @@ import { runNow } from "../../../../src/ui/run/state/run-store.ts";
 import { showLessonRun } from "../../../../src/ui/views/common/lesson-run.ts";
 import { editScenarioData } from "../../../../src/ui/views/editor/edit-data.ts";
 import { reopenPair } from "../../../../src/ui/views/lesson/open-pair.ts";
-import { FakeWorker, type Methods } from "./fake-worker.ts";
+import { FakeWorker } from "./fake-worker.ts";
 
 vi.hoisted(() => {
   vi.stubGlobal("matchMedia", () => ({ matches: false, addEventListener() {} }));
@@ -27,7 +27,7 @@ beforeEach(async () => {
   closeRun();
   // These tests need no simulation, so those requests stay pending.
   const { advance: _, frame: __, ...session } = createSession(() => 0);
-  FakeWorker.methods = session as Methods;
+  FakeWorker.methods = session;
   await openRun({ ...CAP, set: [["partitionDuration", "200ms"]] });
 });
 
