@@ -46,7 +46,8 @@ const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
  */
 export function syncUrl(): () => void {
   const visit = visitNow();
-  const workAsOpened = workAheadOfUrl() === undefined ? serializeWork() : "";
+  const isUrlBehind = workAheadOfUrl() !== undefined || runNow().info?.text !== runNow().opened?.text;
+  const workAsOpened = isUrlBehind ? "" : serializeWork();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let editTimer: ReturnType<typeof setTimeout> | undefined;
   let lastEditMs = -MIN_EDIT_INTERVAL_MS;
@@ -130,11 +131,10 @@ export function syncUrl(): () => void {
     }),
     useCompared.subscribe(onRun),
   ];
-  // The URL of a run opened from a local file does not contain the file, so a reload would lose the run. Write a URL
-  // that encodes the run right away, even during playback.
-  if (parseRoute(visit.hash, "").page === "file") writeNext(true);
+  // The URL of a local file does not contain the file, so write one that does right away, even during playback.
+  if (isUrlBehind || parseRoute(visit.hash, "").page === "file") onEdit();
   // The backup of a lesson's text needs a serialized run.
-  else void saveRun();
+  void saveRun();
   schedule();
   return () => {
     isEnded = true;

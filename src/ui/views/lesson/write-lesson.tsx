@@ -16,6 +16,7 @@ import { differsFromLesson } from "../common/lesson-run.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
 
+const TEXT_LABEL = "Text, in Markdown, with the sections Setup, Watch, Explain and Try";
 const EXAMPLE =
   "## Setup\n\nThe system.\n\n## Watch\n\nWhat to look for.\n\n## Explain\n\nWhy.\n\n## Try\n\nWhat to change.";
 const EMPTY: Prediction = { question: "", choices: [], answer: 1 };
@@ -46,12 +47,7 @@ export function WriteLesson(): ReactNode {
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
         {file !== undefined && !isOpening && <Question key={file} file={file} />}
-        <TextField
-          label="Text, in Markdown, with the sections Setup, Watch, Explain and Try"
-          value={text}
-          placeholder={EXAMPLE}
-          onValue={write}
-        />
+        {!isOpening && <TextField label={TEXT_LABEL} value={text} placeholder={EXAMPLE} onValue={write} />}
         <p>
           <TextButton onClick={() => setView({ workspace: "edit", editor: "yaml" })}>
             Edit parameters and claims in the scenario
@@ -93,8 +89,10 @@ function ChooseRun(): ReactNode {
 /** Makes the run shown the lesson's run, by opening it as a file of its own. */
 function adoptRun(): Promise<void> {
   write(useLesson.getState().text);
-  return reviseRun(({ fingerprint: _, ...saved }, { file, text, seed }) => ({
-    ...saved,
+  return reviseRun(({ lightcone, version, engine }, { file, text, seed }) => ({
+    lightcone,
+    version,
+    engine,
     // With the original name, the run's command would reproduce the original run.
     file: editedFileName(file, 0, []),
     text: withKey(text, "seed", JSON.stringify(seed)),
