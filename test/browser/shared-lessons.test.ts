@@ -54,7 +54,6 @@ browserTest("a class link from the Edit tab starts with the lesson", async ({ op
 browserTest("the handout for a link to a changed run prints the lesson's run", async ({ openPage }) => {
   const { page } = await openPage(`${CAP}?set=partitionDuration=200ms`, STILL);
   await waitForRun(page);
-  await page.getByRole("region", { name: /^AP/ }).locator(".node").first().waitFor();
   await openTab(page, "Edit");
   await page.getByLabel("title", { exact: true }).fill("Monday");
   await page.keyboard.press("Enter");
@@ -105,6 +104,22 @@ browserTest("a link keeps the question after a change was reset", async ({ openP
   await (await openPage(new URL(link).hash, STILL)).page.getByText("Step 5 of 5").waitFor();
 });
 
+for (const lesson of ["#/lesson/consistency/cp-partition", CAP])
+  browserTest(`a link to a changed run of ${lesson} has its author's steps`, async ({ openPage }) => {
+    const { page } = await openPage(`${lesson}?step=try`, STILL);
+    await page.locator(".value-to-try[aria-pressed=false]").first().click();
+    await page.getByRole("button", { name: "Reset" }).waitFor();
+    await page.getByText("Step 5 of 5").waitFor();
+    const link = await (
+      await openShare(page)
+    )
+      .getByRole("textbox", { name: "Link to this run" })
+      .inputValue();
+    const reader = (await openPage(new URL(link).hash, STILL)).page;
+    await reader.getByRole("button", { name: "Reset" }).waitFor();
+    await reader.getByText("Step 5 of 5").waitFor();
+  });
+
 browserTest("each Try button starts from the lesson's run", async ({ visit }) => {
   const { page } = await visit("#/lesson/overload/retry-storm?step=try");
   await page.getByTitle("Max attempts: 1").click();
@@ -145,4 +160,50 @@ browserTest("a class link has the answer that was typed just before a reload", a
     .getByText(/^Correct/)
     .first()
     .waitFor();
+});
+
+/** Makes every later attempt to encode a link hang, so that the URL stays behind the user's edits. */
+const stallLinks = (page: Page) =>
+  page.evaluate(
+    () =>
+      void Object.assign(globalThis, {
+        CompressionStream: class extends TransformStream {
+          constructor() {
+            super({ transform: () => new Promise(() => {}) });
+          }
+        },
+      }),
+  );
+
+browserTest("a reload keeps a finished lesson that has not reached the URL", async ({ openPage }) => {
+  const { page, problems } = await openPage(`${CAP}?step=explain`, STILL);
+  await page.waitForURL(/at=/);
+  await stallLinks(page);
+  await chooseLessonOption(page, "Edit lesson");
+  await page.getByLabel("Explanation").fill("Reworded.");
+  await page.getByLabel("Text, in Markdown").fill("## Setup\n\nA.\n\n## Explain\n\nMy own words.");
+  await page.getByRole("button", { name: "Done" }).click();
+  await waitForStep(page, "Explain");
+  expect(page.url()).not.toContain("#/x/");
+  await page.reload();
+  await page.getByText("My own words.").waitFor();
+  await page.waitForURL(/#\/x\//);
+  const other = (await openPage(new URL(page.url()).hash, STILL)).page;
+  await chooseLessonOption(other, "Edit lesson");
+  expect(await other.getByLabel("Explanation").inputValue()).toBe("Reworded.");
+  expect(problems).toEqual([]);
+});
+
+browserTest("a reload keeps an applied YAML edit that has not reached the URL", async ({ openPage }) => {
+  const { page } = await openPage("#/run/consensus/lease-read?workspace=edit&editor=yaml", STILL);
+  await page.waitForFunction(() => history.state !== null);
+  await stallLinks(page);
+  await page.locator(".cm-line", { hasText: /^title:/ }).click();
+  await page.keyboard.press("End");
+  await page.keyboard.type(" on Monday");
+  const title = page.getByRole("heading", { level: 1, name: /on Monday$/ });
+  await title.waitFor();
+  expect(page.url()).not.toContain("#/x/");
+  await page.reload();
+  await title.waitFor();
 });

@@ -1,10 +1,9 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
 import { lessonFiles, withKey, editedFileName } from "../../../session/index.ts";
-import { edit, openRun } from "../../run/engine/run-controller.ts";
+import { edit, reviseRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { historyEntryState } from "../../shared/navigation/url.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun, type RunState } from "../../run/state/run-store.ts";
@@ -17,6 +16,7 @@ import { differsFromLesson } from "../common/lesson-run.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
 
+const TEXT_LABEL = "Text, in Markdown, with the sections Setup, Watch, Explain and Try";
 const EXAMPLE =
   "## Setup\n\nThe system.\n\n## Watch\n\nWhat to look for.\n\n## Explain\n\nWhy.\n\n## Try\n\nWhat to change.";
 const EMPTY: Prediction = { question: "", choices: [], answer: 1 };
@@ -28,13 +28,6 @@ const useQuestionDrafts = createPersistedStore<Readonly<Record<string, Predictio
   "lightcone-question-drafts",
   {},
 );
-
-/** The input of the latest editing session. It is stored on every keystroke, because the URL is updated later. */
-const useTyped = createPersistedStore<{ typed?: Typed }>("lightcone-lesson-draft", {});
-type Typed = { editId?: number | undefined; text?: string; question?: Prediction | undefined };
-const typedNow = ({ typed } = useTyped.getState(), { editId } = historyEntryState()): Typed =>
-  editId !== undefined && typed?.editId === editId ? typed : { editId };
-const storeTyped = (patch: Typed): void => useTyped.setState({ typed: { ...typedNow(), ...patch } });
 
 /** Identifies the open file by its content as well, because many files are named `scenario.yaml`. */
 const fileOf = ({ info, source }: RunState): string | undefined =>
@@ -54,12 +47,7 @@ export function WriteLesson(): ReactNode {
     <aside className="lesson stack" aria-label="Lesson">
       <div className="lesson-text write-lesson fields">
         {file !== undefined && !isOpening && <Question key={file} file={file} />}
-        <TextField
-          label="Text, in Markdown, with the sections Setup, Watch, Explain and Try"
-          value={text}
-          placeholder={EXAMPLE}
-          onValue={write}
-        />
+        {!isOpening && <TextField label={TEXT_LABEL} value={text} placeholder={EXAMPLE} onValue={write} />}
         <p>
           <TextButton onClick={() => setView({ workspace: "edit", editor: "yaml" })}>
             Edit parameters and claims in the scenario
@@ -99,14 +87,20 @@ function ChooseRun(): ReactNode {
 }
 
 /** Makes the run shown the lesson's run, by opening it as a file of its own. */
-async function adoptRun(): Promise<void> {
-  const { file, text, seed } = runNow().info!;
-  write(typedNow().text ?? useLesson.getState().text);
-  // With the original name, the run's command would reproduce the original run.
-  await openRun(
-    { file: editedFileName(file, 0, []), text: withKey(text, "seed", JSON.stringify(seed)) },
-    playheadNow().timeUs,
-  );
+function adoptRun(): Promise<void> {
+  write(useLesson.getState().text);
+  return reviseRun(({ lightcone, version, engine }, { file, text, seed }) => ({
+    lightcone,
+    version,
+    engine,
+    // With the original name, the run's command would reproduce the original run.
+    file: editedFileName(file, 0, []),
+    text: withKey(text, "seed", JSON.stringify(seed)),
+    seed,
+    set: [],
+    branches: [],
+    shown: 0,
+  }));
 }
 
 function finish(): void {
@@ -118,7 +112,6 @@ function finish(): void {
  * the user's version.
  */
 function write(text: string): void {
-  storeTyped({ text });
   setRunOrigin({ ...currentRunOrigin(), entry: undefined, lesson: text });
   useLesson.setState({ status: "ready", text });
 }
@@ -148,14 +141,11 @@ async function saveQuestion(file = ""): Promise<string> {
 }
 
 function Question({ file }: { readonly file: string }): ReactNode {
-  const [draft, setDraft] = useState(
-    () => typedNow().question ?? useQuestionDrafts.getState()[file] ?? currentQuestion(),
-  );
+  const [draft, setDraft] = useState(() => useQuestionDrafts.getState()[file] ?? currentQuestion());
   const [problem, setProblem] = useState("");
   const unsaved = useQuestionDrafts((state) => state[file]);
   const change = (patch: Partial<Prediction>): void => {
     setDraft({ ...draft, ...patch });
-    storeTyped({ question: { ...draft, ...patch } });
     useQuestionDrafts.setState({ [file]: { ...draft, ...patch } });
   };
   useEffect(() => {
@@ -163,16 +153,6 @@ function Question({ file }: { readonly file: string }): ReactNode {
     const timer = setTimeout(() => void saveQuestion(file).then(setProblem), SAVE_DELAY_MS);
     return () => clearTimeout(timer);
   }, [file, unsaved]);
-  useEffect(() => {
-    const { text, question } = typedNow();
-    if (text !== undefined) write(text);
-    if (question !== undefined) useQuestionDrafts.setState({ [file]: question });
-    // A later edit of the scenario takes precedence over the typed question.
-    return useRun.subscribe(({ info }, before) => {
-      const isEdited = info && before.info && info.text !== before.info.text;
-      if (isEdited && !useQuestionDrafts.getState()[file]) storeTyped({ question: undefined });
-    });
-  }, [file]);
   useEffect(() => () => void saveQuestion(file), [file]);
   return (
     <fieldset>

@@ -109,7 +109,7 @@ test("computes a new run after closing one during an edit", async () => {
   await openRun(source);
   const edited = edit({ do: "inject", atUs: 0, yaml: "crash: n1" });
   closeRun();
-  expect(await edited).toEqual([]);
+  expect(await edited).toMatchObject([{ problem: "the run was closed before the edit was applied" }]);
   await openRun(source);
   await vi.waitFor(() => expect(useRun.getState().done).toBe(true));
 });
@@ -120,6 +120,7 @@ test("rejects a fault at the end of a run with a notice that offers a longer run
   FakeWorker.methods = {
     ...whole,
     open: () => ({ ok: true, value: infoOf(["n1"], { untilUs }) }),
+    save: () => ({}),
     edit: (change: Change) => {
       changes.push(change);
       return { ok: true, value: infoOf(["n1"], { untilUs: 2 * untilUs }) };
