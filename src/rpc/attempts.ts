@@ -66,13 +66,18 @@ export function beginRound(caller: Caller, call: Call): void {
   else call.retries!.pausedUs += nowUs - call.retries!.pausedSinceUs;
   call.rounds++;
   if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) layers.triggered.timeoutMultipliers = true;
-  const hedging = hedgingOf(caller, policy);
+  const hedging = hedgingOf(caller, call);
   call.hedges = hedging && { nodes: [], dueUs: nowUs + hedging.delayUs };
   beginAttempt(caller, call);
 }
 
-function hedgingOf({ ctx }: Caller, { hedging }: CallPolicy): CallPolicy["hedging"] {
-  return ctx.suppressed === "repeats" ? undefined : hedging;
+function hedgingOf(caller: Caller, call: Call): CallPolicy["hedging"] {
+  const { hedging } = edgeOf(caller, call).options.policy;
+  return hedging && mayRepeat(caller, call) ? hedging : undefined;
+}
+
+function mayRepeat(caller: Caller, call: Call): boolean {
+  return !caller.ctx.suppresses("repeats", replicasOf(edgeOf(caller, call), caller.ctx)[0]!);
 }
 
 /** Sends a hedged copy of the request, preferably to a node that has not yet received it. */
@@ -229,8 +234,8 @@ export function failAttempt(
   error: ErrorCode,
   response?: ClientResponse,
 ): void {
-  const { options, layers } = edgeOf(caller, call);
-  const hedging = hedgingOf(caller, options.policy);
+  const { layers } = edgeOf(caller, call);
+  const hedging = hedgingOf(caller, call);
   closeAttempt(caller, call, attempt, error);
   retriesOf(call).lastError = error;
   if (attempt.number > 0) recordFailedRequest(caller, call, attempt, error, response);
@@ -288,7 +293,7 @@ function retryOrFail(
   const retries = retriesOf(call);
   if (call.hedges !== undefined) call.hedges.dueUs = Infinity;
   const canRetry =
-    ctx.suppressed !== "repeats" &&
+    mayRepeat(caller, call) &&
     errorInfo(error).retryable &&
     (retry?.target !== "another" || hasUntriedNode(caller, edge, call));
   const skipsBackoff =

@@ -26,7 +26,7 @@ import { Monitors, type Violation } from "./monitors.ts";
 import { hasConnections, Network, type NetworkCheckpoint, type NetworkSpec } from "./network/network.ts";
 import { loadNode, Node, saveNode, type NodeSpec, type NodeState } from "./node/node.ts";
 import type { NodeContext } from "./program/node-context.ts";
-import type { ClientReply, Message, NodeId, Suppressible } from "./program/program.ts";
+import type { ClientReply, Message, NodeId, Suppression } from "./program/program.ts";
 import {
   Recorder,
   type Note,
@@ -58,8 +58,8 @@ export interface ClusterSpec {
   /** The invariants to check, as `program/name`. */
   readonly invariants: readonly string[];
   readonly untilUs: number;
-  /** See `Context.suppressed`. */
-  readonly suppressed?: Suppressible;
+  /** Set only in a control run. */
+  readonly suppression?: Suppression;
   /** Sampling options. They affect neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
   /**

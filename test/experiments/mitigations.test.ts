@@ -59,7 +59,7 @@ test("derives the values of the mitigations from the diagnosis", () => {
   expect(plan.variants).toHaveLength(11);
   expect(plan.skipped).toEqual([
     { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
-    { name: "Lower prefetch", reason: "no queue was measured to redeliver" },
+    { name: "Lower prefetch", reason: "no redeliveries were found" },
     { name: "No hedging", reason: "no caller hedges" },
     { name: "Health checks", reason: "no fault affects the replicas behind a load balancer" },
     { name: "Least connections", reason: "no load balancer has unevenly saturated backends" },
@@ -107,7 +107,7 @@ test("changes a setting in the reconfigure fault that replaces it", () => {
   );
   expect(shrunk.variants.find(({ name }) => name === "More capacity")).toEqual({
     name: "More capacity",
-    change: "2× concurrency at db, from the reconfigure at 4 s",
+    change: "2× concurrency at db, from the reconfiguration at 4 s",
     set: [["faults[0].to.concurrency", "2"]],
   });
   const rollback =
@@ -115,7 +115,7 @@ test("changes a setting in the reconfigure fault that replaces it", () => {
   const restored = planOf(system(db, "calls: db, rate: 12/s, policy: {}", rollback));
   expect(restored.variants.find(({ name }) => name === "More capacity")).toEqual({
     name: "More capacity",
-    change: "2× concurrency at db, except under the reconfigure at 4 s",
+    change: "2× concurrency at db, except after the reconfiguration at 4 s",
     set: [
       ["services.db.concurrency", "8"],
       ["faults[1].to.concurrency", "8"],
@@ -262,7 +262,7 @@ test("doubles a bulkhead that rejects calls, and the concurrency that a node ove
   // Erlang's loss formula for one server: 3 / (1 + 3) of the calls are rejected.
   expect(bulkhead.diagnosis).toMatchObject({
     headline: "The bottleneck is the bulkhead of api",
-    detail: expect.stringMatching(/held back 7\d%/),
+    detail: expect.stringMatching(/delayed or rejected 7\d%/),
   });
   expect(settingsOf(bulkhead)["More capacity"]).toEqual({
     "services.api.policy.bulkhead.maxConcurrent": "2",
@@ -344,14 +344,16 @@ test("applies each mitigation at every bottleneck", () => {
   });
 });
 
-test("gives no credit for postponing failures past the end", async () => {
+test("marks a gain in availability that is due to successes after the end", async () => {
   const text = system(
     "db: { concurrency: 10, serviceTime: 10ms, rateLimit: 50/s }",
     "calls: db, rate: 80/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }",
   ).replace("40s", "8s");
   const { baseline, mitigations } = await mitigate(text, { seeds: 1 });
   const backoff = mitigations.find(({ name }) => name === "Backoff with jitter")!;
-  expect(backoff.availability!.value).toBeCloseTo(baseline!.availability!.value, 2);
+  // The rate limit admits the same number of requests per second with any backoff.
+  expect(backoff.availability!.value).toBeGreaterThan(baseline!.availability!.value);
+  expect(mitigations.filter(({ isPostponed }) => isPostponed)).toEqual([backoff]);
   expect(mitigations[0]).toMatchObject({
     set: [["services.db.rateLimit", "100/s"]],
     availability: { value: 1 },
@@ -506,10 +508,10 @@ test("ranks by the fraction recovered before the recovery time, and names a winn
     "A (statistically tied with B) recovers fastest",
   );
   expect(rank({ Baseline: [], A: [1] }).headline).toBe(
-    "No mitigation always recovers; A does in 1 of 3 runs",
+    "No mitigation recovers in every run; A recovers in 1 of 3 runs",
   );
   expect(rank({ Baseline: [], A: [1, -1, -1], B: [5, 5] }).headline).toBe(
-    "No mitigation is shown to always recover; B does in 2 of 3 runs",
+    "No mitigation is shown to recover in every run; B recovers in 2 of 3 runs",
   );
   expect(rank({ Baseline: [], A: [] }).headline).toBe("No mitigation recovers within 9 s");
   expect(rank({ Baseline: [1, 2, 3], A: [1, 2, 3] }, 6).headline).toBe(
@@ -522,6 +524,20 @@ test("also names a slower variant whose availability is clearly higher", () => {
     rank({ Baseline: [], Slow: [5, 6.1, 7], Fast: [1, 2, 3] }, 3, { Slow }).headline;
   expect(headlineAt(0.54)).toBe("Fast recovers fastest; Slow has the highest availability");
   expect(headlineAt(0.52)).toBe("Fast recovers fastest");
+});
+
+test("follows the requests in flight at the end, and ranks by degraded responses if none fails", async () => {
+  // The optional call gives up after three timeouts, long before the client does.
+  const text = system(
+    "api: { concurrency: 1000, endpoints: { e: { call: db, optional: true, policy: { timeout: 500ms, retry: { maxAttempts: 3 } } } } }, db: { concurrency: 1, serviceTime: constant(100ms) }",
+    "calls: api, rate: 13/s, policy: { timeout: 60s }",
+    "",
+  );
+  const { baseline, mitigations } = await mitigate(text, { seeds: 1 });
+  const longer = mitigations.find(({ name }) => name === "Longer timeouts")!;
+  expect([baseline!.availability!.value, longer.availability!.value]).toEqual([1, 1]);
+  expect(baseline!.degraded!.value).toBeGreaterThan(0.5);
+  expect(mitigations[0]).toMatchObject({ name: "More capacity", availability: { value: 1 } });
 });
 
 test("does not count the requests in flight at a slow but healthy service as failed", async () => {
@@ -545,21 +561,8 @@ test("names only a leader while there are too few seeds to decide", () => {
 });
 
 test("does not name a steady small gain as the highest availability", () => {
-  const availability = { Baseline: [0.2, 0.45], Steady: [0.45, 0.7], Full: [1, 1] };
-  const comparison = new MitigationComparison({ seeds: 2 });
-  const variants = Object.keys(availability).map((name) => ({ name, change: "", set: [] }));
-  comparison.take([{ kind: "plan", title: "", diagnosis: undefined, variants, skipped: [] }]);
-  const run = {
-    kind: "run",
-    recovery: undefined,
-    hasStoppedEarly: false,
-    timesUs: [],
-    goodput: [],
-    offered: [],
-  } as const;
-  for (const seed of [0, 1])
-    comparison.take(Object.values(availability).map((values) => ({ ...run, availability: values[seed] })));
-  expect(comparison.result().headline).toBe("Too few seeds to decide; Full leads so far");
+  const runs = { Baseline: runsOf(0.2, 0.45), Steady: runsOf(0.45, 0.7), Full: runsOf(1, 1) };
+  expect(rankRuns(runs).headline).toBe("Too few seeds to decide; Full leads so far");
 });
 
 test("lists the runs of an unfinished first seed, but names no winner", () => {
@@ -623,5 +626,66 @@ test("changes the retries that hold a service's slots, and enlarges a service th
   });
   expect(settingsFor("api: { concurrency: 2, serviceTime: 20ms, queueSize: 0 }")["More capacity"]).toEqual({
     "services.api.concurrency": "4",
+  });
+});
+
+function rankRuns(runs: Record<string, readonly Partial<MitigationRun>[]>) {
+  const seeds = Object.values(runs)[0]!.length;
+  const comparison = new MitigationComparison({ seeds });
+  const variants = Object.keys(runs).map((name) => ({ name, change: "", set: [] }));
+  comparison.take([{ kind: "plan", title: "T", diagnosis: undefined, variants, skipped: [] }]);
+  const run = {
+    kind: "run",
+    recovery: undefined,
+    hasStoppedEarly: false,
+    timesUs: [],
+    goodput: [],
+    offered: [],
+    availability: 1,
+  } as const;
+  for (let seed = 0; seed < seeds; seed++)
+    comparison.take(Object.values(runs).map((all) => ({ ...run, ...all[seed] })));
+  return comparison.result();
+}
+
+const runsOf = (...values: number[]) => values.map((availability) => ({ availability }));
+const thrice = (run: Partial<MitigationRun>) => [run, run, run];
+
+test("does not name a variant for successes after the end", () => {
+  const runs = {
+    Baseline: thrice({ availability: 0.5 }),
+    Late: thrice({ availability: 0.7, afterEnd: 0.15 }),
+  };
+  expect(rankRuns({ ...runs, Real: thrice({ availability: 0.6 }) }).headline).toBe(
+    "Real has the highest availability",
+  );
+  expect(formatMitigationNotes(rankRuns(runs)).join(" ")).toContain("may show no gain: Late.");
+});
+
+test("decides by latency only among the variants that keep the availability", () => {
+  const { headline } = rankRuns({
+    Baseline: thrice({ latencyUs: 900 }),
+    Shedding: thrice({ latencyUs: 100, availability: 0.9 }),
+    Larger: thrice({ latencyUs: 300 }),
+  });
+  expect(headline).toBe("Larger has the lowest mean latency without losing availability");
+});
+
+test("warns of a lower availability only if the intervals do not overlap", () => {
+  const ranking = rankRuns({
+    Baseline: runsOf(0.8, 0.81, 0.82),
+    Noisy: runsOf(0.6, 0.8, 0.9),
+    Worse: runsOf(0.5, 0.51, 0.52),
+  });
+  expect(formatMitigationNotes(ranking)).toContain("Lower availability than the baseline: Worse.");
+});
+
+test("allows for inconclusive runs in the upper bound of the recovered fraction", () => {
+  const recovery = { kind: "inconclusive" } as MitigationRun["recovery"];
+  expect(rankRuns({ Baseline: thrice({ recovery }) }).baseline!.recovered).toEqual({
+    count: 0,
+    inconclusive: 3,
+    low: 0,
+    high: 1,
   });
 });

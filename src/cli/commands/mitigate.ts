@@ -5,6 +5,7 @@ import {
   formatMitigationCells,
   formatMitigationNotes,
   MitigationComparison,
+  mitigationColumns,
   mitigationJobs,
   resultRecordOf,
   type MitigationRanking,
@@ -87,23 +88,12 @@ async function mitigate(name: string, options: MitigateOptions): Promise<ExitCod
 
 function describe(title: string, ranking: MitigationRanking, common: Settings = []): string {
   const { headline, diagnosis, baseline, mitigations } = ranking;
-  const hasFault = baseline?.recovered !== undefined;
-  const hasBacklog = baseline?.backlog !== undefined;
+  const columns = mitigationColumns(ranking);
   const rows = (baseline === undefined ? [] : [baseline, ...mitigations]).map((outcome) => {
-    const { recovered, recoveryTime, availability, backlog } = formatMitigationCells(outcome);
-    const cells = [
-      ...(hasFault ? [recovered, recoveryTime] : []),
-      availability,
-      ...(hasBacklog ? [backlog] : []),
-    ];
-    return [outcome.name, ...cells.map((cell) => cell.join(" ").trim())];
+    const cells = formatMitigationCells(outcome);
+    return [outcome.name, ...columns.map(([key]) => cells[key].join(" ").trim())];
   });
-  const header = [
-    "variant",
-    ...(hasFault ? ["runs recovered", "time to recovery"] : []),
-    "availability",
-    ...(hasBacklog ? ["undelivered messages"] : []),
-  ];
+  const header = ["variant", ...columns.map(([, heading]) => heading.toLowerCase())];
   const flags = mitigations.flatMap(({ name, change, set }) => [
     `${name}: ${change}`,
     `  ${[...common, ...set].map(([path, value]) => `--set ${shellQuote(`${path}=${value}`)}`).join(" ")}`,

@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatAvailability, formatList, formatTime } from "../../base/index.ts";
+import { formatAvailability, formatList, formatTime, mean } from "../../base/index.ts";
 import type { Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -41,6 +41,17 @@ export interface MitigationOutcome extends Mitigation {
   readonly notWithinUs?: number;
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
+  /**
+   * Set if most of its gain in availability is due to requests that succeed after the end. Those can displace later
+   * requests, so the gain may vanish in a longer run. The headline ignores it.
+   */
+  readonly isPostponed?: true;
+  /** The mean latency of the requests that succeeded, in microseconds. */
+  readonly latencyUs?: SampleMean;
+  /** The fraction of the successes whose response was degraded. Absent if none was. */
+  readonly degraded?: SampleMean;
+  /** Set if some requests never completed. They count as failed. */
+  readonly hasUnfinished?: true;
   /** See `LoadOverTime.backlog`. */
   readonly backlog?: SampleMean;
   readonly goodput: MeanSeries;
@@ -59,7 +70,7 @@ export interface MitigationRanking {
   readonly timesUs: readonly number[];
   /** Absent until its first run has finished. */
   readonly baseline?: MitigationOutcome;
-  /** Best first: by the fraction of runs that recovered, then by recovery time, availability and backlog. */
+  /** Best first: by the fraction of runs that recovered, then by recovery time, availability, backlog, degraded responses and latency. */
   readonly mitigations: readonly MitigationOutcome[];
   readonly skipped: readonly SkippedMitigation[];
 }
@@ -122,7 +133,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
       const finished = runs.filter((run) => run !== undefined);
       return { runs, outcome: { ...variant, ...summarize(finished, confidence) } };
     });
-    const ranked = others.toSorted(compareEntries);
+    const ranked = others.map((one) => markPostponed(one, baseline!)).sort(compareEntries);
     return {
       headline:
         baseline !== undefined && this.#rounds.length > 0
@@ -144,7 +155,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
 /** The number of variants that progress estimates assume until the plan is known. */
 const TYPICAL_VARIANTS = 10;
 
-/** With fewer seeds, the intervals are so wide that a lead that is not significant says nothing about a tie. */
+/** With fewer seeds, the intervals are too wide to report variants as tied. */
 const MIN_TIE_SEEDS = 5;
 
 /** The headline also names a variant whose availability exceeds that of the fastest by this much. */
@@ -180,6 +191,8 @@ function summarize(
     1,
   );
   const backlog = meanOf(runs.flatMap((run) => run.backlog ?? []));
+  const latencyUs = meanOf(runs.flatMap((run) => run.latencyUs ?? []));
+  const isDegraded = runs.some(({ degraded }) => degraded !== undefined);
   return {
     runs: runs.length,
     ...(verdicts.length > 0 && {
@@ -193,10 +206,25 @@ function summarize(
     ...(recoveryTimeUs !== undefined && { recoveryTimeUs }),
     ...(withinUs.length > 0 && { notWithinUs: Math.min(...withinUs) }),
     ...(availability !== undefined && { availability }),
+    ...(latencyUs !== undefined && { latencyUs }),
+    ...(isDegraded && {
+      degraded: meanOf(
+        runs.map(({ degraded = 0 }) => degraded),
+        1,
+      )!,
+    }),
+    ...(runs.some(({ hasUnfinished }) => hasUnfinished) && { hasUnfinished: true }),
     ...(backlog !== undefined && { backlog }),
     goodput: seriesOf("goodput"),
     offered: seriesOf("offered"),
   };
+}
+
+function markPostponed(entry: Entry, baseline: Entry): Entry {
+  const afterEndOf = ({ runs }: Entry): number => mean(runs.map((run) => run?.afterEnd ?? 0));
+  const gain = availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
+  const isPostponed = gain > MAX_LOSS && afterEndOf(entry) - afterEndOf(baseline) > gain / 2;
+  return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed } } : entry;
 }
 
 function recoveryTimeOf({ recovery }: MitigationRun): number | undefined {
@@ -214,9 +242,20 @@ function compareEntries(one: Entry, other: Entry): number {
     recoveredFraction(other) - recoveredFraction(one) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
     availabilityOf(b) - availabilityOf(a) ||
-    (a.backlog?.value ?? 0) - (b.backlog?.value ?? 0)
+    (SECONDARY.map(([key]) => (a[key]?.value ?? 0) - (b[key]?.value ?? 0)).find((one) => one !== 0) ?? 0)
   );
 }
+
+/** The measures that decide if availability does not, in order. Lower is better. */
+const SECONDARY = [
+  ["backlog", "leaves the fewest undelivered messages"],
+  ["degraded", "has the fewest degraded responses"],
+  ["latencyUs", "has the lowest mean latency"],
+] as const;
+
+/** A secondary measure decides only if it falls by this fraction, and the availability by at most `MAX_LOSS`. */
+const MIN_GAIN = 0.1;
+const MAX_LOSS = 0.001;
 
 /** Returns whether `measure` is significantly lower for `one` than for `other`, over the seeds that both have a value for. */
 function isLower(
@@ -261,11 +300,12 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const rivals = tied.length > 2 ? `${tied.length} others` : formatList(tied, " and ");
     return `${first!} (statistically tied with ${rivals}) ${predicate}`;
   };
+  const isLasting = ({ outcome }: Entry): boolean => outcome.isPostponed !== true;
   const fraction = recoveredFraction(best);
   const isBetter = fraction > recoveredFraction(baseline);
   if (fraction > 0 && fraction < 1 && isBetter) {
     const isDecided = ranked.every(({ outcome }) => outcome.notWithinUs !== undefined);
-    return `No mitigation ${isDecided ? "always recovers" : "is shown to always recover"}; ${best.outcome.name} does in ${best.outcome.recovered!.count} of ${seeds} runs`;
+    return `No mitigation ${isDecided ? "recovers" : "is shown to recover"} in every run; ${best.outcome.name} recovers in ${best.outcome.recovered!.count} of ${seeds} runs`;
   }
   if (fraction === 1 && (isBetter || isFaster(best, baseline))) {
     const winners = ranked.filter((one) => recoveredFraction(one) === 1 && !isFaster(best, one));
@@ -279,7 +319,12 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const caveat =
       (hasFasterRival ? " of those that recovered in every run" : "") +
       (open.length === 0 ? "" : "; others with inconclusive runs may be as fast");
-    const [leader] = leadersOf([baseline, ...ranked], best, availabilityOf, isMoreAvailable);
+    const [leader] = leadersOf(
+      [baseline, ...ranked].filter(isLasting),
+      best,
+      availabilityOf,
+      isMoreAvailable,
+    );
     const isTradeOff =
       leader !== undefined &&
       !winners.includes(leader) &&
@@ -288,7 +333,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     return say(winners, `recovers ${rest}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
-  const leaders = leadersOf(eligible, baseline, availabilityOf, isMoreAvailable);
+  const leaders = leadersOf(eligible.filter(isLasting), baseline, availabilityOf, isMoreAvailable);
   const { notWithinUs } = baseline.outcome;
   if (fraction === 0 && recoveredFraction(baseline) === 0 && notWithinUs !== undefined) {
     const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
@@ -301,18 +346,21 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     return `${verdict}; ${leaders[0]!.outcome.name} raises availability from ${from!} to ${to!}`;
   }
   if (leaders.length > 0) return say(leaders, "has the highest availability");
-  // Producers do not notice a backlog. Rejecting their messages shortens it too, which does not count as better.
-  const hasLessBacklog = (one: Entry, other: Entry): boolean =>
-    isLower(one, other, ({ backlog }) => backlog, ofMeans);
-  const winners = leadersOf(
-    eligible.filter((one) => !isMoreAvailable(baseline, one)),
-    baseline,
-    ({ backlog }) => -(backlog?.value ?? 0),
-    hasLessBacklog,
+  // Rejecting requests lowers these measures too, which does not count as better.
+  const lossless = eligible.filter(
+    ({ outcome }) => availabilityOf(outcome) >= availabilityOf(baseline.outcome) - MAX_LOSS,
   );
-  if (winners.length === 0)
-    return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
-  return say(winners, "leaves the fewest undelivered messages without losing availability");
+  for (const [key, predicate] of SECONDARY) {
+    const valueOf = (outcome: MitigationOutcome): number => outcome[key]?.value ?? 0;
+    const winners = leadersOf(
+      lossless.filter(({ outcome }) => valueOf(outcome) < (1 - MIN_GAIN) * valueOf(baseline.outcome)),
+      baseline,
+      (outcome) => -valueOf(outcome),
+      (one, other) => isLower(one, other, (run) => run[key] ?? 0, ofMeans),
+    );
+    if (winners.length > 0) return say(winners, `${predicate} without losing availability`);
+  }
+  return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
 }
 
 /**

@@ -14,10 +14,31 @@ import type { MitigationOutcome, MitigationRanking } from "./comparison.ts";
 /** A value, and its confidence interval or an empty string. */
 type Cell = readonly [value: string, interval: string];
 
-export function formatMitigationCells(
-  outcome: MitigationOutcome,
-): Readonly<Record<"recovered" | "recoveryTime" | "availability" | "backlog", Cell>> {
-  const { runs, recovered, recoveryTimeUs, notWithinUs, availability, backlog } = outcome;
+type Cells = Readonly<
+  Record<"recovered" | "recoveryTime" | "availability" | "backlog" | "degraded" | "latency", Cell>
+>;
+
+/** Returns the columns that apply to a ranking, as keys of `formatMitigationCells` with their headings. */
+export function mitigationColumns({
+  baseline,
+  mitigations,
+}: MitigationRanking): (readonly [keyof Cells, string])[] {
+  const has = (key: keyof MitigationOutcome): boolean =>
+    [baseline, ...mitigations].some((one) => one?.[key] !== undefined);
+  const columns = [
+    ["recovered", "Runs recovered", has("recovered")],
+    ["recoveryTime", "Time to recovery", has("recovered")],
+    ["availability", "Availability", true],
+    ["backlog", "Undelivered messages", has("backlog")],
+    ["degraded", "Degraded", has("degraded")],
+    ["latency", "Mean latency", true],
+  ] as const;
+  return columns.flatMap(([key, heading, applies]) => (applies ? [[key, heading] as const] : []));
+}
+
+export function formatMitigationCells(outcome: MitigationOutcome): Cells {
+  const { runs, recovered, recoveryTimeUs, notWithinUs, availability, backlog, degraded, latencyUs } =
+    outcome;
   const unknown =
     recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
   return {
@@ -40,6 +61,8 @@ export function formatMitigationCells(
         : toCell(availability, "%", (fraction) => Number.parseFloat(formatAvailability(fraction)).toFixed(1)),
     backlog:
       backlog === undefined ? ["–", ""] : toCell(backlog, "", (count) => formatNumber(Math.round(count))),
+    degraded: [latencyUs === undefined ? "–" : formatPercent(degraded?.value ?? 0, 1), ""],
+    latency: [latencyUs === undefined ? "–" : `${formatNumber(latencyUs.value / 1e3)} ms`, ""],
   };
 }
 
@@ -62,6 +85,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ([reason, group]) => `${group.map(({ name }) => name).join(", ")} (${reason})`,
   );
   const idle = mitigations.filter((one) => measurementsOf(one) === measurementsOf(baseline));
+  const postponed = mitigations.filter(({ isPostponed }) => isPostponed);
   // A value that is the same for every seed has no interval.
   const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
   const harmful = mitigations.filter(
@@ -71,6 +95,10 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     seeds === 1
       ? "One seed gives no confidence interval for a mean."
       : `Means over the same ${seeds} seeds, with ${formatPercent(confidence)} confidence intervals.`,
+    "Availability includes the requests that complete after the end. Latency covers only those that succeed.",
+    ...([baseline, ...mitigations].some(({ hasUnfinished }) => hasUnfinished)
+      ? ["Requests that are still in flight after twice the run's duration count as failed."]
+      : []),
     ...(baseline.recovered === undefined ? [] : ["Time to recovery covers only the runs that recovered."]),
     ...([baseline, ...mitigations].some(({ recovered }) => (recovered?.inconclusive ?? 0) > 0)
       ? [
@@ -81,6 +109,11 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...(harmful.length === 0
       ? []
       : [`Lower availability than the baseline: ${harmful.map(({ name }) => name).join(", ")}.`]),
+    ...(postponed.length === 0
+      ? []
+      : [
+          `Higher availability mostly through successes after the end, so a longer run may show no gain: ${postponed.map(({ name }) => name).join(", ")}.`,
+        ]),
     ...(idle.length === 0
       ? []
       : [`Same results as the baseline: ${idle.map(({ name }) => name).join(", ")}.`]),

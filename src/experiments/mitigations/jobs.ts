@@ -59,7 +59,7 @@ export function runMitigationJob(
     kind: "run",
     recovery,
     hasStoppedEarly: exceededLimit !== undefined,
-    ...loadOverTime(run.cluster),
+    ...loadOverTime(run.cluster, scenario.value.limits),
   });
 }
 

@@ -23,7 +23,7 @@ interface Replacement {
   /** The path of the new value in the fault. */
   readonly faultPath: string;
   readonly value: string;
-  /** Whether a mitigation changes this value and the initial one alike. True for rollbacks and for queue limits. */
+  /** Whether a mitigation gives this setting the same value as the initial one. False if it derives a value from each. */
   readonly isLikeInitial: boolean;
   /** Whether the value applies to all nodes of its owner at the time of interest. */
   readonly isInForce: boolean;
@@ -89,8 +89,8 @@ export class Reconfigurations {
         isFromStart ? one.isLikeInitial : one.value === current!.value,
       );
       const other = relevant.find((one) => !changed.includes(one));
-      if (!isFromStart) notes.add(`from the reconfigure at ${formatTime(current!.atUs)}`);
-      if (other !== undefined) notes.add(`except under the reconfigure at ${formatTime(other.atUs)}`);
+      if (!isFromStart) notes.add(`from the reconfiguration at ${formatTime(current!.atUs)}`);
+      if (other !== undefined) notes.add(`except after the reconfiguration at ${formatTime(other.atUs)}`);
       const paths = changed.map((one) => one.faultPath + path.slice(one.path.length));
       return (isFromStart ? [path, ...paths] : paths).map((one) => [one, value] as const);
     });

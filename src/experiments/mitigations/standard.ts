@@ -128,6 +128,9 @@ export function standardMitigations(
     ...(site.path.length > 1 && AT_BOTTLENECK),
     ...(scenario.document.faults.length > 0 &&
       callsWithoutTimeout(site).length > 0 && { Timeouts: addTimeouts }),
+    ...(site.retrying.some((call) => holdsDuringBackoff(site, call)) && {
+      "Shorter backoff": shorterBackoff,
+    }),
     ...((isUnprovoked || canSlowDown) && { "Longer timeouts": longerTimeouts }),
   };
   return Object.entries(proposers).map(([name, propose]) => {
@@ -178,9 +181,10 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     systems.some((one) => redelivers(one, diagnosis)) || diagnosis?.bottleneck?.kind === "deliveries";
   // Without a measured load, the diagnosis does not know who retries.
   const candidates = path.length > 0 && diagnosis?.bottleneck?.offered === undefined ? calls : clientCalls;
-  // A service that has run out of slots also holds them during its own retries.
+  // A service holds its slots, pools and locks during its own retries and those of its dependencies.
   const isBlocking = ({ from }: Call): boolean =>
-    from === path.at(-1) && diagnosis?.bottleneck?.kind === "concurrency";
+    (from === path.at(-1) && diagnosis?.bottleneck?.kind === "concurrency") ||
+    (diagnosis?.retrying.includes(from.name ?? "") === true && !calls.some((call) => call.from === from));
   const guarded = guardedOf(path, edges, diagnosis);
   const timeoutUs = Math.min(
     ...(path.length === 0 ? clientCalls : callsTo(guarded.at(-1)!.system)).map(({ policy }) =>
@@ -306,6 +310,24 @@ function backoff(site: Site): Proposal {
   );
 }
 
+function shorterBackoff(site: Site): Proposal {
+  const calls = site.retrying.filter((call) => holdsDuringBackoff(site, call));
+  return changePolicies(site, calls, "A tenth of the backoff", ({ retry }) => ({
+    "retry.initialBackoff": formatDuration(Math.ceil(retry!.initialBackoffUs / 10)),
+  }));
+}
+
+/** Returns whether a call's backoff holds the slots, pool or lock that are the bottleneck. */
+function holdsDuringBackoff({ path, diagnosis }: Site, { from, policy }: Call): boolean {
+  const isHeld = ["concurrency", "pool", "lock"].includes(diagnosis?.bottleneck?.kind ?? "");
+  return (
+    isHeld &&
+    from === path.at(-1) &&
+    diagnosis!.retrying.includes(from.name ?? "") &&
+    policy.retry!.initialBackoffUs > 0
+  );
+}
+
 /** A call that a fault loses would otherwise hold its caller's slot forever. */
 function addTimeouts(site: Site): Proposal {
   return changePolicies(site, callsWithoutTimeout(site), `Timeout ${formatTime(site.timeoutUs)}`, () => ({
@@ -367,7 +389,7 @@ function sheddingAtEveryTier(site: Site): Proposal {
     const proposal = loadShedding({ system, throughput: 0 }, { ...site, timeoutUs });
     return typeof proposal === "string" ? [] : { system, set: proposal.set };
   });
-  if (changes.length < 2) return "fewer than two services could shed more";
+  if (changes.length < 2) return "at most one service on the way lacks a short queue timeout";
   return {
     change: `Queue timeout ${formatTime(Math.ceil(timeoutUs / 2))}${at(changes.map(({ system }) => system))}`,
     set: changes.flatMap(({ set }) => set),
@@ -455,7 +477,7 @@ function rateLimit(site: Site): Proposal {
     return "no capacity was measured";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
-    // A limit that lets the system saturate is too high.
+    // An existing limit is replaced, unless it is the bottleneck, because it lets the system saturate.
     const written = valueAtPath(site.scenario.written, [...queue.optionsAt, "rateLimit"]);
     if (kind === "rate-limit") return PRESENT;
     const key = typeof written === "object" ? "rateLimit.rate" : "rateLimit";
@@ -559,7 +581,7 @@ function lowerPrefetch({ edges, diagnosis }: Site): Proposal {
   const edge = edges.find(
     ({ from, concurrency }) => concurrency?.option === "prefetch" && redelivers(from as System, diagnosis),
   );
-  if (edge === undefined) return "no queue was measured to redeliver";
+  if (edge === undefined) return "no redeliveries were found";
   const { concurrency = 1 } = optionsOf(edge.to);
   if (edge.concurrency!.value! <= concurrency) return PRESENT;
   return changeOption(edge.from as System, "prefetch", concurrency, `Prefetch ${concurrency}`);
@@ -621,7 +643,8 @@ function doubleResource(site: Site): Proposal {
       change: `2× CPU speed${at([bottleneck])}`,
       set: [setting([...bottleneck.path, "cpuPerEvent"], formatDuration(Math.round(cpuPerEvent / 2)))],
     };
-  if (kind !== "work" && kind !== "concurrency") return "the bottleneck has no size to increase";
+  if (kind !== "work" && kind !== "concurrency")
+    return "no setting increases the capacity of this bottleneck";
   // With contention, more concurrency slows every request down.
   if (contention !== undefined)
     return typeof bottleneck.settings.nodes === "number"
@@ -629,7 +652,7 @@ function doubleResource(site: Site): Proposal {
           change: `2× replicas${at([bottleneck])}`,
           set: [setting(bottleneck.nodesAt, 2 * bottleneck.settings.nodes)],
         }
-      : "its replicas are listed by name";
+      : "replicas that are listed by name cannot be doubled";
   const services = path.filter((system) => kindOf(system) === "service");
   return {
     change: `2× concurrency${at(services)}`,

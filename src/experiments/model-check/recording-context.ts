@@ -31,7 +31,6 @@ export class RecordingContext implements Context {
   readonly peers: readonly NodeId[];
   readonly traced = false;
   readonly recordsHistory = true;
-  readonly suppressed = undefined;
   readonly recordsSpans = false;
   readonly recordsCalls = false;
   readonly seedHash = 0;
@@ -87,6 +86,10 @@ export class RecordingContext implements Context {
    * Always false. In a simulation, a spare is a node that is listed in `initiallyDown`, but the model checker ignores
    * that setting and starts every node.
    */
+  suppresses(): boolean {
+    return false;
+  }
+
   isStoppedSpare(): boolean {
     return false;
   }

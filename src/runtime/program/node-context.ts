@@ -17,6 +17,7 @@ import type {
   Message,
   NodeId,
   Program,
+  Suppression,
 } from "./program.ts";
 import { cancelTimer, setTimer } from "../node/timers.ts";
 import type { WrittenValue } from "../faults/fault.ts";
@@ -38,7 +39,6 @@ export class NodeContext implements Context {
   readonly #node: Node;
   readonly traced: boolean;
   readonly recordsHistory: boolean;
-  readonly suppressed: Context["suppressed"];
   readonly recordsSpans: boolean;
   readonly recordsCalls: boolean;
   readonly nodeCount: number;
@@ -60,7 +60,6 @@ export class NodeContext implements Context {
     this.#groups = groups;
     this.traced = cluster.kernel.trace.level !== "off";
     this.recordsHistory = cluster.observer === undefined;
-    this.suppressed = cluster.spec.suppressed;
     this.recordsSpans = cluster.recorder.spans !== undefined;
     this.recordsCalls = cluster.recorder.calls !== undefined;
     this.nodeCount = cluster.spec.nodes.length;
@@ -96,6 +95,11 @@ export class NodeContext implements Context {
     // A spare is a replica that starts out down, which is implemented as a crash at time 0. Programs build their member
     // lists in `init`, before that crash. So at time 0, report a spare as stopped even if it is still up.
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
+  }
+
+  suppresses(mechanism: Suppression["mechanism"], callee: NodeId): boolean {
+    const { suppression } = this.#cluster.spec;
+    return suppression?.mechanism === mechanism && suppression.callees.has(callee);
   }
 
   callsInDoubt(callee: NodeId, isOwn: (session: number) => boolean): ReadonlySet<number> {

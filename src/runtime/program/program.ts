@@ -140,12 +140,16 @@ export const DISCONNECT_REASONS = ["refused", "closed", "silent"] as const;
 export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 
 /**
- * The mechanisms that can sustain an overload, and that a control run can turn off:
+ * A mechanism that can sustain an overload, and that a control run turns off for the calls to some systems:
  *
  * - `repeats`: retries, hedged requests and a queue's redeliveries. Redirects are still followed.
  * - `ejections`: taking a backend out of rotation after failed requests or health checks.
  */
-export type Suppressible = "repeats" | "ejections";
+export interface Suppression {
+  readonly mechanism: "repeats" | "ejections";
+  /** The replicas of the called systems. */
+  readonly callees: ReadonlySet<NodeId>;
+}
 
 /** A handler's only interface to the rest of the simulation. A node takes random numbers only from its own stream. */
 export interface Context {
@@ -199,8 +203,8 @@ export interface Context {
    * program must behave the same for both values of this flag.
    */
   readonly recordsHistory: boolean;
-  /** The mechanism that every node must turn off, because this is a control run that tests its effect. */
-  readonly suppressed: Suppressible | undefined;
+  /** Returns whether this is a control run in which `mechanism` must be turned off for the calls to a node. */
+  suppresses(mechanism: Suppression["mechanism"], callee: NodeId): boolean;
   /** Whether the run records spans. The program must behave the same for both values of this flag. */
   readonly recordsSpans: boolean;
   /** Whether the run counts requests by endpoint and edge. This flag must not change the program's behavior. */

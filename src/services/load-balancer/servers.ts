@@ -118,7 +118,7 @@ export function onHealthCheckResult(
   server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
   const changes = server.isDown ? server.streak >= healthyThreshold : -server.streak >= unhealthyThreshold;
   if (server.isDown && isPassed) triggered["healthCheck.healthyThreshold"] = true;
-  if (!changes || (!server.isDown && ctx.suppressed === "ejections")) return;
+  if (!changes || (!server.isDown && ctx.suppresses("ejections", server.node))) return;
   triggered[server.isDown ? "slowStart" : "healthCheck"] = true;
   server.isDown = !server.isDown;
   if (server.isDown) state.ejections++;
@@ -139,7 +139,8 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   const { passiveHealthCheck } = options;
   const server = servers.all[index]!;
   if (passiveHealthCheck === undefined || !matchesFailure(passiveHealthCheck.on, failure)) return;
-  if (server.ejectedUntilUs > 0 || servers.all.length === 1 || ctx.suppressed === "ejections") return;
+  if (server.ejectedUntilUs > 0 || servers.all.length === 1 || ctx.suppresses("ejections", server.node))
+    return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
   if (nowUs - server.failures[0]! > passiveHealthCheck.window) triggered["passiveHealthCheck.window"] = true;

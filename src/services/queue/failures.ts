@@ -52,7 +52,8 @@ export function requeueOrDeadLetter(
   // - It spares the message, because `rejections + expiries` has reached `maxDeliveries`.
   state.triggered.expiries ||=
     expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
-  if (failures >= maxDeliveries || expiries >= maxExpiries || ctx.suppressed === "repeats") {
+  const isSuppressed = ctx.suppresses("repeats", state.consumers[0]!.node);
+  if (failures >= maxDeliveries || expiries >= maxExpiries || isSuppressed) {
     deadLetter(state, handle, ctx);
     return;
   }

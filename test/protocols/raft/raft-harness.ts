@@ -137,7 +137,7 @@ export class RaftHarness {
       cancels: () => false,
       traced: true,
       recordsHistory: true,
-      suppressed: undefined,
+      suppresses: () => false,
       recordsSpans: false,
       startSpan: () => NO_SPAN,
       endSpan: () => {},

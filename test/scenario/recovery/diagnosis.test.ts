@@ -334,6 +334,73 @@ it("names no loop if the control run does not finish", () => {
   });
 });
 
+it("keeps the retries that are not on the way to the bottleneck in the control run", () => {
+  const auth = "{ call: auth, policy: { retry: { maxAttempts: 9, initialBackoff: 1ms } } }";
+  const services = `api: { concurrency: 10000, endpoints: { e: [${auth}, { call: db, policy: {} }] } }, auth: { concurrency: 50, serviceTime: 1ms, errorRate: 30% }, ${DB}`;
+  expect(diagnosisOf(services, `calls: api, rate: 120/s, ${RETRIES}`)).toMatchObject({
+    headline: "The load exceeds the capacity of db even without retries",
+    bottleneck: { firstAttempts: near(120) },
+  });
+});
+
+it("does not blame retries that carry the load of a crashed replica", () => {
+  // The two remaining replicas serve 100 of the 120 requests per second. Without retries, they receive only 80.
+  const services =
+    "lb: { program: load-balancer, calls: db, policy: {} }, db: { replicas: 3, concurrency: 1, serviceTime: constant(20ms) }";
+  expect(diagnosisOf(services, `calls: lb, rate: 120/s, ${RETRIES}`, "{ at: 4s, crash: db1 }")).toMatchObject(
+    {
+      detail: expect.stringContaining("only because requests fail"),
+      loop: "unknown",
+    },
+  );
+});
+
+it("finds a service whose own backoff holds its slots", () => {
+  // A request backs off 0.3 × 500 ms + 0.09 × 1 s on average, so 30 per second need 7 slots.
+  const services =
+    "api: { concurrency: 2, serviceTime: 1ms, calls: db, policy: { retry: { maxAttempts: 3, initialBackoff: 500ms, jitter: 100%..100% } } }, db: { concurrency: 50, serviceTime: 5ms, errorRate: 30% }";
+  expect(diagnosisOf(services, "calls: api, rate: 30/s, policy: {}")).toMatchObject({
+    headline: "Retries between services keep the concurrency limit of api saturated",
+    retrying: ["api"],
+  });
+});
+
+it.each(["1", "2"])(
+  "does not call a service saturated that rejects bursts and idles between them (%s)",
+  (multiplier) => {
+    const run = createRun(
+      open(readFileSync("scenarios/overload/thundering-herd.yaml", "utf8"), [["multiplier", multiplier]]),
+    );
+    run.advance();
+    const { headline, fromUs } = run.result({ diagnoses: true }).diagnosis!;
+    expect(headline).toMatch(/^Requests (are|were) rejected at tickets$/);
+    expect(fromUs).toBeGreaterThan(1_000_000);
+  },
+);
+
+it("does not blame retries for the queue of closed-loop clients whose requests succeed", () => {
+  const services = "db: { concurrency: 2, serviceTime: constant(20ms), errorRate: 10% }";
+  const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { c: { calls: db, count: 50, thinkTime: 10ms, policy: { retry: { maxAttempts: 3, initialBackoff: 1ms } } } }\nrun: { until: 10s }`;
+  expect(diagnose(text)).toMatchObject({ headline: "The bottleneck is db", loop: "unknown" });
+});
+
+it("names no loop if the control run has no queue but is close to its capacity", () => {
+  const clients = "calls: db, rate: 97/s, policy: { timeout: 100ms, retry: { maxAttempts: 3 } }";
+  expect(diagnosisOf(DB, clients, "{ at: 1s, pause: db, for: 100ms }")).toMatchObject({
+    detail: expect.stringContaining("db may still be saturated at a load of 97 req/s"),
+    loop: "unknown",
+  });
+});
+
+it("does not call it a plain overload if the capacity has fallen since the fault", () => {
+  const db =
+    "db: { concurrency: 40, serviceTime: constant(20ms), contention: { halfSpeedAt: 5, exponent: 2 } }";
+  expect(diagnosisOf(db, "calls: db, rate: 60/s, policy: {}", PAUSE, 40)).toMatchObject({
+    detail: expect.stringContaining("Contention slows it down"),
+    loop: "unknown",
+  });
+});
+
 it("does not single out one of several sources of retries", () => {
   // The clients' retries alone would make 180 requests per second.
   const api =
@@ -374,7 +441,7 @@ it.each([
   ],
 ] as const)(
   "runs the control without %s like a scenario without them (%#)",
-  (suppressed, services, clients, option) => {
+  (mechanism, services, clients, option) => {
     const specOf = (value: string) =>
       createRun(
         open(
@@ -389,7 +456,10 @@ it.each([
       cluster.run(spec.untilUs);
       return cluster.fingerprint();
     };
-    expect(fingerprintOf({ ...specOf(option), suppressed })).toBe(fingerprintOf(specOf("")));
+    const callees = new Set(specOf(option).nodes.flatMap(({ group }, id) => (group === "db" ? id : [])));
+    expect(fingerprintOf({ ...specOf(option), suppression: { mechanism, callees } })).toBe(
+      fingerprintOf(specOf("")),
+    );
     expect(fingerprintOf(specOf(option))).not.toBe(fingerprintOf(specOf("")));
   },
 );
@@ -434,7 +504,7 @@ it.each([
     "",
   ],
   [
-    "Requests back up at api while part of s is unavailable",
+    "Requests back up at api while part of s (2 of 3 replicas) is unavailable",
     `${tier("api", "s", "concurrency: 2")}, s: { program: raft, nodes: 3 }`,
     "calls: api",
     "{ at: 2s, crash: [s1, s2] }",
@@ -583,6 +653,13 @@ it("finds a burst that is too short to count as congestion", () => {
   );
   expect([headline, path]).toEqual(["Requests piled up briefly at db", ["db"]]);
   expect(detail).toMatch(/^At 4\.6 s, db had 3[5-7] requests in flight/);
+});
+
+it("reports the largest of several bursts", () => {
+  const service = "{ concurrency: 40, serviceTime: constant(20ms) }";
+  const [first, second] = ["a", "db"].map((name) => `calls: ${name}, rate: 60/s, policy: {}`);
+  const pauses = "{ at: 4.01s, pause: a, for: 600ms }, { at: 4.01s, pause: db, for: 400ms }";
+  expect(withTwoClients(`a: ${service}`, first!, second!, pauses).path).toEqual(["a"]);
 });
 
 it.each([

@@ -1,9 +1,12 @@
 /** Summarizes what the clients of a finished run experienced, for comparing runs on the same axes. */
 import { sum, valuesOf } from "../../../base/index.ts";
-import { sumBins } from "../../../metrics/index.ts";
+import { RunMetrics, sumBins } from "../../../metrics/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
+import type { RunLimits } from "../../run/limits.ts";
 import { callsOf } from "../../topology/stores.ts";
 import { requestLog } from "../request-log.ts";
+import { runExtra } from "./extra-run.ts";
+import { copyOf } from "./follow-up.ts";
 
 export interface LoadOverTime {
   /** The end of each interval. The times depend only on the length of the run. */
@@ -12,8 +15,16 @@ export interface LoadOverTime {
   readonly goodput: readonly number[];
   /** Attempts per second in each interval, including retries. */
   readonly offered: readonly number[];
-  /** The fraction of requests that succeeded; see `availabilityOf`. Undefined without requests. */
+  /** The fraction of the requests that succeeded, during the run or after its end. Undefined without requests. */
   readonly availability: number | undefined;
+  /** The part of `availability` that is due to successes after the end. */
+  readonly afterEnd?: number;
+  /** The mean latency of those requests, in microseconds. */
+  readonly latencyUs?: number | undefined;
+  /** The fraction of the successes during the run whose response was degraded. Undefined if none was. */
+  readonly degraded?: number | undefined;
+  /** Whether some requests did not complete even after the end. They count as failed. */
+  readonly hasUnfinished?: boolean;
   /**
    * The messages and deferred writes that are still unprocessed at the end, or were dropped or dead-lettered. Undefined
    * without a queue, stream, outbox or write-behind cache.
@@ -22,12 +33,11 @@ export interface LoadOverTime {
 }
 
 const MAX_POINTS = 60;
-const RECENT_US = 1_000_000;
-/** A request is overdue after this multiple of the initial mean latency, but not before `RECENT_US`. */
-const OVERDUE_FACTOR = 3;
+/** The simulated time between two checks for requests in flight. */
+const CHECK_INTERVAL_US = 250_000;
 
 /** Requires a run that samples its clients' counters. */
-export function loadOverTime(cluster: Cluster): LoadOverTime {
+export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime {
   const { nodes, samples, spec } = cluster;
   const all = valuesOf(samples.taken);
   const stepUs = spec.untilUs / MAX_POINTS;
@@ -48,10 +58,7 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
         ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
     );
   };
-  const retries = totalsAt(
-    "retries",
-    all.filter(({ timeUs }) => timeUs >= spec.untilUs - RECENT_US),
-  );
+  const [degraded = 0, ok = 0] = ["degraded", "ok"].map((measure) => totalsAt(measure, all.slice(-1))[0]);
   const backlogs = samples.columns.flatMap(({ node, name }, at) => {
     const { forwarding, metrics } = nodes[node]!.program;
     const { role, outcome } = metrics?.measures?.[name] ?? {};
@@ -65,35 +72,42 @@ export function loadOverTime(cluster: Cluster): LoadOverTime {
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),
-    availability: availabilityOf(cluster, (retries.at(-1) ?? 0) - (retries[0] ?? 0)),
+    ...outcomesOf(cluster, limits),
+    degraded: degraded === 0 ? undefined : degraded / ok,
     backlog: backlogs.length === 0 ? undefined : sum(backlogs.map((at) => all.at(-1)?.values[at] ?? 0)),
   };
 }
 
 /**
- * Returns the fraction of requests that succeeded. Requests in flight at the end are left out if the system is healthy
- * then. Otherwise they count as failed, so that a long backoff or timeout gains nothing by postponing failures.
+ * Returns the outcomes of the requests that a run started. It continues the run, under load, until they have completed,
+ * but at most for as long again. A long backoff or timeout thus neither hides a failure nor counts as one.
  */
-function availabilityOf(cluster: Cluster, recentRetries: number): number | undefined {
-  const { untilUs } = cluster.spec;
-  let [started, succeeded, failed, overdue, recentFailures] = [0, 0, 0, 0, 0];
-  for (const operations of requestLog(cluster).values())
-    for (const { byStart, byEnd } of operations.values()) {
-      const initial = sumBins(byStart, 0, (byStart.timesUs[0] ?? 0) + RECENT_US);
-      const dueUs = Math.max(
-        RECENT_US,
-        (OVERDUE_FACTOR * initial.latencyUs) / Math.max(1, initial.succeeded),
-      );
-      const [all, due] = [sumBins(byStart, 0, Infinity), sumBins(byStart, 0, untilUs - dueUs)];
-      started += all.requests;
-      succeeded += all.succeeded;
-      failed += all.failed;
-      overdue += due.requests - due.succeeded - due.failed;
-      recentFailures += sumBins(byEnd, untilUs - RECENT_US, Infinity).failed;
-    }
-  const isHealthy = 4 * (overdue + recentFailures + recentRetries) < started - succeeded - failed;
-  const counted = isHealthy ? succeeded + failed : started;
-  return counted === 0 ? undefined : succeeded / counted;
+function outcomesOf(
+  cluster: Cluster,
+  limits: RunLimits,
+): Pick<LoadOverTime, "availability" | "afterEnd" | "latencyUs" | "hasUnfinished"> {
+  const {
+    observer,
+    spec: { untilUs },
+  } = cluster;
+  const totalsOf = (run: Cluster) => {
+    const series = Array.from(requestLog(run).values()).flatMap((group) => Array.from(group.values()));
+    const totals = series.map(({ byStart }) => sumBins(byStart, 0, untilUs));
+    const total = (key: keyof (typeof totals)[number]): number => sum(totals.map((one) => one[key]));
+    const [requests, succeeded] = [total("requests"), total("succeeded")];
+    return {
+      availability: requests === 0 ? undefined : succeeded / requests,
+      latencyUs: succeeded === 0 ? undefined : total("latencyUs") / succeeded,
+      hasUnfinished: requests > succeeded + total("failed"),
+    };
+  };
+  const counted = observer instanceof RunMetrics && { counted: observer };
+  const copy = copyOf({ cluster, untilUs, ...counted }, 2 * untilUs);
+  const stepUs = Math.max(CHECK_INTERVAL_US, Math.ceil(untilUs / MAX_POINTS));
+  for (let timeUs = untilUs; timeUs < 2 * untilUs && totalsOf(copy).hasUnfinished; timeUs += stepUs)
+    if (runExtra("continuation", copy, { limits }, timeUs + stepUs) !== undefined) break;
+  const totals = totalsOf(copy);
+  return { ...totals, afterEnd: (totals.availability ?? 0) - (totalsOf(cluster).availability ?? 0) };
 }
 
 /** Returns whether a node forwards writes after it has acknowledged them, as a write-behind cache or an outbox does. */

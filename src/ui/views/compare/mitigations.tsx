@@ -3,6 +3,7 @@ import { pluralize } from "../../../base/index.ts";
 import {
   formatMitigationCells,
   formatMitigationNotes,
+  mitigationColumns,
   type MitigationOutcome,
   type MitigationRanking,
 } from "../../../experiments/index.ts";
@@ -121,18 +122,18 @@ interface RankingProps {
 }
 
 function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNode {
-  const hasFault = baseline.recovered !== undefined;
-  const hasBacklog = baseline.backlog !== undefined;
+  const columns = mitigationColumns(ranking);
   return (
     <table className="ranking" aria-label="Mitigations, best first">
       <thead>
         <tr>
           <th scope="col">Variant</th>
           <th scope="col">Change</th>
-          {hasFault && <th scope="col">Runs recovered</th>}
-          {hasFault && <th scope="col">Time to recovery</th>}
-          <th scope="col">Availability</th>
-          {hasBacklog && <th scope="col">Undelivered messages</th>}
+          {columns.map(([key, heading]) => (
+            <th key={key} scope="col">
+              {heading}
+            </th>
+          ))}
           <th scope="col">
             <span className="visually-hidden">Action</span>
           </th>
@@ -145,6 +146,7 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
           const line = shown.indexOf(outcome);
           const count = recovered?.count ?? 0;
           const hasFailed = count + (recovered?.inconclusive ?? runs) < runs;
+          const verdict = hasFailed ? "invalid" : count === runs && runs > 0 ? "valid" : "unknown";
           return (
             <tr key={name}>
               <th scope="row">
@@ -161,18 +163,16 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
                 </Checkbox>
               </th>
               <td className="second">{change}</td>
-              {hasFault && (
-                <td data-label="Runs recovered">
-                  <VerdictMark
-                    verdict={hasFailed ? "invalid" : count === runs && runs > 0 ? "valid" : "unknown"}
-                    label={cells.recovered[0]}
-                  />{" "}
-                  <span className="quiet">{cells.recovered[1]}</span>
+              {columns.map(([key, heading]) => (
+                <td key={key} data-label={heading}>
+                  {key === "recovered" ? (
+                    <VerdictMark verdict={verdict} label={cells[key][0]} />
+                  ) : (
+                    <b>{cells[key][0]}</b>
+                  )}{" "}
+                  <span className="quiet">{cells[key][1]}</span>
                 </td>
-              )}
-              {hasFault && <Estimate label="Time to recovery" cell={cells.recoveryTime} />}
-              <Estimate label="Availability" cell={cells.availability} />
-              {hasBacklog && <Estimate label="Undelivered messages" cell={cells.backlog} />}
+              ))}
               <td>
                 {outcome !== baseline && (
                   <OutlineButton aria-label={`Apply: ${name}`} onClick={() => void apply(outcome)}>
@@ -185,20 +185,6 @@ function Ranking({ ranking, baseline, shown, onToggle }: RankingProps): ReactNod
         })}
       </tbody>
     </table>
-  );
-}
-
-function Estimate({
-  label,
-  cell,
-}: {
-  readonly label: string;
-  readonly cell: readonly [string, string];
-}): ReactNode {
-  return (
-    <td data-label={label}>
-      <b>{cell[0]}</b> <span className="quiet">{cell[1]}</span>
-    </td>
   );
 }
 

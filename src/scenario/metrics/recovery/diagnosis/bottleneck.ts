@@ -80,6 +80,8 @@ const SATURATED = 0.9;
 const NEARLY_SATURATED = 0.75;
 /** A service is blocked on its dependencies if this fraction of its slots waits for them. */
 const MIN_BLOCKED = 0.25;
+/** A limit on requests in flight is a bottleneck only if their mean number is this fraction of their peak. */
+const MIN_SUSTAINED = 0.25;
 /** A component is congested if it rejects this fraction of its requests. */
 const MIN_REJECTED = 0.05;
 /** Disks and links serve their queued work in batches, so a shorter wait does not show saturation. */
@@ -374,7 +376,10 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   const isCapped =
     maxInFlight !== undefined &&
     (queueSize === undefined || window.mean(nodes, "limit") < window.mean(nodes, "concurrency"));
-  return isCapped && fractionOf("rejected") >= MIN_REJECTED
+  // A limit that rejects bursts is not saturated if the service is idle between them.
+  const isSustained =
+    window.mean(nodes, "in-flight") >= MIN_SUSTAINED * Math.max(1, ...window.levels(nodes, ["in-flight"]));
+  return isCapped && isSustained && fractionOf("rejected") >= MIN_REJECTED
     ? { ...limit("in-flight"), resource: "maxInFlight" }
     : undefined;
 }

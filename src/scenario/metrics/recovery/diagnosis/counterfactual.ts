@@ -3,24 +3,26 @@
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
 import { sum } from "../../../../base/index.ts";
-import type { Cluster, Suppressible } from "../../../../runtime/index.ts";
+import type { Cluster, Suppression } from "../../../../runtime/index.ts";
 import { createControl } from "../control-run.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
 import { findLimit, findQueues, ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
-import { MARGIN, marginOf, measureDemand, repeatersOnRoutes } from "./demand.ts";
+import { calleesAround, MARGIN, marginOf, measureDemand, repeatersAround } from "./demand.ts";
 import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The state of a bottleneck in a control run, during the diagnosed time span. */
 export interface Counterfactual {
   /**
    * - `fits`: its load is below its capacity. A backlog may still be draining.
+   * - `fails`: its load fits, but might not if the requests that fail on the way reached it.
+   * - `idle`: no client starts a request, so the control run shows nothing.
    * - `serves`: closed-loop clients keep it saturated, but their requests succeed.
    * - `overloaded`: its load exceeds its capacity.
    * - `saturated`: it is saturated, but its load is too close to its capacity to tell, or cannot be measured.
    * - `unclear`: requests queue for another reason, or a stream still redelivers messages.
    */
-  readonly outcome: "fits" | "serves" | "overloaded" | "saturated" | "unclear";
+  readonly outcome: "fits" | "fails" | "idle" | "serves" | "overloaded" | "saturated" | "unclear";
   readonly window: LoadWindow;
   /** The nodes that the figures cover. If only some of the bottleneck's nodes are overloaded, those nodes. */
   readonly nodes: Limit["nodes"];
@@ -36,29 +38,72 @@ export interface Counterfactual {
 export class ControlRuns {
   readonly #cluster: Cluster;
   readonly #options: ExtraRunOptions | undefined;
-  readonly #runs = new Map<Suppressible, Cluster>();
+  readonly #runs = new Map<string, Cluster>();
 
   constructor(cluster: Cluster, options: ExtraRunOptions | undefined) {
     this.#cluster = cluster;
     this.#options = options;
   }
 
-  /** Returns what becomes of `limit` without a mechanism, or the reason why the control run did not finish. */
-  without(suppressed: Suppressible, limit: Limit, evidence: Evidence): Counterfactual | Stop {
+  /**
+   * Returns what becomes of `limit` without a mechanism, or the reason why the control run did not finish.
+   *
+   * @param capacity - The capacity or throughput of the bottleneck in the diagnosed run, if it is known.
+   */
+  without(
+    mechanism: Suppression["mechanism"],
+    limit: Limit,
+    evidence: Evidence,
+    capacity?: number,
+  ): Counterfactual | Stop {
     const { fromUs, toUs } = evidence.window;
+    const callees = new Set(calleesAround(limit).flatMap(({ nodes }) => nodes.map(({ id }) => id)));
+    const key = `${mechanism} ${Array.from(callees)
+      .sort((a, b) => a - b)
+      .join()}`;
     const control =
-      this.#runs.get(suppressed) ??
-      createControl(this.#cluster, { ...this.#cluster.spec, suppressed, sampling: "all" });
-    this.#runs.set(suppressed, control);
-    const stop = runExtra(`control run without ${NAMES[suppressed]}`, control, this.#options, toUs);
+      this.#runs.get(key) ??
+      createControl(this.#cluster, {
+        ...this.#cluster.spec,
+        suppression: { mechanism, callees },
+        sampling: "all",
+      });
+    this.#runs.set(key, control);
+    const stop = runExtra(`control run without ${NAMES[mechanism]}`, control, this.#options, toUs);
     if (stop !== undefined) return stop;
     const system = new MeasuredSystem(control);
     const path = limit.path.map(({ name }) => system.components.find((one) => one.name === name)!);
-    return examine(limit, path, { ...evidence, window: system.window(fromUs, toUs)!, hasDeadlock: false });
+    const found = examine(limit, path, {
+      ...evidence,
+      window: system.window(fromUs, toUs)!,
+      hasDeadlock: false,
+    });
+    return found.outcome === "fits" && fitsByFailing(found, capacity)
+      ? { ...found, outcome: "fails" }
+      : found;
   }
 }
 
-const NAMES: Readonly<Record<Suppressible, string>> = { repeats: "retries", ejections: "ejections" };
+const NAMES: Readonly<Record<Suppression["mechanism"], string>> = {
+  repeats: "retries",
+  ejections: "ejections",
+};
+
+/**
+ * Returns whether the load might exceed the capacity if the requests that fail elsewhere reached the bottleneck. Retries
+ * that hide such failures, for example those of a crashed replica, carry load that is needed and do not amplify it.
+ */
+function fitsByFailing(
+  { window, nodes, offered, capacity, succeeded }: Counterfactual,
+  measured: number | undefined,
+): boolean {
+  // While a backlog drains, requests time out after they have reached the bottleneck.
+  if (capacity !== undefined || succeeded === undefined || offered === undefined) return false;
+  const reached = succeeded + ratio(window.rate(nodes, "failed"), offered);
+  if (reached >= 1 - MARGIN) return false;
+  const utilization = measured === undefined ? ownUtilization(nodes, window) : offered / measured;
+  return utilization * (1 + MARGIN) >= reached;
+}
 
 /** @param path - The components of `limit.path` in the control run, which `evidence` describes. */
 function examine(limit: Limit, path: readonly Component[], evidence: Evidence): Counterfactual {
@@ -68,6 +113,8 @@ function examine(limit: Limit, path: readonly Component[], evidence: Evidence): 
   const groups = involved.filter(({ kind }) => kind === "clients");
   const succeeded = successRatio(groups, window);
   const common = { window, nodes: limit.nodes, succeeded };
+  if (groups.every(({ nodes }) => window.has(nodes, "started") && window.rate(nodes, "started") === 0))
+    return { ...common, outcome: "idle" };
   const queues = findQueues(involved, window);
   const found = queues
     .map((queue) => findLimit(queue, evidence))
@@ -88,7 +135,7 @@ function examine(limit: Limit, path: readonly Component[], evidence: Evidence): 
   const fits =
     demand === undefined ? isDraining(involved, window) : demand.offered * (1 + demand.margin) < capacity!;
   if (fits) return { ...common, ...(nodes.length === limit.nodes.length && figures), outcome: "fits" };
-  if (!isComparable || repeatersOnRoutes(bottleneck, window).some(({ loop }) => loop === "redeliveries"))
+  if (!isComparable || repeatersAround(found, window).some(({ loop }) => loop === "redeliveries"))
     return { ...common, outcome: "unclear" };
   if (demand !== undefined && demand.offered * (1 - demand.margin) > capacity!)
     return { ...common, ...figures, outcome: "overloaded" };

@@ -407,10 +407,21 @@ function fractionsOf(systems: readonly Component[], rate: number, window: LoadWi
   return rates.map((one) => ratio(one, sum(rates)));
 }
 
-/** Returns the callers that repeat requests on the way to a component, the one with the most repeats first. */
-export function repeatersOnRoutes(target: Component, window: LoadWindow): Repeater[] {
-  return Array.from(reachable([target], ({ callers }) => callers))
-    .filter((one) => one === target || one.kind !== "load-balancer")
+/**
+ * Returns the systems whose repeated requests can load a bottleneck: those on the way to it and, if it is held while it
+ * calls its dependencies, those too.
+ */
+export function calleesAround({ path, kind }: Limit): Component[] {
+  const bottleneck = path.slice(-1);
+  const isHeld = ["concurrency", "in-flight", "pool", "lock", "connections", "deliveries"].includes(kind);
+  const behind = isHeld ? reachable(bottleneck, ({ callees }) => callees) : [];
+  return Array.from(new Set([...reachable(bottleneck, ({ callers }) => callers), ...behind]));
+}
+
+/** Returns the callers that repeat requests to `calleesAround`, the one with the most repeats first. */
+export function repeatersAround(limit: Limit, window: LoadWindow): Repeater[] {
+  return calleesAround(limit)
+    .filter((one) => one === limit.path.at(-1) || one.kind !== "load-balancer")
     .flatMap((one) => repeatsInto(one, window, retriedAt(one, window) ?? 0))
     .filter(({ fraction }) => fraction >= MARGIN)
     .sort((a, b) => b.fraction - a.fraction);

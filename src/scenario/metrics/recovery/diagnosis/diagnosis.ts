@@ -33,7 +33,7 @@ import {
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
 import { ControlRuns, type Counterfactual } from "./counterfactual.ts";
-import { MARGIN, measureDemand, repeatersOnRoutes, type Demand, type Repeater } from "./demand.ts";
+import { MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
 import {
   findEjections,
   findFeedback,
@@ -63,8 +63,8 @@ export interface Diagnosis {
    */
   readonly path: readonly string[];
   /**
-   * The rate at which requests leave the queue of the first system in `path` without being rejected. Idle or failed
-   * replicas of a service count as if they were as busy as the others. If the outage has lowered it, it is the capacity before the fault.
+   * The load that the first system in `path` can pass on: the rate at which requests leave its queue without being
+   * rejected, with idle or failed replicas counted like busy ones. If the capacity before the fault was higher, that capacity.
    */
   readonly admitted?: number;
   readonly loop: FeedbackLoop;
@@ -127,7 +127,11 @@ export function diagnose(
   const hasPending = series.some(({ byStart }) =>
     byStart.requests.some((count, row) => count > byStart.succeeded[row]! + byStart.failed[row]!),
   );
-  const endUs = hasPending ? untilUs : lastStartUs;
+  const firstStartUs = Math.min(...series.map(({ byStart }) => byStart.timesUs[0] ?? Infinity));
+  const lastEndUs = Math.max(...series.map(({ byEnd }) => byEnd.timesUs.at(-1) ?? 0));
+  // If all requests start at nearly the same time, the load consists of their backlog and their retries.
+  const isBurst = lastStartUs - firstStartUs < MIN_FINAL_US;
+  const endUs = hasPending ? untilUs : isBurst ? lastEndUs : lastStartUs;
   const system = new MeasuredSystem(cluster);
   const controls = new ControlRuns(cluster, options);
   const faults = disturbancesOf(cluster, untilUs).filter(
@@ -139,7 +143,7 @@ export function diagnose(
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
   const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
-  const settled = secondHalf(Math.max(lastChangeUs, recoveredUs), endUs);
+  const settled = secondHalf(Math.max(firstStartUs, lastChangeUs, recoveredUs), endUs);
   const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
   const afterLoad =
     endUs < untilUs - MIN_FINAL_US ? system.window(untilUs - MIN_FINAL_US, untilUs) : undefined;
@@ -159,11 +163,8 @@ export function diagnose(
       hasDeadlock: deadlock !== undefined,
     };
     const before = baselineOf(system, faults, window);
-    return combine(
-      findQueues(system.components, window)
-        .slice(0, MAX_QUEUES)
-        .flatMap((queue) => explain(queue, evidence, before, deadlock, controls) ?? []),
-    );
+    const queues = findQueues(system.components, window).slice(0, MAX_QUEUES);
+    return combine(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
   };
   const examineBefore = (event: string, window: LoadWindow | undefined): Diagnosis | undefined => {
     const one = examine(window);
@@ -207,7 +208,7 @@ export function diagnose(
     (failed < MARGIN ? undefined : describeLateResponses(system.components, final));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
-      ? findBurst(services, system.window(0, endUs)!)
+      ? findBurst(services, system.window(0, untilUs)!)
       : undefined;
   return {
     headline: !isSampled
@@ -242,7 +243,7 @@ function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow |
         congestionOf(nodes, window) >= Math.max(MIN_COLLAPSE, COLLAPSE_FACTOR * congestionOf(nodes, before)),
     );
   let found: LoadWindow | undefined;
-  // Each step back checks only the start of its span, so the result starts after the collapse.
+  // Double the span for as long as the system has already collapsed at its start.
   for (let spanUs = MIN_FINAL_US; spanUs < whole.toUs - whole.fromUs; spanUs *= 2) {
     const fromUs = whole.toUs - spanUs;
     const added = system.window(fromUs, fromUs + Math.max(MIN_FINAL_US, spanUs / 8));
@@ -297,13 +298,20 @@ function describeLateResponses(components: readonly Component[], window: LoadWin
 }
 
 /** Returns the first diagnosis, with the different bottlenecks that the others have found. */
-function combine([first, ...rest]: readonly Diagnosis[]): Diagnosis | undefined {
-  if (first === undefined) return undefined;
-  const others: Diagnosis[] = [];
-  for (const one of rest) {
-    const isKnown = [first, ...others].some(({ path }) => path.at(-1) === one.path.at(-1));
-    if (one.bottleneck !== undefined && !isKnown && others.length < MAX_BOTTLENECKS - 1) others.push(one);
+function combine(
+  queues: readonly Component[],
+  diagnoseAt: (queue: Component) => Diagnosis | undefined,
+): Diagnosis | undefined {
+  const found: Diagnosis[] = [];
+  for (const queue of queues) {
+    // Each diagnosis can need a control run.
+    if (found.length === MAX_BOTTLENECKS) break;
+    const one = diagnoseAt(queue);
+    const isNew = one?.bottleneck !== undefined && found.every(({ path }) => path.at(-1) !== one.path.at(-1));
+    if (one !== undefined && (isNew || found.length === 0)) found.push(one);
   }
+  const [first, ...others] = found;
+  if (first === undefined) return undefined;
   if (others.length === 0) return first;
   const sentences = others.map(
     ({ headline }) => `Elsewhere, ${headline.charAt(0).toLowerCase()}${headline.slice(1)}.`,
@@ -316,7 +324,7 @@ function explainBulkhead({ caller, fraction }: Bulkhead): Partial<Diagnosis> {
   const { name, nodes, kind } = caller;
   return {
     headline: `The bottleneck is the bulkhead of ${name}`,
-    detail: `It held back ${formatPercent(fraction, 0)} of its calls during the run. No dependency is saturated.`,
+    detail: `The bulkhead delayed or rejected ${formatPercent(fraction, 0)} of the calls during the run. No dependency is saturated.`,
     isOngoing: true,
     loop: "none",
     ...(kind !== "clients" && {
@@ -327,8 +335,8 @@ function explainBulkhead({ caller, fraction }: Bulkhead): Partial<Diagnosis> {
 }
 
 /**
- * Chooses among the diagnoses of past time spans. A feedback loop comes first. Next is the cause of a backlog, unless
- * it only repeats the fault, as a queue at a paused service does.
+ * Chooses among the diagnoses of past time spans. A feedback loop comes first. Next is an overload, or a caller
+ * that an unavailable dependency blocks. A queue at the paused service itself adds nothing to what the fault says.
  */
 function mostInformative(candidates: readonly (Diagnosis | undefined)[]): Diagnosis | undefined {
   const all = candidates.filter((one) => one !== undefined);
@@ -440,10 +448,16 @@ function measureLoad(found: Limit, evidence: Evidence, controls: ControlRuns): M
   const { window } = evidence;
   const demand = measureDemand(found, window);
   const isStopped = STOPPED.includes(found.kind);
-  const repeaters = demand?.repeaters ?? (isStopped ? [] : repeatersOnRoutes(found.path.at(-1)!, window));
+  const around = isStopped ? [] : repeatersAround(found, window);
+  const upstream = reachable(found.path.at(-1)!.callers, ({ callers }) => callers);
+  // The demand weighs each route by its share of the load, but does not cover the bottleneck's own calls.
+  const repeaters =
+    demand === undefined
+      ? around
+      : [...demand.repeaters, ...around.filter(({ callers }) => !callers.some((one) => upstream.has(one)))];
   const load = { limit: found, demand, repeaters, control: undefined };
   if (repeaters.length === 0 || isStopped) return load;
-  const control = controls.without("repeats", found, evidence);
+  const control = controls.without("repeats", found, evidence, demand?.capacity);
   if ("reason" in control) return { ...load, stopReason: control.reason };
   if (control.outcome !== "overloaded" || control.nodes.length === found.nodes.length)
     return { ...load, control };
@@ -518,7 +532,10 @@ function describeCircumstances(
   const errors = ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   const paused = pausedFraction(nodes, window, active);
+  const { pauses, contention } = nodes[0]!.spec.options as { pauses?: unknown; contention?: unknown };
   return [
+    pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
+    contention !== undefined && `Contention ${tense("slows", "slowed")} it down as its concurrency rises.`,
     paused >= MARGIN && `It ${tense("is", "was")} paused ${formatPercent(paused, 0)} of the time.`,
     expired >= 2 * MARGIN &&
       `${formatPercent(expired, 0)} of its requests ${tense("expire or are", "expired or were")} canceled.`,
@@ -622,7 +639,7 @@ function toBottleneck({ limit, demand, repeaters, control }: Load): Bottleneck {
 function labelOf({ name, nodes: all }: Component, nodes: Limit["nodes"]): string {
   if (nodes.length === 1 && (name === UNNAMED.replica || all.length > 1)) return nodes[0]!.name;
   const whole = name === UNNAMED.replica ? "the cluster" : name;
-  return nodes.length === all.length ? whole : `part of ${whole}`;
+  return nodes.length === all.length ? whole : `part of ${whole} (${nodes.length} of ${all.length} replicas)`;
 }
 
 const LOOP_SUBJECTS: Partial<Record<FeedbackLoop, string>> = {
@@ -686,12 +703,12 @@ function describeDemand(
 ): string {
   const supply =
     capacity === undefined
-      ? `${tense("serves", "served")} ${formatNumber(throughput)}${["work", "cores"].includes(limit.kind) ? ", which may be below its capacity" : ""}`
-      : `${tense("can", "could")} serve ${formatNumber(capacity)}`;
+      ? `${tense("serves", "served")} ${formatNumber(throughput)} req/s${["work", "cores"].includes(limit.kind) ? ", which may be below its capacity" : ""}`
+      : `${tense("can", "could")} serve ${formatNumber(capacity)} req/s`;
   const name = labelOf(limit.path.at(-1)!, limit.nodes);
-  // A chart's offered load is what arrives, so the larger estimate has another name.
+  // In charts, the offered load is the arrival rate. The estimate that includes held-back requests is the demand.
   return offered > (1 + 2 * MARGIN) * arrivals
-    ? `The demand for ${name} ${tense("is", "was")} an estimated ${formatNumber(offered)} req/s, of which upstream tiers let ${formatNumber(arrivals)} through; it ${supply}.`
+    ? `The demand for ${name} ${tense("is", "was")} an estimated ${formatNumber(offered)} req/s, of which ${formatNumber(arrivals)} ${tense("reach", "reached")} it; it ${supply}.`
     : `The offered load at ${name} ${tense("is", "was")} ${formatNumber(offered)} req/s; it ${supply}.`;
 }
 
@@ -703,10 +720,12 @@ function describeFeedback(
   const [first, second] = (missRatios ?? []).map((fraction) => formatPercent(fraction, 0));
   const names = namesOf(repeaters).filter((name) => name !== UNNAMED.client);
   const kinds = formatList(repeatKindsOf(repeaters), " and ") || "retries";
+  const behind = reachable(limit.path.slice(-1), ({ callees }) => callees);
+  const isOwn = repeaters.every(({ callers }) => callers.every((one) => behind.has(one)));
   return [
     repeaters.length > 0 &&
       (names.length > 0 || control === undefined) &&
-      `${capitalize(kinds)}${names.length === 0 ? "" : ` from ${formatList(names)}`} ${tense("add", "added")} to its load.`,
+      `${capitalize(kinds)}${names.length === 0 ? "" : ` from ${formatList(names)}`} ${isOwn ? `${tense("keep", "kept")} it occupied` : `${tense("add", "added")} to its load`}.`,
     control !== undefined && describeControl(kinds, limit, control),
     stopReason !== undefined && `${capitalize(stopReason)}.`,
     isMostlyLate === true && `Most responses ${tense("arrive", "arrived")} after their caller's timeout.`,
@@ -714,6 +733,7 @@ function describeFeedback(
       (missRatios === undefined
         ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
+    control?.outcome === "fails" && "Its load may be lower there only because requests fail.",
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)
@@ -729,10 +749,12 @@ function describeControl(
   const name = labelOf(path.at(-1)!, nodes);
   const state: Record<Counterfactual["outcome"], string> = {
     fits: capacity === undefined ? "keeps up" : "is draining its backlog",
+    fails: "keeps up",
+    idle: "receives no new requests",
     serves: "is still saturated",
     overloaded: "is still overloaded",
     saturated: "is still saturated",
-    unclear: "is not clearly within its capacity",
+    unclear: "may still be saturated",
   };
   const load = offered === undefined ? "" : ` at a load of ${formatNumber(offered)} req/s`;
   const successes =

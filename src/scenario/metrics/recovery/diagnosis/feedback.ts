@@ -76,7 +76,7 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   // If the same load was served before the fault and the fault is over, something has reduced the capacity.
   const served = before?.rate(limit.nodes, "served") ?? 0;
   if (served > (1 + 2 * MARGIN) * capacity && active.length === 0) return { loop: "unknown" };
-  // The client groups count together, so that a small one with a short timeout does not speak for all of them.
+  // The client groups count together, so that a small group with a short timeout does not decide the result.
   const clients = upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
   const lateOfAll = Math.max(
     ...[clients, ...upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? [] : [nodes]))].map((nodes) =>
