@@ -184,7 +184,7 @@ export class RunBins {
     const { columns } = this.#data;
     const kind = columns.kind[record]!;
     if (!isMessage(kind)) return;
-    this.#addSend(columns.tag[record]!, columns.cause[record]!, record);
+    this.#addSend(columns.tag[record]!, columns.causeOf(record), record);
     const endBin = binOf(this.bins, columns.timeUs[record]!);
     this.#ended.add(endBin, record);
     this.#netSent[record]!--;

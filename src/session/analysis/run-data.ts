@@ -72,7 +72,7 @@ export class RunData {
     const names = info.nodes.map((node) => node.name);
     this.columns = new Columns(Math.max(names.length, info.tags.length));
     this.operations = new Operations(info.historyModel !== undefined);
-    this.lanes = new LaneIndex(names.length);
+    this.lanes = new LaneIndex(this.columns, names.length);
     this.classes = new EventClasses(names.length, info.tags.length);
     this.nodes = new NodeHistory(
       names.length,
@@ -83,11 +83,7 @@ export class RunData {
     for (const [node, { kind, group }] of info.nodes.entries())
       if (kind === "replica") soleBySystem.set(group, soleBySystem.has(group) ? -1 : node);
     this.#soleReplicas = new Set(soleBySystem.values());
-    this.keyEvents = new KeyEventIndex(
-      (node) => names[node] ?? "",
-      (index) => this.operations.all[index],
-      info.keyEvents,
-    );
+    this.keyEvents = new KeyEventIndex((node) => names[node] ?? "", info.keyEvents);
   }
 
   /** Returns the annotations of one kind, in order. */
@@ -97,7 +93,7 @@ export class RunData {
 
   append(progress: RunChunk): void {
     this.columns.append(progress.columns);
-    this.lanes.extend(this.columns);
+    this.lanes.extend();
     this.classes.extend(this.columns);
     this.flights.extend(this.columns);
     this.#measureFlights();
@@ -162,7 +158,7 @@ export class RunData {
   #measureFlights(): void {
     const { columns } = this;
     for (let record = this.#measured; record < columns.length; record++) {
-      const cause = columns.cause[record]!;
+      const cause = columns.causeOf(record);
       if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
       const lengthUs = columns.timeUs[record]! - columns.timeUs[cause]!;
       if (lengthUs > this.longestFlightUs) this.longestFlightUs = lengthUs;

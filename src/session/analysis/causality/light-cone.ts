@@ -48,7 +48,7 @@ export function coneOf(columns: Columns, event: number, nodes: number, maxRecord
     past[node] = event;
     future[node] = event;
   }
-  const first = columns.cause[event]!;
+  const first = columns.causeOf(event);
   if (first !== NO_CAUSE) raise(past, columns.node[first]!, first);
   const cone = { event, past, future, pastScannedTo: event + 1, futureScannedTo: event };
   extendPast(cone, columns, maxRecords);
@@ -69,7 +69,7 @@ export function extendPast(cone: LightCone, columns: Columns, maxRecords: number
     // in the causal past, so earlier records can add nothing.
     if (record <= floor) return finishPast(cone);
     if (record > (past[columns.node[record]!] ?? -1) || isDrop(columns.kind[record]!)) continue;
-    const cause = columns.cause[record]!;
+    const cause = columns.causeOf(record);
     if (cause !== NO_CAUSE && raise(past, columns.node[cause]!, cause)) floor = lowest(past);
   }
   cone.pastScannedTo = record + 1;
@@ -96,7 +96,7 @@ export function extendCone(cone: LightCone, columns: Columns, end: number): void
   ) {
     const node = columns.node[record]!;
     if (node >= future.length || future[node]! <= record || isDrop(columns.kind[record]!)) continue;
-    const cause = columns.cause[record]!;
+    const cause = columns.causeOf(record);
     if (cause === NO_CAUSE) continue;
     const isCaused = cause === cone.event || (future[columns.node[cause]!] ?? NEVER) <= cause;
     if (isCaused) future[node] = record;
@@ -111,7 +111,7 @@ export function isInPast(cone: LightCone, columns: Columns, record: number): boo
 
 export function isInFuture(cone: LightCone, columns: Columns, record: number): boolean {
   if (record === cone.event) return true;
-  const cause = columns.cause[record]!;
+  const cause = columns.causeOf(record);
   if (isDrop(columns.kind[record]!))
     return (
       cause !== NO_CAUSE && (cause === cone.event || (cone.future[columns.node[cause]!] ?? NEVER) <= cause)
@@ -122,7 +122,7 @@ export function isInFuture(cone: LightCone, columns: Columns, record: number): b
 /** Returns whether both the send and the delivery of a message are in the cone. */
 export function isFlightInCone(cone: LightCone, columns: Columns, record: number): boolean {
   if (isInPast(cone, columns, record)) return true;
-  const cause = columns.cause[record]!;
+  const cause = columns.causeOf(record);
   return cause !== NO_CAUSE && isInFuture(cone, columns, record) && isInFuture(cone, columns, cause);
 }
 

@@ -41,7 +41,7 @@ export class LogicalTime {
     for (let record = this.#length; record < end; record++) {
       const node = columns.node[record]!;
       if (!isEvent(columns, record, this.#nodes)) continue;
-      const cause = columns.cause[record]!;
+      const cause = columns.causeOf(record);
       const before = Math.max(this.#lastLamport[node]!, cause === NO_CAUSE ? 0 : this.#lamport[cause]!);
       this.#lamport[record] = this.#lastLamport[node] = before + 1;
       this.#ordinal[record] = ++this.#lastOrdinal[node]!;
@@ -84,7 +84,7 @@ export class LogicalTime {
     const before = this.#pasts.get(this.#lastBefore(node, event));
     if (before === undefined) return undefined;
     const past = before.slice();
-    const cause = columns.cause[event]!;
+    const cause = columns.causeOf(event);
     if (cause !== NO_CAUSE && isEvent(columns, cause, this.#nodes)) {
       this.#past(cause).forEach((bound, at) => {
         if (bound > past[at]!) past[at] = bound;

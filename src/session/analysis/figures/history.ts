@@ -260,9 +260,9 @@ function timestampedMessages(
     timeUs: columns.timeUs[event]!,
   });
   return Array.from(stamps.keys())
-    .filter((event) => stamps.has(columns.cause[event]!))
+    .filter((event) => stamps.has(columns.causeOf(event)))
     .map((event) => ({
-      from: endAt(columns.cause[event]!),
+      from: endAt(columns.causeOf(event)),
       to: endAt(event),
       isViolation: marksViolations && backwardReceipts.has(event),
     }))

@@ -327,7 +327,7 @@ class Source {
   #requests(): Record<"sentUs" | "handledUs", Float64Array> | undefined {
     const { info, data, done } = this.run;
     if (!done || info.isCounted) return undefined;
-    const { length, kind, node, peer, tag, cause, timeUs } = data.columns;
+    const { length, kind, node, peer, tag, timeUs } = data.columns;
     const isClients = this.groups[0]?.kind === "clients";
     const isWanted = (from: number, to: number, id: number): boolean =>
       this.#members.has(isClients ? from : to) && info.tags[id]?.family === "client" && !info.tags[id].reply;
@@ -335,7 +335,7 @@ class Source {
     const handledUs: number[] = [];
     for (let record = 0; record < length; record++) {
       if (!isMessage(kind[record]!) || !isWanted(peer[record]!, node[record]!, tag[record]!)) continue;
-      causes.push(cause[record]!);
+      causes.push(data.columns.causeOf(record));
       handledUs.push(timeUs[record]!);
     }
     const sentUs = Float64Array.from(causes, (event) => (event === NO_CAUSE ? 0 : timeUs[event]!)).sort();

@@ -4,64 +4,103 @@ import { formatClientOperation, type Operation } from "../trace/operations.ts";
 import type { Note } from "../../../runtime/index.ts";
 import { capacityFor, copyIntoLarger } from "../trace/columns.ts";
 
-/**
- * The notable events of one kind, such as all elections or all faults, in trace order. Uses typed arrays because a run
- * with a million events has hundreds of thousands of notable ones.
- *
- * Depending on the kind, `value` is an index into a table of description texts, a committed log index or an operation
- * index.
- */
-class KeyEventLane {
+/** The notable events of one kind, such as all elections or all faults, in trace order. */
+abstract class KeyEventLane {
+  abstract readonly length: number;
+  abstract eventAt(rank: number): number;
+  abstract timeUsAt(rank: number): number;
+  abstract nodeAt(rank: number): number;
+  /** Depending on the kind, returns an index into a table of descriptions, a committed log index or an operation index. */
+  abstract valueAt(rank: number): number;
+
+  /** Counts the entries whose trace index is less than `event`. */
+  before(event: number): number {
+    return countLeading(this.length, (rank) => this.eventAt(rank) < event);
+  }
+
+  /** Counts the key events at or before `us`. */
+  until(us: number): number {
+    return countLeading(this.length, (rank) => this.timeUsAt(rank) <= us);
+  }
+}
+
+/** Stores key events in typed arrays, because a run with a million events can have hundreds of thousands of commits. */
+class StoredLane extends KeyEventLane {
   length = 0;
-  event = new Uint32Array(16);
-  timeUs = new Float64Array(16);
-  node = new Uint16Array(16);
-  value = new Uint32Array(16);
+  #event = new Uint32Array(16);
+  #timeUs = new Float64Array(16);
+  #node = new Uint16Array(16);
+  #value = new Uint32Array(16);
 
   add(event: number, timeUs: number, node: number, value: number): void {
     this.#reserve(this.length + 1);
     let at = this.length++;
     // Keep the entries sorted by trace index. They are normally added in that order, but a violation may be reported
     // after entries for slightly later events.
-    for (; at > 0 && this.event[at - 1]! > event; at--) this.#move(at - 1, at);
-    this.event[at] = event;
-    this.timeUs[at] = timeUs;
-    this.node[at] = node;
-    this.value[at] = value;
+    for (; at > 0 && this.#event[at - 1]! > event; at--) this.#move(at - 1, at);
+    this.#event[at] = event;
+    this.#timeUs[at] = timeUs;
+    this.#node[at] = node;
+    this.#value[at] = value;
   }
 
-  /** Counts the entries whose trace index is less than `event`. */
-  before(event: number): number {
-    return rankOfBound(this.event, this.length, event, false);
+  eventAt(rank: number): number {
+    return this.#event[rank]!;
   }
 
-  /** Counts the key events at or before `us`. */
-  until(us: number): number {
-    return rankOfBound(this.timeUs, this.length, us, true);
+  timeUsAt(rank: number): number {
+    return this.#timeUs[rank]!;
+  }
+
+  nodeAt(rank: number): number {
+    return this.#node[rank]!;
+  }
+
+  valueAt(rank: number): number {
+    return this.#value[rank]!;
   }
 
   #move(from: number, to: number): void {
-    this.event[to] = this.event[from]!;
-    this.timeUs[to] = this.timeUs[from]!;
-    this.node[to] = this.node[from]!;
-    this.value[to] = this.value[from]!;
+    this.#event[to] = this.#event[from]!;
+    this.#timeUs[to] = this.#timeUs[from]!;
+    this.#node[to] = this.#node[from]!;
+    this.#value[to] = this.#value[from]!;
   }
 
   #reserve(length: number): void {
-    if (length <= this.event.length) return;
+    if (length <= this.#event.length) return;
     const capacity = capacityFor(length);
-    this.event = copyIntoLarger(this.event, new Uint32Array(capacity));
-    this.timeUs = copyIntoLarger(this.timeUs, new Float64Array(capacity));
-    this.node = copyIntoLarger(this.node, new Uint16Array(capacity));
-    this.value = copyIntoLarger(this.value, new Uint32Array(capacity));
+    this.#event = copyIntoLarger(this.#event, new Uint32Array(capacity));
+    this.#timeUs = copyIntoLarger(this.#timeUs, new Float64Array(capacity));
+    this.#node = copyIntoLarger(this.#node, new Uint16Array(capacity));
+    this.#value = copyIntoLarger(this.#value, new Uint32Array(capacity));
   }
 }
 
-/**
- * Counts how many of the first `length` sorted values are less than `bound`, or also equal to it if `orEqual` is set.
- */
-function rankOfBound(values: ArrayLike<number>, length: number, bound: number, orEqual: boolean): number {
-  return countLeading(length, (at) => (orEqual ? values[at]! <= bound : values[at]! < bound));
+/** Reads the completions of operations from the operations themselves. */
+class CompletionLane extends KeyEventLane {
+  /** In order of completion. */
+  readonly operations: Operation[] = [];
+
+  get length(): number {
+    return this.operations.length;
+  }
+
+  eventAt(rank: number): number {
+    return this.operations[rank]!.completeEvent;
+  }
+
+  timeUsAt(rank: number): number {
+    return this.operations[rank]!.completeUs;
+  }
+
+  nodeAt(rank: number): number {
+    return this.operations[rank]!.node;
+  }
+
+  valueAt(rank: number): number {
+    return this.operations[rank]!.index;
+  }
 }
 
 /**
@@ -106,15 +145,15 @@ export const MAJOR_EVENT_KINDS: readonly KeyEventKind[] = ["leader", "role", "fa
  * There is one sorted list per kind, so a query costs one binary search per kind. Descriptions are formatted lazily.
  */
 export class KeyEventIndex {
-  readonly #lanes: Readonly<Record<KeyEventKind, KeyEventLane>> = {
-    leader: new KeyEventLane(),
-    role: new KeyEventLane(),
-    annotation: new KeyEventLane(),
-    fault: new KeyEventLane(),
-    violation: new KeyEventLane(),
-    commit: new KeyEventLane(),
-    operation: new KeyEventLane(),
-  };
+  readonly #lanes = {
+    leader: new StoredLane(),
+    role: new StoredLane(),
+    annotation: new StoredLane(),
+    fault: new StoredLane(),
+    violation: new StoredLane(),
+    commit: new StoredLane(),
+    operation: new CompletionLane(),
+  } as const satisfies Record<KeyEventKind, KeyEventLane>;
   /**
    * The distinct description texts of role changes, faults, annotations and violations. An event of one of these kinds
    * stores an index into this array instead of its text.
@@ -122,20 +161,14 @@ export class KeyEventIndex {
   readonly #texts: string[] = [];
   readonly #textIds = new Map<string, number>();
   readonly #nameOf: (node: number) => string;
-  readonly #operationAt: (index: number) => Operation | undefined;
   readonly #annotationKinds: readonly string[];
 
   /**
    * @param announcedKinds - Programs add notes to the trace with `Context.annotate`. Notes of these kinds, such as
    *   "rebalance", are indexed as notable events of kind `annotation`.
    */
-  constructor(
-    nameOf: (node: number) => string,
-    operationAt: (index: number) => Operation | undefined,
-    announcedKinds: readonly string[],
-  ) {
+  constructor(nameOf: (node: number) => string, announcedKinds: readonly string[]) {
     this.#nameOf = nameOf;
-    this.#operationAt = operationAt;
     this.#annotationKinds = announcedKinds;
   }
 
@@ -160,8 +193,9 @@ export class KeyEventIndex {
     this.#lanes.violation.add(event, timeUs, node, this.#textId(message));
   }
 
-  addCompletion({ completeEvent, completeUs, node, index }: Operation): void {
-    this.#lanes.operation.add(completeEvent, completeUs, node, index);
+  /** Adds a completed operation. Calls must be in order of completion. */
+  addCompletion(operation: Operation): void {
+    this.#lanes.operation.operations.push(operation);
   }
 
   /** Counts the key events of a kind with `from ≤ event < to`. */
@@ -182,9 +216,9 @@ export class KeyEventIndex {
   at(kind: KeyEventKind, rank: number): KeyEvent | undefined {
     const lane = this.#lanes[kind];
     if (rank < 0 || rank >= lane.length) return undefined;
-    const node = lane.node[rank]!;
-    const text = this.#textOf(kind, node, lane.value[rank]!);
-    return { event: lane.event[rank]!, timeUs: lane.timeUs[rank]!, node, kind, text };
+    const node = lane.nodeAt(rank);
+    const text = this.#textOf(kind, node, rank);
+    return { event: lane.eventAt(rank), timeUs: lane.timeUsAt(rank), node, kind, text };
   }
 
   /**
@@ -194,7 +228,7 @@ export class KeyEventIndex {
    * @param rank - Selects the event: 0 is the run's first event of that kind, 1 is the second, and so on.
    */
   valueAt(kind: "commit" | "operation", rank: number): number {
-    return this.#lanes[kind].value[rank]!;
+    return this.#lanes[kind].valueAt(rank);
   }
 
   /**
@@ -237,8 +271,8 @@ export class KeyEventIndex {
     for (const kind of kinds) {
       const lane = this.#lanes[kind];
       const rank = lane.until(us);
-      if (rank > 0) lastUs = Math.max(lastUs, lane.timeUs[rank - 1]!);
-      if (rank < lane.length) nextUs = Math.min(nextUs, lane.timeUs[rank]!);
+      if (rank > 0) lastUs = Math.max(lastUs, lane.timeUsAt(rank - 1));
+      if (rank < lane.length) nextUs = Math.min(nextUs, lane.timeUsAt(rank));
     }
     return { lastUs, nextUs };
   }
@@ -253,7 +287,7 @@ export class KeyEventIndex {
       const lane = this.#lanes[kind];
       const rank = rankIn(lane);
       if (rank < 0 || rank >= lane.length) continue;
-      const event = lane.event[rank]!;
+      const event = lane.eventAt(rank);
       if (best === undefined || (event - best.event) * sign < 0) best = { kind, rank, event };
     }
     return best === undefined ? undefined : this.at(best.kind, best.rank);
@@ -266,10 +300,11 @@ export class KeyEventIndex {
     return this.#texts.push(text) - 1;
   }
 
-  #textOf(kind: KeyEventKind, node: number, value: number): string {
+  #textOf(kind: KeyEventKind, node: number, rank: number): string {
     const name = this.#nameOf(node);
+    const value = this.#lanes[kind].valueAt(rank);
     if (kind === "commit") return `${name} commits ${value}`;
-    if (kind === "operation") return formatCompletion(name, this.#operationAt(value));
+    if (kind === "operation") return formatCompletion(name, this.#lanes.operation.operations[rank]!);
     const text = this.#texts[value] ?? "";
     if (kind === "annotation") return `${name}: ${text}`;
     return kind === "leader" || kind === "role" ? `${name} ${text}` : text;
@@ -294,8 +329,7 @@ const PROPOSER_ACTIONS: Readonly<Record<string, string>> = {
   proposer: "passes phase 1 with",
 };
 
-function formatCompletion(client: string, operation: Operation | undefined): string {
-  if (operation === undefined) return client;
+function formatCompletion(client: string, operation: Operation): string {
   const { outcome, completeUs, invokeUs } = operation;
   const tookUs = completeUs - invokeUs;
   return `${client}: ${formatClientOperation(operation, outcome)}, ${outcome} after ${formatTime(tookUs)}`;

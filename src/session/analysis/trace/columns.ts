@@ -1,7 +1,11 @@
 import { countLeading } from "../../../base/index.ts";
-import type { TraceColumns } from "../../../kernel/index.ts";
+import { NO_CAUSE, type TraceColumns } from "../../../kernel/index.ts";
 
 type Ids = Uint8Array | Uint16Array;
+
+/** The values of `Columns.#causeDistance` that are not distances. */
+const UNCAUSED = 0;
+const DISTANT = 0xffff;
 
 /**
  * An append-only copy of the trace, in columnar form. Callers may hold this object, but not its arrays, which are
@@ -15,7 +19,10 @@ export class Columns {
   node: Ids;
   peer: Ids;
   tag: Ids;
-  cause = new Uint32Array(1024);
+  /** The number of records from a record back to its cause. Nearly all causes are close enough for 16 bits. */
+  #causeDistance = new Uint16Array(1024);
+  /** The other causes, such as the event that set a long timer, by record. */
+  readonly #distantCauses = new Map<number, number>();
   /** Is only as long as needed for the last record with a wait. Most large runs have none. */
   #waitUs = new Float64Array(0);
   readonly #Ids: typeof Uint8Array | typeof Uint16Array;
@@ -49,13 +56,20 @@ export class Columns {
     this.node.set(chunk.node, this.length);
     this.peer.set(chunk.peer, this.length);
     this.tag.set(chunk.tag, this.length);
-    this.cause.set(chunk.cause, this.length);
+    for (let at = 0; at < chunk.count; at++) this.#setCause(this.length + at, chunk.cause[at]!);
     if (chunk.waitUs.some((us) => us !== 0)) {
       if (this.#waitUs.length < this.length + chunk.count)
         this.#waitUs = copyIntoLarger(this.#waitUs, new Float64Array(this.kind.length));
       this.#waitUs.set(chunk.waitUs, this.length);
     }
     this.length += chunk.count;
+  }
+
+  /** Returns the record that sent a record's message or set its timer, or `NO_CAUSE`. */
+  causeOf(record: number): number {
+    const distance = this.#causeDistance[record] ?? UNCAUSED;
+    if (distance === UNCAUSED) return NO_CAUSE;
+    return distance === DISTANT ? this.#distantCauses.get(record)! : record - distance;
   }
 
   /** Returns how long a record's message waited because its receiver was busy or paused, in microseconds. */
@@ -65,6 +79,8 @@ export class Columns {
 
   /** Returns the records in [from, end). They are valid until the next append. */
   slice(from: number, end: number): TraceColumns {
+    const cause = new Uint32Array(end - from);
+    for (let record = from; record < end; record++) cause[record - from] = this.causeOf(record);
     return {
       from,
       count: end - from,
@@ -73,7 +89,7 @@ export class Columns {
       node: new Uint16Array(this.node.subarray(from, end)),
       peer: new Uint16Array(this.peer.subarray(from, end)),
       tag: new Uint16Array(this.tag.subarray(from, end)),
-      cause: this.cause.subarray(from, end),
+      cause,
       waitUs: copyIntoLarger(this.#waitUs.subarray(from, end), new Float64Array(end - from)),
     };
   }
@@ -81,6 +97,14 @@ export class Columns {
   /** Returns the index of the last record at or before `us`, or −1 if there is none. */
   lastAt(us: number): number {
     return countLeading(this.length, (index) => this.timeUs[index]! <= us) - 1;
+  }
+
+  #setCause(record: number, cause: number): void {
+    if (cause === NO_CAUSE) return;
+    const distance = record - cause;
+    const isNear = distance > UNCAUSED && distance < DISTANT;
+    this.#causeDistance[record] = isNear ? distance : DISTANT;
+    if (!isNear) this.#distantCauses.set(record, cause);
   }
 
   #reserve(length: number): void {
@@ -92,7 +116,7 @@ export class Columns {
     this.node = copyIntoLarger(this.node, new this.#Ids(capacity));
     this.peer = copyIntoLarger(this.peer, new this.#Ids(capacity));
     this.tag = copyIntoLarger(this.tag, new this.#Ids(capacity));
-    this.cause = copyIntoLarger(this.cause, new Uint32Array(capacity));
+    this.#causeDistance = copyIntoLarger(this.#causeDistance, new Uint16Array(capacity));
   }
 }
 

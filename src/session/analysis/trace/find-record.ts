@@ -12,7 +12,7 @@ export function recordOfFlight(columns: Columns, { from, to, cause, tag, arrives
       columns.node[record] === to &&
       columns.peer[record] === from &&
       columns.tag[record] === tag &&
-      columns.cause[record] === cause &&
+      columns.causeOf(record) === cause &&
       isMessage(columns.kind[record]!),
   );
 }

@@ -27,7 +27,7 @@ export class FlightIndex {
   /** Indexes the records appended since the last call. */
   extend(columns: Columns): void {
     for (let record = this.#indexed; record < columns.length; record++) {
-      const cause = columns.cause[record]!;
+      const cause = columns.causeOf(record);
       if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
       const block = record >>> BLOCK_BITS;
       const level = 32 - Math.clz32((cause >>> BLOCK_BITS) ^ block);
@@ -46,10 +46,10 @@ export class FlightIndex {
     const block = event >>> BLOCK_BITS;
     const blockEnd = Math.min(columns.length, (block + 1) << BLOCK_BITS);
     for (let record = event + 1; record < blockEnd; record++)
-      if (columns.cause[record]! <= event && isMessage(columns.kind[record]!)) found.push(record);
+      if (columns.causeOf(record) <= event && isMessage(columns.kind[record]!)) found.push(record);
     for (const [index, groups] of this.#levels.entries())
       for (const record of groups?.[block >>> (index + 1)] ?? [])
-        if (record >= blockEnd && columns.cause[record]! <= event) found.push(record);
+        if (record >= blockEnd && columns.causeOf(record) <= event) found.push(record);
     return found;
   }
 }

@@ -71,7 +71,7 @@ export function progressOf(flight: Flight, timeUs: number): number {
 }
 
 export function flightOf(columns: Columns, record: number): Flight {
-  const cause = columns.cause[record]!;
+  const cause = columns.causeOf(record);
   return {
     record,
     cause,

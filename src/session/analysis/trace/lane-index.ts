@@ -1,72 +1,89 @@
 import { countLeading } from "../../../base/index.ts";
-import { capacityFor, copyIntoLarger, type Columns } from "./columns.ts";
+import type { Columns } from "./columns.ts";
 
 /** A lane stores only the position of a record within its block of 2^16 records. */
 const BLOCK_BITS = 16;
-const BLOCK_MASK = (1 << BLOCK_BITS) - 1;
+const BLOCK_SIZE = 1 << BLOCK_BITS;
+const NO_RECORDS = new Uint16Array(0);
+
+interface Block {
+  /** The number of records of each node. */
+  readonly counts: Uint32Array;
+  /** The positions of each node's records, in order. Undefined until a query needs them. */
+  lanes: Uint16Array[] | undefined;
+}
 
 /**
- * Indexes records by node, to find a node's next or previous event and count its events in a range without scanning the
- * trace.
+ * Indexes records by node, to find a node's next or previous event without scanning the trace. Queries stay near the
+ * playhead or the pointer, so a block of records is indexed on first use, which takes less than a millisecond.
  */
 export class LaneIndex {
-  readonly #lanes: Uint16Array[];
-  readonly #lengths: number[];
-  /** For each block, the lengths of the lanes at its start. */
-  readonly #starts: (readonly number[])[] = [];
-  #indexed = 0;
+  readonly #columns: Columns;
+  readonly #nodes: number;
+  readonly #blocks: Block[] = [];
+  #counted = 0;
 
-  constructor(nodes: number) {
-    this.#lanes = Array.from({ length: nodes }, () => new Uint16Array(256));
-    this.#lengths = new Array<number>(nodes).fill(0);
+  constructor(columns: Columns, nodes: number) {
+    this.#columns = columns;
+    this.#nodes = nodes;
   }
 
-  /** Indexes the records appended since the last call. */
-  extend(columns: Columns): void {
-    for (let index = this.#indexed; index < columns.length; index++) {
-      if ((index & BLOCK_MASK) === 0) this.#starts.push(this.#lengths.slice());
-      const node = columns.node[index]!;
-      let lane = this.#lanes[node];
-      if (lane === undefined) continue;
-      const length = this.#lengths[node]!;
-      if (length === lane.length)
-        this.#lanes[node] = lane = copyIntoLarger(lane, new Uint16Array(capacityFor(length)));
-      lane[length] = index & BLOCK_MASK;
-      this.#lengths[node] = length + 1;
+  /** Counts the records appended since the last call. */
+  extend(): void {
+    const { node, length } = this.#columns;
+    while (this.#counted < length) {
+      const index = this.#counted >>> BLOCK_BITS;
+      const block = (this.#blocks[index] ??= { counts: new Uint32Array(this.#nodes), lanes: undefined });
+      const end = Math.min(length, (index + 1) * BLOCK_SIZE);
+      for (let record = this.#counted; record < end; record++)
+        if (node[record]! < this.#nodes) block.counts[node[record]!]!++;
+      block.lanes = undefined;
+      this.#counted = end;
     }
-    this.#indexed = columns.length;
   }
 
-  /** Returns the node's first record after `index`, or −1. */
-  next(node: number, index: number): number {
-    const rank = this.#rank(node, index + 1);
-    return rank < (this.#lengths[node] ?? 0) ? this.#recordAt(node, rank) : -1;
+  /** Returns the node's first record after `record`, or −1. */
+  next(node: number, record: number): number {
+    for (let index = this.#blockOf(record + 1); index < this.#blocks.length; index++) {
+      const start = index * BLOCK_SIZE;
+      const lane = this.#laneOf(node, index);
+      const rank = countLeading(lane.length, (at) => start + lane[at]! <= record);
+      if (rank < lane.length) return start + lane[rank]!;
+    }
+    return -1;
   }
 
-  /** Returns the node's last record before `index`, or −1. */
-  previous(node: number, index: number): number {
-    const rank = this.#rank(node, index);
-    return rank > 0 ? this.#recordAt(node, rank - 1) : -1;
+  /** Returns the node's last record before `record`, or −1. */
+  previous(node: number, record: number): number {
+    for (let index = this.#blockOf(record - 1); index >= 0; index--) {
+      const start = index * BLOCK_SIZE;
+      const lane = this.#laneOf(node, index);
+      const rank = countLeading(lane.length, (at) => start + lane[at]! < record);
+      if (rank > 0) return start + lane[rank - 1]!;
+    }
+    return -1;
   }
 
-  /** Counts the node's records in [from, to). */
-  count(node: number, from: number, to: number): number {
-    return Math.max(0, this.#rank(node, to) - this.#rank(node, from));
+  /** Returns the index of the block that is nearest to a record. */
+  #blockOf(record: number): number {
+    return Math.max(0, Math.min(record, this.#counted - 1)) >>> BLOCK_BITS;
   }
 
-  /** Counts the node's records before record `index`. */
-  #rank(node: number, index: number): number {
-    const lane = this.#lanes[node];
-    if (lane === undefined || index <= 0) return 0;
-    if (index >= this.#indexed) return this.#lengths[node]!;
-    const block = index >>> BLOCK_BITS;
-    const start = this.#starts[block]![node]!;
-    const end = (this.#starts[block + 1] ?? this.#lengths)[node]!;
-    return start + countLeading(end - start, (at) => lane[start + at]! < (index & BLOCK_MASK));
+  #laneOf(node: number, index: number): Uint16Array {
+    const block = this.#blocks[index];
+    if (block === undefined || (block.counts[node] ?? 0) === 0) return NO_RECORDS;
+    block.lanes ??= this.#buildLanes(index * BLOCK_SIZE, block.counts);
+    return block.lanes[node]!;
   }
 
-  #recordAt(node: number, rank: number): number {
-    const block = countLeading(this.#starts.length, (at) => this.#starts[at]![node]! <= rank) - 1;
-    return block * (BLOCK_MASK + 1) + this.#lanes[node]![rank]!;
+  #buildLanes(start: number, counts: Uint32Array): Uint16Array[] {
+    const nodes = this.#columns.node.subarray(start, Math.min(this.#counted, start + BLOCK_SIZE));
+    const lanes = Array.from(counts, (count) => new Uint16Array(count));
+    const lengths = new Uint32Array(lanes.length);
+    for (let position = 0; position < nodes.length; position++) {
+      const node = nodes[position]!;
+      if (node < lanes.length) lanes[node]![lengths[node]!++] = position;
+    }
+    return lanes;
   }
 }

@@ -55,7 +55,7 @@ export class LinkRecords {
     const delays: number[] = [];
     for (let at = rank(this.#records, event + 1) - 1; at >= 0 && delays.length < SAMPLE_SIZE; at--) {
       const record = this.#records[at]!;
-      const cause = columns.cause[record]!;
+      const cause = columns.causeOf(record);
       if (isDrop(columns.kind[record]!) || cause === NO_CAUSE) continue;
       delays.push(columns.timeUs[record]! - columns.waitUs(record) - columns.timeUs[cause]!);
     }

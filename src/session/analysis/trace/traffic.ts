@@ -29,7 +29,7 @@ export function contactOf(data: RunData, { node, completeEvent }: Operation, eve
   const isSent = Uint8Array.from(classes.list, ({ kind, peer }) => Number(peer === node && isMessage(kind)));
   const arrived = classes.previousWanted(isSent, until + 1);
   const [flight] = flightsAt(data, until, 1, ({ from }) => from === node).newest;
-  if (flight !== undefined && (arrived < 0 || flight.cause >= columns.cause[arrived]!)) return flight.to;
+  if (flight !== undefined && (arrived < 0 || flight.cause >= columns.causeOf(arrived))) return flight.to;
   return arrived < 0 ? -1 : columns.node[arrived]!;
 }
 
@@ -42,13 +42,13 @@ const MAX_CAUSES = 6;
  * timer are not background traffic, because gossip protocols replicate that way.
  */
 export function isBackground({ nodes, tags }: RunInfo, data: RunData, flight: Flight): boolean {
-  const { kind, node, tag, cause } = data.columns;
+  const { kind, node, tag } = data.columns;
   let { family } = tags[flight.tag]!;
   let hasUpdates = false;
   for (let record = flight.cause, step = 0; record !== NO_CAUSE && step < MAX_CAUSES; step++) {
     if (family === "client" || family === "vote" || nodes[node[record]!]?.kind === "client") return false;
     hasUpdates ||= family === "append";
-    const before = cause[record]!;
+    const before = data.columns.causeOf(record);
     if (kind[record] === EventKind.timer) {
       const isPeriodic = kind[before] === EventKind.timer || kind[before] === EventKind.start;
       if (isPeriodic) return !hasUpdates || isActiveLeader(data.nodes.at(node[record]!, record));

@@ -42,7 +42,7 @@ export function EventPanel({ event }: { readonly event: number }): ReactNode {
   const data = useRun((state) => state.data);
   const isInFlight = usePlayhead((state) => {
     if (data === undefined || event >= data.columns.length || event <= state.event) return false;
-    const cause = data.columns.cause[event]!;
+    const cause = data.columns.causeOf(event);
     return isMessage(data.columns.kind[event]!) && (cause === NO_CAUSE || cause <= state.event);
   });
   // The key makes the panel fetch the event's details again after an edit.
@@ -239,7 +239,7 @@ function FlightPanel({ record }: { readonly record: number }): ReactNode {
   const isReadOnly = useIsHidden("changes");
   if (info === undefined || data === undefined) return null;
   const { from, to, tag, sentUs, arrivalUs, endUs, endKind } = flightOf(data.columns, record);
-  const cause = data.columns.cause[record]!;
+  const cause = data.columns.causeOf(record);
   const text = messages?.find(
     (one) => one.cause === cause && one.from === from && one.to === to && one.arrivesUs === arrivalUs,
   )?.text;

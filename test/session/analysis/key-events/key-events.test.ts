@@ -20,12 +20,7 @@ const note = (
   value,
 });
 
-const create = (): KeyEventIndex =>
-  new KeyEventIndex(
-    (node) => `n${node + 1}`,
-    () => undefined,
-    ["held"],
-  );
+const create = (): KeyEventIndex => new KeyEventIndex((node) => `n${node + 1}`, ["held"]);
 
 test("describes a Paxos proposer without calling it a leader", () => {
   const keyEvents = create();

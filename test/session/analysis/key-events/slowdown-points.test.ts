@@ -6,7 +6,7 @@ const FLIGHT_US = 5_000;
 const MINUTE_US = 60e6;
 
 function momentsOf(notes: readonly (readonly [timeUs: number, kind: string, text: string])[]): KeyEventIndex {
-  const keyEvents = new KeyEventIndex(String, () => undefined, []);
+  const keyEvents = new KeyEventIndex(String, []);
   notes.forEach(([timeUs, kind, text], event) =>
     keyEvents.addNote({ event, timeUs, node: 0, kind, text, value: 0 }),
   );

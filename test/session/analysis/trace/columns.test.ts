@@ -48,17 +48,21 @@ test("preserves records when it grows beyond its initial capacity", () => {
   expect(columns.node[1_000]).toBe(1_000 % 3);
 });
 
-test("matches a linear scan for next, previous and count in a lane after being extended", () => {
+test("matches a linear scan for next and previous in a lane before and after being extended", () => {
   fc.assert(
     fc.property(runs, fc.integer({ min: 0, max: 60 }), fc.integer({ min: 0, max: 60 }), (run, cut, at) => {
-      const lanes = new LaneIndex(3);
-      lanes.extend(columnsOf(run.slice(0, cut)));
-      lanes.extend(columnsOf(run));
-      for (const node of [0, 1, 2]) {
-        const own = run.flatMap((record, index) => (record.node === node ? [index] : []));
-        expect(lanes.next(node, at)).toBe(own.find((index) => index > at) ?? -1);
-        expect(lanes.previous(node, at)).toBe(own.findLast((index) => index < at) ?? -1);
-        expect(lanes.count(node, 3, at)).toBe(own.filter((index) => index >= 3 && index < at).length);
+      const columns = new Columns();
+      const lanes = new LaneIndex(columns, 3);
+      for (const part of [run.slice(0, cut), run.slice(cut)]) {
+        columns.append(chunkOf(part, columns.length));
+        lanes.extend();
+        for (const node of [0, 1, 2]) {
+          const own = run
+            .slice(0, columns.length)
+            .flatMap((record, index) => (record.node === node ? [index] : []));
+          expect(lanes.next(node, at)).toBe(own.find((index) => index > at) ?? -1);
+          expect(lanes.previous(node, at)).toBe(own.findLast((index) => index < at) ?? -1);
+        }
       }
     }),
   );

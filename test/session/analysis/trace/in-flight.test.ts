@@ -50,10 +50,11 @@ test("finds every in-flight message in a long run with flights of all lengths", 
           kind: index % 3 === 0 ? EventKind.timer : EventKind.deliver,
         })),
       );
-      const { cause, kind } = long.columns;
+      const { kind } = long.columns;
       for (const event of [0, 1_023, 1_024, 4_095, 5_000, 8_191, records - 1]) {
         const expected = Array.from({ length: records }, (_, record) => record).filter(
-          (record) => record > event && kind[record] === EventKind.deliver && cause[record]! <= event,
+          (record) =>
+            record > event && kind[record] === EventKind.deliver && long.columns.causeOf(record) <= event,
         );
         expect(inFlight(long, event).toSorted((a, b) => a - b)).toEqual(expected);
       }

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
+import { NO_CAUSE } from "../../../../src/kernel/index.ts";
 import { ClientHistory } from "../../../../src/session/analysis/trace/client-history.ts";
 import { Columns } from "../../../../src/session/analysis/trace/columns.ts";
 import { LaneIndex } from "../../../../src/session/analysis/trace/lane-index.ts";
@@ -18,15 +19,30 @@ test("keeps times beyond 32 bits, and waits that begin late", () => {
   ]);
 });
 
+test("keeps causes at any distance", () => {
+  const causes = new Map(
+    [0, 1, 65_534, 65_535, 65_536, 69_000].map((distance, at) => [69_000 + at, 69_000 + at - distance]),
+  );
+  const chunk = chunkOf(
+    Array.from({ length: 70_000 }, (_, at) => ({ timeUs: at, node: 0, cause: causes.get(at) ?? NO_CAUSE })),
+  );
+  const columns = new Columns();
+  columns.append(chunk);
+  expect([...causes.keys(), 69_999].map((record) => columns.causeOf(record))).toEqual([
+    ...causes.values(),
+    NO_CAUSE,
+  ]);
+  expect(columns.slice(68_990, 69_010).cause).toEqual(chunk.cause.slice(68_990, 69_010));
+});
+
 test("finds a node's records across blocks in which it has none", () => {
   const rare = [5, 65_535, 65_536, 200_000];
-  const lanes = new LaneIndex(2);
-  lanes.extend(
-    columnsOf(Array.from({ length: 200_010 }, (_, at) => ({ timeUs: at, node: Number(rare.includes(at)) }))),
-  );
+  const run = Array.from({ length: 200_010 }, (_, at) => ({ timeUs: at, node: Number(rare.includes(at)) }));
+  const lanes = new LaneIndex(columnsOf(run), 2);
+  lanes.extend();
   expect([-1, ...rare].map((at) => lanes.next(1, at))).toEqual([...rare, -1]);
   expect([...rare, 200_010].map((at) => lanes.previous(1, at))).toEqual([-1, ...rare]);
-  expect(lanes.count(0, 65_000, 140_000)).toBe(74_998);
+  expect([lanes.next(0, 200_009), lanes.previous(0, Infinity), lanes.next(2, 0)]).toEqual([-1, 200_009, -1]);
 });
 
 test("keeps every sample's exact value", () => {

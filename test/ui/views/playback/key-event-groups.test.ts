@@ -6,11 +6,7 @@ import { groupKeyEvents } from "../../../../src/ui/views/common/key-event-groups
 const x = scaleLinear([0, 1_000_000], [0, 1_000]);
 
 function elections(times: readonly number[]): KeyEventIndex {
-  const keyEvents = new KeyEventIndex(
-    (node) => `n${node}`,
-    () => undefined,
-    [],
-  );
+  const keyEvents = new KeyEventIndex((node) => `n${node}`, []);
   times.forEach((timeUs, event) =>
     keyEvents.addNote({ event, timeUs, node: 1, kind: "role", text: "leader", value: 1 }),
   );

@@ -277,12 +277,12 @@ test("matches the trace's request count in each window, even if backoffs cross i
     "s: { serviceTime: 10ms }",
     `p: { calls: s, count: 4, rate: 80/s, ${policy} }, q: { calls: s, count: 1, rate: 10/s, policy: { timeout: 1s } }`,
   );
-  const { kind, peer, cause, timeUs, length } = storm.data.columns;
+  const { kind, peer, timeUs, length } = storm.data.columns;
   const { nodes } = storm.load.groups.find(({ name }) => name === "p")!;
   // A request is sent by the event that causes its delivery.
   const sentUs = Array.from({ length }, (_, event) => event)
     .filter((event) => kind[event] === EventKind.deliver && nodes.includes(peer[event]!))
-    .map((event) => timeUs[cause[event]!]!);
+    .map((event) => timeUs[storm.data.columns.causeOf(event)]!);
   for (let toUs = 3e6; toUs < 10e6; toUs += 100_000) {
     const sent = Math.round(sentUs.filter((atUs) => atUs > toUs - 3e6 && atUs <= toUs).length / 3);
     const exchange = exchangeAt(storm, toUs);
@@ -656,11 +656,11 @@ test.each([
     steady("p", "rate: 20/s, policy: {}"),
     "11s",
   );
-  const { kind, node, peer, cause, timeUs, length } = data.columns;
+  const { kind, node, peer, timeUs, length } = data.columns;
   const [service, store] = load.groups.map(({ nodes }) => nodes[0]);
   const sent = Array.from({ length }, (_, event) => event)
     .filter((event) => kind[event] === EventKind.deliver && peer[event] === service && node[event] === store)
-    .map((event) => timeUs[cause[event]!]!)
+    .map((event) => timeUs[data.columns.causeOf(event)]!)
     .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
   expect(callRate(info, data, "s", "db", load.rowAt(9e6))!.sent).toBeCloseTo(sent / 3);
 });

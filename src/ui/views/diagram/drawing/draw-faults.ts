@@ -113,7 +113,7 @@ export function drawDisconnects(scene: Scene): void {
     context.lineWidth = Math.max(2, palette.line);
     strokeLine(context, [x, lane.y - 6], [x, lane.y + 6]);
     scene.hits.push({ x, y: lane.y, event: record });
-    const cause = columns.cause[record]!;
+    const cause = columns.causeOf(record);
     const peer = scene.laneOf[columns.peer[record]!];
     if (peer !== undefined && cause < columns.length && columns.node[cause] !== columns.node[record])
       strokeDashes(context, [1, 3], [scene.x(columns.timeUs[cause]!), peer.y], [x, lane.y]);
