@@ -19,6 +19,7 @@ import { reportFigure, reportMissing } from "./row.ts";
 const MAX_TASK_MS = 50;
 const LEADER_CUT_OFF = "#/run/consensus/leader-partition?select=n1";
 const viewport = { width: 1280, height: 720 };
+const crashedNode = ".topology .node[aria-label*=crashed]";
 type Step = readonly [name: string, work: (page: Page) => Promise<void>];
 
 const steps: readonly Step[] = [
@@ -29,6 +30,13 @@ const steps: readonly Step[] = [
   ["zooming the diagram", zoom],
   ["editing", edit],
   ["undo and redo", undoAndRedo],
+];
+
+const editorSteps: readonly Step[] = [
+  ["opening", openEditor],
+  ["writing", write],
+  ["moving a slider", moveSlider],
+  ["arranging nodes", arrange],
 ];
 
 if (!(await withBuiltApp(measure))) reportMissing("the page's long tasks", "no browser");
@@ -145,8 +153,6 @@ async function undoAndRedo(page: Page): Promise<void> {
   await waitForRun(page);
 }
 
-const crashedNode = ".topology .node[aria-label*=crashed]";
-
 /** Measures the scenario editor: typing with a transient validation error, moving a slider and dragging nodes. */
 async function measureEditor({ browser, url }: BuiltApp): Promise<void> {
   const page = await browser.newPage({ viewport, reducedMotion: "reduce", serviceWorkers: "block" });
@@ -155,13 +161,6 @@ async function measureEditor({ browser, url }: BuiltApp): Promise<void> {
   for (const [name, work] of editorSteps) await reportLongest(browser, page, `${name}, the editor`, work);
   await page.context().close();
 }
-
-const editorSteps: readonly Step[] = [
-  ["opening", openEditor],
-  ["writing", write],
-  ["moving a slider", moveSlider],
-  ["arranging nodes", arrange],
-];
 
 async function openEditor(page: Page): Promise<void> {
   await openYaml(page);
