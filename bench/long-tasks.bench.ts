@@ -19,7 +19,8 @@ import { reportFigure, reportMissing } from "./row.ts";
 const MAX_TASK_MS = 50;
 const LEADER_CUT_OFF = "#/run/consensus/leader-partition?select=n1";
 const viewport = { width: 1280, height: 720 };
-const crashedNode = ".topology .node[aria-label*=crashed]";
+/** The node that `edit` crashes. The scenario's own faults crash other nodes. */
+const crashedNode = ".topology .node[aria-label^=n2][aria-label*=crashed]";
 type Step = readonly [name: string, work: (page: Page) => Promise<void>];
 
 const steps: readonly Step[] = [
