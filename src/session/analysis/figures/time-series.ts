@@ -302,7 +302,7 @@ export function standardCharts(
     // The topology shows a backlog at the playhead, and the chart its peak in each interval.
     series: names.map((name) => {
       const series = `${name} of ${system!.name}`;
-      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as Sum of ${peak}s`;
+      if (isSumOfPeaks(run, name, system!.nodes)) return `${series} as Sum over replicas (${peak}s)`;
       return ["queue-length", "consumer-lag"].includes(name) ? `${series} as ${peak}` : series;
     }),
   });

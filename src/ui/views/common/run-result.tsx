@@ -41,7 +41,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
   const problems = (own === undefined ? summary.others : [summary, ...summary.others]).filter(
     ({ status }) => status !== "ok" && (status !== "unknown" || lesson.isInBackground),
   );
-  // If the main result is a pass or a measurement, also show the most important problem, which it would hide.
+  // A pass or a measurement alone would suggest that nothing is wrong, so show the most important problem next to it.
   const caveat = summary.status === "ok" || own !== undefined ? problems.shift() : undefined;
   const tooltip = [summary, ...summary.others]
     .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))

@@ -64,7 +64,7 @@ export function Canvas(props: Props): ReactNode {
   const staleNote = useStaleNote("Node details and links");
   const summary = usePlayhead(({ event }) => summaryOf(info, data, event));
 
-  // The scene shrinks to make space for the note, which must not happen under a pointer that drags.
+  // Showing the note shrinks the scene. Hide it while editing or partitioning, so that nodes do not move during a drag.
   const hasNote = staleNote !== undefined && !isEditing && !isPartitioning;
   // During playback the note comes and goes, so its space is kept until playback stops.
   const isPlaying = usePlayhead((state) => state.isPlaying);

@@ -308,7 +308,7 @@ test("counts delivery violations by start time once the verdicts are known", asy
 
 test.each([
   [1, "200 ms peak", "Queue length"],
-  [2, "Sum of 200 ms peaks", "Queue length, sum of node peaks"],
+  [2, "Sum over replicas (200 ms peaks)", "Queue length, sum of node peaks"],
 ])("labels the queue length of %i replicas as %s", async (replicas, label, title) => {
   const paused = await run(PAUSED.replace("concurrency: 2", `replicas: ${replicas}, concurrency: 2`));
   const standard = timeSeriesOf(paused, standardCharts(paused).main[2]!, Infinity);

@@ -87,7 +87,7 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
       setToggled((names) => (names.includes(name) ? names.filter((one) => one !== name) : [...names, name]));
     return <Groups {...{ info, data, layout }} onToggle={toggle} />;
   }, [info, data, layout]);
-  // A fault between two groups is marked on their edge. Without one, no message is affected.
+  // Draw only faults within a group. Other faults are marked on the groups' edge, or affect no calls if there is no edge.
   const isFaultShown = ({ from, to }: LinkFrame): boolean =>
     all.some(({ nodes }) => nodes.includes(from) && nodes.includes(to));
   const now = useLoad(isFigure);
