@@ -38,6 +38,7 @@ export {
 } from "./hash.ts";
 export * from "./collections/group-by.ts";
 export * from "./collections/heap.ts";
+export * from "./collections/reachable.ts";
 export * from "./collections/slab.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";

@@ -1,4 +1,4 @@
-import { err, ok, type InputError, type Result } from "../base/index.ts";
+import { err, ok, reachable, type InputError, type Result } from "../base/index.ts";
 import type { ClusterSpec } from "../runtime/index.ts";
 import { compile, countingOnly, divergeUs, type Scenario } from "../scenario/index.ts";
 import type { BranchInfo, Change, RunInfo, SavedBranch } from "./api.ts";
@@ -216,11 +216,10 @@ export class Branches {
    */
   remove(branch: Branch): void {
     if (branch.parent === undefined) return;
-    const removed = new Set([branch.id]);
-    // One pass is enough, because children come after their parents.
-    for (const other of this.all.values()) {
-      if (other.parent !== undefined && removed.has(other.parent)) removed.add(other.id);
-    }
+    const all = Array.from(this.all.values());
+    const removed = reachable([branch.id], (one) =>
+      all.filter(({ parent }) => parent === one).map(({ id }) => id),
+    );
     for (const version of this.#versionsBefore(branch)) {
       if (version !== this.active) removed.add(version.id);
       else version.isReplaced = false;

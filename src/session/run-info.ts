@@ -1,4 +1,4 @@
-import { shellQuote } from "../base/index.ts";
+import { reachable, shellQuote } from "../base/index.ts";
 import { applicableSearches } from "../experiments/index.ts";
 import {
   connectionAssumptions,
@@ -197,18 +197,14 @@ function limitedSystems(
   calls: RunInfo["calls"],
   changesOf: ReturnType<typeof changesByNode>,
 ): ReadonlySet<string | undefined> {
-  const limited = new Set(
-    nodes
-      .filter((node) =>
-        [{}, ...changesOf(node)].some((change) =>
-          limitsCalls(node, { ...(node.spec.options as object), ...change }),
-        ),
-      )
-      .map(({ spec }) => spec.group),
-  );
-  // A `for...of` loop over a `Set` also visits the entries added during the loop, so this finds indirect callees too.
-  for (const name of limited) for (const { from, to } of calls) if (from === name) limited.add(to);
-  return limited;
+  const limited = nodes
+    .filter((node) =>
+      [{}, ...changesOf(node)].some((change) =>
+        limitsCalls(node, { ...(node.spec.options as object), ...change }),
+      ),
+    )
+    .map(({ spec }) => spec.group);
+  return reachable(limited, (name) => calls.filter(({ from }) => from === name).map(({ to }) => to));
 }
 
 /**

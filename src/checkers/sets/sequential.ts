@@ -1,4 +1,4 @@
-import { pushAll } from "../../base/index.ts";
+import { pushAll, reachable } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import { joinTruncated } from "../describe.ts";
 import type { Violation } from "../objects/violation.ts";
@@ -151,9 +151,7 @@ class GreedyScheduler {
    * transitively collects the operations that it is waiting for. The collected operations contain a dependency cycle.
    */
   #explain(start: number): Violation {
-    const visited = new Set<number>([start]);
-    for (const operation of visited) for (const reason of this.#findReasons(operation)) visited.add(reason);
-    const all = Array.from(visited);
+    const all = Array.from(reachable([start], (operation) => this.#findReasons(operation)));
     return {
       pattern: "CyclicSC",
       operations: all,

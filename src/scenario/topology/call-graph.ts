@@ -1,5 +1,5 @@
 /** Reachability in the call graph of a scenario, by the names of its systems and client groups. */
-import { groupBy } from "../../base/index.ts";
+import { groupBy, reachable } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { callsBetween, clientGroupsOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
@@ -58,11 +58,7 @@ export function connectedVia(calls: readonly Call[]): (names: readonly Name[]) =
 
 function reachableVia(calls: readonly Call[]): (names: readonly Name[]) => ReadonlySet<Name> {
   const outgoing = groupBy(calls, ({ from }) => from);
-  return (names) => {
-    const reached = new Set(names);
-    for (const name of reached) for (const { to } of outgoing.get(name) ?? []) reached.add(to);
-    return reached;
-  };
+  return (names) => reachable(names, (name) => outgoing.get(name)?.map(({ to }) => to) ?? []);
 }
 
 // The functions below find the systems that a client's reads or writes can reach. Unlike those above, they take the

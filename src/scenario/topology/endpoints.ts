@@ -5,7 +5,7 @@
  * Only a service with `endpoints` interprets an endpoint name. Load balancers, caches, queues, streams, outboxes and
  * services without `endpoints` forward it.
  */
-import { groupBy } from "../../base/index.ts";
+import { groupBy, reachable } from "../../base/index.ts";
 import type { EndpointInfo, LinkedTarget, SystemCall } from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 import type { System } from "./systems.ts";
@@ -91,11 +91,11 @@ export class EndpointGraph {
   reachedBy(system: System, kind: "any" | "reads" = "any"): readonly System[] {
     const reached = this.#reached[kind];
     if (!reached.has(system)) {
-      const found = new Set([system]);
-      for (const caller of found)
-        for (const { system: name, endpoint, only } of this.#calls.get(caller)!.get(undefined) ?? [])
-          if (endpoint === undefined && this.#systems.has(name) && (kind === "any" || only !== "writes"))
-            found.add(this.#systems.get(name)!);
+      const found = reachable([system], (caller) =>
+        (this.#calls.get(caller)!.get(undefined) ?? [])
+          .filter(({ endpoint, only }) => endpoint === undefined && (kind === "any" || only !== "writes"))
+          .flatMap((call) => this.#systems.get(call.system) ?? []),
+      );
       reached.set(system, Array.from(found));
     }
     return reached.get(system)!;

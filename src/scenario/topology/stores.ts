@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/index.ts";
+import { groupBy, reachable } from "../../base/index.ts";
 import type { Cluster, Node, SystemCall } from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 
@@ -87,14 +87,15 @@ export function downstreamSystems(
   isEnd: (members: readonly Node[]) => boolean,
   follows: (call: SystemCall) => boolean = () => true,
 ): readonly (readonly Node[])[] {
-  const found = new Map<string | undefined, readonly Node[]>([[group, membersOf(group, nodes)]]);
-  for (const [name, members] of found) {
-    if (members[0] === undefined || (name !== group && isEnd(members))) continue;
-    for (const { system } of callsOf(members[0]).filter(follows))
-      if (!found.has(system)) found.set(system, membersOf(system, nodes));
-  }
+  const found = reachable([group], (name) => {
+    const members = membersOf(name, nodes);
+    if (members[0] === undefined || (name !== group && isEnd(members))) return [];
+    return callsOf(members[0])
+      .filter(follows)
+      .map(({ system }) => system);
+  });
   found.delete(group);
-  return Array.from(found.values());
+  return Array.from(found, (name) => membersOf(name, nodes));
 }
 
 /** Returns the calls that a replica makes to other systems. */

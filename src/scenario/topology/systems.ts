@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/index.ts";
+import { groupBy, reachable } from "../../base/index.ts";
 import type { NodeId, Program } from "../../runtime/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Path } from "../parse/source-location.ts";
@@ -161,14 +161,11 @@ export function systemsBehind(
   systems: readonly System[],
   isLast: (system: System) => boolean = () => false,
 ): readonly System[] {
-  const found = new Set([system]);
-  for (const caller of found) {
-    if (isLast(caller)) continue;
-    for (const call of programs[caller.settings.program]!.calls(caller.settings.options)) {
-      const next = systems.find(({ name }) => name === call.system);
-      if (next !== undefined) found.add(next);
-    }
-  }
+  const found = reachable([system], (caller) => {
+    if (isLast(caller)) return [];
+    const calls = programs[caller.settings.program]!.calls(caller.settings.options);
+    return calls.flatMap((call) => systems.find(({ name }) => name === call.system) ?? []);
+  });
   found.delete(system);
   return Array.from(found);
 }

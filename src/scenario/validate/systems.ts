@@ -1,3 +1,4 @@
+import { reachable } from "../../base/index.ts";
 import type { Program, SystemCall } from "../../runtime/index.ts";
 import { optionProblem } from "./nodes.ts";
 import { missing } from "../parse/schema-diagnostics.ts";
@@ -168,9 +169,9 @@ function groupsReaching(
   groups: readonly ClientGroup[],
   calls: readonly CallEdge[],
 ): ClientGroup[] {
-  const reaching = new Set([store.name]);
-  // Iterating over a set also visits the elements that are added during the loop.
-  for (const name of reaching) for (const { from, to } of calls) if (to === name) reaching.add(from);
+  const reaching = reachable([store.name], (name) =>
+    calls.filter(({ to }) => to === name).map(({ from }) => from),
+  );
   return groups.filter((group) => reaching.has(group.calls));
 }
 

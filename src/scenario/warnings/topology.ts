@@ -1,3 +1,4 @@
+import { reachable } from "../../base/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import { isAlwaysCalled, SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -262,11 +263,9 @@ export function reachedSystems(
   f: string,
   systems: readonly System[],
 ): ReadonlySet<System> {
-  const reached = new Set([entrySystem]);
-  // Iterating over a set also visits the elements that are added during the loop.
-  for (const system of reached)
-    for (const to of forwardsTo(system, f === "read")) reached.add(systems.find(({ name }) => name === to)!);
-  return reached;
+  return reachable([entrySystem], (system) =>
+    forwardsTo(system, f === "read").map((to) => systems.find(({ name }) => name === to)!),
+  );
 }
 
 function forwardsTo(
@@ -290,12 +289,12 @@ function forwardsTo(
  */
 export function eventuallyReached(entrySystem: System, f: string, systems: readonly System[]): System[] {
   const kind = f === "read" ? "reads" : "writes";
-  const reached = new Set([entrySystem]);
-  for (const system of reached) {
-    if (unsupportedBy(system).operations.includes(f)) continue;
+  const reached = reachable([entrySystem], (system) => {
+    if (unsupportedBy(system).operations.includes(f)) return [];
     const { program, options } = system.settings;
-    for (const { system: to, only = kind, probability } of programs[program]!.calls(options))
-      if (only === kind && probability !== 0) reached.add(systems.find(({ name }) => name === to)!);
-  }
+    return programs[program]!.calls(options)
+      .filter(({ only = kind, probability }) => only === kind && probability !== 0)
+      .map((call) => systems.find(({ name }) => name === call.system)!);
+  });
   return Array.from(reached);
 }

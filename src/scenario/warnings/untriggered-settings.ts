@@ -15,7 +15,7 @@ import { tokenReceivers, type System } from "../topology/systems.ts";
 import { isNeutral, linksOf, optionPath } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
-import { isRecord } from "../../base/index.ts";
+import { isRecord, reachable } from "../../base/index.ts";
 
 /**
  * A concurrency limit counts as saturated if, over the whole run, it delayed or rejected at least this many requests
@@ -182,9 +182,8 @@ function callersOfExpiredDeadlines(
   );
   const incoming = new Map<Owner, Owner[]>(topology.systems.map((system) => [system, []]));
   for (const { from, to } of topology.edges) incoming.get(to)!.push(from);
-  const callers = new Set(acting.flatMap((system) => incoming.get(system)!));
-  for (const caller of callers) for (const next of incoming.get(caller) ?? []) callers.add(next);
-  return Array.from(callers);
+  const callersOf = (owner: Owner): Owner[] => incoming.get(owner) ?? [];
+  return Array.from(reachable(acting.flatMap(callersOf), callersOf));
 }
 
 /**

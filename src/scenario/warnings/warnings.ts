@@ -1,4 +1,4 @@
-import { formatDuration, parseExactDuration, pluralize } from "../../base/index.ts";
+import { formatDuration, parseExactDuration, pluralize, reachable } from "../../base/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
@@ -278,10 +278,11 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   // in flight most of the time, so concurrency would stay high even with the random think time that the warning
   // recommends.
   if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
-  const reached = new Set([callee]);
-  for (const system of reached)
-    for (const { from, to } of topology.edges)
-      if (from === system && system.program.forwarding?.isAsync !== true) reached.add(to);
+  const reached = reachable([callee], (system) =>
+    system.program.forwarding?.isAsync === true
+      ? []
+      : topology.edges.filter(({ from }) => from === system).map(({ to }) => to),
+  );
   const exceeded = Array.from(reached)
     .flatMap((system) => burstLimits(system, topology))
     .find(({ requests }) => requests < count);

@@ -1,4 +1,4 @@
-import { percentile, sum } from "../../../base/index.ts";
+import { percentile, reachable, sum } from "../../../base/index.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
 import { BIN_US } from "./latencies.ts";
@@ -48,8 +48,7 @@ export function estimateThroughputLimit(
   const limits: ThroughputLimit[] = [];
   for (const { name: service, kind } of reached) {
     if (kind !== "service" || load.series(service).at("offered", load.rowAt(load.sampledUs)) === 0) continue;
-    const callers = new Set([service]);
-    for (const name of callers) for (const caller of load.callersOf(name)) callers.add(caller.name);
+    const callers = reachable([service], (callee) => load.callersOf(callee).map(({ name }) => name));
     const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
@@ -190,12 +189,10 @@ function measurements(
 function reachableFrom(load: RunLoad, system: string, includesConsumers = true): readonly CallGroup[] {
   const isIncluded = (kind: string | undefined): boolean =>
     includesConsumers || (kind !== "stream" && kind !== "queue");
-  const found = new Set([system]);
-  // Set iteration also visits the elements added along the way.
-  for (const name of found) {
+  const found = reachable([system], (name) => {
     const group = load.group(name);
-    if (isIncluded(group?.kind)) group?.calls.forEach((to) => found.add(to));
-  }
+    return group !== undefined && isIncluded(group.kind) ? group.calls : [];
+  });
   return load.groups.filter(({ name, kind }) => found.has(name) && isIncluded(kind));
 }
 

@@ -1,4 +1,4 @@
-import { formatTime, type InputError, type Result } from "../../../base/index.ts";
+import { formatTime, reachable, type InputError, type Result } from "../../../base/index.ts";
 import type {
   Change,
   CheckView,
@@ -226,11 +226,9 @@ async function remove(branch: number): Promise<void> {
   if (isCurrent(generation)) await navigateBranches((api) => api.remove(branch));
 }
 
-/** Returns a branch and all of its descendants. Requires that parents precede their children in `branches`. */
+/** Returns a branch and all of its descendants. */
 function withDescendants(branch: number, branches: RunInfo["branches"]): Set<number> {
-  const found = new Set([branch]);
-  for (const { id, parent } of branches) if (parent !== undefined && found.has(parent)) found.add(id);
-  return found;
+  return reachable([branch], (one) => branches.filter(({ parent }) => parent === one).map(({ id }) => id));
 }
 
 async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>[0]): Promise<void> {
