@@ -17,6 +17,7 @@ export * from "./node/disk.ts";
 export { failureOutcome, pendingMessages, type PendingMessage } from "./network/message-outcome.ts";
 export * from "./event-kind.ts";
 export * from "./faults/fault.ts";
+export * from "./lease-record.ts";
 export * from "./program/errors.ts";
 export * from "./program/fields.ts";
 export type { FaultPayload } from "./faults/fault-schedule.ts";

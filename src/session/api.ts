@@ -679,7 +679,9 @@ export interface Frame {
 export interface ReplicaValues {
   readonly shown: readonly {
     readonly key: string;
-    /** Null if the replica has no value for the key. */
+    /** The value that the replica stores, or null if it has none. */
+    readonly stored: Value;
+    /** The form of `stored` to display, such as `leased` for the record of a lease. Do not compare it. */
     readonly value: Value;
     /** Whether a replica that has applied more updates has a different value. */
     readonly isBehind: boolean;

@@ -1,6 +1,13 @@
 import { isLeadingRole, take, valuesOf } from "../base/index.ts";
 import { toCanonicalJson, type Value } from "../history/index.ts";
-import { FENCE_KEY_PREFIX, type Cluster, type Node } from "../runtime/index.ts";
+import {
+  FENCE_KEY_PREFIX,
+  LEASE_KEY_PREFIX,
+  parseLeaseRecord,
+  RELEASED_US,
+  type Cluster,
+  type Node,
+} from "../runtime/index.ts";
 import { siblingsOf } from "./analysis/trace/operations.ts";
 import type { ReplicaValues } from "./api.ts";
 
@@ -73,27 +80,15 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
   const shown = keys
     .filter((key) => contents.has(key) || (node.program.store?.ownsKey?.(node.state, key) ?? true))
     .map((key) => {
-      const value = contents.get(key) ?? null;
-      const text = toCanonicalJson(value);
-      const isBehind = ahead.some((other) => toCanonicalJson(other.contents.get(key) ?? null) !== text);
-      // A lease is stored as `TOKEN@EXPIRY`, and releasing it sets the expiry to 0.
-      const lease = key.startsWith("lock:") ? /^"\d+@(\d+)"$/.exec(text) : null;
-      return {
-        key,
-        value: lease === null ? (siblingsOf(value) ?? value) : lease[1] === "0" ? "free" : "leased",
-        isBehind,
-      };
+      const stored = contents.get(key) ?? null;
+      const isBehind = ahead.some((other) => differAt(key, replica, other));
+      return { key, stored, value: displayedValue(key, stored), isBehind };
     });
   const rivals = isReplaced(replica, all)
     ? all.filter((other) => isAhead(replica, other))
     : all.filter((other) => replica.applied.length > 0 && other.applied.join() === replica.applied.join());
   const hasDiverged = rivals.some((other) =>
-    shown.some(
-      ({ key, value }) =>
-        contents.has(key) &&
-        other.contents.has(key) &&
-        toCanonicalJson(other.contents.get(key)!) !== toCanonicalJson(value),
-    ),
+    shown.some(({ key }) => contents.has(key) && other.contents.has(key) && differAt(key, replica, other)),
   );
   return {
     shown,
@@ -103,11 +98,24 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
   };
 }
 
+function displayedValue(key: string, stored: Value): Value {
+  const lease = key.startsWith(LEASE_KEY_PREFIX) ? parseLeaseRecord(stored) : undefined;
+  if (lease !== undefined) return lease.expiresUs === RELEASED_US ? "free" : "leased";
+  return siblingsOf(stored) ?? stored;
+}
+
+function differAt(key: string, one: Replica, other: Replica): boolean {
+  return toCanonicalJson(one.contents.get(key) ?? null) !== toCanonicalJson(other.contents.get(key) ?? null);
+}
+
 function isAhead(one: Replica, other: Replica): boolean {
   return one.applied.some((length, log) => length > (other.applied[log] ?? 0));
 }
 
-/** Returns whether a replica still leads although it has a successor. With majorities, its updates survive that. */
+/**
+ * Returns whether a replica still acts as the leader although another one leads a later term. Returns false if the
+ * protocol commits by majority, because the new leader then keeps every update that the old one has applied.
+ */
 function isReplaced(replica: Replica, all: readonly Replica[]): boolean {
   const term = leadingTerm(replica);
   const { program, spec } = replica.node;

@@ -80,3 +80,16 @@ test("requests in flight do not make a run unavailable", () => {
     } as RunReport).holds;
   expect([holds(0), holds(1)]).toEqual([undefined, false]);
 });
+
+test.each([
+  ["valid", true, "Linearizable"],
+  ["invalid", false, "Not linearizable"],
+  ["unknown", undefined, "Unknown"],
+])("shows a check whose verdict is %s as %s", (verdict, holds, text) => {
+  const report = { checks: [{ name: "linearizable", verdict }], metrics: [] } as unknown as RunReport;
+  expect(pairOutcome({ label: "Consistent", check: "linearizable" }, report)).toEqual({
+    holds,
+    text,
+    brief: text,
+  });
+});

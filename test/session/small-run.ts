@@ -1,6 +1,7 @@
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import {
   createSession,
+  RunData,
   type Change,
   type Progress,
   type RunInfo,
@@ -50,6 +51,22 @@ export async function finish(
     times.push(...progress.columns.timeUs);
     if (progress.done || progress.budget !== undefined) return { records, last: progress, times };
   }
+}
+
+/** Runs a scenario to its end, and collects the data that the views use. */
+export async function runToEnd(text: string, set: [string, string][] = []) {
+  const session = createSession(() => performance.now());
+  const opened = await session.open({ file: "facts.yaml", text, set });
+  if (!opened.ok) throw new Error(opened.error[0]!.problem);
+  const info = opened.value;
+  const data = new RunData(info);
+  for (let done = false; !done;) {
+    const progress = await session.advance(50);
+    data.append(progress);
+    done = progress.done;
+  }
+  data.samples?.append(await session.samples(0));
+  return { session, info, data };
 }
 
 /** Applies an edit, and throws if it is rejected. */

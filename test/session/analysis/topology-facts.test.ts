@@ -4,7 +4,6 @@ import {
   callRate,
   chartedWindow,
   contactOf,
-  createSession,
   estimateThroughputLimit,
   flightsAt,
   historyOf,
@@ -15,28 +14,13 @@ import {
   nodeRates,
   retryChainOf,
   retryLoopAt,
-  RunData,
   timeSeriesOf,
   utilizationOf,
 } from "../../../src/session/index.ts";
-
-async function run(text: string, set: [string, string][] = []) {
-  const session = createSession(() => performance.now());
-  const opened = await session.open({ file: "facts.yaml", text, set });
-  if (!opened.ok) throw new Error(opened.error[0]!.problem);
-  const info = opened.value;
-  const data = new RunData(info);
-  for (let done = false; !done;) {
-    const progress = await session.advance(50);
-    data.append(progress);
-    done = progress.done;
-  }
-  data.samples?.append(await session.samples(0));
-  return { session, info, data };
-}
+import { runToEnd } from "../small-run.ts";
 
 const gallery = (name: string, ...set: [string, string][]) =>
-  run(readFileSync(`scenarios/${name}.yaml`, "utf8"), set);
+  runToEnd(readFileSync(`scenarios/${name}.yaml`, "utf8"), set);
 
 test("marks the replicas and the read that miss the latest acknowledged write", async () => {
   // n1 and n2 have c1's write of 2. On the other side of the partition, c2 has since written 3.
@@ -57,7 +41,7 @@ test("marks the replicas and the read that miss the latest acknowledged write", 
   expect(info.nodes[contactOf(data, stale[0]!, data.columns.lastAt(5e6))]!.name).toBe("n1");
 });
 
-async function flawsAt({ session, info, data }: Awaited<ReturnType<typeof run>>, timeUs: number) {
+async function flawsAt({ session, info, data }: Awaited<ReturnType<typeof runToEnd>>, timeUs: number) {
   const { nodes, event } = await session.frame({ event: data.columns.lastAt(timeUs) });
   return nodes.flatMap(({ values }, node) => (values ? replicaFlaw(info, data, node, values, event) : []));
 }
@@ -69,7 +53,7 @@ test.each([
   ["sync, reads: any", 2],
 ])("with mode: %s, up to %d of two backups are stale", async (mode, expected) => {
   const text = readFileSync("scenarios/replication/synchronous-replication.yaml", "utf8");
-  const opened = await run(text.replace("mode: semi-sync", `mode: ${mode}`));
+  const opened = await runToEnd(text.replace("mode: semi-sync", `mode: ${mode}`));
   const counts = [];
   for (let timeUs = 3e6; timeUs < 5e6; timeUs += 17_000)
     counts.push((await flawsAt(opened, timeUs)).filter(Boolean).length);
@@ -78,7 +62,7 @@ test.each([
 
 test("does not call a replica stale if one of its siblings is the latest write", async () => {
   const text = readFileSync("scenarios/consistency/ap-partition.yaml", "utf8");
-  const opened = await run(text.replace("versions: vector", "versions: vector, conflicts: siblings"));
+  const opened = await runToEnd(text.replace("versions: vector", "versions: vector, conflicts: siblings"));
   expect(await flawsAt(opened, 9e6)).toEqual(["", "", "", "", ""]);
 });
 
@@ -103,7 +87,7 @@ test.each([
 
 test("calls a read stale however many operations ago the write was", async () => {
   const reads = Array.from({ length: 400 }, (_, at) => `{ at: ${1_000 + 5 * at}ms, client: c2, read: x }`);
-  const { info, data } = await run(`lightcone: 2
+  const { info, data } = await runToEnd(`lightcone: 2
 title: A partitioned follower
 cluster: { nodes: 3, program: raft, options: { initialLeader: n1, reads: local } }
 workload:
@@ -117,7 +101,9 @@ run: { until: 4s }`);
 
 test("does not call a read stale if one of its siblings is the latest write", async () => {
   const text = readFileSync("scenarios/consistency/ap-partition.yaml", "utf8");
-  const { info, data } = await run(text.replace("versions: vector", "versions: vector, conflicts: siblings"));
+  const { info, data } = await runToEnd(
+    text.replace("versions: vector", "versions: vector, conflicts: siblings"),
+  );
   expect(data.operations.all.at(-1)!.output).toEqual({ siblings: [2, 3] });
   const stale = data.operations.all.filter((operation) => isStaleRead(info, data, operation));
   expect(stale.map(({ invokeUs }) => invokeUs)).toEqual([4.5e6]);
@@ -212,7 +198,7 @@ test("measures the retry loop of a single node", async () => {
 });
 
 test("measures each edge, and separates work from waiting for a call", async () => {
-  const { info, data } = await run(`lightcone: 2
+  const { info, data } = await runToEnd(`lightcone: 2
 title: Diamond
 clients: { p: { calls: a, count: 1, rate: 100/s, arrivals: constant } }
 services:
@@ -233,7 +219,7 @@ run: { until: 5s }`);
 });
 
 test("averages the retry loop's utilization over the same window as its rates", async () => {
-  const { info, data } = await run(`lightcone: 2
+  const { info, data } = await runToEnd(`lightcone: 2
 title: A step in the load
 clients: { p: { calls: a, count: 1, rate: 100/s, arrivals: constant, policy: { timeout: 1s, retry: { maxAttempts: 2 } } } }
 services: { a: { serviceTime: constant(1ms) } }
@@ -248,7 +234,7 @@ run: { until: 5s }`);
 
 test("shows a store's data before its fencing tokens", async () => {
   const text = readFileSync("scenarios/services/lock-without-fencing.yaml", "utf8");
-  const { session, info, data } = await run(text.replace("fencing: false", "fencing: true"));
+  const { session, info, data } = await runToEnd(text.replace("fencing: false", "fencing: true"));
   const { nodes } = await session.frame({ event: data.columns.lastAt(7e6) });
   const { values } = nodes[info.nodes.findIndex(({ name }) => name === "db1")]!;
   expect(values!.shown[0]).toMatchObject({ key: "x", value: 1 });

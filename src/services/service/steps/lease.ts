@@ -6,7 +6,15 @@
  * skew: expiration is judged by true time, as if by the store. A holder is not told that its lease has expired.
  */
 import { LATENCY_COMPONENT } from "../../../rpc/index.ts";
-import type { Cooldown, Fence, SpanAttributes } from "../../../runtime/index.ts";
+import {
+  formatLeaseRecord,
+  LEASE_KEY_PREFIX,
+  parseLeaseRecord,
+  RELEASED_US,
+  type Cooldown,
+  type Fence,
+  type SpanAttributes,
+} from "../../../runtime/index.ts";
 import type { ServiceState } from "../state.ts";
 import type { StepOf } from "./step.ts";
 import {
@@ -60,7 +68,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   const { name, lock, edge } = step;
   const nowUs = execution.ctx.monotonicTime();
   if (frame.phase === LEASE.start) {
-    const key = lock.perKey ? `lock:${name}/${task.key}` : `lock:${name}`;
+    const key = LEASE_KEY_PREFIX + (lock.perKey ? `${name}/${task.key}` : name);
     const giveUpUs = nowUs + (lock.acquireTimeout ?? Infinity);
     frame.data = {
       key,
@@ -80,7 +88,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   if (frame.phase === LEASE.holding) return releaseLease(execution, task, frame, step, error);
   if (frame.phase === LEASE.release)
     return dropMismatch(task, lease)
-      ? swapOwn(execution, task, step, lease, `${lease.token}@0`)
+      ? swapOwn(execution, task, step, lease, releasedRecordOf(lease))
       : (frame.error ?? DONE);
   if (frame.phase === LEASE.sleep) recordLatency(task, LATENCY_COMPONENT["pool-wait"], nowUs);
   if (frame.phase === LEASE.read && lease.giveUpUs < Infinity) {
@@ -101,7 +109,7 @@ export const onLease: Handler<StepOf<"lease">> = (execution, task, frame, step, 
   }
   if (frame.phase === LEASE.read) {
     const { value } = task.result!;
-    const [token = 0, expiresUs = 0] = typeof value === "string" ? value.split("@").map(Number) : [];
+    const { token = 0, expiresUs = RELEASED_US } = parseLeaseRecord(value) ?? {};
     lease.blockedUntilUs = expiresUs;
     if (expiresUs <= nowUs) {
       frame.phase = LEASE.claim;
@@ -189,7 +197,7 @@ function releaseLease(
   if (lease.renewer !== undefined) abort(execution, execution.state.tasks.items[lease.renewer]!);
   frame.phase = LEASE.release;
   frame.error = error;
-  return swapOwn(execution, task, step, lease, `${lease.token}@0`);
+  return swapOwn(execution, task, step, lease, releasedRecordOf(lease));
 }
 
 /**
@@ -229,7 +237,11 @@ export const onRenew: Handler<StepOf<"renew">> = (execution, task, frame, { leas
 };
 
 function recordOf({ token }: Lease, { lock }: StepOf<"lease">, nowUs: number): string {
-  return `${token}@${nowUs + (lock.ttl ?? DEFAULT_TTL_US)}`;
+  return formatLeaseRecord({ token, expiresUs: nowUs + (lock.ttl ?? DEFAULT_TTL_US) });
+}
+
+function releasedRecordOf({ token }: Lease): string {
+  return formatLeaseRecord({ token, expiresUs: RELEASED_US });
 }
 
 /**
@@ -261,6 +273,6 @@ function dropMismatch({ result }: Task, { records }: Lease): boolean {
 }
 
 function identityOf({ rpc }: Execution, { edge }: StepOf<"lease">, frame: Frame): SpanAttributes {
-  const resource = `lease ${(frame.data as Lease).key.slice("lock:".length)}`;
+  const resource = `lease ${(frame.data as Lease).key.slice(LEASE_KEY_PREFIX.length)}`;
   return { resource, system: rpc.edges[edge]!.options.to!, shared: 1 };
 }

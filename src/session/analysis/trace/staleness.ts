@@ -1,3 +1,4 @@
+import { reachable } from "../../../base/index.ts";
 import { toCanonicalJson, type Value } from "../../../history/index.ts";
 import type { CheckView, ReplicaValues, RunInfo } from "../../api.ts";
 import type { RunData } from "../run-data.ts";
@@ -32,8 +33,8 @@ function isStaleReplica(
 ): boolean {
   const isOwn = (write: Operation): boolean => isMeantFor(info, write, info.nodes[node]!.group);
   return shown.some(
-    ({ key, value, isBehind }) =>
-      isOverwritten(operations.updatesOf(key), isOwn, value, event, event) ?? isBehind,
+    ({ key, stored, isBehind }) =>
+      isOverwritten(operations.updatesOf(key), isOwn, stored, event, event) ?? isBehind,
   );
 }
 
@@ -41,7 +42,7 @@ function isStaleReplica(
 export function isStaleRead(info: RunInfo, { operations }: RunData, read: Operation): boolean {
   if (read.f !== "read" || read.outcome !== "ok" || read.isOpaque === true) return false;
   const isOwn = (write: Operation): boolean => isMeantFor(info, write, info.nodes[read.node]!.calls);
-  const value = siblingsOf(read.output) ?? ((read.output ?? null) as Value);
+  const value = (read.output ?? null) as Value;
   return (
     isOverwritten(operations.updatesOf(read.key), isOwn, value, read.invokeEvent, read.completeEvent) === true
   );
@@ -52,9 +53,9 @@ function isMeantFor({ nodes, calls }: RunInfo, write: Operation, system: string 
   const target = nodes[write.node]!.calls;
   if (target === system) return true;
   if (nodes.find(({ group }) => group === target)?.displayKind !== "store") return false;
-  const reached = new Set([target]);
-  for (const name of reached) for (const { from, to } of calls) if (from === name) reached.add(to);
-  return reached.has(system);
+  const calleesOf = (name: string | undefined) =>
+    calls.filter(({ from }) => from === name).map(({ to }) => to);
+  return reachable([target], calleesOf).has(system);
 }
 
 /**
@@ -69,8 +70,9 @@ function isOverwritten(
   fromEvent: number,
   toEvent: number,
 ): boolean | undefined {
-  // A list may hold the siblings of concurrent writes.
-  const texts = [value, ...(Array.isArray(value) ? (value as readonly Value[]) : [])].map(toCanonicalJson);
+  // A value may consist of the siblings of concurrent writes.
+  const parts = siblingsOf(value) ?? (Array.isArray(value) ? (value as readonly Value[]) : []);
+  const texts = [value, ...parts].map(toCanonicalJson);
   let latest: Operation | undefined;
   let first = 0;
   for (let index = Operations.countUntil(updates, toEvent) - 1; index >= first; index--) {

@@ -5,7 +5,10 @@ import { describeResult, formatValues } from "../../../../src/ui/views/topology/
 
 const format = (values: Record<string, Value>, maxChars: number, otherKeys = 0): string[] =>
   formatValues(
-    { shown: Object.entries(values).map(([key, value]) => ({ key, value, isBehind: false })), otherKeys },
+    {
+      shown: Object.entries(values).map(([key, value]) => ({ key, stored: value, value, isBehind: false })),
+      otherKeys,
+    },
     maxChars,
     2,
   );
@@ -57,7 +60,7 @@ test("labels a client's stale read, but not before it completes", () => {
 });
 
 test("shows every key on a single line if they all fit", () => {
-  const shown = ["x", "y", "z"].map((key, value) => ({ key, value, isBehind: false }));
+  const shown = ["x", "y", "z"].map((key, value) => ({ key, stored: value, value, isBehind: false }));
   expect(formatValues({ shown, otherKeys: 0 }, 11, 1)).toEqual(["x=0 y=1 z=2"]);
   expect(formatValues({ shown, otherKeys: 0 }, 10, 1)).toEqual(["x = 0"]);
 });
