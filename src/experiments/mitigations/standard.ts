@@ -1,5 +1,5 @@
 /** Derives the standard mitigations of overload from a scenario and its diagnosis. */
-import { formatDuration, formatList, formatTime, pluralize } from "../../base/index.ts";
+import { formatDuration, formatList, formatTime, pluralize, reachable } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
 import {
   DEFAULT_POLICY,
@@ -169,8 +169,9 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     return policy === undefined ? [] : [{ ...edge, policy }];
   });
   const callsTo = (target: System | undefined): Call[] => {
-    const reaching = new Set<Edge["from"]>(target === undefined ? systems : [target]);
-    for (const callee of reaching) for (const { from, to } of edges) if (to === callee) reaching.add(from);
+    const reaching = reachable<Edge["from"]>(target === undefined ? systems : [target], (one) =>
+      callersOf(one, edges),
+    );
     return all.filter(({ to }) => reaching.has(to));
   };
   const calls = callsTo(path.at(-1));
@@ -208,6 +209,10 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   };
 }
 
+function callersOf(callee: Edge["from"], edges: readonly Edge[]): Edge["from"][] {
+  return edges.flatMap(({ from, to }) => (to === callee ? [from] : []));
+}
+
 /** Returns whether a system is a queue or stream whose redeliveries add to the load. */
 function redelivers(system: System, diagnosis: Diagnosis | undefined): boolean {
   return (
@@ -224,9 +229,9 @@ function guardedOf(
 ): Guarded[] {
   const [queue, bottleneck] = [path[0], path.at(-1)];
   if (queue === undefined || bottleneck === undefined) return [];
-  const sources = new Set<Edge["from"]>([bottleneck]);
-  for (const callee of sources)
-    for (const { from, to } of edges) if (to === callee && to !== queue) sources.add(from);
+  const sources = reachable<Edge["from"]>([bottleneck], (one) =>
+    one === queue ? [] : callersOf(one, edges),
+  );
   const { capacity: saturated, nodes = [] } = diagnosis?.bottleneck ?? {};
   // Limits apply to each replica, so idle replicas must not lower those of the saturated ones.
   const isUneven = kindOf(bottleneck) === "service" && nodes.length < bottleneck.replicas.length;

@@ -3,19 +3,11 @@
  * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
-import { mean, sum } from "../../../../base/index.ts";
+import { mean, reachable, sum } from "../../../../base/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
-import {
-  isAsync,
-  policiesOf,
-  ratio,
-  reachable,
-  type Component,
-  type LoadWindow,
-  type Wait,
-} from "./load-window.ts";
+import { isAsync, policiesOf, ratio, type Component, type LoadWindow, type Wait } from "./load-window.ts";
 
 /**
  * The resource that limits throughput:

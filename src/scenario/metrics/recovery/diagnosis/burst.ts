@@ -1,7 +1,7 @@
 /** Finds a pile-up of requests that is too short to count as congestion, such as a cache stampede. */
-import { formatInstant, formatNumber, percentile } from "../../../../base/index.ts";
+import { formatInstant, formatNumber, percentile, reachable } from "../../../../base/index.ts";
 import { flowThrough } from "./bottleneck.ts";
-import { reachable, type Component, type LoadWindow } from "./load-window.ts";
+import { type Component, type LoadWindow } from "./load-window.ts";
 
 /** A burst has at least this many requests in flight. */
 const MIN_PEAK = 20;

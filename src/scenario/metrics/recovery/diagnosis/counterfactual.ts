@@ -2,14 +2,14 @@
  * Tests a suspected feedback loop by experiment. A control run has the same scenario, seed and faults, but no repeats or
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
-import { sum } from "../../../../base/index.ts";
+import { reachable, sum } from "../../../../base/index.ts";
 import type { Cluster, Suppression } from "../../../../runtime/index.ts";
 import { createControl } from "../control-run.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
 import { findLimit, findQueues, ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
 import { calleesAround, MARGIN, marginOf, measureDemand, repeatersAround } from "./demand.ts";
-import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The state of a bottleneck in a control run, during the diagnosed time span. */
 export interface Counterfactual {

@@ -2,11 +2,11 @@
  * Measures the load on a bottleneck. Its arrivals understate that load, because every tier in front of it can queue or
  * reject requests. Each caller's part of the arrivals is therefore scaled by what the tiers on its routes hold back.
  */
-import { groupBy, mean, sum } from "../../../../base/index.ts";
+import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { flowThrough, slotUtilization, type Limit } from "./bottleneck.ts";
-import { isAsync, policiesOf, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+import { isAsync, policiesOf, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
 

@@ -7,6 +7,7 @@ import {
   formatNumber,
   formatPercent,
   mean,
+  reachable,
   sum,
 } from "../../../../base/index.ts";
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
@@ -42,7 +43,7 @@ import {
   type FeedbackLoop,
   type Load,
 } from "./feedback.ts";
-import { MeasuredSystem, ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {

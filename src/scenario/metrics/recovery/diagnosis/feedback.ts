@@ -2,10 +2,11 @@
  * Finds the feedback loop that keeps a bottleneck saturated. An effect counts as the loop only if the load fits the
  * capacity without it. Retries on top of a load that is too high anyway are not the cause.
  */
+import { reachable } from "../../../../base/index.ts";
 import type { Evidence, Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
-import { ratio, reachable, type Component, type LoadWindow } from "./load-window.ts";
+import { ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /**
  * What sustains the saturation. `abandoned-work` is an overload in which most responses arrive after their caller has

@@ -52,16 +52,6 @@ export class MeasuredSystem {
 
 const MIN_SAMPLES = 5;
 
-/** Returns `start` and every component that it leads to, nearest first. */
-export function reachable(
-  start: readonly Component[],
-  next: (component: Component) => readonly Component[],
-): ReadonlySet<Component> {
-  const found = new Set(start);
-  for (const one of found) for (const other of next(one)) found.add(other);
-  return found;
-}
-
 /** Returns whether a system responds before it calls its dependencies, as a queue does. */
 export function isAsync({ nodes }: Component): boolean {
   return nodes[0]!.program.forwarding?.isAsync === true;
