@@ -10,6 +10,7 @@ import {
   NO_SPAN,
   type ClientResponse,
   type ErrorCode,
+  type Mechanism,
   type NodeId,
   type Value,
 } from "../runtime/index.ts";
@@ -45,7 +46,17 @@ export function startCall(caller: Caller, call: Call, from = 0): void {
     const nowUs = caller.ctx.monotonicTime();
     const permit = (call.permit ??= { breakerPermit: 0, bulkheadState: "outside", dueUs: Infinity });
     const random = callRandom(call.jitter, options.ordinal, call.id, 0);
-    const entered = enterLayers(layers, policy, policy.outerGates, from, permit, call, random, nowUs);
+    const entered = enterLayers(
+      layers,
+      policy,
+      policy.outerGates,
+      from,
+      permit,
+      call,
+      random,
+      nowUs,
+      isSuppressed(caller, call, "breakers"),
+    );
     traceBulkhead(caller, call, permit);
     if (entered === "waits") {
       permit.dueUs = nowUs + policy.bulkhead!.queueTimeoutUs;
@@ -73,11 +84,11 @@ export function beginRound(caller: Caller, call: Call): void {
 
 function hedgingOf(caller: Caller, call: Call): CallPolicy["hedging"] {
   const { hedging } = edgeOf(caller, call).options.policy;
-  return hedging && mayRepeat(caller, call) ? hedging : undefined;
+  return hedging && !isSuppressed(caller, call, "repeats") ? hedging : undefined;
 }
 
-function mayRepeat(caller: Caller, call: Call): boolean {
-  return !caller.ctx.suppresses("repeats", replicasOf(edgeOf(caller, call), caller.ctx)[0]!);
+function isSuppressed(caller: Caller, call: Call, mechanism: Mechanism): boolean {
+  return caller.ctx.suppresses(mechanism, replicasOf(edgeOf(caller, call), caller.ctx)[0]!);
 }
 
 /** Sends a hedged copy of the request, preferably to a node that has not yet received it. */
@@ -123,7 +134,17 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
   const nowUs = caller.ctx.monotonicTime();
   if (from < policy.innerGates.length) {
     const random = callRandom(call.jitter, ordinal, call.id, 3 * (call.rounds + copiesOf(call)));
-    const entered = enterLayers(edge.layers, policy, policy.innerGates, from, attempt, call, random, nowUs);
+    const entered = enterLayers(
+      edge.layers,
+      policy,
+      policy.innerGates,
+      from,
+      attempt,
+      call,
+      random,
+      nowUs,
+      isSuppressed(caller, call, "breakers"),
+    );
     traceBulkhead(caller, call, attempt);
     if (entered === "waits") waitUntil(caller, call, attempt, nowUs + policy.bulkhead!.queueTimeoutUs);
     else if (entered !== undefined) failAttempt(caller, call, attempt, entered);
@@ -293,7 +314,7 @@ function retryOrFail(
   const retries = retriesOf(call);
   if (call.hedges !== undefined) call.hedges.dueUs = Infinity;
   const canRetry =
-    mayRepeat(caller, call) &&
+    !isSuppressed(caller, call, "repeats") &&
     errorInfo(error).retryable &&
     (retry?.target !== "another" || hasUntriedNode(caller, edge, call));
   const skipsBackoff =

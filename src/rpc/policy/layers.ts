@@ -146,9 +146,11 @@ export function enterLayers(
   { slot, session, id }: Call,
   random: number,
   nowUs: number,
+  skipsBreakers = false,
 ): ErrorCode | "waits" | undefined {
   for (let at = from; at < gates.length; at++) {
     const gate = gates[at]!;
+    if (skipsBreakers && (gate === "circuitBreaker" || gate === "adaptiveThrottling")) continue;
     if (gate === "bulkhead") {
       recordArrival(layers.saturation, layers.waiting < policy.bulkhead!.queueSize ? layers.waiting : 0);
       if (layers.inFlight < policy.bulkhead!.maxConcurrent) {

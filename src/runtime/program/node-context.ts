@@ -17,7 +17,7 @@ import type {
   Message,
   NodeId,
   Program,
-  Suppression,
+  Mechanism,
 } from "./program.ts";
 import { cancelTimer, setTimer } from "../node/timers.ts";
 import type { WrittenValue } from "../faults/fault.ts";
@@ -97,9 +97,14 @@ export class NodeContext implements Context {
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);
   }
 
-  suppresses(mechanism: Suppression["mechanism"], callee: NodeId): boolean {
+  suppresses(mechanism: Mechanism, callee: NodeId): boolean {
     const { suppression } = this.#cluster.spec;
-    return suppression?.mechanism === mechanism && suppression.callees.has(callee);
+    return (
+      suppression !== undefined &&
+      this.#cluster.nowUs >= suppression.fromUs &&
+      suppression.mechanisms.includes(mechanism) &&
+      suppression.callees.has(callee)
+    );
   }
 
   callsInDoubt(callee: NodeId, isOwn: (session: number) => boolean): ReadonlySet<number> {

@@ -140,15 +140,21 @@ export const DISCONNECT_REASONS = ["refused", "closed", "silent"] as const;
 export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 
 /**
- * A mechanism that can sustain an overload, and that a control run turns off for the calls to some systems:
+ * A mechanism that can sustain or hide an overload, and that a control run turns off for the calls to some systems:
  *
  * - `repeats`: retries, hedged requests and a queue's redeliveries. Redirects are still followed.
  * - `ejections`: taking a backend out of rotation after failed requests or health checks.
+ * - `breakers`: circuit breakers and adaptive throttling.
  */
+export type Mechanism = "repeats" | "ejections" | "breakers";
+
+/** What a control run turns off. */
 export interface Suppression {
-  readonly mechanism: "repeats" | "ejections";
+  readonly mechanisms: readonly Mechanism[];
   /** The replicas of the called systems. */
   readonly callees: ReadonlySet<NodeId>;
+  /** Until this time, in microseconds, the control run equals the original run. */
+  readonly fromUs: number;
 }
 
 /** A handler's only interface to the rest of the simulation. A node takes random numbers only from its own stream. */
@@ -204,7 +210,7 @@ export interface Context {
    */
   readonly recordsHistory: boolean;
   /** Returns whether this is a control run in which `mechanism` must be turned off for the calls to a node. */
-  suppresses(mechanism: Suppression["mechanism"], callee: NodeId): boolean;
+  suppresses(mechanism: Mechanism, callee: NodeId): boolean;
   /** Whether the run records spans. The program must behave the same for both values of this flag. */
   readonly recordsSpans: boolean;
   /** Whether the run counts requests by endpoint and edge. This flag must not change the program's behavior. */

@@ -401,6 +401,44 @@ it("does not call it a plain overload if the capacity has fallen since the fault
   });
 });
 
+it.each([
+  [
+    "a client's circuit breaker",
+    DB,
+    "calls: db, policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { openDuration: 2s, window: 2s } }",
+  ],
+  [
+    "a service's circuit breaker",
+    `api: { concurrency: 1000, serviceTime: 0, calls: db, policy: { timeout: 500ms, circuitBreaker: { openDuration: 5s } } }, ${DB}`,
+    "calls: api, policy: {}",
+  ],
+])("finds the overload that %s hides", (_, services, clients) => {
+  expect(diagnosisOf(services, `rate: 160/s, ${clients}`, "", 30)).toMatchObject({
+    headline: "The load exceeds the capacity of db",
+    detail: expect.stringContaining("without circuit breakers"),
+    bottleneck: { capacity: near(100), offered: near(160) },
+  });
+});
+
+it("finds no overload behind a circuit breaker that is still open after a fault", () => {
+  const policy =
+    "policy: { timeout: 500ms, retry: { maxAttempts: 3 }, circuitBreaker: { consecutiveFailures: 5, openDuration: 60s } }";
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${policy}`, PAUSE).bottleneck?.kind).not.toBe("work");
+});
+
+it("tells the retries that started an outage from the cache misses that sustain it", () => {
+  // Without retries, the cache would survive the pause. Once it is empty, the first attempts are twice the capacity.
+  const services =
+    "cache: { program: cache, calls: db, ttl: 2s, policy: { timeout: 500ms } }, db: { concurrency: 1, serviceTime: 20ms }";
+  const clients =
+    "calls: cache, count: 2, rate: 100/s, keys: 20, mix: { read: 1 }, policy: { timeout: 3s, retry: { maxAttempts: 3, retryOn: [error, timeout] } }";
+  const text = `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { u: { ${clients} } }\nfaults: [{ at: 6s, pause: db, for: 1s }]\nrun: { until: 20s }`;
+  expect(diagnose(text)).toMatchObject({
+    headline: "Cache misses keep db saturated",
+    detail: expect.stringContaining("without retries from 13.5 s on, db is still overloaded"),
+  });
+});
+
 it("does not single out one of several sources of retries", () => {
   // The clients' retries alone would make 180 requests per second.
   const api =
@@ -433,6 +471,7 @@ it.each([
     "calls: q, mix: { write: 1 }, policy: {}",
     "0",
   ],
+  ["breakers", DB, "calls: db, policy: { timeout: 500ms%s }", ", circuitBreaker: { consecutiveFailures: 3 }"],
   [
     "ejections",
     "lb: { program: load-balancer, calls: db, policy: { timeout: 1s }%s }, db: { replicas: 2 }",
@@ -457,9 +496,9 @@ it.each([
       return cluster.fingerprint();
     };
     const callees = new Set(specOf(option).nodes.flatMap(({ group }, id) => (group === "db" ? id : [])));
-    expect(fingerprintOf({ ...specOf(option), suppression: { mechanism, callees } })).toBe(
-      fingerprintOf(specOf("")),
-    );
+    expect(
+      fingerprintOf({ ...specOf(option), suppression: { mechanisms: [mechanism], callees, fromUs: 0 } }),
+    ).toBe(fingerprintOf(specOf("")));
     expect(fingerprintOf(specOf(option))).not.toBe(fingerprintOf(specOf("")));
   },
 );

@@ -3,12 +3,19 @@
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
 import { reachable, sum } from "../../../../base/index.ts";
-import type { Cluster, Suppression } from "../../../../runtime/index.ts";
+import type { Cluster, Mechanism, NodeId, Suppression } from "../../../../runtime/index.ts";
 import { createControl } from "../control-run.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
 import { findLimit, findQueues, ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
-import { calleesAround, MARGIN, marginOf, measureDemand, repeatersAround } from "./demand.ts";
+import {
+  calleesAround,
+  hasDifferentEndpoints,
+  MARGIN,
+  marginOf,
+  measureDemand,
+  repeatersAround,
+} from "./demand.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /** The state of a bottleneck in a control run, during the diagnosed time span. */
@@ -23,6 +30,8 @@ export interface Counterfactual {
    * - `unclear`: requests queue for another reason, or a stream still redelivers messages.
    */
   readonly outcome: "fits" | "fails" | "idle" | "serves" | "overloaded" | "saturated" | "unclear";
+  /** The time at which the mechanism was turned off, in microseconds. */
+  readonly fromUs: number;
   readonly window: LoadWindow;
   /** The nodes that the figures cover. If only some of the bottleneck's nodes are overloaded, those nodes. */
   readonly nodes: Limit["nodes"];
@@ -45,49 +54,62 @@ export class ControlRuns {
     this.#options = options;
   }
 
+  /** Simulates a control run until `toUs`. Returns its measurements, or the reason why it did not finish. */
+  measure(suppression: Suppression, toUs: number): MeasuredSystem | Stop {
+    const { mechanisms, callees, fromUs } = suppression;
+    const key = JSON.stringify([mechanisms, fromUs, Array.from(callees).sort((a, b) => a - b)]);
+    const control =
+      this.#runs.get(key) ??
+      createControl(this.#cluster, { ...this.#cluster.spec, suppression, sampling: "all" });
+    this.#runs.set(key, control);
+    return (
+      runExtra(`control run without ${NAMES[mechanisms[0]!]}`, control, this.#options, toUs) ??
+      new MeasuredSystem(control)
+    );
+  }
+
   /**
    * Returns what becomes of `limit` without a mechanism, or the reason why the control run did not finish.
    *
-   * @param capacity - The capacity or throughput of the bottleneck in the diagnosed run, if it is known.
+   * @param capacity - The capacity of the bottleneck in the diagnosed run, if it is known.
+   * @param fromUs - The time at which the mechanism is turned off: 0, or the start of the diagnosed time span.
    */
   without(
-    mechanism: Suppression["mechanism"],
+    mechanism: Mechanism,
     limit: Limit,
     evidence: Evidence,
     capacity?: number,
+    fromUs = 0,
   ): Counterfactual | Stop {
-    const { fromUs, toUs } = evidence.window;
-    const callees = new Set(calleesAround(limit).flatMap(({ nodes }) => nodes.map(({ id }) => id)));
-    const key = `${mechanism} ${Array.from(callees)
-      .sort((a, b) => a - b)
-      .join()}`;
-    const control =
-      this.#runs.get(key) ??
-      createControl(this.#cluster, {
-        ...this.#cluster.spec,
-        suppression: { mechanism, callees },
-        sampling: "all",
-      });
-    this.#runs.set(key, control);
-    const stop = runExtra(`control run without ${NAMES[mechanism]}`, control, this.#options, toUs);
-    if (stop !== undefined) return stop;
-    const system = new MeasuredSystem(control);
+    const { toUs } = evidence.window;
+    const system = this.measure(
+      { mechanisms: [mechanism], callees: idsOf(calleesAround(limit)), fromUs },
+      toUs,
+    );
+    if ("reason" in system) return system;
     const path = limit.path.map(({ name }) => system.components.find((one) => one.name === name)!);
-    const found = examine(limit, path, {
-      ...evidence,
-      window: system.window(fromUs, toUs)!,
-      hasDeadlock: false,
-    });
+    const whole = system.window(evidence.window.fromUs, toUs)!;
+    // The retries that were already waiting for their backoff are still sent.
+    const window = fromUs === 0 ? whole : (system.window((3 * fromUs + toUs) / 4, toUs) ?? whole);
+    const found = { ...examine(limit, path, { ...evidence, window, hasDeadlock: false }, capacity), fromUs };
+    // The backlog can favor other endpoints than the new requests, so their rates cannot be compared.
+    if (found.outcome === "overloaded" && fromUs > 0 && hasDifferentEndpoints(limit.nodes))
+      return { ...found, outcome: "saturated" };
     return found.outcome === "fits" && fitsByFailing(found, capacity)
       ? { ...found, outcome: "fails" }
       : found;
   }
 }
 
-const NAMES: Readonly<Record<Suppression["mechanism"], string>> = {
+const NAMES: Readonly<Record<Mechanism, string>> = {
   repeats: "retries",
   ejections: "ejections",
+  breakers: "circuit breakers",
 };
+
+export function idsOf(components: readonly Component[]): Set<NodeId> {
+  return new Set(components.flatMap(({ nodes }) => nodes.map(({ id }) => id)));
+}
 
 /**
  * Returns whether the load might exceed the capacity if the requests that fail elsewhere reached the bottleneck. Retries
@@ -106,7 +128,12 @@ function fitsByFailing(
 }
 
 /** @param path - The components of `limit.path` in the control run, which `evidence` describes. */
-function examine(limit: Limit, path: readonly Component[], evidence: Evidence): Counterfactual {
+function examine(
+  limit: Limit,
+  path: readonly Component[],
+  evidence: Evidence,
+  measured: number | undefined,
+): Omit<Counterfactual, "fromUs"> {
   const { window } = evidence;
   const bottleneck = path.at(-1)!;
   const involved = Array.from(reachable([bottleneck], ({ callers }) => callers));
@@ -124,7 +151,11 @@ function examine(limit: Limit, path: readonly Component[], evidence: Evidence): 
     const offered = arrivalsAt(bottleneck, limit.nodes, window);
     // A load at the capacity can go without a lasting queue for a while.
     const margin = marginOf(Math.max(1, (offered ?? Infinity) / window.perSecond(1)));
-    const isClose = ownUtilization(limit.nodes, window) * (1 + margin) >= 1;
+    const utilization =
+      offered === undefined || measured === undefined
+        ? ownUtilization(limit.nodes, window)
+        : offered / measured;
+    const isClose = utilization * (1 + margin) >= 1;
     return { ...common, offered, outcome: isClose ? "unclear" : "fits" };
   }
   const demand = measureDemand(found, window);

@@ -98,7 +98,7 @@ function repeatsChangeMix(
 }
 
 /** Returns whether the cost of a request to a service can depend on its endpoint. */
-function hasDifferentEndpoints(nodes: Limit["nodes"]): boolean {
+export function hasDifferentEndpoints(nodes: Limit["nodes"]): boolean {
   const { endpoints = {} } = nodes[0]!.spec.options as { endpoints?: object };
   return new Set(Object.values(endpoints).map((steps) => JSON.stringify(steps))).size > 1;
 }

@@ -33,17 +33,25 @@ import {
   type Limit,
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
-import { ControlRuns, type Counterfactual } from "./counterfactual.ts";
+import { ControlRuns, idsOf, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
 import {
   findEjections,
   findFeedback,
+  hasOtherFeedback,
   lateFraction,
   type Feedback,
   type FeedbackLoop,
   type Load,
 } from "./feedback.ts";
-import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import {
+  isAsync,
+  MeasuredSystem,
+  policiesOf,
+  ratio,
+  type Component,
+  type LoadWindow,
+} from "./load-window.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {
@@ -151,18 +159,16 @@ export function diagnose(
   const endsIdle = afterLoad !== undefined && findQueues(system.components, afterLoad).length === 0;
   const services = system.components.filter(({ kind }) => kind === "service");
   const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
+  const evidenceOf = (window: LoadWindow): Evidence => ({
+    window,
+    faults,
+    active: faults.filter((one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs)),
+    isFinal: window === final && !endsIdle,
+    hasDeadlock: deadlock !== undefined,
+  });
   const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
     if (window === undefined || !isSampled) return undefined;
-    const active = faults.filter(
-      (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
-    );
-    const evidence = {
-      window,
-      faults,
-      active,
-      isFinal: window === final && !endsIdle,
-      hasDeadlock: deadlock !== undefined,
-    };
+    const evidence = evidenceOf(window);
     const before = baselineOf(system, faults, window);
     const queues = findQueues(system.components, window).slice(0, MAX_QUEUES);
     return combine(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
@@ -178,7 +184,9 @@ export function diagnose(
       ? examineBefore("the last fault", secondHalf(previous.toUs, last.fromUs - 1))
       : undefined;
   };
-  const atEnd = examine(final);
+  const atEnd =
+    examine(final) ??
+    (final && isSampled ? explainHiddenOverload(system, evidenceOf(final), controls) : undefined);
   const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs < MIN_FINAL_US;
   const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
@@ -320,6 +328,58 @@ function combine(
   return { ...first, detail: [first.detail, ...sentences].join(" "), others };
 }
 
+/**
+ * Finds an overload that leaves no lasting queue, because a circuit breaker keeps interrupting it. Only a control run
+ * without breakers shows the whole load.
+ */
+function explainHiddenOverload(
+  { components }: MeasuredSystem,
+  evidence: Evidence,
+  controls: ControlRuns,
+): Diagnosis | undefined {
+  const { fromUs, toUs } = evidence.window;
+  const hasBreaker = components.some((one) =>
+    policiesOf(one).some((policy) => (policy?.circuitBreaker ?? policy?.adaptiveThrottling) !== undefined),
+  );
+  const clients = components.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
+  const [started, ok, degraded] = ["started", "ok", "degraded"].map((measure) =>
+    evidence.window.rate(clients, measure),
+  );
+  const hasAsync = components.some(isAsync);
+  if (!hasBreaker || (!hasAsync && ok! - degraded! >= (1 - MARGIN) * started!)) return undefined;
+  const control = controls.measure(
+    { mechanisms: ["breakers", "repeats"], callees: idsOf(components), fromUs: 0 },
+    toUs,
+  );
+  if ("reason" in control) return undefined;
+  const window = control.window(fromUs, toUs)!;
+  const tense = tenseOf(evidence.isFinal);
+  for (const queue of findQueues(control.components, window).slice(0, MAX_QUEUES)) {
+    const limit = findLimit(queue, { ...evidence, window, hasDeadlock: false });
+    const demand = limit && !STOPPED.includes(limit.kind) ? measureDemand(limit, window) : undefined;
+    if (
+      demand === undefined ||
+      demand.offered * (1 - demand.margin) <= (demand.capacity ?? demand.throughput)
+    )
+      continue;
+    const load = { limit: limit!, demand, repeaters: [], control: undefined };
+    const measured = describeDemand(limit!, demand, tense);
+    return {
+      headline: headlineOf(load, "none", tense),
+      detail: `Its queue ${tense("does", "did")} not last, because callers ${tense("reject", "rejected")} requests before sending them. In a control run without circuit breakers, adaptive throttling and retries, ${measured.charAt(0).toLowerCase()}${measured.slice(1)}`,
+      fromUs,
+      toUs,
+      isOngoing: evidence.isFinal,
+      bottleneck: toBottleneck(load),
+      path: limit!.path.map(({ name }) => name),
+      admitted: admittedWhenBusy(queue, window),
+      loop: "none",
+      retrying: [],
+    };
+  }
+  return undefined;
+}
+
 /** Describes a bulkhead that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
 function explainBulkhead({ caller, fraction }: Bulkhead): Partial<Diagnosis> {
   const { name, nodes, kind } = caller;
@@ -389,7 +449,7 @@ function explain(
   if (found === undefined && keepsUp && congestionOf(queue.nodes, window) < 2) return undefined;
   const load = found && measureLoad(found, evidence, controls);
   const { limit, demand, repeaters = [] } = load ?? {};
-  const tense = (present: string, past: string): string => (isOngoing ? present : past);
+  const tense = tenseOf(isOngoing);
   const common = {
     fromUs: window.fromUs,
     toUs: window.toUs,
@@ -460,6 +520,14 @@ function measureLoad(found: Limit, evidence: Evidence, controls: ControlRuns): M
   if (repeaters.length === 0 || isStopped) return load;
   const control = controls.without("repeats", found, evidence, demand?.capacity);
   if ("reason" in control) return { ...load, stopReason: control.reason };
+  if (control.outcome === "fits" || control.outcome === "serves") {
+    // Retries that start an overload need not be what sustains it.
+    const late = controls.without("repeats", found, evidence, demand?.capacity, window.fromUs);
+    if ("reason" in late) return { ...load, stopReason: late.reason };
+    const isUndecided = late.outcome !== "fits" && late.outcome !== "serves";
+    const isRefuted = late.outcome === "overloaded" || (isUndecided && hasOtherFeedback(found));
+    return { ...load, control: isRefuted ? late : control };
+  }
   if (control.outcome !== "overloaded" || control.nodes.length === found.nodes.length)
     return { ...load, control };
   // Retries only spread the overload of a slow or hot replica to the others.
@@ -483,6 +551,10 @@ function healthyCapacity(
 }
 
 type Tense = (present: string, past: string) => string;
+
+function tenseOf(isOngoing: boolean): Tense {
+  return (present, past) => (isOngoing ? present : past);
+}
 
 /** Returns the sentences that tell why the bottleneck is saturated while other capacity is not. */
 function describeCircumstances(
@@ -534,7 +606,13 @@ function describeCircumstances(
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   const paused = pausedFraction(nodes, window, active);
   const { pauses, contention } = nodes[0]!.spec.options as { pauses?: unknown; contention?: unknown };
+  const checks = ratio(window.rate(nodes, "health-check-time"), window.rate(nodes, "available-slot-time"));
+  const rejecting = describeLocalRejections(Array.from(reachable(path, ({ callers }) => callers)), window);
   return [
+    checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
+    active.some((one) => one.kind === "duplicate") &&
+      `The network ${tense("duplicates", "duplicated")} messages.`,
+    rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
     pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
     contention !== undefined && `Contention ${tense("slows", "slowed")} it down as its concurrency rises.`,
     paused >= MARGIN && `It ${tense("is", "was")} paused ${formatPercent(paused, 0)} of the time.`,
@@ -745,7 +823,7 @@ function describeFeedback(
 function describeControl(
   mechanism: string,
   { path }: Limit,
-  { outcome, nodes, offered, capacity, succeeded }: Counterfactual,
+  { outcome, fromUs, nodes, offered, capacity, succeeded }: Counterfactual,
 ): string {
   const name = labelOf(path.at(-1)!, nodes);
   const state: Record<Counterfactual["outcome"], string> = {
@@ -760,7 +838,8 @@ function describeControl(
   const load = offered === undefined ? "" : ` at a load of ${formatNumber(offered)} req/s`;
   const successes =
     succeeded === undefined ? "" : `, and ${formatPercent(succeeded, 0)} of the requests succeed`;
-  return `In a control run without ${mechanism}, ${name} ${state[outcome]}${load}${successes}.`;
+  const since = fromUs === 0 ? "" : ` from ${formatInstant(fromUs)} on`;
+  return `In a control run without ${mechanism}${since}, ${name} ${state[outcome]}${load}${successes}.`;
 }
 
 function namesOf(repeaters: readonly Repeater[]): string[] {

@@ -45,7 +45,8 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   const capacity = demand?.capacity ?? demand?.throughput ?? control?.capacity;
   // Retries that fit the capacity slow down the draining of a backlog, but do not sustain it.
   if (demand !== undefined && demand.offered * (1 + demand.margin) < capacity!) return { loop: "none" };
-  const mayDrain = demand === undefined ? isDraining(involved, window) : demand.offered < capacity!;
+  const mayDrain =
+    demand === undefined ? isDraining(involved, window) : demand.offered * (1 - demand.margin) < capacity!;
   if (mayDrain && hasRepeats) return { loop: "unknown" };
   const misses = before && findMisses(bottleneck, before, window);
   const isOutage = (successRatio(involved, window) ?? 1) < 0.5;
@@ -53,12 +54,7 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
     return { loop: repeaters[0]!.loop, ...misses };
   if (hasRepeats && control?.outcome !== "overloaded") return { loop: "unknown", ...misses };
   if (capacity === undefined) {
-    // With contention, the backlog lowers the capacity.
-    const hasContention = (limit.nodes[0]!.spec.options as { contention?: unknown }).contention !== undefined;
-    const isPlain =
-      !hasContention &&
-      ["work", "cores"].includes(limit.kind) &&
-      involved.every(({ kind }) => kind !== "cache");
+    const isPlain = ["work", "cores"].includes(limit.kind) && !hasOtherFeedback(limit);
     return { loop: isPlain && (mayDrain || before === undefined) ? "none" : "unknown" };
   }
   if (misses !== undefined) {
@@ -73,6 +69,8 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
       window.rate(nodes, "misses") > window.rate(nodes, "writes") &&
       lateFraction(nodes, window) >= 0.5,
   );
+  // The load would fit if there had never been retries, so this is not a plain overload.
+  if (starved === undefined && (control?.fromUs ?? 0) > 0) return { loop: "unknown", ...misses };
   if (starved !== undefined) return { loop: "unknown", through: starved };
   // If the same load was served before the fault and the fault is over, something has reduced the capacity.
   const served = before?.rate(limit.nodes, "served") ?? 0;
@@ -90,6 +88,16 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
   return { loop: hasRepeats ? "abandoned-work" : "none", isMostlyLate: true };
+}
+
+/**
+ * Returns whether an overload can outlast the retries that started it, because a cache stays empty or because
+ * contention lowers the capacity.
+ */
+export function hasOtherFeedback({ path, nodes }: Limit): boolean {
+  const involved = Array.from(reachable(path.slice(-1), ({ callers }) => callers));
+  const { contention } = nodes[0]!.spec.options as { contention?: unknown };
+  return contention !== undefined || involved.some(({ kind }) => kind === "cache");
 }
 
 /** Returns the only caller of a bottleneck if it is a cache whose miss ratio has doubled. */
