@@ -611,7 +611,7 @@ function describeCircumstances(
   return [
     checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
     active.some((one) => one.kind === "duplicate") &&
-      `The network ${tense("duplicates", "duplicated")} messages.`,
+      `A fault ${tense("duplicates", "duplicated")} messages.`,
     rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
     pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
     contention !== undefined && `Contention ${tense("slows", "slowed")} it down as its concurrency rises.`,
