@@ -689,3 +689,16 @@ test("allows for inconclusive runs in the upper bound of the recovered fraction"
     high: 1,
   });
 });
+
+test("finds and doubles the rate limit on a service's calls", () => {
+  const api =
+    "api: { concurrency: 100, serviceTime: 2ms, calls: db, policy: { timeout: 2s, rateLimit: 4/s } }";
+  const plan = planOf(
+    system(`${api}, db: { serviceTime: 10ms }`, "calls: api, rate: 8/s, arrivals: constant, policy: {}"),
+  );
+  expect(plan.diagnosis).toMatchObject({
+    headline: "The bottleneck is the rate limit on the calls of api",
+    detail: expect.stringMatching(/rejected (4[89]|5[01])%/),
+  });
+  expect(settingsOf(plan)["More capacity"]).toEqual({ "services.api.policy.rateLimit": "8/s" });
+});

@@ -480,6 +480,9 @@ function rateLimit(site: Site): Proposal {
     ["unavailable", "deadlock", "lost-calls"].includes(kind)
   )
     return "no capacity was measured";
+  const isUneven = (diagnosis?.bottleneck?.nodes.length ?? 0) < site.path.at(-1)!.replicas.length;
+  if (isUneven && site.scenario.document.faults.some((fault) => "slow-node" in fault))
+    return "no single limit fits replicas of different speeds";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
     // An existing limit is replaced, unless it is the bottleneck, because it lets the system saturate.
@@ -631,7 +634,13 @@ function doubleResource(site: Site): Proposal {
   if (kind === "cores") return double("cores", cores, "2× cores");
   if (kind === "in-flight" && typeof maxInFlight === "number")
     return double("maxInFlight", maxInFlight, "2× requests in flight");
-  if (kind === "rate-limit") return doubleRateLimit(scenario, bottleneck);
+  if (kind === "rate-limit") {
+    const limited = edges.filter(
+      ({ from, policy }) => from === bottleneck && policy?.rateLimit !== undefined,
+    );
+    const paths = resource === "" ? [bottleneck.optionsAt] : limited.map(({ policyAt }) => policyAt);
+    return doubleRateLimits(scenario, bottleneck, paths);
+  }
   if (kind === "pool")
     return double(`pools.${resource}.size`, pools?.[resource]?.size, `2× size of pool ${resource}`);
   if (kind === "connections" && connections !== undefined)
@@ -669,18 +678,27 @@ function doubleResource(site: Site): Proposal {
   };
 }
 
-function doubleRateLimit({ written }: Scenario, system: System): Proposal {
-  for (const key of ["rateLimit", "rateLimit.rate"]) {
-    const rate = valueAtPath(written, [...system.optionsAt, ...key.split(".")]);
-    if (typeof rate === "string")
-      return changeOption(
-        system,
-        key,
-        rate.replace(/^[\d.]+/, (count) => String(2 * Number(count))),
-        "2× rate limit",
-      );
-  }
-  return "the rate limit is not set for the whole system";
+/** @param paths - The options or policies that have the limits. */
+function doubleRateLimits({ written }: Scenario, system: System, paths: readonly System["path"][]): Proposal {
+  const set = paths
+    .flatMap((path) => [
+      [...path, "rateLimit"],
+      [...path, "rateLimit", "rate"],
+    ])
+    .flatMap((path) => {
+      const rate = valueAtPath(written, path);
+      return typeof rate === "string"
+        ? [
+            setting(
+              path,
+              rate.replace(/^[\d.]+/, (count) => String(2 * Number(count))),
+            ),
+          ]
+        : [];
+    });
+  return set.length === 0
+    ? "the rate limit is not set for the whole system"
+    : { change: `2× rate limit${at([system])}`, set: Array.from(new Map(set)) };
 }
 
 /** Doubles an option of a system, whose current value is `value`, and the values that its `nodeOptions` give it. */

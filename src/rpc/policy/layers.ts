@@ -354,5 +354,11 @@ export function recordMessageArrival(saturation: Saturation, waiting: number, { 
  * join a long queue.
  */
 export function saturationOf({ layers }: Edge): Saturation {
-  return { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
+  const { saturation, counts } = layers;
+  return {
+    ...saturation,
+    heldBack: saturation.heldBack + counts.bulkhead,
+    sent: counts.attempts,
+    rateLimited: counts.rateLimit,
+  };
 }

@@ -371,4 +371,7 @@ export interface Saturation {
   heldBack: number;
   /** The number of requests that were held back by the caller's policy and not by this limit, by policy key. */
   heldBackByLayer?: Record<string, number>;
+  /** The numbers of attempts that were sent, and that the rate limit of the caller's policy rejected. */
+  sent?: number;
+  rateLimited?: number;
 }

@@ -439,6 +439,15 @@ it("tells the retries that started an outage from the cache misses that sustain 
   });
 });
 
+it("does not blame the retries that an error rate makes necessary", () => {
+  // The errors alone require 80 × (1 + 0.4 + 0.16) = 125 attempts per second.
+  const db = DB.replace("{ ", "{ errorRate: 40%, queueSize: 10, ");
+  expect(diagnosisOf(db, `calls: db, rate: 80/s, ${RETRIES}`)).toMatchObject({
+    headline: "The bottleneck is db",
+    detail: expect.stringContaining("only because requests fail"),
+  });
+});
+
 it("does not single out one of several sources of retries", () => {
   // The clients' retries alone would make 180 requests per second.
   const api =

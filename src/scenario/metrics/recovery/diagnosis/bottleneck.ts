@@ -403,28 +403,35 @@ function deliveryLimit(nodes: readonly Node[], window: LoadWindow): string | und
     .sort((a, b) => b.excess - a.excess)[0]?.option;
 }
 
-export interface Bulkhead {
+/** A limit in the policy of a call. */
+export interface CallerLimit {
   readonly caller: Component;
+  readonly layer: "bulkhead" | "rateLimit";
   /** The fraction of the calls that it held back, over the whole run. */
   readonly fraction: number;
 }
 
-/** Returns the bulkhead that held back the largest fraction of its calls, if that is enough to count as congestion. */
-export function findBulkhead(components: readonly Component[]): Bulkhead | undefined {
+/** Returns the limit that held back the largest fraction of its calls, if that is enough to count as congestion. */
+export function findCallerLimit(components: readonly Component[]): CallerLimit | undefined {
   return components
+    .filter(({ kind }) => kind !== "queue" && kind !== "stream")
     .flatMap((caller) =>
-      policiesOf(caller).flatMap((policy, at) => {
-        if (policy?.bulkhead === undefined) return [];
+      policiesOf(caller).flatMap((policy, at): CallerLimit[] => {
         const own = saturationsOf(caller.nodes, at);
-        const fraction = ratio(
-          sum(own.map(({ heldBack }) => heldBack)),
-          sum(own.map(({ requests }) => requests)),
-        );
-        return fraction < MIN_REJECTED || ["queue", "stream"].includes(caller.kind)
-          ? []
-          : { caller, fraction };
+        const total = (key: "requests" | "heldBack" | "sent" | "rateLimited"): number =>
+          sum(own.map((one) => one[key] ?? 0));
+        const limited = caller.kind === "clients" ? 0 : total("rateLimited");
+        return [
+          {
+            caller,
+            layer: "bulkhead",
+            fraction: policy?.bulkhead === undefined ? 0 : ratio(total("heldBack"), total("requests")),
+          },
+          { caller, layer: "rateLimit", fraction: ratio(limited, limited + total("sent")) },
+        ];
       }),
     )
+    .filter(({ fraction }) => fraction >= MIN_REJECTED)
     .sort((a, b) => b.fraction - a.fraction)[0];
 }
 

@@ -22,7 +22,7 @@ import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-w
 export interface Counterfactual {
   /**
    * - `fits`: its load is below its capacity. A backlog may still be draining.
-   * - `fails`: its load fits, but might not if the requests that fail on the way reached it.
+   * - `fails`: its load fits, but might not if the requests that fail had to be served too.
    * - `idle`: no client starts a request, so the control run shows nothing.
    * - `serves`: closed-loop clients keep it saturated, but their requests succeed.
    * - `overloaded`: its load exceeds its capacity.
@@ -112,8 +112,8 @@ export function idsOf(components: readonly Component[]): Set<NodeId> {
 }
 
 /**
- * Returns whether the load might exceed the capacity if the requests that fail elsewhere reached the bottleneck. Retries
- * that hide such failures, for example those of a crashed replica, carry load that is needed and do not amplify it.
+ * Returns whether the load might exceed the capacity if the failed requests had to be served too. Retries
+ * that hide failures, such as an error rate or a crashed replica, carry load that is needed and do not amplify it.
  */
 function fitsByFailing(
   { window, nodes, offered, capacity, succeeded }: Counterfactual,
@@ -121,10 +121,9 @@ function fitsByFailing(
 ): boolean {
   // While a backlog drains, requests time out after they have reached the bottleneck.
   if (capacity !== undefined || succeeded === undefined || offered === undefined) return false;
-  const reached = succeeded + ratio(window.rate(nodes, "failed"), offered);
-  if (reached >= 1 - MARGIN) return false;
+  if (succeeded >= 1 - MARGIN) return false;
   const utilization = measured === undefined ? ownUtilization(nodes, window) : offered / measured;
-  return utilization * (1 + MARGIN) >= reached;
+  return utilization * (1 + MARGIN) >= succeeded;
 }
 
 /** @param path - The components of `limit.path` in the control run, which `evidence` describes. */

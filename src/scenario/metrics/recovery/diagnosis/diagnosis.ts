@@ -20,7 +20,7 @@ import {
   blockedSlots,
   blockingFaults,
   congestionOf,
-  findBulkhead,
+  findCallerLimit,
   findLimit,
   findQueues,
   inFlightBehind,
@@ -28,7 +28,7 @@ import {
   pausedFraction,
   slotUtilization,
   type BottleneckKind,
-  type Bulkhead,
+  type CallerLimit,
   type Evidence,
   type Limit,
 } from "./bottleneck.ts";
@@ -210,7 +210,7 @@ export function diagnose(
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
-  const bulkhead = failed < 0.01 || hasFault ? undefined : findBulkhead(system.components);
+  const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
   const cause =
     describeStopped(system.components) ??
     describeLocalRejections(system.components, final) ??
@@ -236,7 +236,7 @@ export function diagnose(
     path: [],
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
-    ...(bulkhead ? explainBulkhead(bulkhead) : burst && explainBurst(burst)),
+    ...(callerLimit ? explainCallerLimit(callerLimit) : burst && explainBurst(burst)),
   };
 }
 
@@ -380,17 +380,23 @@ function explainHiddenOverload(
   return undefined;
 }
 
-/** Describes a bulkhead that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
-function explainBulkhead({ caller, fraction }: Bulkhead): Partial<Diagnosis> {
+/** Describes a policy's limit that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
+function explainCallerLimit({ caller, layer, fraction }: CallerLimit): Partial<Diagnosis> {
   const { name, nodes, kind } = caller;
   return {
-    headline: `The bottleneck is the bulkhead of ${name}`,
-    detail: `The bulkhead delayed or rejected ${formatPercent(fraction, 0)} of the calls during the run. No dependency is saturated.`,
+    headline: `The bottleneck is the ${layer === "bulkhead" ? "bulkhead" : "rate limit on the calls"} of ${name}`,
+    detail: `${layer === "bulkhead" ? "The bulkhead delayed or" : "The limit"} rejected ${formatPercent(fraction, 0)} of the calls during the run. No dependency is saturated.`,
     isOngoing: true,
     loop: "none",
     ...(kind !== "clients" && {
       path: [name],
-      bottleneck: { system: name, nodes: nodes.map((node) => node.name), kind: "connections" },
+      bottleneck: {
+        system: name,
+        nodes: nodes.map((node) => node.name),
+        ...(layer === "bulkhead"
+          ? { kind: "connections" }
+          : { kind: "rate-limit", resource: "policy.rateLimit" }),
+      },
     }),
   };
 }
@@ -606,12 +612,13 @@ function describeCircumstances(
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   const paused = pausedFraction(nodes, window, active);
   const { pauses, contention } = nodes[0]!.spec.options as { pauses?: unknown; contention?: unknown };
+  const faults = describeFaults(
+    active.filter((one) => one.kind !== "load" && one.kind !== "reconfigure"),
+  ).trim();
   const checks = ratio(window.rate(nodes, "health-check-time"), window.rate(nodes, "available-slot-time"));
   const rejecting = describeLocalRejections(Array.from(reachable(path, ({ callers }) => callers)), window);
   return [
     checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
-    active.some((one) => one.kind === "duplicate") &&
-      `A fault ${tense("duplicates", "duplicated")} messages.`,
     rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
     pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
     contention !== undefined && `Contention ${tense("slows", "slowed")} it down as its concurrency rises.`,
@@ -624,6 +631,7 @@ function describeCircumstances(
     others.length > 0 &&
       `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
     errors >= 2 * MARGIN && `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors.`,
+    faults !== "" && faults,
   ].filter((sentence) => sentence !== false);
 }
 
