@@ -207,3 +207,50 @@ browserTest("a reload keeps an applied YAML edit that has not reached the URL", 
   await page.reload();
   await title.waitFor();
 });
+
+const QUORUM = "#/lesson/replication/quorum-too-small";
+
+async function editLesson(page: Page): Promise<void> {
+  await page.waitForFunction(() => history.state !== null);
+  await chooseLessonOption(page, "Edit lesson");
+}
+
+/** Changes a field and navigates in the same task, so that no debounce delay can expire in between. */
+const fillAndLeave = (page: Page, label: string, value: string, hash: string) =>
+  page.getByLabel(label).evaluate(
+    (field: HTMLInputElement, [text, to]) => {
+      field.select();
+      field.focus();
+      document.execCommand("insertText", false, text);
+      location.hash = to;
+    },
+    [value, hash] as const,
+  );
+
+const ownLessons = (page: Page, list: string) =>
+  page.getByRole("combobox", { name: list }).locator("[label='Your lessons'] option");
+
+async function chooseOwnLesson(page: Page, name: string): Promise<void> {
+  await page.getByRole("combobox", { name }).selectOption(await ownLessons(page, name).getAttribute("value"));
+}
+
+for (const [label, value] of [
+  ["Explanation", "Last words."],
+  ["Text, in Markdown", "## Setup\n\nLast words."],
+] as const)
+  browserTest(`leaving the lesson editor saves the last edit of "${label}"`, async ({ openPage }) => {
+    const { page, problems } = await openPage(QUORUM, STILL);
+    await editLesson(page);
+    await fillAndLeave(page, label, value, "#/teach");
+    await chooseOwnLesson(page, "Handout");
+    await page.getByLabel("With answers").check();
+    await page.getByText("Last words.").waitFor();
+    // Back returns to the same work, and further edits do not create a second copy.
+    await page.evaluate(() => history.go(-2));
+    expect(await page.getByLabel(label).inputValue()).toBe(value);
+    await fillAndLeave(page, label, `${value} More.`, "#/teach");
+    await chooseOwnLesson(page, "Handout");
+    await page.getByLabel("With answers").check();
+    await page.getByText("Last words. More.").waitFor();
+    expect(problems).toEqual([]);
+  });

@@ -215,8 +215,8 @@ function showNotices({ notice, urlParams }: OpenRequest): void {
  * list of errors with source locations if a file is invalid.
  */
 async function resolveRoute(route: RunRoute): Promise<Result<OpenRequest, string | readonly InputError[]>> {
-  const state = workAheadOfUrl();
-  if (state) return fromLinkState(ok({ state }), route.page === "saved" ? route.id : undefined);
+  const backup = workAheadOfUrl();
+  if (backup) return fromLinkState(ok({ state: backup.state }), backup.savedId);
   switch (route.page) {
     case "run":
       return fromGallery(route);

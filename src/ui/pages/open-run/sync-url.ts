@@ -3,6 +3,7 @@ import { useLesson } from "../../run/state/lesson-store.ts";
 import { autosaveRun } from "../../run/saved-runs/stored-runs.ts";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import {
+  beforeLeaving,
   historyEntryState,
   isUrlInSync,
   replaceUrl,
@@ -23,6 +24,7 @@ import {
   toLinkState,
 } from "../../run/link/capture-state.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { flushEdits } from "../../run/engine/connection.ts";
 import { lastSavedRun, saveRun } from "../../run/engine/run-controller.ts";
 import { capturePosition } from "../../run/link/position.ts";
 import { backUpWork, workAheadOfUrl } from "../../run/link/work-backup.ts";
@@ -41,6 +43,7 @@ const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
  * - Edits are backed up synchronously, and written to the URL as soon as possible.
  * - The position in the run is written once the UI is idle.
  * - During playback, only the time and the user's prediction are recorded, in the browser's history entry.
+ * - A navigation waits until pending edits are applied and autosaved, so that the next page sees them.
  *
  * @returns A function that stops syncing.
  */
@@ -54,27 +57,51 @@ export function syncUrl(): () => void {
   let isEnded = false;
   let lastRecordedMs = 0;
   let editCount = 0;
+  let wasEdited = false;
+  let { unsaved } = historyEntryState();
+  let autosavedWork = workAsOpened;
+  let lastAutosave = Promise.resolve();
+  // The history entry gets its ID now, because it cannot be changed once the user has left it.
+  const workId = Date.now();
+  if (isUrlInSync()) replaceUrl(location.hash, { ...historyEntryState(), workId });
 
+  const savedId = (): string | undefined => unsaved ?? currentRunOrigin().savedId;
   const backUp = (hash?: string): void => {
-    const run = lastSavedRun();
-    const isEdited = historyEntryState().workId !== undefined || serializeWork() !== workAsOpened;
-    if (!run || !runNow().info || !isEdited || visitNow() !== visit || !isUrlInSync()) return;
-    const { event: _, ...position } = capturePosition();
-    backUpWork(toLinkState(run, position), hash);
+    wasEdited ||= serializeWork() !== workAsOpened;
+    const state = wasEdited && visitNow() === visit && captureAppliedEdits();
+    if (state) backUpWork({ workId, state, hash, savedId: savedId() });
   };
+  const autosave = (state: LinkState, work: string): Promise<void> =>
+    (lastAutosave = lastAutosave.then(async () => {
+      unsaved = await autosaveRun(state, savedId());
+      autosavedWork = work;
+    }));
+  beforeLeaving(async () => {
+    await flushEdits();
+    await lastAutosave;
+    const state = !isEnded && serializeWork() !== autosavedWork && captureAppliedEdits();
+    if (state) await autosave(state, serializeWork()).then(() => backUp());
+  });
+  const isCurrent = (): boolean => !isEnded && visitNow() === visit && isUrlInSync();
   const write = async (isEdit: boolean): Promise<void> => {
     const { phase, info } = runNow();
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || phase !== "ready" || info === undefined) return;
     const editsBefore = editCount;
+    const work = serializeWork();
     const state = await (isEdit ? captureEditedState() : captureLinkState());
-    const written = state && (await buildHistoryEntry(state, serializeWork() !== workAsOpened));
-    if (isEnded || visitNow() !== visit || !isUrlInSync()) return;
-    if (written === undefined) return schedule();
+    if (state === undefined) return schedule();
+    const link = await shortestHashFor(state);
+    const isLong = link.length > MAX_LINK_LENGTH;
+    if (isCurrent() && (isLong || work !== workAsOpened || work !== autosavedWork))
+      await autosave(state, work);
+    if (!isCurrent()) return;
+    // If the link would be too long, the fragment refers to the autosaved run instead.
+    const written = isLong && unsaved !== undefined ? storedRunHash(unsaved) : link;
     // If the URL that the user typed or clicked already describes the current state, keep its spelling instead of
     // rewriting it in canonical form.
-    const hash = written.hash === canonicalHash(visit.hash) ? visit.hash : written.hash;
-    replaceUrl(hash, { ...written.note, workId: historyEntryState().workId });
+    const hash = written === canonicalHash(visit.hash) ? visit.hash : written;
+    replaceUrl(hash, { ...captureEntryState(), ...(unsaved === undefined ? {} : { unsaved }), workId });
     if (editCount === editsBefore) backUp(location.hash);
   };
   /** Serializes writes so that an older state never overwrites a newer one. */
@@ -89,7 +116,7 @@ export function syncUrl(): () => void {
     const { isPlaying, timeUs } = playheadNow();
     const { answer, reason } = useLesson.getState();
     const isDue = isPlaying && performance.now() - lastRecordedMs >= DEBOUNCE_MS;
-    if (!isDue || runNow().phase !== "ready" || visitNow() !== visit || !isUrlInSync()) return;
+    if (!isDue || runNow().phase !== "ready" || !isCurrent()) return;
     lastRecordedMs = performance.now();
     const answered = answer === undefined ? {} : { answer, reason };
     replaceUrl(location.hash, { ...historyEntryState(), ...answered, atUs: Math.floor(timeUs) });
@@ -126,7 +153,7 @@ export function syncUrl(): () => void {
     useView.subscribe((now, before) => TAB_KEYS.some((key) => now[key] !== before[key]) && onEdit()),
     useLesson.subscribe(({ isEditing, text }, before) => {
       if (isEditing && text !== before.text) onEdit();
-      if (isEditing !== before.isEditing && visitNow() === visit && isUrlInSync())
+      if (isEditing !== before.isEditing && isCurrent())
         replaceUrl(location.hash, { ...historyEntryState(), isEditing });
     }),
     useCompared.subscribe(onRun),
@@ -138,33 +165,30 @@ export function syncUrl(): () => void {
   schedule();
   return () => {
     isEnded = true;
+    beforeLeaving(undefined);
     clearTimeout(timer);
     clearTimeout(editTimer);
     for (const stop of unsubscribers) stop();
   };
 }
 
-/**
- * Returns the URL fragment and history state for `state`. Edited runs are also autosaved in the browser. If the link
- * would be too long, the fragment refers to the autosaved run instead.
- */
-async function buildHistoryEntry(
-  state: LinkState,
-  isEdited: boolean,
-): Promise<{ readonly hash: string; readonly note: HistoryEntryState }> {
-  const link = await shortestHashFor(state);
-  const isLong = link.length > MAX_LINK_LENGTH;
-  const unsaved = isEdited || isLong ? await autosaveRun(state) : historyEntryState().unsaved;
+/** Captures the work without waiting for the engine. */
+function captureAppliedEdits(): LinkState | undefined {
+  const run = lastSavedRun();
+  if (run === undefined || runNow().info === undefined) return undefined;
+  const { event: _, ...position } = capturePosition();
+  return toLinkState(run, position);
+}
+
+function captureEntryState(): HistoryEntryState {
   const { answer, reason, isEditing } = useLesson.getState();
   const { models, hide } = useView.getState();
-  const note = {
+  return {
     ...(isEditing && { isEditing }),
-    ...(unsaved === undefined ? {} : { unsaved }),
     ...(hide === undefined ? {} : { classHash: historyEntryState().classHash ?? visitNow().hash }),
     ...(answer === undefined ? {} : { answer, reason }),
     ...(models === undefined ? {} : { models, isAbove: historyEntryState().isAbove === true }),
   };
-  return { hash: isLong && unsaved !== undefined ? storedRunHash(unsaved) : link, note };
 }
 
 /** Returns the canonical form of a URL fragment that names a run. */

@@ -45,6 +45,16 @@ export function enqueue<T>(task: () => Promise<T>): Promise<T | undefined> {
   return result;
 }
 
+/** Functions that apply what the user has typed into an editor without waiting for its debounce delay. */
+export const debouncedEdits = new Set<() => Promise<unknown>>();
+
+/** Resolves once all queued and debounced edits have been applied or rejected. */
+export async function flushEdits(): Promise<void> {
+  await queue.last;
+  await Promise.all([...debouncedEdits].map((apply) => apply()));
+  await queue.last;
+}
+
 /** Returns a token for the open scenario. Pass it to `isCurrent` to check whether that scenario is still open. */
 export function currentGeneration(): number {
   return generation;

@@ -5,8 +5,6 @@ import { toLinkJson, type LinkJson } from "../link/write-link.ts";
 import type { LinkState } from "../link/link-state.ts";
 import { runNow } from "../state/run-store.ts";
 import { notifyStorageProblem } from "../../shared/browser/persisted-store.ts";
-import { historyEntryState } from "../../shared/navigation/url.ts";
-import { currentRunOrigin } from "../link/run-origin.ts";
 
 /** This module stores runs in the browser's IndexedDB. It keeps all named runs and the most recent autosaves. */
 
@@ -175,8 +173,8 @@ let hasReportedFailure = false;
  * Autosaves edits in case the tab is closed. Resolves to the run's ID, or to undefined if storage fails. Only the first
  * failure is reported.
  */
-export async function autosaveRun(state: LinkState): Promise<string | undefined> {
-  const saved = await storeUnnamedRun(state, historyEntryState().unsaved ?? currentRunOrigin().savedId);
+export async function autosaveRun(state: LinkState, previousId?: string): Promise<string | undefined> {
+  const saved = await storeUnnamedRun(state, previousId);
   if (saved.ok) return saved.value;
   if (!hasReportedFailure) notifyStorageProblem(saved.error);
   hasReportedFailure = true;

@@ -8,12 +8,16 @@ export interface Visit {
 }
 
 const ENTRY_STATE_KEY = "lightcone-note";
+/** Maximum time that a navigation waits for `beforeLeaving`, in case a worker or storage has stopped responding. */
+const MAX_LEAVE_MS = 10_000;
 
 let visit: Visit | undefined;
 const listeners = new Set<() => void>();
 /** The fragment that the app last wrote or navigated to. */
 let ownHash = "";
 const entryListeners = new Set<(note: HistoryEntryState) => void>();
+let leaveTask: (() => Promise<void>) | undefined;
+let isLeaving = false;
 
 /**
  * Returns the user's most recent navigation: its URL fragment and a sequence number. URL updates that the app makes
@@ -24,7 +28,7 @@ export function visitNow(): Visit {
   if (visit === undefined) {
     ownHash = location.hash;
     addEventListener("popstate", onPopState);
-    addEventListener("hashchange", onHashChange);
+    addEventListener("hashchange", () => void onHashChange());
     preserveStateAcrossReload();
   }
   return (visit ??= { hash: location.hash, count: 0 });
@@ -76,6 +80,7 @@ export function historyEntryState(): HistoryEntryState {
 
 /** Replaces the current URL and history state if they changed. Does not trigger navigation or add a history entry. */
 export function replaceUrl(hash: string, entryState: HistoryEntryState): void {
+  if (isLeaving) return;
   const fullState = { ...entryState, visit: visitId() };
   if (hash === location.hash && JSON.stringify(fullState) === JSON.stringify(history.state)) return;
   history.replaceState(fullState, "", hash);
@@ -106,6 +111,11 @@ export function isUrlInSync(): boolean {
 export function onEntry(listener: (note: HistoryEntryState) => void): () => void {
   entryListeners.add(listener);
   return () => entryListeners.delete(listener);
+}
+
+/** Keeps the current page open during a navigation until `task` is done. By then, the history entry is the next page's. */
+export function beforeLeaving(task: typeof leaveTask): void {
+  leaveTask = task;
 }
 
 /** Navigates to a URL fragment, like a click on a link. */
@@ -143,7 +153,13 @@ function onPopState(): void {
   for (const listener of entryListeners) listener(historyEntryState());
 }
 
-function onHashChange(): void {
+async function onHashChange(): Promise<void> {
+  if (isLeaving) return;
+  if (leaveTask !== undefined && historyEntryState().visit !== visitId()) {
+    isLeaving = true;
+    await Promise.race([leaveTask().catch(reportError), new Promise((end) => setTimeout(end, MAX_LEAVE_MS))]);
+    isLeaving = false;
+  }
   if (historyEntryState().visit === visitId()) return;
   ownHash = location.hash;
   visit = { hash: location.hash, count: visitNow().count + 1 };

@@ -1,6 +1,7 @@
 import { create } from "zustand";
 import { hashValue, type InputError } from "../../../base/index.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
+import { debouncedEdits } from "../../run/engine/connection.ts";
 import { checkText, edit } from "../../run/engine/run-controller.ts";
 import { openCorrected } from "../file-import/opened-file.ts";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -79,6 +80,8 @@ useDraft.subscribe((draft, before) => {
   storedDrafts.setState({ drafts: [...own, ...others].slice(0, MAX_STORED_DRAFTS) });
 });
 
+// Applying the text of a rejected scenario would navigate to it.
+debouncedEdits.add(async () => runNow().rejectedSource ?? (await apply()));
 load(runNow());
 // Validate once now and ignore the result. The first validation is slow because the engine has to load modules, and the
 // user should not have to wait for that to see an error.

@@ -1,6 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
 import { lessonFiles, withKey, editedFileName } from "../../../session/index.ts";
+import { debouncedEdits } from "../../run/engine/connection.ts";
 import { edit, reviseRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
@@ -153,7 +154,14 @@ function Question({ file }: { readonly file: string }): ReactNode {
     const timer = setTimeout(() => void saveQuestion(file).then(setProblem), SAVE_DELAY_MS);
     return () => clearTimeout(timer);
   }, [file, unsaved]);
-  useEffect(() => () => void saveQuestion(file), [file]);
+  useEffect(() => {
+    const save = () => saveQuestion(file);
+    debouncedEdits.add(save);
+    return () => {
+      debouncedEdits.delete(save);
+      void save();
+    };
+  }, [file]);
   return (
     <fieldset>
       <TextField label="Question" value={draft.question} onValue={(question) => change({ question })} />
