@@ -254,3 +254,30 @@ for (const [label, value] of [
     await page.getByText("Last words. More.").waitFor();
     expect(problems).toEqual([]);
   });
+
+browserTest("the author's course follows a corrected lesson", async ({ openPage }) => {
+  const { page } = await openPage(QUORUM, STILL);
+  await editLesson(page);
+  await fillAndLeave(page, "Correct answer number", "1", "#/course");
+  await chooseOwnLesson(page, "Add a lesson");
+  await page.getByRole("link", { name: "Handout" }).click();
+  await page.getByLabel("With answers").check();
+  const key = page.locator(".sheet-choices .right");
+  expect(await key.innerText()).toBe("About one in nine");
+  const handout = new URL(page.url()).hash;
+  await navigate(page, "#/teach");
+  await chooseOwnLesson(page, "Write");
+  await page.waitForFunction(() => history.state !== null);
+  await fillAndLeave(page, "Correct answer number", "4", handout);
+  await page.getByLabel("With answers").check();
+  expect(await key.innerText()).toBe("Almost all");
+  await navigate(page, "#/course");
+  const student = (await openPage(await copiedHash(page, "Copy link"), STILL)).page;
+  await student.getByRole("link", { name: /^Start with lesson 1/ }).click();
+  await answerQuestion(student, "Almost all");
+  await goToStep(student, "Explain");
+  await student
+    .getByText(/^Correct/)
+    .first()
+    .waitFor();
+});

@@ -1,6 +1,7 @@
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
-import { autosaveRun } from "../../run/saved-runs/stored-runs.ts";
+import { autosaveRun, findStoredRun, lessonHashOf } from "../../run/saved-runs/stored-runs.ts";
+import { hasCustomLessons, replaceLesson } from "../../views/courses/course-storage.ts";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import {
   beforeLeaving,
@@ -73,7 +74,12 @@ export function syncUrl(): () => void {
   };
   const autosave = (state: LinkState, work: string): Promise<void> =>
     (lastAutosave = lastAutosave.then(async () => {
+      const before = await courseLessonOf(savedId());
       unsaved = await autosaveRun(state, savedId());
+      const after = await courseLessonOf(unsaved);
+      // The author may also have opened the lesson from the course, by its link.
+      const opened = useLesson.getState().isEditing && visit.hash.startsWith("#/x/") ? visit.hash : undefined;
+      if (after?.hash !== undefined) replaceLesson([before?.hash, opened], after.hash, after.title);
       autosavedWork = work;
     }));
   beforeLeaving(async () => {
@@ -170,6 +176,13 @@ export function syncUrl(): () => void {
     clearTimeout(editTimer);
     for (const stop of unsubscribers) stop();
   };
+}
+
+/** Returns the link and title of a saved lesson, if a course may contain it. A failure must not stop autosaving. */
+async function courseLessonOf(id?: string): Promise<{ hash: string | undefined; title: string } | undefined> {
+  const found = id !== undefined && hasCustomLessons() ? await findStoredRun(id) : undefined;
+  const run = found?.ok === true ? found.value : undefined;
+  return run && { hash: await lessonHashOf(run).catch(() => undefined), title: run.title };
 }
 
 /** Captures the work without waiting for the engine. */

@@ -1,9 +1,10 @@
 import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction } from "idb";
 import { err, ok, type Result } from "../../../base/index.ts";
 import { toLessonRun, type SavedRun } from "../../../session/index.ts";
-import { toLinkJson, type LinkJson } from "../link/write-link.ts";
-import type { LinkState } from "../link/link-state.ts";
+import { linkHash, toLinkJson, type LinkJson } from "../link/write-link.ts";
+import { DEFAULT_SAVED_VIEW, type LinkState } from "../link/link-state.ts";
 import { runNow } from "../state/run-store.ts";
+import { galleryText } from "../../shared/catalog/scenarios.ts";
 import { notifyStorageProblem } from "../../shared/browser/persisted-store.ts";
 
 /** This module stores runs in the browser's IndexedDB. It keeps all named runs and the most recent autosaves. */
@@ -68,6 +69,13 @@ export function deleteStoredRun(id: string): Promise<Result<void, string>> {
 /** Looks up a saved run. The value is undefined if the run no longer exists on this device. */
 export function findStoredRun(id: string): Promise<Result<StoredRun | undefined, string>> {
   return withRunDatabase((db) => db.get("runs", id));
+}
+
+/** Returns the URL fragment that starts a saved run's own lesson on any device, if the run has such a lesson. */
+export async function lessonHashOf({ lessonRun: run, state }: StoredRun): Promise<string | undefined> {
+  const view = { ...DEFAULT_SAVED_VIEW, workspace: "lesson" } as const;
+  const position = { timeUs: 0, selection: { kind: "none" }, view } as const;
+  return run && linkHash({ ...state, run, position }, await galleryText(run.file));
 }
 
 /** Returns an unused name: the title, with a number appended if necessary. */

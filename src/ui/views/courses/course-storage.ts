@@ -35,10 +35,28 @@ export const useCourseDraft = createPersistedStore("lightcone-course-draft", {
 
 export const savedCourses = (): readonly Course[] => useSavedCourses.getState().courses;
 
+/** Puts a course first in the list. A saved course of that name is kept, because its lessons may be newer. */
 export function saveCourse(course: Course): void {
-  useSavedCourses.setState({
-    courses: [course, ...savedCourses().filter(({ name }) => name !== course.name)],
+  const known = savedCourses().find(({ name }) => name === course.name);
+  useSavedCourses.setState({ courses: [known ?? course, ...savedCourses().filter((one) => one !== known)] });
+}
+
+/** Returns whether any of the user's courses has a lesson that is not in the gallery. */
+export const hasCustomLessons = (): boolean =>
+  [useCourseDraft.getState().course, ...savedCourses()].some(({ steps }) =>
+    steps.some(({ lesson }) => lesson.startsWith("#/x/")),
+  );
+
+/** Replaces earlier versions of a lesson, given by their URL fragments, in all of the user's courses. */
+export function replaceLesson(earlier: readonly (string | undefined)[], lesson: string, title: string): void {
+  const update = <T extends Pick<Course, "steps">>(course: T): T => ({
+    ...course,
+    steps: course.steps.map((step) =>
+      step.lesson !== lesson && earlier.includes(step.lesson) ? { ...step, lesson, title } : step,
+    ),
   });
+  useSavedCourses.setState({ courses: savedCourses().map(update) });
+  useCourseDraft.setState(({ course }) => ({ course: update(course) }));
 }
 
 export function deleteCourse(name: string): void {

@@ -1,27 +1,21 @@
 import type { ReactNode } from "react";
-import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
-import { linkHash } from "../../run/link/write-link.ts";
-import { listStoredRuns, type StoredRun } from "../../run/saved-runs/stored-runs.ts";
+import { lessonHashOf, listStoredRuns, type StoredRun } from "../../run/saved-runs/stored-runs.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
-import { galleryText } from "../../shared/catalog/scenarios.ts";
 import { Options } from "../../shared/components/controls.tsx";
 import { ScenarioOptions } from "./scenario-options.tsx";
 
 /** A lesson that the user wrote or edited, with the URL fragment that opens it. */
 type OwnLesson = StoredRun & { readonly hash: string };
 
-/** Returns the user's lessons, newest first. Each link starts the lesson and also works on other devices. */
+/** Returns the user's lessons, newest first. */
 export const useOwnLessons = (): readonly OwnLesson[] => useAsync("", loadOwnLessons) ?? [];
 
 async function loadOwnLessons(): Promise<OwnLesson[]> {
   const stored = await listStoredRuns();
-  const view = { ...DEFAULT_SAVED_VIEW, workspace: "lesson" } as const;
-  const position = { timeUs: 0, selection: { kind: "none" }, view } as const;
   const lessons: OwnLesson[] = [];
-  for (const { lessonRun: run, ...one } of stored.ok ? stored.value : []) {
-    if (run === undefined) continue;
-    const hash = await linkHash({ ...one.state, run, position }, await galleryText(run.file));
-    if (lessons.every((other) => other.hash !== hash))
+  for (const one of stored.ok ? stored.value : []) {
+    const hash = await lessonHashOf(one);
+    if (hash !== undefined && lessons.every((other) => other.hash !== hash))
       lessons.push({ ...one, hash, title: one.name ?? one.title });
   }
   return lessons;
