@@ -206,6 +206,12 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Diagnostic[] {
   checkWithinRun(nemesis?.until, ["nemesis", "until"]);
   checkWithinRun(predict?.at, ["predict", "at"]);
   checkWithinRun(predict?.revealAt, ["predict", "revealAt"]);
+  const { at = 0, revealAt = Infinity } = predict ?? {};
+  if (revealAt < at)
+    problems.push({
+      path: ["predict", "revealAt"],
+      problem: `the answer is revealed at ${formatDuration(revealAt)}, before the question is asked at ${formatDuration(at)}`,
+    });
   checkWithinRun(view?.from, ["view", "from"]);
   checkWithinRun(view?.to, ["view", "to"]);
   return problems;

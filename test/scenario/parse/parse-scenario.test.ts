@@ -460,6 +460,11 @@ const malformed: readonly (readonly [
     ["5:53 answer is 3, but there are only 2 choices"],
   ],
   [
+    "an answer that is revealed before its question",
+    `${HEAD}predict: { question: Why?, choices: [a, b], answer: 1, at: 500ms, revealAt: 200ms }\n`,
+    ["5:77 the answer is revealed at 200ms, before the question is asked at 500ms"],
+  ],
+  [
     "an opening that leads to no question",
     `${HEAD}view: { opening: Watch. }\n`,
     ["5:18 `view.opening` requires a `predict` question"],
