@@ -281,3 +281,12 @@ browserTest("the author's course follows a corrected lesson", async ({ openPage 
     .first()
     .waitFor();
 });
+
+browserTest("changing a lesson's heading renames the lesson", async ({ openPage }) => {
+  const { page } = await openPage(QUORUM, STILL);
+  await editLesson(page);
+  await page.getByLabel("Text, in Markdown").fill("# Monday\n\n## Setup\n\nA.");
+  await page.getByRole("heading", { level: 1, name: "Monday" }).waitFor();
+  await fillAndLeave(page, "Text, in Markdown", "# Week 3: quorums\n\n## Setup\n\nA.", "#/teach");
+  expect(await ownLessons(page, "Handout").textContent()).toMatch(/^Week 3: quorums \(/);
+});

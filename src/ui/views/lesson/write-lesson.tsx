@@ -14,12 +14,13 @@ import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../share
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { ChangedRunNotice } from "./changed-run.tsx";
 import { differsFromLesson } from "../common/lesson-run.ts";
+import { splitLesson } from "./lesson-sections.ts";
 import { openHandout } from "./open-handout.ts";
 import "./write-lesson.css";
 
 const TEXT_LABEL = "Text, in Markdown, with the sections Setup, Watch, Explain and Try";
 const EXAMPLE =
-  "## Setup\n\nThe system.\n\n## Watch\n\nWhat to look for.\n\n## Explain\n\nWhy.\n\n## Try\n\nWhat to change.";
+  "# Title\n\n## Setup\n\nThe system.\n\n## Watch\n\nWhat to look for.\n\n## Explain\n\nWhy.\n\n## Try\n\nWhat to change.";
 const EMPTY: Prediction = { question: "", choices: [], answer: 1 };
 /** Time without typing after which the question is written to the scenario. */
 const SAVE_DELAY_MS = 500;
@@ -110,9 +111,12 @@ function finish(): void {
 
 /**
  * Updates the lesson text. Also clears the run's reference to its gallery entry, so that links and saved files contain
- * the user's version.
+ * the user's version. Changing the first-level heading renames the scenario.
  */
 function write(text: string): void {
+  const title = splitLesson(text, true).title.trim();
+  if (title !== "" && title !== splitLesson(useLesson.getState().text, true).title.trim())
+    void edit({ do: "set", path: "title", value: JSON.stringify(title) }, false);
   setRunOrigin({ ...currentRunOrigin(), entry: undefined, lesson: text });
   useLesson.setState({ status: "ready", text });
 }
