@@ -290,3 +290,11 @@ browserTest("changing a lesson's heading renames the lesson", async ({ openPage 
   await fillAndLeave(page, "Text, in Markdown", "# Week 3: quorums\n\n## Setup\n\nA.", "#/teach");
   expect(await ownLessons(page, "Handout").textContent()).toMatch(/^Week 3: quorums \(/);
 });
+
+browserTest("a handout has no empty chart before a question at time 0", async ({ openPage }) => {
+  const { page } = await openPage("#/handout/replication/quorum-too-small", STILL);
+  await page.locator(".sheet-choices").waitFor();
+  expect(await page.locator(".sheet .plot").count()).toBe(0);
+  await page.getByLabel("With answers").check();
+  await page.locator(".sheet .plot").waitFor();
+});

@@ -174,6 +174,8 @@ interface FigureProps {
 
 /** Draws the key figure, which ends at an unanswered question. A sweep is replaced by the default figure of its run. */
 function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactNode {
+  // Nothing has happened yet when a question is asked at the start of the run.
+  if (questionUs === 0) return null;
   const figure = figureOf(
     run.info.figure?.vary === undefined ? run.info : { ...run.info, figure: undefined },
   );
