@@ -298,3 +298,27 @@ browserTest("a handout has no empty chart before a question at time 0", async ({
   await page.getByLabel("With answers").check();
   await page.locator(".sheet .plot").waitFor();
 });
+
+browserTest(
+  "a phone shows the outcomes of both runs of a pair above the playback bar",
+  async ({ openPage }) => {
+    const { page } = await openPage(`${CAP}?step=explain`, {
+      ...STILL,
+      viewport: { width: 390, height: 800 },
+    });
+    const last = page.locator(".pair-side > .pair-outcome").last();
+    await last.locator(".verdict").waitFor();
+    const [row, bar] = [(await last.boundingBox())!, (await page.locator(".playback").boundingBox())!];
+    expect(row.y + row.height).toBeLessThanOrEqual(bar.y);
+  },
+);
+
+browserTest("a Try button clears the narration of the previous run", async ({ openPage }) => {
+  const { page } = await openPage(`${CAP}?step=try&at=1.5s`, STILL);
+  await page.waitForFunction(() => history.state !== null);
+  await page.getByRole("button", { name: "Play", exact: true }).click();
+  const line = await page.getByRole("log", { name: "Story of the run" }).locator("p").first().elementHandle();
+  await page.locator(".value-to-try[aria-pressed=false]").first().click();
+  await page.getByRole("button", { name: "Reset" }).waitFor();
+  expect(await line.evaluate((one) => one.isConnected)).toBe(false);
+});

@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { useRun } from "../../run/state/run-store.ts";
 import { narratePlayback } from "./narrate-playback.ts";
 
 const MAX_LINES = 20;
@@ -6,6 +7,8 @@ const MAX_LINES = 20;
 /** Narrates the run during playback in a live region, so that screen readers announce each new line. */
 export function Narration(): ReactNode {
   const [lines, setLines] = useState<readonly { readonly id: number; readonly text: string }[]>([]);
+  // The lines describe one run, so another branch starts with an empty log.
+  useEffect(() => useRun.subscribe((now, before) => now.data !== before.data && setLines([])), []);
   useEffect(
     () =>
       narratePlayback((text) =>
