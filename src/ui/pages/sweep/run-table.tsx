@@ -1,11 +1,5 @@
 import { useState, type ReactNode } from "react";
-import {
-  labelOfCheck,
-  observedValue,
-  type PreparedSweep,
-  type SweepRow,
-  type SweepSource,
-} from "../../../experiments/index.ts";
+import { labelOfCheck, observedValue, type SweepRow, type SweepSource } from "../../../experiments/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
@@ -20,26 +14,22 @@ import {
   worstFirst,
   type Measure,
 } from "./measure.ts";
-import type { SweepRuns } from "./sweep-runs.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { DEBOUNCED, useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
+import type { SweepChartProps } from "./charts/curve.tsx";
 import { DataTable } from "../../shared/components/data-table.tsx";
 
-interface Props {
+interface Props extends Omit<SweepChartProps, "vary" | "onSelect"> {
   readonly document: SweepScenario;
   /** The scenario with the sweep's additional metrics. */
   readonly source: SweepSource;
-  readonly runs: SweepRuns;
   /**
    * All metrics, claims, and correctness checks that the sweep reports for each run. The table gets an extra column for
    * each check, up to `MAX_CHECK_COLUMNS`.
    */
   readonly results: readonly Measure[];
-  readonly measure: Measure;
-  readonly units: PreparedSweep["units"];
-  readonly selected: number;
   /** Whether the sweep has stopped producing runs. */
   readonly isIdle: boolean;
 }

@@ -13,7 +13,8 @@ import { saveText } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { Form, Problem, TextButton, TextInput } from "../../shared/components/controls.tsx";
+import { Problem, TextButton } from "../../shared/components/controls.tsx";
+import { NameForm } from "../../shared/components/name-form.tsx";
 import { SiteSection } from "../../views/site/site-page.tsx";
 import "./saved-runs-section.css";
 
@@ -98,8 +99,8 @@ type Props = Row & Omit<ReturnType<typeof useSavedRunList>, "runs" | "error">;
 /** Renders one saved run with its actions. */
 function SavedRunRow({ run, isDeleted, remove, restore, rename }: Props): ReactNode {
   const [isNaming, setNaming] = useState(false);
-  const { id, name, title } = run;
-  const shown = name ?? title;
+  const { id, name } = run;
+  const shown = nameOf(run);
   const action = (verb: string, onClick: () => void): ReactNode => (
     <TextButton onClick={onClick} aria-label={`${verb} ${shown}`}>
       {verb}
@@ -117,6 +118,8 @@ function SavedRunRow({ run, isDeleted, remove, restore, rename }: Props): ReactN
       {isNaming ? (
         <NameForm
           name={shown}
+          maxLength={200}
+          className="saved-runs-name"
           onName={(next) => {
             setNaming(false);
             if (next !== undefined) void rename(run, next);
@@ -136,35 +139,6 @@ function SavedRunRow({ run, isDeleted, remove, restore, rename }: Props): ReactN
         </span>
       )}
     </li>
-  );
-}
-
-function NameForm({
-  name,
-  onName,
-}: {
-  readonly name: string;
-  readonly onName: (name: string | undefined) => void;
-}): ReactNode {
-  const [typed, setTyped] = useState(name);
-  return (
-    <Form className="saved-runs-name row" onSubmit={() => onName(typed.trim())}>
-      <TextInput
-        value={typed}
-        maxLength={200}
-        aria-label={`Name for ${name}`}
-        // The user just opened this field, so it should have focus.
-        // oxlint-disable-next-line jsx-a11y/no-autofocus
-        autoFocus
-        onFocus={(event) => event.currentTarget.select()}
-        onChange={setTyped}
-        onKeyDown={(event) => event.key === "Escape" && onName(undefined)}
-      />
-      <button type="submit" className="outline" disabled={typed.trim() === ""}>
-        Save
-      </button>
-      <TextButton onClick={() => onName(undefined)}>Cancel</TextButton>
-    </Form>
   );
 }
 

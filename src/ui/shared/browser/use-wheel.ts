@@ -1,4 +1,9 @@
-import { useEffect, useEffectEvent, type RefObject } from "react";
+import { useEffect, useEffectEvent, type PointerEvent, type RefObject } from "react";
+
+export type PointerHandlers = Record<
+  `onPointer${"Down" | "Move" | "Up" | "Cancel"}`,
+  (event: PointerEvent) => void
+>;
 
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 export const CLICK_PX = 4;

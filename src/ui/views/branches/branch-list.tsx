@@ -7,7 +7,8 @@ import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setBranchList, switchBranch } from "./branch-list-store.ts";
 import type { TreeBranch } from "./branch-tree.ts";
 import { PopoverPanel } from "../../shared/components/popover-panel.tsx";
-import { Button, Form, TextInput, ToolButton } from "../../shared/components/controls.tsx";
+import { Button, ToolButton } from "../../shared/components/controls.tsx";
+import { NameForm } from "../../shared/components/name-form.tsx";
 
 /** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
 export function BranchList({ button }: { readonly button: RefObject<HTMLButtonElement | null> }): ReactNode {
@@ -50,10 +51,14 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
     setBranchList(false);
     switchBranch(id, name);
   };
+  const rename = (next = name): void => {
+    if (next !== name) void renameBranch(id, next);
+    setNaming(false);
+  };
   return (
     <li style={{ paddingLeft: Math.min(depth, MAX_INDENT_DEPTH) * 16 }} className={isShown ? "shown" : ""}>
       {isNaming ? (
-        <NameField branch={branch} onDone={() => setNaming(false)} />
+        <NameForm name={name} maxLength={60} className="branch-naming" onName={rename} />
       ) : (
         <Button
           ref={isShown ? focusSoon : undefined}
@@ -118,42 +123,6 @@ function CompareButton({ branch: { id, name } }: { readonly branch: BranchInfo }
     >
       Compare
     </ToolButton>
-  );
-}
-
-function NameField({
-  branch,
-  onDone,
-}: {
-  readonly branch: BranchInfo;
-  readonly onDone: () => void;
-}): ReactNode {
-  const [text, setText] = useState(branch.name);
-  const submit = (): void => {
-    const name = text.trim();
-    if (name !== "" && name !== branch.name) void renameBranch(branch.id, name);
-    onDone();
-  };
-  return (
-    <Form onSubmit={submit} className="branch-naming">
-      <TextInput
-        value={text}
-        onChange={setText}
-        maxLength={60}
-        aria-label={`Name of ${branch.name}`}
-        // The user just opened this field, so it should have focus.
-        // oxlint-disable-next-line jsx-a11y/no-autofocus
-        autoFocus
-        onKeyDown={(event) => {
-          if (event.key !== "Escape") return;
-          event.stopPropagation();
-          onDone();
-        }}
-      />
-      <button type="submit" className="small">
-        Save
-      </button>
-    </Form>
   );
 }
 

@@ -1,17 +1,12 @@
 import { useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject } from "react";
 import type { Axis, AxisRange } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
-import { CLICK_PX, useWheel } from "../../shared/browser/use-wheel.ts";
+import { CLICK_PX, useWheel, type PointerHandlers } from "../../shared/browser/use-wheel.ts";
 
 interface VisibleRangeControls {
   readonly shown: AxisRange;
   readonly show: (change: (shown: AxisRange) => AxisRange) => void;
-  readonly handlers: Readonly<
-    Record<
-      "onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel",
-      (event: PointerEvent) => void
-    >
-  >;
+  readonly handlers: PointerHandlers;
 }
 
 /**

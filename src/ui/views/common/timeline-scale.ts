@@ -90,6 +90,13 @@ export function roundedTimeAt(x: TimeScale, px: number): number {
   return Math.round(x.invert(px) / unit) * unit;
 }
 
+/** The geometry that the parts of a timeline share. */
+export interface TimelineLayout {
+  readonly x: TimeScale;
+  readonly rows: TimelineRows;
+  readonly isPhone: boolean;
+}
+
 /** Estimates text width. An average Inter glyph is slightly wider than half the font size. */
 export function textWidth(text: string, size: number): number {
   return text.length * size * 0.56;

@@ -12,21 +12,15 @@ import { edit } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import type { FaultMark } from "./fault-mark-list.ts";
-import { roundedTimeAt, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { type TimelineLayout, roundedTimeAt, type TimeScale } from "../common/timeline-scale.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { Button } from "../../shared/components/controls.tsx";
 import { CLICK_PX } from "../../shared/browser/use-wheel.ts";
 import "./fault-handles.css";
 
-interface Props {
+/** On a phone, only the start of a fault can be dragged. Otherwise, a touch meant to scrub would drag a long fault. */
+interface Props extends TimelineLayout {
   readonly marks: readonly FaultMark[];
-  readonly x: TimeScale;
-  readonly rows: TimelineRows;
-  /**
-   * Whether the phone layout is in use. If so, a fault can be dragged only by a small area at its start, not along its
-   * whole duration. Otherwise, a touch meant to scrub the timeline would drag a long fault.
-   */
-  readonly isPhone: boolean;
 }
 
 /** A fault marker that can be dragged. */

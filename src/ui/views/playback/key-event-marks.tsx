@@ -8,16 +8,13 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { thin } from "../charts/kit/labels.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
-import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { textWidth, type TimelineLayout } from "../common/timeline-scale.ts";
 import { goToBookmark } from "../bookmarks/bookmark-actions.ts";
 
 const AlertMarks = onDemand(async () => (await import("../services/alert-marks.tsx")).AlertMarks);
 
-interface Props {
-  readonly x: TimeScale;
-  readonly rows: TimelineRows;
-  readonly isPhone: boolean;
-  /** Called when a marker is pressed, with a callback that seeks to it. */
+export interface MarksProps extends TimelineLayout {
+  /** Called when a marker is pressed, with a callback that seeks to it. The press may begin a drag instead. */
   readonly onPress: (jump: () => void) => void;
 }
 
@@ -28,7 +25,7 @@ const BOOKMARK_WIDTH = 18;
  * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events that playback has not
  * reached yet are hidden, because a lesson may ask the user to predict them. So are all violations until it is answered.
  */
-export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
+export function KeyEventMarks({ x, rows, isPhone, onPress }: MarksProps): ReactNode {
   const keyEvents = useRun((state) => state.data?.keyEvents);
   useRun((state) => state.version);
   const leaders = usePlayhead((state) => keyEvents?.rankFrom("leader", state.seenEvent + 1) ?? 0);

@@ -1,4 +1,5 @@
 import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
+import type { PointerHandlers } from "../../shared/browser/use-wheel.ts";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { useBranchRows } from "../branches/branch-tree.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
@@ -19,6 +20,7 @@ import {
   timeScale,
   type TimelineRows,
   type TimeScale,
+  type TimelineLayout,
 } from "../common/timeline-scale.ts";
 import { pause, seek } from "../../run/state/player.ts";
 import { Scrub } from "./scrub.ts";
@@ -128,19 +130,13 @@ function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
   );
 }
 
-interface PartProps {
-  readonly x: TimeScale;
-  readonly rows: TimelineRows;
-  readonly isPhone: boolean;
-}
-
 /** Draws the simulated part of the run as a solid line and the rest as a dotted line. */
 function SimulationProgress({
   x,
   rows,
   untilUs,
   isPhone,
-}: PartProps & { readonly untilUs: number }): ReactNode {
+}: TimelineLayout & { readonly untilUs: number }): ReactNode {
   const computedUs = useRun((state) => state.computedUs);
   const done = useRun((state) => state.done);
   const y = rows.line;
@@ -161,7 +157,7 @@ function SimulationProgress({
   );
 }
 
-function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
+function PlayheadMarker({ x, rows }: Pick<TimelineLayout, "x" | "rows">): ReactNode {
   const at = usePlayhead((state) => Math.round(x(state.timeUs) * 2) / 2);
   // The line from time 0 to the playhead shows playback progress. If the user seeks ahead of the simulation, end that
   // line at the time simulated so far.
@@ -174,9 +170,7 @@ function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
   );
 }
 
-interface ScrubHandlers extends Readonly<
-  Record<"onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel", (event: PointerEvent) => void>
-> {
+interface ScrubHandlers extends PointerHandlers {
   /**
    * Registers the action that seeks to a pressed marker. A marker calls this before its pointer event bubbles up to the
    * timeline.

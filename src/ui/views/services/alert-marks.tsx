@@ -5,22 +5,15 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { thin, type Wish } from "../charts/kit/labels.ts";
-import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { textWidth } from "../common/timeline-scale.ts";
+import type { MarksProps } from "../playback/key-event-marks.tsx";
 import { formatAlertLabel } from "./data/load-labels.ts";
 import { loadOf } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-interface Props {
-  readonly x: TimeScale;
-  readonly rows: TimelineRows;
-  readonly isPhone: boolean;
+interface Props extends MarksProps {
   /** Other labels, which have priority. */
   readonly taken: readonly Wish[];
-  /**
-   * Called on pointer down on an alert's marker. `jump` seeks to the start of the alert. The timeline decides whether
-   * to call it, because the press may also begin a scrubbing drag.
-   */
-  readonly onPress: (jump: () => void) => void;
 }
 
 /** Marks the start of each alert on the timeline. Alerts that playback has not reached yet are hidden. */

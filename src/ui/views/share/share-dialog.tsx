@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { escapeText } from "../../../base/index.ts";
 import { comparedCommand } from "../../../session/index.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { Dialog } from "../../shared/components/dialog.tsx";
@@ -176,11 +177,7 @@ function whyNoLink(link: string): string | undefined {
 function embedHtml(link: string, title: string): string {
   const source = new URL(link);
   source.searchParams.set("embed", "1");
-  return `<iframe src="${escapeAttribute(source.href)}" title="${escapeAttribute(title)}" width="960" height="600" sandbox="allow-scripts allow-popups" style="border: 0"></iframe>`;
-}
-
-function escapeAttribute(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("<", "&lt;");
+  return `<iframe src="${escapeText(source.href)}" title="${escapeText(title)}" width="960" height="600" sandbox="allow-scripts allow-popups" style="border: 0"></iframe>`;
 }
 
 /** Form that saves the run in this browser under a name. */
