@@ -3,6 +3,17 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** Returns `value` if it is a record, and an empty record otherwise. */
+export function asRecord(value: unknown): Record<string, unknown> {
+  return isRecord(value) ? value : {};
+}
+
+/** Formats a string as it is, a missing value as an empty string, and anything else as JSON. */
+export function formatPlainValue(value: unknown): string {
+  if (value === undefined || value === null) return "";
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
 export function withoutKeys(
   record: Readonly<Record<string, unknown>>,
   keys: readonly string[],

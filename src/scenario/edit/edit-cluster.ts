@@ -1,5 +1,5 @@
 import { isMap, isScalar, isSeq, type Document, type YAMLMap, type YAMLSeq } from "yaml";
-import { err, ok, isRecord, type InputError, type Result } from "../../base/index.ts";
+import { err, ok, asRecord, type InputError, type Result } from "../../base/index.ts";
 import { formatFlowYaml } from "./flow-text.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
 import { withLineEndsOf } from "./yaml-edit.ts";
@@ -201,7 +201,3 @@ function replaceRange({ text }: YamlText, node: unknown, insert: string): string
 
 const serialize = ({ document, text }: YamlText): string =>
   withLineEndsOf(text, document.toString({ lineWidth: 0 }));
-
-function asRecord(value: unknown): Record<string, unknown> {
-  return isRecord(value) ? value : {};
-}

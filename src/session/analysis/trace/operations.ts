@@ -1,4 +1,4 @@
-import { addToGroup, countLeading } from "../../../base/index.ts";
+import { formatPlainValue, addToGroup, countLeading } from "../../../base/index.ts";
 import { formatTransactionSteps, TRANSACTION, type Value } from "../../../history/index.ts";
 import type { RecordedEntry } from "../../../runtime/index.ts";
 import { rank } from "./columns.ts";
@@ -245,12 +245,12 @@ function formatAccess({ f, key, input, output }: Operation, outcome: Outcome): s
 }
 
 function formatInput(f: string, input: unknown): string {
-  if (!Array.isArray(input)) return formatValue(input);
-  const [first, second] = (input as readonly unknown[]).map(formatValue);
+  if (!Array.isArray(input)) return formatPlainValue(input);
+  const [first, second] = (input as readonly unknown[]).map(formatPlainValue);
   if (f === "cas") return `${first || "null"} to ${second || "null"}`;
   return f === "insert" || f === "delete"
     ? `${f === "insert" ? `"${second}"` : second} at ${first}`
-    : formatValue(input);
+    : formatPlainValue(input);
 }
 
 /**
@@ -259,7 +259,7 @@ function formatInput(f: string, input: unknown): string {
  */
 function formatResult(f: string, output: unknown): string {
   if (f === "read") return ` = ${formatReadValue(output) || "null"}`;
-  return f === "delete" ? ` = "${formatValue(output)}"` : "";
+  return f === "delete" ? ` = "${formatPlainValue(output)}"` : "";
 }
 
 /** Returns the values of concurrent writes that a read returned together, or undefined if it returned one value. */
@@ -271,13 +271,8 @@ export function siblingsOf(output: unknown): readonly Value[] | undefined {
 /** Formats the value of a read. A set is shown as a list of its elements. */
 function formatReadValue(output: unknown): string {
   const siblings = siblingsOf(output);
-  if (siblings !== undefined) return siblings.map((one) => formatValue(one) || "null").join(" and ");
-  return Array.isArray(output) ? output.map(formatValue).join(", ") || "[]" : formatValue(output);
-}
-
-function formatValue(value: unknown): string {
-  if (value === null || value === undefined) return "";
-  return typeof value === "string" ? value : JSON.stringify(value);
+  if (siblings !== undefined) return siblings.map((one) => formatPlainValue(one) || "null").join(" and ");
+  return Array.isArray(output) ? output.map(formatPlainValue).join(", ") || "[]" : formatPlainValue(output);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { autosaveRun, findStoredRun, lessonHashOf } from "../../run/saved-runs/stored-runs.ts";
-import { hasCustomLessons, replaceLesson } from "../../views/courses/course-storage.ts";
+import { replaceLesson } from "../../views/courses/course-storage.ts";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import {
   beforeLeaving,
@@ -178,9 +178,9 @@ export function syncUrl(): () => void {
   };
 }
 
-/** Returns the link and title of a saved lesson, if a course may contain it. A failure must not stop autosaving. */
+/** Returns the link and title of a saved lesson. A failure must not stop autosaving. */
 async function courseLessonOf(id?: string): Promise<{ hash: string | undefined; title: string } | undefined> {
-  const found = id !== undefined && hasCustomLessons() ? await findStoredRun(id) : undefined;
+  const found = id === undefined ? undefined : await findStoredRun(id);
   const run = found?.ok === true ? found.value : undefined;
   return run && { hash: await lessonHashOf(run).catch(() => undefined), title: run.title };
 }

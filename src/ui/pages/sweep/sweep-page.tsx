@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from "react";
 import { recall, remember, type Draft } from "../../views/experiments/experiment-memory.ts";
-import { OptimizeView } from "./optimize/optimize-view.tsx";
+import { OptimizeView, type OptimizeProps } from "./optimize/optimize-view.tsx";
 import { SensitivityView } from "./sensitivity/sensitivity-view.tsx";
 import { parseSamplePlan, parseSweepPlan } from "./form/parse-plan.ts";
 import { Results } from "./results.tsx";
@@ -195,11 +195,8 @@ function initialDraft({ params }: SweepScenario, urlParams: SweepUrl): Draft {
   }
 }
 
-interface Props {
-  readonly document: SweepScenario;
-  readonly urlParams: SweepUrl;
+interface Props extends Omit<OptimizeProps, "vary"> {
   readonly sweep: ReturnType<typeof useSweep>;
-  readonly onChange: () => void;
 }
 
 /** Shows a sweep's configuration, its progress, and how to reproduce it. */

@@ -71,6 +71,10 @@ export const useRun = createSided<RunState>(emptyRun);
 /** The compared branch, or `emptyRun` if there is none. Written only by the modules in `engine/`. */
 export const useCompared = create<RunState>(() => emptyRun);
 
+export function useRunData(): Pick<RunState, "info" | "data"> {
+  return { info: useRun((state) => state.info), data: useRun((state) => state.data) };
+}
+
 export const runNow = (): RunState => useRun.getState();
 
 export const isStopped = ({ info, stopped } = runNow()): boolean => info !== undefined && stopped === info;

@@ -1,4 +1,4 @@
-import { isRecord, pluralize } from "../../../base/index.ts";
+import { asRecord, pluralize } from "../../../base/index.ts";
 
 /** Untyped scenario data, as edited by the builder. */
 export type Data = Readonly<Record<string, unknown>>;
@@ -68,9 +68,9 @@ export function componentsOf(data: Data): readonly Component[] {
   );
   const systems = Object.entries(mapAt(data, "services")).map(([name, value]) => {
     const kind = (Object.keys(PALETTE) as Kind[]).find(
-      (one) => sectionOf(one) === "services" && programOf(PALETTE[one]) === programOf(entryOf(value)),
+      (one) => sectionOf(one) === "services" && programOf(PALETTE[one]) === programOf(asRecord(value)),
     );
-    const isStore = STORES.includes(String(programOf(entryOf(value))));
+    const isStore = STORES.includes(String(programOf(asRecord(value))));
     return componentOf(name, isStore ? "store" : (kind ?? "other"), value);
   });
   return [...clients, ...systems];
@@ -88,7 +88,7 @@ export function hasEditableCalls(kind: Component["kind"]): boolean {
 }
 
 function componentOf(name: string, kind: Component["kind"], value: unknown): Component {
-  const settings = entryOf(value);
+  const settings = asRecord(value);
   const calls = new Set<string>();
   withTargets(settings, (target) => {
     calls.add(systemOf(target));
@@ -134,7 +134,7 @@ export function withTargets(settings: Data, replace: (target: string) => string 
       return items.length === 0 ? undefined : isSingle ? items[0] : items;
     }
     const visited = mapValues(value, (part, key) => (TARGET_KEYS.has(key) ? visit(part) : part));
-    return Object.keys(visited).length < Object.keys(entryOf(value)).length ? undefined : visited;
+    return Object.keys(visited).length < Object.keys(asRecord(value)).length ? undefined : visited;
   };
   return mapValues(settings, (value, key) =>
     NAMED_KEYS.has(key) ? mapValues(value, visit) : TARGET_KEYS.has(key) ? visit(value) : value,
@@ -143,7 +143,7 @@ export function withTargets(settings: Data, replace: (target: string) => string 
 
 /** Changes each value of a map, and removes those that become undefined. */
 export function mapValues(map: unknown, change: (value: unknown, key: string) => unknown): Data {
-  const entries = Object.entries(entryOf(map)).map(([key, value]) => [key, change(value, key)] as const);
+  const entries = Object.entries(asRecord(map)).map(([key, value]) => [key, change(value, key)] as const);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
@@ -177,11 +177,7 @@ export function withSettings(
 }
 
 export function mapAt(data: Data, key: string): Data {
-  return entryOf(data[key]);
-}
-
-function entryOf(value: unknown): Data {
-  return isRecord(value) ? value : {};
+  return asRecord(data[key]);
 }
 
 /** Duration of a trial: the pause fault that the builder injects to test whether the system recovers. */
@@ -232,7 +228,7 @@ export function withoutFaults(data: Data, isRemoved: (fault: unknown) => boolean
 
 /** A fault with any other key, such as `every`, is the user's own. */
 function isTrial(fault: unknown): fault is Trial {
-  const { at: _, pause, for: length, ...others } = entryOf(fault);
+  const { at: _, pause, for: length, ...others } = asRecord(fault);
   return typeof pause === "string" && length === TRIAL_DURATION && Object.keys(others).length === 0;
 }
 

@@ -7,7 +7,7 @@ import {
   type TimeSeries,
 } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/player.ts";
-import { runNow, useRun } from "../../run/state/run-store.ts";
+import { runNow, useRunData } from "../../run/state/run-store.ts";
 import { useSeenUs } from "./use-run-so-far.ts";
 
 export interface Chart extends TimeSeries {
@@ -26,8 +26,7 @@ const TIME_BUDGET_MS = 8;
  * being counted.
  */
 export function useTraceCharts(isEnabled: boolean): readonly Chart[] | undefined {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const bins = useMemo(
     () => (info && data && isEnabled ? new RunBins(info, data) : undefined),
     [info, data, isEnabled],

@@ -41,12 +41,6 @@ export function saveCourse(course: Course): void {
   useSavedCourses.setState({ courses: [known ?? course, ...savedCourses().filter((one) => one !== known)] });
 }
 
-/** Returns whether any of the user's courses has a lesson that is not in the gallery. */
-export const hasCustomLessons = (): boolean =>
-  [useCourseDraft.getState().course, ...savedCourses()].some(({ steps }) =>
-    steps.some(({ lesson }) => lesson.startsWith("#/x/")),
-  );
-
 /** Replaces earlier versions of a lesson, given by their URL fragments, in all of the user's courses. */
 export function replaceLesson(earlier: readonly (string | undefined)[], lesson: string, title: string): void {
   const update = <T extends Pick<Course, "steps">>(course: T): T => ({

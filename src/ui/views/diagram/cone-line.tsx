@@ -4,7 +4,7 @@ import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { useReadout } from "./readout.ts";
 import { formatNamedVector, useLogicalTimes } from "./use-logical-times.ts";
 import { crossPath, glyphPath, type Family } from "../../shared/components/glyphs.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
 
@@ -101,8 +101,7 @@ export function Glyph({ tag }: { readonly tag: TagInfo }): ReactNode {
 
 /** Shows a short event summary without waiting for the engine. The inspector has the full description. */
 function EventLabel({ event }: { readonly event: number }): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   if (info === undefined || data === undefined || event >= data.columns.length) return null;
   return (
     <>

@@ -1,6 +1,6 @@
 import { useRetry } from "../../shared/browser/use-retry.ts";
 import { useFilter } from "../../run/state/filter-store.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRunData } from "../../run/state/run-store.ts";
 import { LogicalTime, type RunData } from "../../../session/index.ts";
 
 /**
@@ -17,8 +17,7 @@ export function useLogicalTimes(
   event: number,
 ): { readonly lamport: number; readonly vector: NamedVector | undefined } | undefined {
   const isEnabled = useFilter(({ timestamps }) => timestamps === "lamport" || timestamps === "vector");
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const now =
     isEnabled && info !== undefined && data !== undefined
       ? currentLogicalTimes(data, info.nodes.length)

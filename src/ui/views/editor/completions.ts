@@ -1,3 +1,4 @@
+import { formatPlainValue } from "../../../base/index.ts";
 import {
   snippet,
   startCompletion,
@@ -5,7 +6,7 @@ import {
   type CompletionContext,
   type CompletionResult,
 } from "@codemirror/autocomplete";
-import { currentScenarioSchema, formatScenarioValue, literalsOf } from "./scenario-schema.ts";
+import { currentScenarioSchema, literalsOf } from "./scenario-schema.ts";
 import { completionLocations, type YamlLocation } from "../common/yaml-location.ts";
 import { declaredAt, dereference, schemasAt, valueAtPath, type JsonSchema } from "../../../session/index.ts";
 import { keyNamesFor, namesFor } from "./names.ts";
@@ -126,7 +127,7 @@ function toKey(key: string, schema: JsonSchema, isRequired: boolean): Suggestion
   return {
     text: key,
     kind: "key",
-    detail: isRequired ? "required" : formatScenarioValue(schema.default),
+    detail: isRequired ? "required" : formatPlainValue(schema.default),
     description: schema.description ?? "",
     isRequired,
     valueKind: valueKindOf(schema),
@@ -147,7 +148,7 @@ function values(root: JsonSchema, location: YamlLocation): Suggestion[] {
   return schemasAt(root, location.path, location.data).flatMap((schema) => [
     ...namesFor(root, location, schema).map(({ name, description }) => toName(name, description, "name")),
     ...literalsOf(schema).map((value): Suggestion => ({
-      text: formatScenarioValue(value),
+      text: formatPlainValue(value),
       kind: "value",
       detail: value === defaultValue ? "default" : "",
       description:

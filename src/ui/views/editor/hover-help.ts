@@ -1,5 +1,6 @@
+import { formatPlainValue } from "../../../base/index.ts";
 import { hoverTooltip } from "@codemirror/view";
-import { currentScenarioSchema, formatScenarioValue } from "./scenario-schema.ts";
+import { currentScenarioSchema } from "./scenario-schema.ts";
 import { yamlLocationAt, type YamlLocation } from "../common/yaml-location.ts";
 import { declaredAt, formatPath, schemasAt, type JsonSchema } from "../../../session/index.ts";
 
@@ -27,17 +28,17 @@ export function explain(root: JsonSchema, location: YamlLocation, text: string):
   if (first === undefined) return undefined;
   const value = location.part === "value" ? text.slice(location.from, location.to) : undefined;
   const forms = schemasAt(root, path, location.data);
-  const named = forms.find((form) => form.const !== undefined && formatScenarioValue(form.const) === value);
+  const named = forms.find((form) => form.const !== undefined && formatPlainValue(form.const) === value);
   const choices = forms.flatMap((form) => (form.const === undefined ? (form.enum ?? []) : [form.const]));
   const examples = forms.flatMap((form) => (form.title === "a name" ? [] : (form.examples ?? [])));
-  const accepted = [...new Set((choices.length > 0 ? choices : examples).map(formatScenarioValue))];
+  const accepted = [...new Set((choices.length > 0 ? choices : examples).map(formatPlainValue))];
   return {
     path: formatPath(path),
     description: named?.description ?? first.description ?? "",
     kind: Array.from(new Set(forms.map(kindOf)))
       .filter(Boolean)
       .join(", or "),
-    defaultValue: first.default === undefined ? undefined : formatScenarioValue(first.default),
+    defaultValue: first.default === undefined ? undefined : formatPlainValue(first.default),
     accepted: accepted.slice(0, MAX_ACCEPTED),
     isExhaustive: choices.length > 0 && choices.length <= MAX_ACCEPTED,
   };

@@ -1,5 +1,5 @@
 import { declaredAt, knownPaths, valueAtPath, type JsonSchema } from "../../../session/index.ts";
-import { isRecord } from "../../../base/index.ts";
+import { asRecord } from "../../../base/index.ts";
 import type { YamlLocation } from "../common/yaml-location.ts";
 
 /** Node selectors for faults. A test checks that they match the engine's. */
@@ -161,8 +161,7 @@ function toNames(meanings: Readonly<Record<string, string>>): Name[] {
 }
 
 function mapIn(value: unknown, key: string): Record<string, unknown> {
-  const found = field(value, key);
-  return isRecord(found) ? found : {};
+  return asRecord(field(value, key));
 }
 
 const field = (value: unknown, key: string): unknown => valueAtPath(value, [key]);

@@ -24,12 +24,6 @@ export function loadScenarioSchema(): void {
 
 export const currentScenarioSchema = (): JsonSchema | undefined => useScenarioSchema.getState();
 
-/** Formats a value as it is written in a scenario. */
-export function formatScenarioValue(value: unknown): string {
-  if (value === undefined || value === null) return "";
-  return typeof value === "string" ? value : JSON.stringify(value);
-}
-
 /** Returns the values to suggest. A name has none, because the valid names depend on the scenario. */
 export function literalsOf(schema: JsonSchema): readonly unknown[] {
   if (schema.const !== undefined) return [schema.const];

@@ -17,7 +17,7 @@ import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { useRetry } from "../../shared/browser/use-retry.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { goToEvent } from "../../run/state/player.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { NodeSteps } from "./node-steps.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -233,8 +233,7 @@ async function effectOf(
 
 /** Shows a message that is in flight at the playhead: sent, but not yet handled or dropped. */
 function FlightPanel({ record }: { readonly record: number }): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const messages = useRun((state) => state.frame?.messages);
   const isReadOnly = useIsHidden("changes");
   if (info === undefined || data === undefined) return null;

@@ -4,7 +4,7 @@ import { BookmarkList } from "../bookmarks/bookmark-list.tsx";
 import { CompareVerdicts, NodeDifference } from "../compare/compare-panels.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { useCompared, useRun } from "../../run/state/run-store.ts";
+import { useCompared, useRun, useRunData } from "../../run/state/run-store.ts";
 import { INSPECTOR_TABS, setView, useView, type InspectorTab } from "../../run/state/view-store.ts";
 import { handlePageKeys } from "../playback/keys.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
@@ -114,8 +114,7 @@ const MAX_NAME_LENGTH = 20;
 
 /** Lists the nodes as buttons, giving keyboard access to the topology view and navigation within the inspector. */
 function ClusterList(): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
   useRun((state) => state.version);
   usePlayhead((state) => info?.nodes.map((_, id) => data?.nodes.indexAt(id, state.event)).join());

@@ -5,7 +5,7 @@ import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
@@ -82,8 +82,7 @@ function Direction({ from, to }: Endpoints): ReactNode {
 
 /** Shows message counts and recent latency for one direction of a link, up to the playhead. */
 function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number }): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   useRun((state) => state.version);
   const event = usePlayhead((state) => state.event);
   const queued = useRun((state) => state.frame?.nodes[to]?.queuedFrom?.[from] ?? 0);

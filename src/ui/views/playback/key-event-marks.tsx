@@ -64,7 +64,7 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: MarksProps): ReactN
   );
 }
 
-interface MarkProps extends Pick<Props, "rows" | "onPress"> {
+interface MarkProps extends Pick<MarksProps, "rows" | "onPress"> {
   readonly group: KeyEventGroup;
   readonly x: number;
   /** The center of the label, if there is space for it. */
@@ -115,7 +115,7 @@ const HIT_SIZE = 24;
  * Draws bookmarks as flags below the timeline, since the fault handles are above it. The list in the inspector provides
  * keyboard access.
  */
-function BookmarkFlags({ x, rows, onPress }: Omit<Props, "isPhone">): ReactNode {
+function BookmarkFlags({ x, rows, onPress }: Omit<MarksProps, "isPhone">): ReactNode {
   const marks = useBookmarks((state) => state.marks);
   return marks.map((mark) => {
     const { event, timeUs, name } = mark;

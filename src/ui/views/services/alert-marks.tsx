@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { countLeading } from "../../../base/index.ts";
 import { pauseAt } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { thin, type Wish } from "../charts/kit/labels.ts";
 import { textWidth } from "../common/timeline-scale.ts";
@@ -18,8 +18,7 @@ interface Props extends MarksProps {
 
 /** Marks the start of each alert on the timeline. Alerts that playback has not reached yet are hidden. */
 export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   useRun((state) => state.version);
   const firings = info === undefined || data === undefined ? [] : loadOf(info, data).alerts.firings;
   const count = usePlayhead(({ seenUs }) =>

@@ -5,7 +5,7 @@ import { Button } from "../../shared/components/controls.tsx";
 import { formatEventLabel, eventKindLabel } from "../../run/data/event-labels.ts";
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRunData } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { eventFilter } from "./filters.ts";
@@ -14,8 +14,7 @@ import { TableSearch, VirtualTable } from "./virtual-table.tsx";
 
 /** Lists the events played so far. It is a searchable, keyboard-accessible alternative to the diagram. */
 export function EventsTable(): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const [search, setSearch] = useState("");
   const seenEvent = useSeenEvent();
   const isMatch = useMemo(() => {

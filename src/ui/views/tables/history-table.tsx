@@ -15,7 +15,7 @@ import {
 import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
@@ -26,8 +26,7 @@ import { TableSearch, VirtualTable } from "./virtual-table.tsx";
 
 /** Lists the client operations invoked so far with their outcomes, and highlights the witness of a violation. */
 export function HistoryTable(): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const [search, setSearch] = useState("");
   useRun((state) => state.version);
   const seenEvent = useSeenEvent();

@@ -9,7 +9,7 @@ import {
   type RunInfo,
 } from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { useRun } from "../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
@@ -47,8 +47,7 @@ export function TopologyView({
   readonly figure?: boolean;
   readonly bare?: boolean;
 }): ReactNode {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const { isMain } = useSide();
   const area = useRef<HTMLDivElement>(null);
   const size = useSize(area);

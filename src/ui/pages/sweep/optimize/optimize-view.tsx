@@ -28,16 +28,16 @@ import { ExperimentProgress } from "../../../views/experiments/experiment-progre
 import { visitRun } from "../../../views/experiments/visit-run.ts";
 import { DataTable } from "../../../shared/components/data-table.tsx";
 
-interface Props {
+export interface OptimizeProps {
   readonly document: SweepScenario;
   readonly urlParams: SweepUrl;
   readonly vary: Variations;
-  /** Returns to the sweep form, where the user edits the varied parameters, the constraint and the cost. */
+  /** Returns to the form of this analysis. */
   readonly onChange: () => void;
 }
 
 /** Finds and shows the lowest-cost combination that meets a constraint in at least 95% of runs. */
-export function OptimizeView({ document, urlParams, vary, onChange }: Props): ReactNode {
+export function OptimizeView({ document, urlParams, vary, onChange }: OptimizeProps): ReactNode {
   const { constraint = "", cost = "" } = urlParams;
   const { source } = document.from;
   const experiment = useExperiment(
@@ -105,7 +105,7 @@ const VERDICT_LABELS = {
 function CandidateTable({
   document,
   found,
-}: Pick<Props, "document"> & { readonly found: OptimizationState }): ReactNode {
+}: Pick<OptimizeProps, "document"> & { readonly found: OptimizationState }): ReactNode {
   const { result, failed } = found;
   const tried = (result?.tried ?? []).filter(({ runs }) => runs > 0);
   const best = tried.findIndex(({ set }) => set === result?.best?.set);

@@ -11,8 +11,7 @@ import {
 } from "../../../../experiments/index.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { RunLength } from "../form/run-length.tsx";
-import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
-import type { SweepScenario } from "../../../views/experiments/use-sweep-scenario.ts";
+import type { OptimizeProps } from "../optimize/optimize-view.tsx";
 import { toFactorTexts } from "../form/values-form.ts";
 import {
   INITIAL_SENSITIVITY_STATE,
@@ -30,13 +29,9 @@ import { ExperimentProgress } from "../../../views/experiments/experiment-progre
 import { OutlineButton, Select } from "../../../shared/components/controls.tsx";
 import { DataTable } from "../../../shared/components/data-table.tsx";
 
-interface SensitivityViewProps {
-  readonly document: SweepScenario;
-  readonly urlParams: SweepUrl;
+interface SensitivityViewProps extends Omit<OptimizeProps, "vary"> {
   /** Opens the sweep form with these parameters to vary. */
   readonly onVary: (vary: Settings) => void;
-  /** Returns to the form of this analysis. */
-  readonly onChange: () => void;
 }
 
 /** Number of top-ranked parameters suggested for a sweep. Two are easy to chart. */

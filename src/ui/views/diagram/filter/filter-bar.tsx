@@ -13,7 +13,7 @@ import {
 } from "../../../run/state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";
 import { goToEvent } from "../../../run/state/player.ts";
-import { runNow, useRun } from "../../../run/state/run-store.ts";
+import { runNow, useRun, useRunData } from "../../../run/state/run-store.ts";
 import { useSeenEvent } from "../../../run/state/use-seen-event.ts";
 import { useLaneWindow } from "../lanes.ts";
 import { currentSearch } from "./search.ts";
@@ -68,8 +68,7 @@ function SearchField(): ReactNode {
 
 /** Returns the search status: the number of matches among played events, and which one is at the playhead. */
 function useSearchStatus(): { readonly hasMatches: boolean; readonly text: string } {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const event = usePlayhead((state) => (state.isPlaying ? -1 : state.event));
   const seenEvent = useSeenEvent();
   useFilter((state) => state.search);

@@ -1,5 +1,5 @@
+import { formatPlainValue } from "../../../../base/index.ts";
 import { replicasOf } from "../../editor/names.ts";
-import { formatScenarioValue } from "../../editor/scenario-schema.ts";
 import { declaredAt, keysAt, valueAtPath, type JsonSchema } from "../../../../session/index.ts";
 import { parseSliderQuantity } from "../../../shared/format/quantity.ts";
 import type { Setting } from "./parameter-field.tsx";
@@ -86,16 +86,16 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
   const scalar = forms.find(({ type }) => type !== undefined && type !== "object" && type !== "array");
   const now = valueAtPath(data, path);
   if (scalar === undefined || (typeof now === "object" && now !== null)) return undefined;
-  const value = formatScenarioValue(now ?? defaultAt(declared, path, data));
+  const value = formatPlainValue(now ?? defaultAt(declared, path, data));
   return {
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    initialValue: formatScenarioValue(valueAtPath(opened, path) ?? defaultAt(declared, path, opened)),
+    initialValue: formatPlainValue(valueAtPath(opened, path) ?? defaultAt(declared, path, opened)),
     description: declared.description,
     range: rangeOf(scalar, value),
     choices: choicesOf(scalar, () => replicasOf(root, data, path).map(({ name }) => name)),
-    example: formatScenarioValue(scalar.examples?.[0]),
+    example: formatPlainValue(scalar.examples?.[0]),
   };
 }
 
@@ -107,7 +107,7 @@ function defaultAt(declared: JsonSchema, path: Path, data: unknown): unknown {
 
 function choicesOf(schema: JsonSchema, replicas: () => string[]): readonly string[] | undefined {
   const { enum: values, type, description = "" } = schema;
-  if (values !== undefined) return values.map(formatScenarioValue);
+  if (values !== undefined) return values.map(formatPlainValue);
   if (type === "boolean") return ["false", "true"];
   return /\bthe replica\b/i.test(description) ? replicas() : undefined;
 }

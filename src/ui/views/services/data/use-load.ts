@@ -1,4 +1,4 @@
-import { useRun } from "../../../run/state/run-store.ts";
+import { useRun, useRunData } from "../../../run/state/run-store.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
 import { chartedWindow, loadOf, type RateWindow, type RunLoad } from "../../../../session/index.ts";
@@ -24,8 +24,7 @@ export interface LoadNow {
  * @param isFigure - Whether the chart next to the caller is the key figure instead of a standard chart.
  */
 export function useLoad(isFigure = false): LoadNow | undefined {
-  const info = useRun((state) => state.info);
-  const data = useRun((state) => state.data);
+  const { info, data } = useRunData();
   const { playhead } = useSide();
   const load = info === undefined || data === undefined ? undefined : loadOf(info, data);
   const changedUs = (): number => load?.lastChangeUs(playhead.getState().timeUs) ?? 0;
