@@ -207,3 +207,118 @@ browserTest("a reload keeps an applied YAML edit that has not reached the URL", 
   await page.reload();
   await title.waitFor();
 });
+
+const QUORUM = "#/lesson/replication/quorum-too-small";
+
+async function editLesson(page: Page): Promise<void> {
+  await page.waitForFunction(() => history.state !== null);
+  await chooseLessonOption(page, "Edit lesson");
+}
+
+/** Changes a field and navigates in the same task, so that no debounce delay can expire in between. */
+const fillAndLeave = (page: Page, label: string, value: string, hash: string) =>
+  page.getByLabel(label).evaluate(
+    (field: HTMLInputElement, [text, to]) => {
+      field.select();
+      field.focus();
+      document.execCommand("insertText", false, text);
+      location.hash = to;
+    },
+    [value, hash] as const,
+  );
+
+const ownLessons = (page: Page, list: string) =>
+  page.getByRole("combobox", { name: list }).locator("[label='Your lessons'] option");
+
+async function chooseOwnLesson(page: Page, name: string): Promise<void> {
+  await page.getByRole("combobox", { name }).selectOption(await ownLessons(page, name).getAttribute("value"));
+}
+
+for (const [label, value] of [
+  ["Explanation", "Last words."],
+  ["Text, in Markdown", "## Setup\n\nLast words."],
+] as const)
+  browserTest(`leaving the lesson editor saves the last edit of "${label}"`, async ({ openPage }) => {
+    const { page, problems } = await openPage(QUORUM, STILL);
+    await editLesson(page);
+    await fillAndLeave(page, label, value, "#/teach");
+    await chooseOwnLesson(page, "Handout");
+    await page.getByLabel("With answers").check();
+    await page.getByText("Last words.").waitFor();
+    // Back returns to the same work, and further edits do not create a second copy.
+    await page.evaluate(() => history.go(-2));
+    expect(await page.getByLabel(label).inputValue()).toBe(value);
+    await fillAndLeave(page, label, `${value} More.`, "#/teach");
+    await chooseOwnLesson(page, "Handout");
+    await page.getByLabel("With answers").check();
+    await page.getByText("Last words. More.").waitFor();
+    expect(problems).toEqual([]);
+  });
+
+browserTest("the author's course follows a corrected lesson", async ({ openPage }) => {
+  const { page } = await openPage(QUORUM, STILL);
+  await editLesson(page);
+  await fillAndLeave(page, "Correct answer number", "1", "#/course");
+  await chooseOwnLesson(page, "Add a lesson");
+  await page.getByRole("link", { name: "Handout" }).click();
+  await page.getByLabel("With answers").check();
+  const key = page.locator(".sheet-choices .right");
+  expect(await key.innerText()).toBe("About one in nine");
+  const handout = new URL(page.url()).hash;
+  await navigate(page, "#/teach");
+  await chooseOwnLesson(page, "Write");
+  await page.waitForFunction(() => history.state !== null);
+  await fillAndLeave(page, "Correct answer number", "4", handout);
+  await page.getByLabel("With answers").check();
+  expect(await key.innerText()).toBe("Almost all");
+  await navigate(page, "#/course");
+  const student = (await openPage(await copiedHash(page, "Copy link"), STILL)).page;
+  await student.getByRole("link", { name: /^Start with lesson 1/ }).click();
+  await answerQuestion(student, "Almost all");
+  await goToStep(student, "Explain");
+  await student
+    .getByText(/^Correct/)
+    .first()
+    .waitFor();
+});
+
+browserTest("changing a lesson's heading renames the lesson", async ({ openPage }) => {
+  const { page } = await openPage(QUORUM, STILL);
+  await editLesson(page);
+  await page.getByLabel("Text, in Markdown").fill("# Monday\n\n## Setup\n\nA.");
+  await page.getByRole("heading", { level: 1, name: "Monday" }).waitFor();
+  await fillAndLeave(page, "Text, in Markdown", "# Week 3: quorums\n\n## Setup\n\nA.", "#/teach");
+  expect(await ownLessons(page, "Handout").textContent()).toMatch(/^Week 3: quorums \(/);
+});
+
+browserTest("a handout has no empty chart before a question at time 0", async ({ openPage }) => {
+  const { page } = await openPage("#/handout/replication/quorum-too-small", STILL);
+  await page.locator(".sheet-choices").waitFor();
+  expect(await page.locator(".sheet .plot").count()).toBe(0);
+  await page.getByLabel("With answers").check();
+  await page.locator(".sheet .plot").waitFor();
+});
+
+browserTest(
+  "a phone shows the outcomes of both runs of a pair above the playback bar",
+  async ({ openPage }) => {
+    const { page } = await openPage(`${CAP}?step=explain`, {
+      ...STILL,
+      viewport: { width: 390, height: 800 },
+    });
+    const last = page.locator(".pair-side > .pair-outcome").last();
+    await last.locator(".verdict").waitFor();
+    const [row, bar] = [(await last.boundingBox())!, (await page.locator(".playback").boundingBox())!];
+    expect(row.y + row.height).toBeLessThanOrEqual(bar.y);
+  },
+);
+
+browserTest("a Try button clears the narration of the previous run", async ({ openPage }) => {
+  const { page } = await openPage(`${CAP}?step=try&at=1.5s`, STILL);
+  await page.waitForFunction(() => history.state !== null);
+  await page.getByRole("button", { name: "Play", exact: true }).click();
+  const line = await page.getByRole("log", { name: "Story of the run" }).locator("p").first().elementHandle();
+  await page.locator(".value-to-try[aria-pressed=false]").first().click();
+  await page.getByRole("button", { name: "Reset" }).waitFor();
+  expect(await line.evaluate((one) => one.isConnected)).toBe(false);
+});

@@ -8,16 +8,13 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { thin } from "../charts/kit/labels.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
-import { textWidth, type TimelineRows, type TimeScale } from "../common/timeline-scale.ts";
+import { textWidth, type TimelineLayout } from "../common/timeline-scale.ts";
 import { goToBookmark } from "../bookmarks/bookmark-actions.ts";
 
 const AlertMarks = onDemand(async () => (await import("../services/alert-marks.tsx")).AlertMarks);
 
-interface Props {
-  readonly x: TimeScale;
-  readonly rows: TimelineRows;
-  readonly isPhone: boolean;
-  /** Called when a marker is pressed, with a callback that seeks to it. */
+export interface MarksProps extends TimelineLayout {
+  /** Called when a marker is pressed, with a callback that seeks to it. The press may begin a drag instead. */
   readonly onPress: (jump: () => void) => void;
 }
 
@@ -28,7 +25,7 @@ const BOOKMARK_WIDTH = 18;
  * Marks leader changes and violations on the timeline, with the user's bookmarks on top. Events that playback has not
  * reached yet are hidden, because a lesson may ask the user to predict them. So are all violations until it is answered.
  */
-export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
+export function KeyEventMarks({ x, rows, isPhone, onPress }: MarksProps): ReactNode {
   const keyEvents = useRun((state) => state.data?.keyEvents);
   useRun((state) => state.version);
   const leaders = usePlayhead((state) => keyEvents?.rankFrom("leader", state.seenEvent + 1) ?? 0);
@@ -67,7 +64,7 @@ export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
   );
 }
 
-interface MarkProps extends Pick<Props, "rows" | "onPress"> {
+interface MarkProps extends Pick<MarksProps, "rows" | "onPress"> {
   readonly group: KeyEventGroup;
   readonly x: number;
   /** The center of the label, if there is space for it. */
@@ -118,7 +115,7 @@ const HIT_SIZE = 24;
  * Draws bookmarks as flags below the timeline, since the fault handles are above it. The list in the inspector provides
  * keyboard access.
  */
-function BookmarkFlags({ x, rows, onPress }: Omit<Props, "isPhone">): ReactNode {
+function BookmarkFlags({ x, rows, onPress }: Omit<MarksProps, "isPhone">): ReactNode {
   const marks = useBookmarks((state) => state.marks);
   return marks.map((mark) => {
     const { event, timeUs, name } = mark;
