@@ -48,9 +48,9 @@ export interface SessionApi {
   save(): Promise<SavedRun>;
   /**
    * Simulates a branch for about `wallMs` (at most 200) and returns the new results. `branch` defaults to the active
-   * branch.
+   * branch. Returns early once the simulation has passed the virtual time `awaitedUs`.
    */
-  advance(wallMs: number, branch?: number): Promise<Progress>;
+  advance(wallMs: number, branch?: number, awaitedUs?: number): Promise<Progress>;
   /**
    * Returns the exact state immediately after `event`, or the initial state for -1. With `hash`, includes the state's
    * digest.

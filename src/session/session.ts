@@ -101,8 +101,8 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
         return begin(openSaved(saved, retention));
       }),
     save: () => enqueue(() => saveTree(current())),
-    advance: (wallMs, branch) =>
-      enqueueExclusive(() => advance(current(), shownBranch(branch), wallMs, nowMs)),
+    advance: (wallMs, branch, awaitedUs = Infinity) =>
+      enqueueExclusive(() => advance(current(), shownBranch(branch), wallMs, awaitedUs, nowMs)),
     frame: ({ event, hash, branch }) =>
       enqueue(() => frameAt(current(), shownBranch(branch), event, hash === true)),
     event: (index, branch) => enqueue(() => detailOf(current(), shownBranch(branch), index)),
@@ -198,6 +198,7 @@ async function advance(
   open: SessionState,
   branch: Branch,
   wallMs: number,
+  awaitedUs: number,
   nowMs: () => number,
 ): Promise<Progress> {
   const endMs = nowMs() + Math.min(wallMs, 200);
@@ -214,6 +215,7 @@ async function advance(
     const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
     done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)));
     if (!done) exceeded = findExceededLimit(scenario, timeline.frontier);
+    if (timeline.frontier.nowUs > awaitedUs) break;
   }
   let result = progress(branch, done, exceeded);
   const trace = scenario.document.view?.figure?.trace;

@@ -1,4 +1,4 @@
-import { countLeading, percentile } from "../../base/index.ts";
+import { addToGroup, percentile } from "../../base/index.ts";
 import type { Progress, RunInfo, ViolationInfo } from "../api.ts";
 import { ClientHistory } from "./trace/client-history.ts";
 import { Columns } from "./trace/columns.ts";
@@ -20,8 +20,8 @@ export type RunChunk = Pick<
   "columns" | "notes" | "history" | "violations" | "faults" | "pending" | "traced"
 >;
 
-/** Number of records copied per chunk, which takes a few milliseconds. */
-const CHUNK_SIZE = 20_000;
+/** The numbers of trace records, annotations and history entries that two branches have in common. */
+type Prefix = Pick<RunInfo, "keepRecords" | "keepNotes" | "keepHistory">;
 
 /** Number of messages sampled to estimate the median latency. */
 const SAMPLE_SIZE = 512;
@@ -99,17 +99,7 @@ export class RunData {
     this.#measureFlights();
     this.pending = progress.pending ?? this.pending;
     this.traced = progress.traced ?? this.traced;
-    for (const note of progress.notes) {
-      this.#notes.push(note);
-      if (!this.#notesByKind.has(note.kind)) this.#notesByKind.set(note.kind, []);
-      this.#notesByKind.get(note.kind)!.push(note);
-      this.nodes.add(note);
-      if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
-      this.backendHealth.add(note);
-      if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.keyEvents.addNote(note);
-      if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
-      if (note.kind === "backwards") this.backwardReceipts.add(note.event);
-    }
+    for (const note of progress.notes) this.#addNote(note);
     if (progress.faults !== undefined)
       this.faults.spans = progress.faults.map((span) => ({
         ...span,
@@ -124,35 +114,35 @@ export class RunData {
   }
 
   /**
-   * Yields the beginning of this run's data in chunks, so that a new branch of the run can copy the part before the
-   * branch point. The chunks omit invariant violations, because the engine reports those to the new branch directly.
-   *
-   * @param records - The number of trace records to copy.
-   * @param notes - The number of annotations to copy.
-   * @param history - The number of history entries to copy.
+   * Fills this empty object with the part of `source` that precedes a branch point. It omits invariant violations,
+   * because the engine reports those to the new branch directly.
    */
-  *prefixChunks(records: number, notes: number, history: number): Generator<RunChunk> {
-    let noteEnd = 0;
-    let entryEnd = 0;
-    for (let from = 0; from < records; from += CHUNK_SIZE) {
-      const end = Math.min(records, from + CHUNK_SIZE);
-      const isLast = end === records;
-      const firstNote = noteEnd;
-      const firstEntry = entryEnd;
-      noteEnd = isLast ? notes : Math.min(notes, countBefore(this.#notes, end));
-      entryEnd = isLast ? history : Math.min(history, countBefore(this.history, end));
-      yield {
-        columns: this.columns.slice(from, end),
-        notes: this.#notes.slice(firstNote, noteEnd),
-        history: this.history.slice(firstEntry, entryEnd),
-        violations: [],
-        faults: this.faults.spans
-          .filter(({ event }) => event < end)
-          .map(({ endUs, endEvent = end, ...span }) =>
-            endEvent < end ? { ...span, endUs: endUs!, endEvent } : span,
-          ),
-      };
-    }
+  copyPrefix(source: RunData, { keepRecords, keepNotes, keepHistory }: Prefix): void {
+    this.columns.copyPrefix(source.columns, keepRecords);
+    this.lanes.extend();
+    this.classes.copyPrefix(source.classes, this.columns);
+    this.flights.copyPrefix(source.flights, keepRecords);
+    this.#measureFlights();
+    for (const note of source.#notes.slice(0, keepNotes)) this.#addNote(note);
+    this.faults.spans = source.faults.spans
+      .filter(({ event }) => event < keepRecords)
+      .map(({ endUs, endEvent = keepRecords, ...span }) =>
+        endEvent < keepRecords ? { ...span, endUs: endUs!, endEvent } : span,
+      );
+    this.history.copyPrefix(source.history, keepHistory);
+    for (const completed of this.operations.copyPrefix(source.operations, this.history))
+      this.keyEvents.addCompletion(completed);
+  }
+
+  #addNote(note: Note): void {
+    this.#notes.push(note);
+    addToGroup(this.#notesByKind, note.kind, note);
+    this.nodes.add(note);
+    if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
+    this.backendHealth.add(note);
+    if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.keyEvents.addNote(note);
+    if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
+    if (note.kind === "backwards") this.backwardReceipts.add(note.event);
   }
 
   #measureFlights(): void {
@@ -180,12 +170,4 @@ export class RunData {
     this.violations.push(violation);
     this.keyEvents.addViolation(violation);
   }
-}
-
-/**
- * Counts the entries whose trace index (their `event` field) is less than the given `event`. The list must be sorted by
- * that field.
- */
-function countBefore(list: readonly Note[] | ClientHistory, event: number): number {
-  return countLeading(list.length, (index) => list.at(index)!.event < event);
 }

@@ -133,7 +133,7 @@ test("counts a client's outcomes by event range, including in a branch", () => {
   expect(counts(filled())).toEqual([1, 1, 0]);
   expect(filled().operations.outcomesOf(3)?.count("ok", 5, 8)).toBe(0);
   const branch = new RunData(info);
-  for (const part of filled().prefixChunks(7, 6, 3)) branch.append(part);
+  branch.copyPrefix(filled(), { keepRecords: 7, keepNotes: 6, keepHistory: 3 });
   expect(counts(branch)).toEqual([1, 0, 0]);
   branch.append({
     ...progress,
@@ -146,7 +146,7 @@ test("counts a client's outcomes by event range, including in a branch", () => {
 
 test("starts a branch from the shared prefix and then diverges", () => {
   const data = new RunData(info);
-  for (const part of filled().prefixChunks(5, 4, 2)) data.append(part);
+  data.copyPrefix(filled(), { keepRecords: 5, keepNotes: 4, keepHistory: 2 });
   expect(data.columns.length).toBe(5);
   expect(data.nodes.at(2, 7).status).toBe("down");
   expect(faultsAt(data.faults, 7).map((span) => span.kind)).toEqual(["partition", "crash"]);

@@ -20,6 +20,13 @@ export class ClientHistory {
       this.#blocks[index] = packRecords(entries);
   }
 
+  /** Fills this empty history with the first `length` entries of `source`. The two share their full blocks. */
+  copyPrefix(source: ClientHistory, length: number): void {
+    for (const block of source.#blocks.slice(0, Math.floor(length / BLOCK_SIZE))) this.#blocks.push(block);
+    this.length = this.#blocks.length * BLOCK_SIZE;
+    for (const entry of source.slice(this.length, length)) this.push(entry);
+  }
+
   /** Returns an entry, or undefined if the index is negative or too large. */
   at(index: number): RecordedEntry | undefined {
     const block = this.#blocks[Math.floor(index / BLOCK_SIZE)];

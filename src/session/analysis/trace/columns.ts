@@ -77,21 +77,17 @@ export class Columns {
     return this.#waitUs[record] ?? 0;
   }
 
-  /** Returns the records in [from, end). They are valid until the next append. */
-  slice(from: number, end: number): TraceColumns {
-    const cause = new Uint32Array(end - from);
-    for (let record = from; record < end; record++) cause[record - from] = this.causeOf(record);
-    return {
-      from,
-      count: end - from,
-      timeUs: new Float64Array(this.timeUs.subarray(from, end)),
-      kind: this.kind.subarray(from, end),
-      node: new Uint16Array(this.node.subarray(from, end)),
-      peer: new Uint16Array(this.peer.subarray(from, end)),
-      tag: new Uint16Array(this.tag.subarray(from, end)),
-      cause,
-      waitUs: copyIntoLarger(this.#waitUs.subarray(from, end), new Float64Array(end - from)),
-    };
+  /** Fills these empty columns with the first `length` records of `source`. */
+  copyPrefix(source: Columns, length: number): void {
+    if (source.timeUs instanceof Float64Array) this.timeUs = new Float64Array(this.timeUs.length);
+    this.#reserve(length);
+    for (const name of ["timeUs", "kind", "node", "peer", "tag"] as const)
+      this[name].set(source[name].subarray(0, length));
+    this.#causeDistance.set(source.#causeDistance.subarray(0, length));
+    for (const [record, cause] of source.#distantCauses)
+      if (record < length) this.#distantCauses.set(record, cause);
+    this.#waitUs = source.#waitUs.slice(0, length);
+    this.length = length;
   }
 
   /** Returns the index of the last record at or before `us`, or −1 if there is none. */

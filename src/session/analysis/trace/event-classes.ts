@@ -57,8 +57,8 @@ export class EventClasses {
    * records. Its counters, one per combination of kind, node, peer and tag, are stored in `#rows` from offset
    * `#rowStart[i]` up to `#rowStart[i + 1]`.
    */
-  readonly #rowRecord: number[] = [0];
-  readonly #rowStart: number[] = [0, 0];
+  #rowRecord: number[] = [0];
+  #rowStart: number[] = [0, 0];
 
   constructor(nodes: number, tags: number) {
     this.#nodes = nodes + 1;
@@ -75,6 +75,21 @@ export class EventClasses {
       this.#counts[id]!++;
     }
     this.#length = columns.length;
+  }
+
+  /** Fills this empty index from `source`, whose trace starts with all records of `columns`. */
+  copyPrefix(source: EventClasses, columns: Columns): void {
+    const { length } = columns;
+    // Classes are numbered in order of appearance, so they get the same IDs.
+    for (const { first } of source.list) if (first < length) this.#idOf(columns, first);
+    this.#reserve(length);
+    this.#classOf.set(source.#classOf.subarray(0, length));
+    const lastRow = source.#rowBefore(length - 1);
+    this.#rowRecord = source.#rowRecord.slice(0, lastRow + 1);
+    this.#rowStart = source.#rowStart.slice(0, lastRow + 2);
+    this.#rows = source.#rows.slice(0, this.#rowStart.at(-1));
+    this.#length = length;
+    this.countsBefore(length, this.#counts);
   }
 
   classOf(record: number): number {

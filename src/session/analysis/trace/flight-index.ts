@@ -1,4 +1,4 @@
-import type { Columns } from "./columns.ts";
+import { rank, type Columns } from "./columns.ts";
 import { isMessage } from "../../../runtime/index.ts";
 import { NO_CAUSE } from "../../../kernel/index.ts";
 
@@ -21,7 +21,7 @@ export class FlightIndex {
    * A message is stored in the smallest tree node that covers both its send and its delivery or drop. Each tree node is
    * a sorted list of the trace indices of those deliveries and drops.
    */
-  readonly #levels: number[][][] = [];
+  #levels: number[][][] = [];
   #indexed = 0;
 
   /** Indexes the records appended since the last call. */
@@ -34,6 +34,14 @@ export class FlightIndex {
       if (level > 0) ((this.#levels[level - 1] ??= [])[block >>> level] ??= []).push(record);
     }
     this.#indexed = columns.length;
+  }
+
+  /** Fills this empty index with the first `length` records of `source`. */
+  copyPrefix(source: FlightIndex, length: number): void {
+    this.#levels = source.#levels.map((groups) =>
+      groups.map((records) => records.slice(0, rank(records, length))),
+    );
+    this.#indexed = length;
   }
 
   /**

@@ -1,6 +1,7 @@
 import { addToGroup, countLeading } from "../../../base/index.ts";
 import { formatTransactionSteps, TRANSACTION, type Value } from "../../../history/index.ts";
 import type { RecordedEntry } from "../../../runtime/index.ts";
+import type { ClientHistory } from "./client-history.ts";
 import { rank } from "./columns.ts";
 
 /** Outcomes of finished operations. */
@@ -122,6 +123,29 @@ export class Operations {
     return isInvocation ? undefined : operation;
   }
 
+  /**
+   * Fills this empty index with the operations of `source` as they were after `history`, a prefix of its history.
+   * A completed operation never changes, so the two indexes share it.
+   *
+   * @returns The completed operations, in order of completion.
+   */
+  copyPrefix(source: Operations, history: ClientHistory): Operation[] {
+    const completed: Operation[] = [];
+    for (const operation of source.all) {
+      const { invokeEntry, completeEntry } = operation;
+      if (invokeEntry >= history.length) break;
+      if (completeEntry >= 0 && completeEntry < history.length) {
+        this.#append(operation);
+        completed.push(operation);
+      } else this.#invoke(history.at(invokeEntry)!, invokeEntry);
+    }
+    completed.sort((a, b) => a.completeEntry - b.completeEntry);
+    for (const { node, outcome, completeEvent } of completed)
+      this.#countOutcome(node, outcome as FinalOutcome, completeEvent);
+    this.#entries = history.length;
+    return completed;
+  }
+
   ofNode(node: number): readonly Operation[] {
     return this.#byNode.get(node) ?? [];
   }
@@ -178,13 +202,18 @@ export class Operations {
       operation.endpoint = this.#shared(entry.endpoint!);
       operation.isOpaque = !this.#describesData;
     }
-    this.all.push(operation);
+    this.#append(operation);
     this.#open.set(entry.process, operation);
-    const lane = this.#byNode.get(entry.node);
-    if (lane === undefined) this.#byNode.set(entry.node, [operation]);
-    else lane.push(operation);
-    if (lane !== undefined && lane[0]!.process !== entry.process) this.#multiProcessClients.add(entry.node);
     return operation;
+  }
+
+  #append(operation: Operation): void {
+    const { node, process } = operation;
+    this.all.push(operation);
+    const lane = this.#byNode.get(node);
+    if (lane === undefined) this.#byNode.set(node, [operation]);
+    else lane.push(operation);
+    if (lane !== undefined && lane[0]!.process !== process) this.#multiProcessClients.add(node);
   }
 
   #complete(entry: RecordedEntry, at: number): Operation | undefined {

@@ -73,22 +73,14 @@ export function isOver(run: { readonly done: boolean; readonly budget?: string |
   return run.done || run.budget !== undefined;
 }
 
-/** Copies the prefix that a new branch has in common with a cached one, yielding to the event loop between chunks. */
-export async function copyCommonPrefix(run: BranchRun, info: RunInfo): Promise<BranchRun> {
+/** Starts a new branch with the prefix that it has in common with a cached one. */
+export function forkRun(info: RunInfo): BranchRun {
+  const run = newRun(info);
   const from = runs.get(info.keepFrom);
   if (from === undefined || info.keepRecords === 0) return run;
-  let sliceStartMs = performance.now();
-  for (const part of from.data.prefixChunks(info.keepRecords, info.keepNotes, info.keepHistory)) {
-    run.data.append(part);
-    if (performance.now() - sliceStartMs < TIME_SLICE_MS) continue;
-    await new Promise((resolve) => setTimeout(resolve));
-    sliceStartMs = performance.now();
-  }
-  const { columns } = run.data;
-  return { ...run, computedUs: columns.timeUs[columns.length - 1] ?? 0 };
+  run.data.copyPrefix(from.data, info);
+  return { ...run, computedUs: run.data.columns.timeUs[info.keepRecords - 1]! };
 }
-
-const TIME_SLICE_MS = 12;
 
 export function toBranchSnapshot(run: BranchRun): BranchSnapshot {
   const { data, computedUs, done, budget, fingerprint, report } = run;

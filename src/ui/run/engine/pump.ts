@@ -102,8 +102,6 @@ async function updateFrame(
 
 /** Time slice for which the engine simulates before handling other requests. */
 const ADVANCE_MS = 30;
-/** Shorter time slice, used while the playhead is ahead of the engine and the user is waiting. */
-const SHORT_ADVANCE_MS = 5;
 
 /**
  * Identifies the scenario that the simulation loop is advancing, or is −1 while the loop is idle. The value comes from
@@ -169,7 +167,7 @@ async function compute(branch: number, generation: number): Promise<void> {
   // Send both requests together so that no edit can come between them.
   const responses = await queryEngine((api) =>
     Promise.all([
-      api.advance(isAwaited(branch) ? SHORT_ADVANCE_MS : ADVANCE_MS, branch),
+      api.advance(ADVANCE_MS, branch, isAwaited(branch) ? playheadNow().timeUs : Infinity),
       samples && api.samples(samples.length, branch),
     ]),
   );

@@ -19,7 +19,7 @@ import { select, selectionNow } from "../state/selection-store.ts";
 import {
   cacheBranchRun,
   clearBranchCache,
-  copyCommonPrefix,
+  forkRun,
   newRun,
   runOf,
   toBranchSnapshot,
@@ -178,7 +178,7 @@ async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly
   // The fault's time was rounded up to a whole microsecond. Move the playhead to that time, so that it is not left just
   // before the fault.
   const atUs = change.do === "inject" && change.atUs === Math.ceil(timeUs) ? change.atUs : timeUs;
-  if (result.ok) await switchToBranch(result.value, atUs);
+  if (result.ok) switchToBranch(result.value, atUs);
   else if (showsErrors) useRun.setState({ errors: result.error });
   void pump();
   return result.ok ? [] : result.error;
@@ -241,7 +241,7 @@ async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>
     const shown = isEvicted ? await queryEngine((api) => api.show(response.branch, true)) : response;
     return shown && (await save()) && shown;
   });
-  if (info !== undefined) await switchToBranch(info, playheadNow().timeUs);
+  if (info !== undefined) switchToBranch(info, playheadNow().timeUs);
   void pump();
 }
 
@@ -307,15 +307,13 @@ export function editRejectedScenario(): void {
 }
 
 /** Switches the UI to the engine's current branch. */
-async function switchToBranch(info: RunInfo, atUs: number): Promise<void> {
-  const generation = currentGeneration();
+function switchToBranch(info: RunInfo, atUs: number): void {
   if (info.branch === runNow().info?.branch) {
     useRun.setState({ info, errors: [] });
     return;
   }
   const cached = runOf(info.branch);
-  const run = cached ?? (await whileChanging(() => copyCommonPrefix(newRun(info), info)));
-  if (!isCurrent(generation)) return;
+  const run = cached ?? forkRun(info);
   const shared = sharedRecords(info, cached);
   showRun(info, run);
   dropLostSelection(info, shared);

@@ -71,13 +71,7 @@ test("does not treat events that are not yet computed as a difference", async ()
   const { a, info, shared } = await sides();
   const { columns } = a.data;
   const half: LaneSide = { ...a, knownUs: 500_000, data: new RunData(info) };
-  const begun = {
-    columns: columns.slice(0, columns.lastAt(500_000) + 1),
-    notes: [],
-    history: [],
-    violations: [],
-  };
-  half.data.append(begun);
+  half.data.copyPrefix(a.data, { keepRecords: columns.lastAt(500_000) + 1, keepNotes: 0, keepHistory: 0 });
   const lanes = new LaneDivergence(6, Math.min(shared, half.data.columns.length));
   expect(lanes.extend(a, half)).toBe(true);
   expect(lanes.fromUs).toEqual(Array.from({ length: 6 }, () => Infinity));

@@ -4,6 +4,7 @@ import { exchangeOf } from "../../../../src/session/analysis/load/exchange.ts";
 import { GroupSeries } from "../../../../src/session/analysis/load/alerts.ts";
 import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
 import { loadInfo, samplesOf } from "./load-info.ts";
+import { chunkOf } from "../records.ts";
 
 const info = loadInfo([
   { name: "shop", kind: "service", nodes: 2 },
@@ -93,7 +94,7 @@ test("computes latencies from the responses that arrive within a span", () => {
       },
     ];
   }).flat();
-  data.append({ columns: data.columns.slice(0, 0), notes: [], history: entries, violations: [] });
+  data.append({ columns: chunkOf([]), notes: [], history: entries, violations: [] });
   load.extend();
   expect(load.latencyQuantile([load.groups[1]!], 0.5, 0, 40)).toBe(50_000);
   expect(load.latencies("people").between(0, 21)).toHaveLength(3);

@@ -12,8 +12,9 @@ test("keeps times beyond 32 bits, and waits that begin late", () => {
   columns.append(chunkOf([{ timeUs: 7, node: 0 }]));
   columns.append({ ...chunkOf([{ timeUs: 5e9, node: 0 }], 1), waitUs: Float64Array.of(3) });
   columns.append(chunkOf([{ timeUs: 6e9, node: 0 }], 2));
-  const { timeUs, waitUs } = columns.slice(0, 3);
-  expect([[...timeUs], [...waitUs]]).toEqual([
+  const copy = new Columns();
+  copy.copyPrefix(columns, 3);
+  expect([[...copy.timeUs.subarray(0, 3)], [0, 1, 2].map((record) => copy.waitUs(record))]).toEqual([
     [7, 5e9, 6e9],
     [0, 3, 0],
   ]);
@@ -32,7 +33,9 @@ test("keeps causes at any distance", () => {
     ...causes.values(),
     NO_CAUSE,
   ]);
-  expect(columns.slice(68_990, 69_010).cause).toEqual(chunk.cause.slice(68_990, 69_010));
+  const copy = new Columns();
+  copy.copyPrefix(columns, 69_010);
+  expect([...causes.keys()].map((record) => copy.causeOf(record))).toEqual([...causes.values()]);
 });
 
 test("finds a node's records across blocks in which it has none", () => {
