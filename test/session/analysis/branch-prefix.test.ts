@@ -51,7 +51,7 @@ function contentsOf(data: RunData): Record<string, unknown> {
       probes.map((at) => data.lanes.next(node, at)),
       operations.ofNode(node),
       operations.hasMultipleProcesses(node),
-      probes.map((end) => operations.outcomesOf(node)?.count("ok", 0, end)),
+      operations.outcomesOf(node)?.countBetween("ok", Uint32Array.from(probes)),
     ]),
     keyEvents: KEY_EVENT_KINDS.map((kind) =>
       Array.from({ length: keyEvents.count(kind) }, (_, rank) => keyEvents.at(kind, rank)),

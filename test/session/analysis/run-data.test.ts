@@ -129,9 +129,15 @@ test("reveals an operation's outcome once the playhead reaches its completion", 
 
 test("counts a client's outcomes by event range, including in a branch", () => {
   const counts = (data: RunData): (number | undefined)[] =>
-    (["ok", "fail", "info"] as const).map((ended) => data.operations.outcomesOf(3)?.count(ended, 0, 8));
+    (["ok", "fail", "info"] as const).map(
+      (ended) => data.operations.outcomesOf(3)?.countBetween(ended, Uint32Array.of(0, 8))[0],
+    );
   expect(counts(filled())).toEqual([1, 1, 0]);
-  expect(filled().operations.outcomesOf(3)?.count("ok", 5, 8)).toBe(0);
+  expect(
+    filled()
+      .operations.outcomesOf(3)
+      ?.countBetween("ok", Uint32Array.of(0, 4, 5, 8)),
+  ).toEqual(Uint32Array.of(0, 1, 0));
   const branch = new RunData(info);
   branch.copyPrefix(filled(), { keepRecords: 7, keepNotes: 6, keepHistory: 3 });
   expect(counts(branch)).toEqual([1, 0, 0]);

@@ -19,10 +19,11 @@ class OutcomeCounts {
     this.#events[outcome].push(event);
   }
 
-  /** Counts the operations that completed with `outcome` at a record in [from, end). */
-  count(outcome: FinalOutcome, from: number, end: number): number {
+  /** For each i, counts the operations that completed with `outcome` at a record in [`bounds[i]`, `bounds[i + 1]`). */
+  countBetween(outcome: FinalOutcome, bounds: Uint32Array): Uint32Array {
     const events = this.#events[outcome];
-    return Math.max(0, rank(events, end) - rank(events, from));
+    const ranks = bounds.map((bound) => rank(events, bound));
+    return ranks.subarray(1).map((end, index) => end - ranks[index]!);
   }
 }
 

@@ -140,14 +140,10 @@ export function timeColumns(
   const first = Math.floor(Math.max(0, window.fromUs) / widthUs);
   const last = Math.floor(Math.min(window.toUs, window.seenUs) / widthUs);
   const count = Math.max(0, last - first + 1);
-  const edgesUs = Float64Array.from({ length: count + 1 }, (_, index) => (first + index) * widthUs);
-  const bounds = Uint32Array.from(
-    edgesUs,
-    (us) =>
-      // Count the records strictly before the bucket boundary `us`. Timestamps are whole microseconds, so the last such
-      // record is at or before `us - 1`. A record exactly on the boundary thus belongs to the later bucket.
-      Math.min(window.seenEvent, columns.lastAt(us - 1)) + 1,
-  );
+  const edgesUs = new Float64Array(count + 1).map((_, index) => (first + index) * widthUs);
+  // Timestamps are whole microseconds, so the last record before an edge is at or before `us - 1`. A record exactly on
+  // the edge belongs to the later column.
+  const bounds = new Uint32Array(edgesUs.map((us) => Math.min(window.seenEvent, columns.lastAt(us - 1)) + 1));
   return { widthUs, count, edgesUs, bounds };
 }
 

@@ -7,7 +7,7 @@ import {
   type Outcome,
 } from "../../../../session/index.ts";
 import type { Lane } from "../lanes.ts";
-import { font, visibleSpan, type Scene } from "../scene.ts";
+import { columnUs, font, timeColumns, visibleSpan, type Scene, type TimeColumns } from "../scene.ts";
 import { addCross, strokeLine } from "./strokes.ts";
 
 const HEIGHT = 9;
@@ -24,12 +24,14 @@ const LOOK_BACK = 32;
 
 /** Draws client operations as bars: solid for ok, hollow for fail, dashed for unknown. */
 export function drawOperations(scene: Scene): void {
+  let columns: TimeColumns | undefined;
   for (const lane of scene.lanes) {
     if (!lane.isClient) continue;
     const list = scene.data.operations.ofNode(lane.node);
     const end = Operations.countUntil(list, Math.min(scene.seenEvent, scene.data.columns.lastAt(scene.toUs)));
     const first = firstVisibleIndex(scene, list, end);
-    if (end - first > MAX_OPERATIONS) drawOutcomes(scene, lane);
+    if (end - first > MAX_OPERATIONS)
+      drawOutcomes(scene, lane, (columns ??= timeColumns(scene.data.columns, scene, columnUs(scene))));
     else
       for (let index = first; index < end; index++)
         drawOperation(scene, lane, list[index]!, list[index + 1], index + 1 < end);

@@ -1,6 +1,6 @@
 import type { Lane } from "../lanes.ts";
 import { drawRuns, edgesOf, stepOf, widthPxOf } from "./draw-density.ts";
-import { columnUs, timeColumns, type Scene } from "../scene.ts";
+import type { Scene, TimeColumns } from "../scene.ts";
 
 const HEIGHT = 9;
 /** Operations per pixel at which a bar reaches full intensity. */
@@ -13,24 +13,18 @@ const RADIX = 16;
  * Draws a client's operations as stacked columns when there are too many for individual bars. Opacity shows the number
  * of completions. The height is split by outcome, from bottom to top: ok, failed, unknown.
  */
-export function drawOutcomes(scene: Scene, lane: Lane): void {
+export function drawOutcomes(scene: Scene, lane: Lane, columns: TimeColumns): void {
   const outcomes = scene.data.operations.outcomesOf(lane.node);
   if (outcomes === undefined) return;
-  const { data, context } = scene;
-  const columns = timeColumns(data.columns, scene, columnUs(scene));
-  const { bounds } = columns;
+  const [ok, fail, info] = OUTCOMES.map((outcome) => outcomes.countBetween(outcome, columns.bounds));
   const widthPx = widthPxOf(scene, columns);
-  const styleOf = (column: number): number => {
-    const [from, end] = [bounds[column]!, bounds[column + 1]!];
-    const [ok, fail, info] = OUTCOMES.map((outcome) => outcomes.count(outcome, from, end)) as Counts;
-    return packStyle(ok, fail, info, widthPx);
-  };
+  const styleOf = (column: number): number =>
+    packStyle(ok![column]!, fail![column]!, info![column]!, widthPx);
   drawRuns(edgesOf(scene, columns), styleOf, (x, width, style) => drawBar(scene, lane.y, x, width, style));
-  context.globalAlpha = 1;
+  scene.context.globalAlpha = 1;
 }
 
 const OUTCOMES = ["ok", "fail", "info"] as const;
-type Counts = [ok: number, fail: number, info: number];
 
 /** Packs a column's style into one number: its intensity, and the heights in pixels of its failed and unknown parts. */
 function packStyle(ok: number, fail: number, info: number, widthPx: number): number {
@@ -50,13 +44,13 @@ function drawBar(scene: Scene, y: number, x: number, width: number, style: numbe
   const fail = Math.min(HEIGHT - info, Math.floor(style / RADIX) % RADIX);
   const opacity = 0.35 + 0.65 * (Math.floor(style / RADIX / RADIX) / STEPS);
   const top = Math.round(y - HEIGHT / 2);
-  context.globalAlpha = opacity;
-  context.fillStyle = palette.info;
-  if (info > 0) context.fillRect(x, top, width, info);
-  context.fillStyle = palette.ok;
-  const ok = HEIGHT - info - fail;
-  if (ok > 0) context.fillRect(x, top + info + fail, width, ok);
-  context.fillStyle = palette.fail;
-  context.globalAlpha = opacity * 0.5;
-  if (fail > 0) context.fillRect(x, top + info, width, fail);
+  const fill = (color: string, alpha: number, offset: number, height: number): void => {
+    if (height <= 0) return;
+    context.globalAlpha = alpha;
+    context.fillStyle = color;
+    context.fillRect(x, top + offset, width, height);
+  };
+  fill(palette.info, opacity, 0, info);
+  fill(palette.ok, opacity, info + fail, HEIGHT - info - fail);
+  fill(palette.fail, opacity * 0.5, info, fail);
 }
