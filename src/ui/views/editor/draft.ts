@@ -36,7 +36,7 @@ export interface Draft {
  * Debounce delay for validation. The goal is to show errors within 150 ms of a keystroke, including the time that
  * validation itself takes.
  */
-const CHECK_AFTER_MS = 60;
+const CHECK_AFTER_MS = 40;
 /** Idle time after which valid text is applied to the run. */
 const APPLY_AFTER_MS = 400;
 
@@ -80,9 +80,9 @@ useDraft.subscribe((draft, before) => {
 });
 
 load(runNow());
-// Validate once now and ignore the result. The first validation is slow because the engine has to load modules, and the
-// user should not have to wait for that to see an error.
-if (currentDraft().text !== "") void checkText(currentDraft().text);
+// Validate a text with an unknown key now, and ignore the result. The first error is slow, because the engine has to load
+// modules and list the format's keys, and the user should not have to wait for that.
+if (currentDraft().text !== "") void checkText(`${currentDraft().text}\nunknown: 0`);
 useRun.subscribe((run, before) => {
   const { info, rejectedSource } = run;
   if (rejectedSource !== before.rejectedSource) load(run);

@@ -128,7 +128,8 @@ function Tools({ view }: { readonly view: EditorView | undefined }): ReactNode {
   );
 }
 
-const LOOKUP_DELAY_MS = 120;
+/** A lookup parses the text, so it waits until the errors of the same keystroke are shown. */
+const LOOKUP_DELAY_MS = 200;
 
 /** Shows the schema description of the text at the cursor. For a fault, also shows a button that seeks to its time. */
 function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
