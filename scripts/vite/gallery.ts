@@ -7,6 +7,7 @@ type Fields = Record<string, unknown>;
 
 const INDEX_MODULE = "virtual:gallery";
 const DETAILS_MODULE = "virtual:gallery-details";
+const FILES_MODULE = "virtual:gallery-files";
 const DOCUMENT_QUERY = "?document";
 /** Must match the default of `seed` in the scenario schema. */
 const DEFAULT_SEED = "1";
@@ -15,7 +16,8 @@ const DEFAULT_SEED = "1";
  * Provides the contents of `scenarios/` and `courses/` as modules, which are typed in `src/ui/gallery.d.ts`:
  *
  * - `virtual:gallery` is a small index with the fields that are needed to open a scenario.
- * - `virtual:gallery-details` has the remaining metadata, the courses, and lazy loaders for scenarios and lessons.
+ * - `virtual:gallery-files` has lazy loaders for scenarios and lessons.
+ * - `virtual:gallery-details` has the remaining metadata and the courses. Opening a scenario does not need it.
  * - `FILE.yaml?document` has a scenario's text and its parsed data, so that opening it requires no YAML parser.
  *
  * Scenarios are validated when they are opened, not here.
@@ -23,9 +25,11 @@ const DEFAULT_SEED = "1";
 export function gallery(): Plugin {
   return {
     name: "lightcone:gallery",
-    resolveId: (source) => (source === INDEX_MODULE || source === DETAILS_MODULE ? `\0${source}` : undefined),
+    resolveId: (source) =>
+      [INDEX_MODULE, FILES_MODULE, DETAILS_MODULE].includes(source) ? `\0${source}` : undefined,
     load(id) {
       if (id.endsWith(`.yaml${DOCUMENT_QUERY}`)) return documentModule(id.slice(0, -DOCUMENT_QUERY.length));
+      if (id === `\0${FILES_MODULE}`) return FILE_LOADERS;
       if (id !== `\0${INDEX_MODULE}` && id !== `\0${DETAILS_MODULE}`) return undefined;
       const scenarios = listYamlFiles("scenarios");
       const courses = listYamlFiles("courses");
@@ -34,6 +38,13 @@ export function gallery(): Plugin {
     },
   };
 }
+
+const FILE_LOADERS = `
+  const documents = import.meta.glob("/scenarios/**/*.yaml", { query: "${DOCUMENT_QUERY}" });
+  const lessons = import.meta.glob("/scenarios/**/*.md", { query: "?raw", import: "default" });
+  export const readGalleryScenario = (file) => documents["/scenarios/" + file]?.();
+  export const readGalleryLesson = (file) => lessons["/scenarios/" + file]?.();
+`;
 
 function documentModule(file: string): string {
   const text = readFileSync(file, "utf8");
@@ -55,12 +66,8 @@ function detailsModule(scenarios: readonly string[], courses: readonly string[])
   const details = Object.fromEntries(scenarios.map((file) => [nameOf(file), detailsEntry(file)]));
   const parsedCourses = courses.map((file) => ({ name: nameOf(file), ...readYaml(file) }));
   return `
-    const documents = import.meta.glob("/scenarios/**/*.yaml", { query: "${DOCUMENT_QUERY}" });
-    const lessons = import.meta.glob("/scenarios/**/*.md", { query: "?raw", import: "default" });
     export const details = ${JSON.stringify(details)};
     export const courses = ${JSON.stringify(parsedCourses)};
-    export const readGalleryScenario = (file) => documents["/scenarios/" + file]?.();
-    export const readGalleryLesson = (file) => lessons["/scenarios/" + file]?.();
   `;
 }
 

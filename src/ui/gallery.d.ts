@@ -28,7 +28,7 @@ declare module "virtual:gallery" {
   export const gallery: readonly GalleryHead[];
 }
 
-/** Gallery metadata, lesson questions, and file contents. Loaded with the gallery or the first run. */
+/** Gallery metadata, lesson questions, and courses. Loaded with the pages that list them. */
 declare module "virtual:gallery-details" {
   /** Scenario metadata that is not part of `GalleryHead`. */
   export interface GalleryDetails {
@@ -85,6 +85,9 @@ declare module "virtual:gallery-details" {
   export const courses: readonly Course[];
   /** Keyed by scenario name. */
   export const details: Readonly<Record<string, GalleryDetails>>;
+}
+
+declare module "virtual:gallery-files" {
   /**
    * Loads the text and parsed data of a scenario by its path under `scenarios/`. Returns undefined if there is no such
    * file.

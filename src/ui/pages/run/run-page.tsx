@@ -11,7 +11,7 @@ import { usePartitioning } from "../../views/inject/partition-store.ts";
 import { useMapHistory } from "../../views/consistency-map/open-map.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
 import { announce, clearAnnouncement } from "../../shared/components/announcer.tsx";
-import { onDemand } from "../../shared/components/on-demand.tsx";
+import { onDemand, usePrefetch } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import type { RunRoute } from "../../shared/navigation/route.ts";
 import { useOpenRoute } from "../open-run/open-route.ts";
@@ -114,11 +114,10 @@ const loadCommands = async (): Promise<PageCommands> => (await import("./command
  * Prefetches the menus and the search commands while the UI is idle. Otherwise, keys typed while a menu is still
  * loading would be lost. Also prepares the engine for the first edit.
  */
-function prefetchModules(): void {
+function prefetchModules(): Promise<unknown> {
   if (runNow().info !== undefined) void sendToEngine((api) => api.prepare());
-  void loadRunTab().catch(() => {});
   loadMenus();
-  void loadCommands().catch(() => {});
+  return Promise.all([loadRunTab(), loadCommands()]);
 }
 const CompareChooser = onDemand(
   async () => (await import("../../views/compare/compare-chooser.tsx")).CompareChooser,
@@ -133,10 +132,7 @@ function LazyDialogs(): ReactNode {
   const isChooserOpen = useCompareChooser((state) => state.isOpen);
   useSearchCommands(loadCommands);
   const isShareOpen = useShare((state) => state.isOpen);
-  useEffect(() => {
-    const timer = setTimeout(prefetchModules, 3_000);
-    return () => clearTimeout(timer);
-  }, []);
+  usePrefetch(prefetchModules);
   return (
     <>
       {hasMenu && <FaultMenu />}

@@ -26,7 +26,7 @@ export function findScenario(name: string): GalleryHead | undefined {
 export async function scenarioFile(name: string): Promise<ScenarioFile | undefined> {
   const entry = findScenario(name);
   if (entry === undefined) return undefined;
-  const document = await (await import("virtual:gallery-details")).readGalleryScenario(entry.file);
+  const document = await (await import("virtual:gallery-files")).readGalleryScenario(entry.file);
   return document && { file: `scenarios/${entry.name}.yaml`, text: document.text, data: document.data };
 }
 
@@ -45,11 +45,11 @@ export async function galleryText(file: string): Promise<string | undefined> {
 
 export async function readLesson({ file, lesson = "" }: GalleryHead): Promise<string | undefined> {
   const folder = file.includes("/") ? file.slice(0, file.lastIndexOf("/") + 1) : "";
-  const { readGalleryLesson } = await import("virtual:gallery-details");
+  const { readGalleryLesson } = await import("virtual:gallery-files");
   return readGalleryLesson(folder + lesson.replace(/^\.\//, ""));
 }
 
 /** Loads the lesson's question, which is needed before the run is shown. */
 export async function readPrediction({ name }: GalleryHead): Promise<Prediction | undefined> {
-  return (await import("virtual:gallery-details")).details[name]?.predict;
+  return ((await scenarioFile(name))?.data as { predict?: Prediction } | undefined)?.predict;
 }

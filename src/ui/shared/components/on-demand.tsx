@@ -1,5 +1,7 @@
 import { useEffect, useState, type FunctionComponent, type ReactNode } from "react";
 
+const PREFETCH_DELAY_MS = 3_000;
+
 /**
  * Returns a component that loads on first render and shows `placeholder` until then. If loading fails, it shows an
  * inline error so that the rest of the UI keeps working.
@@ -25,6 +27,14 @@ export function onDemand<P extends object>(
     }, [Loaded]);
     return Loaded === undefined ? placeholder : <Loaded {...props} />;
   };
+}
+
+/** Calls `load` after a delay, so that it does not compete with the first frame. A failure is reported on first use. */
+export function usePrefetch(load: () => Promise<unknown>): void {
+  useEffect(() => {
+    const timer = setTimeout(() => void load().catch(() => {}), PREFETCH_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [load]);
 }
 
 function NotLoaded(): ReactNode {

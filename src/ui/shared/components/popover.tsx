@@ -1,6 +1,6 @@
-import { useEffect, useRef, useState, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import { Button } from "./controls.tsx";
-import { onDemand } from "./on-demand.tsx";
+import { onDemand, usePrefetch } from "./on-demand.tsx";
 import type { PanelProps } from "./popover-panel.tsx";
 
 const loadPanel = (): Promise<typeof import("./popover-panel.tsx")> => import("./popover-panel.tsx");
@@ -18,7 +18,7 @@ interface Props extends PanelProps {
 export function Popover({ trigger, triggerLabel, triggerClass, ...panel }: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const button = useRef<HTMLButtonElement>(null);
-  useEffect(() => void loadPanel().catch(() => {}), []);
+  usePrefetch(loadPanel);
   return (
     <>
       <Button

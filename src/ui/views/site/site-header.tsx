@@ -3,7 +3,7 @@ import { useEffect, type ReactNode } from "react";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { Logo } from "../../shared/components/logo.tsx";
-import { onDemand } from "../../shared/components/on-demand.tsx";
+import { onDemand, usePrefetch } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { toggleDark, toggleProjector, useTheme } from "../../shared/theme/theme-store.ts";
 import { Button } from "../../shared/components/controls.tsx";
@@ -13,8 +13,6 @@ import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 import "./site-header.css";
 
 const PLACES = { learn: "Learn", build: "Build", analyze: "Analyze", teach: "Teach" } as const;
-
-const PREFETCH_DELAY_MS = 3_000;
 
 const loadSearch = (): Promise<typeof import("../search/search-dialog.tsx")> =>
   import("../search/search-dialog.tsx");
@@ -94,14 +92,9 @@ function Search(): ReactNode {
     event.preventDefault();
     setSearchOpen(true);
   });
-  useEffect(() => {
-    // Keys typed while the dialog is still loading would be lost.
-    const timer = setTimeout(() => void loadSearch().catch(() => {}), PREFETCH_DELAY_MS);
-    return () => {
-      clearTimeout(timer);
-      setSearchOpen(false);
-    };
-  }, []);
+  // Keys typed while the dialog is still loading would be lost.
+  usePrefetch(loadSearch);
+  useEffect(() => () => setSearchOpen(false), []);
   return (
     <>
       <Button
