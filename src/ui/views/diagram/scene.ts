@@ -75,12 +75,12 @@ export function visibleSpan(scene: Scene, fromUs: number, toUs: number): readonl
 const MAX_CELLS = 12_000;
 
 /**
- * The zoomed-out view counts events in narrow time columns. Returns the minimum duration of a column: the time that one
- * pixel covers, or more if there are many lanes.
+ * The zoomed-out view counts events in narrow time columns. Returns the minimum duration of a column: the time that two
+ * pixels cover, or more if there are many lanes.
  */
 export function columnUs({ fromUs, toUs, plot, lanes }: Scene): number {
   const widthPx = plot.right - plot.left;
-  return ((toUs - fromUs) / widthPx) * Math.max(1, (lanes.length * widthPx) / MAX_CELLS);
+  return ((toUs - fromUs) / widthPx) * Math.max(2, (lanes.length * widthPx) / MAX_CELLS);
 }
 
 /**
@@ -108,7 +108,7 @@ export function font(scene: Scene, isBold = false): string {
 }
 
 /**
- * Time buckets, about one pixel wide, in which records are counted when there are too many to draw.
+ * Time buckets, a few pixels wide, in which records are counted when there are too many to draw.
  *
  * The columns lie on a fixed grid that starts at 0, and their width is a power of two. As a result, their edges are
  * whole microseconds, and panning can reuse the counts of columns that stay visible.
