@@ -88,7 +88,7 @@ async function measureFirstLoad({ browser, url, folder, workerFile }: BuiltApp):
   reportTimes("first load: first picture, served from this machine", paints);
   const kinds = ["document", "script", "stylesheet"].map((kind) => sizes.get(kind) ?? 0);
   reportFigure({
-    what: "first load, gzip: what the first picture needs",
+    what: "first load, gzip: fetched until the run is evaluated",
     value: kinds.reduce((sum, bytes) => sum + bytes, 0) / 1_000,
     unit: "kB",
     atMost: 350,
