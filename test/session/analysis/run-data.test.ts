@@ -129,11 +129,17 @@ test("reveals an operation's outcome once the playhead reaches its completion", 
 
 test("counts a client's outcomes by event range, including in a branch", () => {
   const counts = (data: RunData): (number | undefined)[] =>
-    (["ok", "fail", "info"] as const).map((ended) => data.operations.outcomesOf(3)?.count(ended, 0, 8));
+    (["ok", "fail", "info"] as const).map(
+      (ended) => data.operations.outcomesOf(3)?.countBetween(ended, Uint32Array.of(0, 8))[0],
+    );
   expect(counts(filled())).toEqual([1, 1, 0]);
-  expect(filled().operations.outcomesOf(3)?.count("ok", 5, 8)).toBe(0);
+  expect(
+    filled()
+      .operations.outcomesOf(3)
+      ?.countBetween("ok", Uint32Array.of(0, 4, 5, 8)),
+  ).toEqual(Uint32Array.of(0, 1, 0));
   const branch = new RunData(info);
-  for (const part of filled().prefixChunks(7, 6, 3)) branch.append(part);
+  branch.copyPrefix(filled(), { keepRecords: 7, keepNotes: 6, keepHistory: 3 });
   expect(counts(branch)).toEqual([1, 0, 0]);
   branch.append({
     ...progress,
@@ -146,7 +152,7 @@ test("counts a client's outcomes by event range, including in a branch", () => {
 
 test("starts a branch from the shared prefix and then diverges", () => {
   const data = new RunData(info);
-  for (const part of filled().prefixChunks(5, 4, 2)) data.append(part);
+  data.copyPrefix(filled(), { keepRecords: 5, keepNotes: 4, keepHistory: 2 });
   expect(data.columns.length).toBe(5);
   expect(data.nodes.at(2, 7).status).toBe("down");
   expect(faultsAt(data.faults, 7).map((span) => span.kind)).toEqual(["partition", "crash"]);

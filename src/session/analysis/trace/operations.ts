@@ -1,6 +1,7 @@
 import { formatPlainValue, addToGroup, countLeading } from "../../../base/index.ts";
 import { formatTransactionSteps, TRANSACTION, type Value } from "../../../history/index.ts";
 import type { RecordedEntry } from "../../../runtime/index.ts";
+import type { ClientHistory } from "./client-history.ts";
 import { rank } from "./columns.ts";
 
 /** Outcomes of finished operations. */
@@ -18,10 +19,11 @@ class OutcomeCounts {
     this.#events[outcome].push(event);
   }
 
-  /** Counts the operations that completed with `outcome` at a record in [from, end). */
-  count(outcome: FinalOutcome, from: number, end: number): number {
+  /** For each i, counts the operations that completed with `outcome` at a record in [`bounds[i]`, `bounds[i + 1]`). */
+  countBetween(outcome: FinalOutcome, bounds: Uint32Array): Uint32Array {
     const events = this.#events[outcome];
-    return Math.max(0, rank(events, end) - rank(events, from));
+    const ranks = bounds.map((bound) => rank(events, bound));
+    return ranks.subarray(1).map((end, index) => end - ranks[index]!);
   }
 }
 
@@ -122,6 +124,29 @@ export class Operations {
     return isInvocation ? undefined : operation;
   }
 
+  /**
+   * Fills this empty index with the operations of `source` as they were after `history`, a prefix of its history.
+   * A completed operation never changes, so the two indexes share it.
+   *
+   * @returns The completed operations, in order of completion.
+   */
+  copyPrefix(source: Operations, history: ClientHistory): Operation[] {
+    const completed: Operation[] = [];
+    for (const operation of source.all) {
+      const { invokeEntry, completeEntry } = operation;
+      if (invokeEntry >= history.length) break;
+      if (completeEntry >= 0 && completeEntry < history.length) {
+        this.#append(operation);
+        completed.push(operation);
+      } else this.#invoke(history.at(invokeEntry)!, invokeEntry);
+    }
+    completed.sort((a, b) => a.completeEntry - b.completeEntry);
+    for (const { node, outcome, completeEvent } of completed)
+      this.#countOutcome(node, outcome as FinalOutcome, completeEvent);
+    this.#entries = history.length;
+    return completed;
+  }
+
   ofNode(node: number): readonly Operation[] {
     return this.#byNode.get(node) ?? [];
   }
@@ -178,13 +203,18 @@ export class Operations {
       operation.endpoint = this.#shared(entry.endpoint!);
       operation.isOpaque = !this.#describesData;
     }
-    this.all.push(operation);
+    this.#append(operation);
     this.#open.set(entry.process, operation);
-    const lane = this.#byNode.get(entry.node);
-    if (lane === undefined) this.#byNode.set(entry.node, [operation]);
-    else lane.push(operation);
-    if (lane !== undefined && lane[0]!.process !== entry.process) this.#multiProcessClients.add(entry.node);
     return operation;
+  }
+
+  #append(operation: Operation): void {
+    const { node, process } = operation;
+    this.all.push(operation);
+    const lane = this.#byNode.get(node);
+    if (lane === undefined) this.#byNode.set(node, [operation]);
+    else lane.push(operation);
+    if (lane !== undefined && lane[0]!.process !== process) this.#multiProcessClients.add(node);
   }
 
   #complete(entry: RecordedEntry, at: number): Operation | undefined {

@@ -75,12 +75,12 @@ export function visibleSpan(scene: Scene, fromUs: number, toUs: number): readonl
 const MAX_CELLS = 12_000;
 
 /**
- * The zoomed-out view counts events in narrow time columns. Returns the minimum duration of a column: the time that one
- * pixel covers, or more if there are many lanes.
+ * The zoomed-out view counts events in narrow time columns. Returns the minimum duration of a column: the time that two
+ * pixels cover, or more if there are many lanes.
  */
 export function columnUs({ fromUs, toUs, plot, lanes }: Scene): number {
   const widthPx = plot.right - plot.left;
-  return ((toUs - fromUs) / widthPx) * Math.max(1, (lanes.length * widthPx) / MAX_CELLS);
+  return ((toUs - fromUs) / widthPx) * Math.max(2, (lanes.length * widthPx) / MAX_CELLS);
 }
 
 /**
@@ -108,7 +108,7 @@ export function font(scene: Scene, isBold = false): string {
 }
 
 /**
- * Time buckets, about one pixel wide, in which records are counted when there are too many to draw.
+ * Time buckets, a few pixels wide, in which records are counted when there are too many to draw.
  *
  * The columns lie on a fixed grid that starts at 0, and their width is a power of two. As a result, their edges are
  * whole microseconds, and panning can reuse the counts of columns that stay visible.
@@ -140,14 +140,10 @@ export function timeColumns(
   const first = Math.floor(Math.max(0, window.fromUs) / widthUs);
   const last = Math.floor(Math.min(window.toUs, window.seenUs) / widthUs);
   const count = Math.max(0, last - first + 1);
-  const edgesUs = Float64Array.from({ length: count + 1 }, (_, index) => (first + index) * widthUs);
-  const bounds = Uint32Array.from(
-    edgesUs,
-    (us) =>
-      // Count the records strictly before the bucket boundary `us`. Timestamps are whole microseconds, so the last such
-      // record is at or before `us - 1`. A record exactly on the boundary thus belongs to the later bucket.
-      Math.min(window.seenEvent, columns.lastAt(us - 1)) + 1,
-  );
+  const edgesUs = new Float64Array(count + 1).map((_, index) => (first + index) * widthUs);
+  // Timestamps are whole microseconds, so the last record before an edge is at or before `us - 1`. A record exactly on
+  // the edge belongs to the later column.
+  const bounds = new Uint32Array(edgesUs.map((us) => Math.min(window.seenEvent, columns.lastAt(us - 1)) + 1));
   return { widthUs, count, edgesUs, bounds };
 }
 
