@@ -1,10 +1,12 @@
 import { isLeadingRole, take, valuesOf } from "../base/index.ts";
 import { toCanonicalJson, type Value } from "../history/index.ts";
 import {
+  commonLength,
   FENCE_KEY_PREFIX,
   LEASE_KEY_PREFIX,
   parseLeaseRecord,
   RELEASED_US,
+  type AppliedLog,
   type Cluster,
   type Node,
 } from "../runtime/index.ts";
@@ -19,8 +21,8 @@ const RECENT_ENTRIES = 200;
 interface Replica {
   readonly node: Node;
   readonly contents: ReadonlyMap<string, Value>;
-  /** The length of each log of applied updates, if the program reports them. */
-  readonly applied: readonly number[];
+  /** The logs of applied updates, if the program reports them. */
+  readonly applied: readonly AppliedLog[];
 }
 
 /** Returns the values to show on each replica, by node ID. The replicas of a store all show the same keys. */
@@ -40,7 +42,7 @@ export function replicaValuesOf(cluster: Cluster): ReadonlyMap<number, ReplicaVa
       ) ?? node.state;
     const contents = program.store?.contents?.(state);
     if (contents === undefined) continue;
-    const applied = program.store?.appliedLogs?.(state)?.map(({ length }) => length) ?? [];
+    const applied = program.store?.appliedLogs?.(state) ?? [];
     stores.set(spec.group, [...(stores.get(spec.group) ?? []), { node, contents, applied }]);
   }
   const values = new Map<number, ReplicaValues>();
@@ -84,12 +86,11 @@ function valuesAt(replica: Replica, all: readonly Replica[], keys: readonly stri
       const isBehind = ahead.some((other) => differAt(key, replica, other));
       return { key, stored, value: displayedValue(key, stored), isBehind };
     });
-  const rivals = isReplaced(replica, all)
-    ? all.filter((other) => isAhead(replica, other))
-    : all.filter((other) => replica.applied.length > 0 && other.applied.join() === replica.applied.join());
-  const hasDiverged = rivals.some((other) =>
-    shown.some(({ key }) => contents.has(key) && other.contents.has(key) && differAt(key, replica, other)),
-  );
+  const conflictsWith = (other: Replica): boolean =>
+    shown.some(({ key }) => contents.has(key) && differAt(key, replica, other));
+  const hasDiverged = isReplaced(replica, all)
+    ? all.some((other) => isLatestLeader(other, all) && !isPrefix(replica, other) && conflictsWith(other))
+    : all.some((other) => isLevel(replica, other) && !isReplaced(other, all) && conflictsWith(other));
   return {
     shown,
     ...(hasDiverged && { hasDiverged }),
@@ -109,7 +110,18 @@ function differAt(key: string, one: Replica, other: Replica): boolean {
 }
 
 function isAhead(one: Replica, other: Replica): boolean {
-  return one.applied.some((length, log) => length > (other.applied[log] ?? 0));
+  return one.applied.some(({ length }, log) => length > (other.applied[log]?.length ?? 0));
+}
+
+function isLevel(one: Replica, other: Replica): boolean {
+  return one.applied.length > 0 && !isAhead(one, other) && !isAhead(other, one);
+}
+
+/** Returns whether `other` has every update that `one` has applied. Lengths cannot tell, because logs can fork. */
+function isPrefix(one: Replica, other: Replica): boolean {
+  return one.applied.every(
+    (log, index) => commonLength(log, other.applied[index] ?? { length: 0 }) === log.length,
+  );
 }
 
 /**

@@ -66,7 +66,8 @@ function countMissing(log: AppliedLog, branches: readonly AppliedLog[]): number 
   }, 0);
 }
 
-function commonLength(a: AppliedLog, b: AppliedLog): number {
+/** Returns the number of entries at the start of two logs that are equal. */
+export function commonLength(a: AppliedLog, b: AppliedLog): number {
   const length = Math.min(a.length, b.length);
   const matches = (index: number): boolean => a.versionAt?.(index) === b.versionAt?.(index);
   return length === 0 || matches(length - 1) ? length : countLeading(length, matches);

@@ -74,6 +74,16 @@ test("does not call the successor of a stale primary stale", async () => {
   ]);
 });
 
+test("calls a replaced primary diverged once it accepts writes, even if its successor has more", async () => {
+  const run = await gallery("replication/sentinel-discovery");
+  expect((await flawsAt(run, 8.9e6))[0]).toBe("stale");
+  for (let timeUs = 9.5e6; timeUs < 19e6; timeUs += 500_000) {
+    const flaws = await flawsAt(run, timeUs);
+    expect(flaws.map((flaw) => flaw === "diverged")).toEqual([true, false, false]);
+  }
+  expect(await flawsAt(run, 21e6)).not.toContain("diverged");
+});
+
 test.each([
   ["clocks/clock-skew", 580e3, 1, "last event 530 ms"],
   ["clocks/lamport-and-vector", 580e3, 1, "clock 4"],

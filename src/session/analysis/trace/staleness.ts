@@ -15,7 +15,9 @@ export function replicaFlaw(
   values: ReplicaValues,
   event: number,
 ): "" | "stale" | "lacks a write" | "diverged" {
-  if (!isStaleReplica(info, data, node, values, event)) return values.hasDiverged === true ? "diverged" : "";
+  // A diverged replica can miss writes too, but "stale" would suggest that it only has to catch up.
+  if (values.hasDiverged === true) return "diverged";
+  if (!isStaleReplica(info, data, node, values, event)) return "";
   // A "stale leader" is one that has been replaced, so its successor needs another label.
   return values.isLatestLeader === true ? "lacks a write" : "stale";
 }
