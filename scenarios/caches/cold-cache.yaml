@@ -25,9 +25,11 @@ predict:
   explanation: "The cache can refill only from the database, which its own misses keep overloaded."
 claims:
   - { description: "Before the purge, the hit ratio is above 95%.", expect: "metric(hit-ratio, from=20s, to=25s) > 0.95" }
+  - { description: "At the peak load, about 1,000 requests per second succeed.", expect: "metric(goodput, from=20s, to=25s) > 950/s and metric(goodput, from=20s, to=25s) < 1050/s" }
   - { description: "Half a minute after the purge, most requests still fail.", expect: "metric(goodput, from=50s) < 400/s" }
   - { description: "The site does not recover.", expect: "metric(recovered) == 0" }
   - { description: "After the purge, the cache sends nearly 60,000 reads to the database.", expect: "metric(cache-fetches, from=25s) > 55000 and metric(cache-fetches, from=25s) < 60000" }
+  - { description: "Without a cache, the database is overloaded at the peak load, and no request succeeds.", with: { clients.people.calls: database }, expect: "metric(operations-ok, from=20s, to=25s) == 0" }
   - { description: "With single flight, the site recovers.", with: { singleFlight: true }, expect: "metric(recovered) == 1" }
   - { description: "The hit ratio returns to more than 95%.", with: { singleFlight: true }, expect: "metric(hit-ratio, from=50s) > 0.95" }
   - { description: "The cache sends about 2,600 reads after the purge.", with: { singleFlight: true }, expect: "metric(cache-fetches, from=25s) > 2500 and metric(cache-fetches, from=25s) < 2700" }

@@ -35,9 +35,9 @@ claims:
   - { description: "The job loses between 200 and 300 acknowledged writes.", expect: "metric(discarded-writes of job) > 200 and metric(discarded-writes of job) < 300" }
   - { description: "The shop, which discovers the primary through the Sentinels, loses no writes.", expect: "metric(discarded-writes of shop) == 0" }
   # Redis 7.0.15 reports connected_slaves:0 after it resumes, and rejects new writes with NOREPLICAS.
-  - description: If a write requires one replica, the job loses fewer than 100 writes.
+  - description: If a write requires one replica, the job still loses about 55 writes. They queued up during the pause, and store1 acknowledges them before it notices that its replicas have left.
     with: { minReplicas: 1 }
-    expect: "metric(discarded-writes of job) > 0 and metric(discarded-writes of job) < 100"
+    expect: "metric(discarded-writes of job) > 50 and metric(discarded-writes of job) < 60"
   - { description: "store1 resumes before it is replaced, so no write is lost. A real crash would take longer to detect.", with: { downAfter: 6s }, expect: "metric(split-brain) == 0ms and metric(discarded-writes of job) == 0" }
 lesson: ./sentinel-discovery.md
 next: replication/split-brain

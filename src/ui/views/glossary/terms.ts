@@ -40,7 +40,7 @@ export const terms: readonly Term[] = [
   {
     names: ["split brain"],
     description:
-      "Two servers both act as leader and accept writes. Their histories diverge, and both cannot be preserved.",
+      "Two servers both act as leader and accept writes. Their data diverges, so writes must later be merged or discarded.",
     lesson: "replication/split-brain",
   },
   {
@@ -52,7 +52,7 @@ export const terms: readonly Term[] = [
   {
     names: ["quorum"],
     description:
-      "The minimum number of nodes that must take part in an operation. If two quorums intersect, at least one node sees both operations.",
+      "A set of nodes that is large enough to complete an operation. If two quorums intersect, at least one node sees both operations.",
     lesson: "replication/quorum-overlap",
   },
   {
@@ -86,8 +86,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["epoch", "epochs"],
-    description:
-      "A number that increases with every leader change. Messages from an older epoch are rejected.",
+    description: "A number that increases with every leader change. Fencing uses it to reject old leaders.",
     lesson: "replication/fencing",
   },
   {
@@ -98,7 +97,7 @@ export const terms: readonly Term[] = [
   {
     names: ["election", "elections"],
     description:
-      "The process by which nodes choose a leader. Each node votes at most once per term, and the winner needs a majority.",
+      "The process by which nodes choose a leader. In Raft, each node votes at most once per term, and the winner needs a majority.",
     lesson: "consensus/first-election",
   },
   {
@@ -198,7 +197,7 @@ export const terms: readonly Term[] = [
   {
     names: ["write skew"],
     description:
-      "An anomaly in which two concurrent transactions read the same data and write different keys. Each is correct alone, but together they violate an invariant.",
+      "An anomaly in which two concurrent transactions write different keys, and each changes what the other has read. Each is correct alone, but together they violate an invariant.",
     lesson: "transactions/write-skew",
   },
   {
@@ -262,7 +261,7 @@ export const terms: readonly Term[] = [
   },
   {
     names: ["jitter"],
-    description: "Random variation added to a delay so that clients do not all retry at the same time.",
+    description: "Random variation in a delay, so that retries or expirations do not all coincide.",
     lesson: "overload/thundering-herd",
   },
   {
@@ -280,7 +279,7 @@ export const terms: readonly Term[] = [
   {
     names: ["throughput"],
     description:
-      "The rate at which requests complete, whether they succeed or fail. The rate of successes alone is the goodput.",
+      "The rate at which requests complete, whether they succeed or fail. The rate of timely successes alone is the goodput.",
     lesson: "overload/load-shedding",
   },
   {
@@ -338,7 +337,7 @@ export const terms: readonly Term[] = [
   {
     names: ["hedged request", "hedging"],
     description:
-      "A second copy of a request, sent when the first has not completed after a delay. The first response wins, which reduces tail latency.",
+      "A second copy of a request, sent when the first has not completed after a delay. The first response wins, which can reduce tail latency.",
     lesson: "overload/hedged-requests",
   },
   {
@@ -377,13 +376,13 @@ export const terms: readonly Term[] = [
   {
     names: ["rebalance", "rebalances"],
     description:
-      "The reassignment of a stream's partitions when a consumer joins or leaves its group. Consumption pauses until it completes.",
+      "The reassignment of a stream's partitions when a consumer joins or leaves its group. The affected partitions are not read until it completes.",
     lesson: "messages/consumer-lag",
   },
   {
     names: ["write-ahead log"],
     description:
-      "A log on disk to which a server appends each command before responding. After a crash, replaying it restores every acknowledged write.",
+      "A log on disk to which a server appends each change before applying it. After a crash, replaying it restores every write that was synced.",
     lesson: "replication/single-point-of-failure",
   },
   {
@@ -431,7 +430,7 @@ export const terms: readonly Term[] = [
   {
     names: ["Erlang C"],
     description:
-      "The formula for the probability that a request must wait, given the load and the number of workers that share a queue.",
+      "The formula for the probability that a request must wait, given the load and the number of workers that share a queue. It assumes Poisson arrivals and exponential service times.",
     lesson: "services/capacity-estimation",
   },
   {
