@@ -19,9 +19,14 @@ import type { ScenarioData } from "../parse/yaml-text.ts";
 export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
   const problems: Diagnostic[] = [];
   const seen = new Set<string>();
-  const visit = (name: string, noun: string, path: Path, atKey = false): void => {
+  const visit = (name: string, noun: string, path: Path, owner?: string, atKey = false): void => {
     const location = { path, atKey, found: name };
-    if (seen.has(name)) problems.push({ ...location, problem: `duplicate ${noun} name "${name}"` });
+    const isNumbered =
+      owner !== undefined && name.startsWith(owner) && /^\d+$/.test(name.slice(owner.length));
+    const cause = isNumbered
+      ? `: the nodes of "${owner}" are named by appending a number, so end that name with a letter`
+      : "";
+    if (seen.has(name)) problems.push({ ...location, problem: `duplicate ${noun} name "${name}"${cause}` });
     if ([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS].includes(name))
       problems.push({
         ...location,
@@ -30,12 +35,12 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
     seen.add(name);
   };
   for (const { name, path } of [...systems, ...groups])
-    if (name !== undefined) visit(name, "system or group", path, true);
-  for (const { nodesAt, replicas } of systems)
-    replicas.forEach((name, index) => visit(name, "node", [...nodesAt, index]));
+    if (name !== undefined) visit(name, "system or group", path, undefined, true);
+  for (const { name: system, nodesAt, replicas } of systems)
+    replicas.forEach((name, index) => visit(name, "node", [...nodesAt, index], system));
   for (const { path, name: group, clients } of groups) {
     const key = group === undefined ? "clients" : "count";
-    clients.forEach((name, index) => visit(name, "node", [...path, key, index]));
+    clients.forEach((name, index) => visit(name, "node", [...path, key, index], group));
   }
   return problems;
 }

@@ -568,3 +568,13 @@ it("lists the workload kinds by name, including the default kind", () => {
   expect(accepted).toContain("key-value");
   expect(accepted).not.toContain("undefined");
 });
+
+test("explains a node name that two numbered services both generate", () => {
+  const services = "s1: { replicas: 11, calls: s11 }, s11: {}";
+  const [error] = errorsOf(
+    `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { u: { calls: s1, rate: 1/s } }\nrun: { until: 1s }`,
+  );
+  expect(error!.problem).toMatch(
+    /^duplicate node name "s11+": the nodes of "s1+" are named by appending a number/,
+  );
+});

@@ -3,7 +3,7 @@ import { readFile } from "../../run/link/run-file.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { openHistory } from "./opened-history.ts";
-import { ACCEPTED_FORMATS, HEAD_BYTES, recognizeFile } from "./recognize-file.ts";
+import { ACCEPTED_FORMATS, recognizeBlob } from "./recognize-file.ts";
 
 /** A local file. It stays in the browser until the tab is closed and is never uploaded. */
 export interface OpenedFile {
@@ -19,9 +19,11 @@ export interface OpenedFile {
  * its Markdown lesson if `files` has one. Any other file is rejected with a notice, and the user stays on the page.
  */
 export async function importFiles(files: readonly File[]): Promise<OpenedFile | undefined> {
-  const document = files.find((file) => /\.(ya?ml|json)$/i.test(file.name)) ?? files[0]!;
+  const kinds = await Promise.all(files.map(recognizeBlob));
+  const usable = files.filter((_, index) => kinds[index]!.ok);
+  const document = usable.find((file) => /\.(ya?ml|json)$/i.test(file.name)) ?? usable[0] ?? files[0]!;
   const { name } = document;
-  const kind = recognizeFile(name, new Uint8Array(await document.slice(0, HEAD_BYTES).arrayBuffer()));
+  const kind = kinds[files.indexOf(document)]!;
   if (!kind.ok) return reject(`“${name}” ${kind.error}`);
   dismiss("file");
   if (kind.value === "history")
@@ -35,6 +37,7 @@ export async function importFiles(files: readonly File[]): Promise<OpenedFile | 
     // An invalid scenario opens in the editor, but a damaged run or trace cannot be fixed there.
     const run = readFile(text, name);
     if (run?.ok === false) return reject(`“${name}” cannot be opened: ${run.error[0]!.problem}`);
+    if (usable.length > 1) notify({ subject: "file", text: `Only one scenario opens at a time: “${name}”.` });
     return { file: name, text, lesson: await files.find((file) => /\.md$/i.test(file.name))?.text() };
   }
   return undefined;

@@ -9,20 +9,29 @@ export const ACCEPTED_FORMATS =
   "a scenario or a course (YAML), a saved run or an exported trace (JSON), a recorded history (Jepsen EDN or log, JSON Lines, Porcupine, Plume, dbcop, Cobra), or students’ answers (text with LCA1 codes)";
 
 /** Number of leading bytes that `recognizeFile` needs. */
-export const HEAD_BYTES = 1 << 16;
+const HEAD_BYTES = 1 << 16;
+/** A chat log can have its first answer code anywhere, so this many bytes are searched for one. */
+const CHAT_BYTES = 1 << 24;
 
 /** Matches the start of a Lightcone file, or of a trace in a format that Lightcone exports. */
 const LIGHTCONE_FILE =
   /\blightcone(?:\.run\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
 
+const ANSWER_CODE = /\bLCA1-[\w-]{8}/;
+
 /** Matches the CSV and JSON tables that the answer pages export. */
 const ANSWER_TABLE = /^class,student,lesson,|^\[\s*\{\s*"class":.*\s*"student":/;
+
+export async function recognizeBlob(file: File): Promise<Result<FileKind, string>> {
+  const kind = recognizeFile(file.name, new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()));
+  return !kind.ok && ANSWER_CODE.test(await file.slice(0, CHAT_BYTES).text()) ? ok("answers") : kind;
+}
 
 /** Detects the kind of a file from its name and first bytes. The error continues a sentence that starts with the name. */
 export function recognizeFile(name: string, head: Uint8Array): Result<FileKind, string> {
   const text = new TextDecoder().decode(head);
   if (text.trim() === "") return err("is empty");
-  if (/\bLCA1-[\w-]{8}/.test(text)) return ok("answers");
+  if (ANSWER_CODE.test(text)) return ok("answers");
   if (ANSWER_TABLE.test(text))
     return err("is a table of answers for a spreadsheet. To count answers, open the students’ LCA1 codes");
   if (/\.md$/i.test(name)) return err("is Markdown. Open a lesson's text together with its scenario");

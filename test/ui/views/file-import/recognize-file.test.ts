@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recognizeFile } from "../../../../src/ui/views/file-import/recognize-file.ts";
+import { recognizeBlob, recognizeFile } from "../../../../src/ui/views/file-import/recognize-file.ts";
 
 function recognize(name: string, text: string): string {
   const kind = recognizeFile(name, new TextEncoder().encode(text));
@@ -49,4 +49,13 @@ test.each([
   ["paper.pdf", "%PDF-1.7\n\0\0\u0001\n", "is not in a format"],
 ])("rejects %s", (name, text, problem) => {
   expect(recognize(name, text)).toContain(problem);
+});
+
+test("finds an answer code at the end of a long chat", async () => {
+  const chat = "Is this on the exam?\n".repeat(10_000);
+  expect(await recognizeBlob(new File([chat], "chat.txt"))).toMatchObject({ ok: false });
+  expect(await recognizeBlob(new File([chat, "LCA1-abcdefgh"], "chat.txt"))).toEqual({
+    ok: true,
+    value: "answers",
+  });
 });
