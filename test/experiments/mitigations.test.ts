@@ -702,3 +702,26 @@ test("finds and doubles the rate limit on a service's calls", () => {
   });
   expect(settingsOf(plan)["More capacity"]).toEqual({ "services.api.policy.rateLimit": "8/s" });
 });
+
+test("lengthens a timeout behind the bottleneck, and that of closed-loop clients in a plain overload", () => {
+  const api = "api: { concurrency: 2, calls: db, policy: { timeout: 200ms, retry: { maxAttempts: 3 } } }";
+  const blocked = planOf(
+    system(
+      `${api}, db: { concurrency: 50, serviceTime: constant(250ms) }`,
+      "calls: api, rate: 5/s, policy: { timeout: 2s }",
+    ),
+  );
+  expect(blocked.diagnosis!.detail).toContain("Most responses to its own calls arrive after their timeout.");
+  expect(settingsOf(blocked)["Longer timeouts"]).toEqual({
+    "clients.u.policy.timeout": "8s",
+    "services.api.policy.timeout": "800ms",
+  });
+  // 30 clients wait at most 3 s for one slot.
+  const closed = planOf(
+    system(
+      "db: { concurrency: 1, serviceTime: constant(100ms) }",
+      "calls: db, count: 30, thinkTime: 100ms, policy: { timeout: 1s }",
+    ),
+  );
+  expect(settingsOf(closed)["Longer timeouts"]).toEqual({ "clients.u.policy.timeout": "4s" });
+});

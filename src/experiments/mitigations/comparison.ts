@@ -242,7 +242,7 @@ function compareEntries(one: Entry, other: Entry): number {
     recoveredFraction(other) - recoveredFraction(one) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
     availabilityOf(b) - availabilityOf(a) ||
-    (SECONDARY.map(([key]) => (a[key]?.value ?? 0) - (b[key]?.value ?? 0)).find((one) => one !== 0) ?? 0)
+    (SECONDARY.map(([key]) => (a[key]?.value ?? 0) - (b[key]?.value ?? 0)).find(Boolean) ?? 0)
   );
 }
 

@@ -118,8 +118,7 @@ export function standardMitigations(
   const site = siteOf(scenario, diagnosis);
   const others = (diagnosis?.others ?? []).map((one) => siteOf(scenario, one));
   // Timeouts that are too short cause failures without a fault, or without any congestion.
-  const isUnprovoked =
-    diagnosis?.loop !== "none" && (scenario.document.faults.length === 0 || site.path.length === 0);
+  const isUnprovoked = scenario.document.faults.length === 0 || site.path.length === 0;
   const canSlowDown = scenario.document.faults.some((fault) =>
     ["reconfigure", "slow-node", "slow-link"].some((kind) => kind in fault),
   );
@@ -164,10 +163,7 @@ export function describeBaseline(scenario: Scenario): string {
 function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const { systems, edges } = new Topology(scenario);
   const path = (diagnosis?.path ?? []).map((name) => systems.find((one) => (one.name ?? name) === name)!);
-  const all = edges.flatMap((edge): Call[] => {
-    const policy = edge.policy ?? (edge.retriesByDefault === true ? DEFAULT_POLICY : undefined);
-    return policy === undefined ? [] : [{ ...edge, policy }];
-  });
+  const all = callsOf(edges);
   const callsTo = (target: System | undefined): Call[] => {
     const reaching = reachable<Edge["from"]>(target === undefined ? systems : [target], (one) =>
       callersOf(one, edges),
@@ -207,6 +203,14 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     ),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
+}
+
+/** Returns the edges that have a policy, with their default policies filled in. */
+function callsOf(edges: readonly Edge[]): Call[] {
+  return edges.flatMap((edge) => {
+    const policy = edge.policy ?? (edge.retriesByDefault === true ? DEFAULT_POLICY : undefined);
+    return policy === undefined ? [] : [{ ...edge, policy }];
+  });
 }
 
 function callersOf(callee: Edge["from"], edges: readonly Edge[]): Edge["from"][] {
@@ -351,7 +355,15 @@ function callsWithoutTimeout({ edges }: Site): Call[] {
 }
 
 function longerTimeouts(site: Site): Proposal {
-  const calls = site.calls.filter(({ policy }) => timeoutOf(policy) < Infinity);
+  // The timeout that is too short can also be behind the bottleneck, whose slots then wait for its retries.
+  const behind = reachable<Edge["from"]>(site.path.slice(-1), (one) =>
+    site.edges.flatMap(({ from, to }) => (from === one ? [to] : [])),
+  );
+  const calls = callsOf(site.edges).filter(
+    (call) =>
+      timeoutOf(call.policy) < Infinity &&
+      (behind.has(call.from) || site.calls.some(({ from, to }) => from === call.from && to === call.to)),
+  );
   if (calls.length === 0) return "no caller has a timeout";
   return changePolicies(site, calls, "4× timeouts and deadlines", ({ timeoutUs, deadlineUs }) => ({
     ...(timeoutUs < Infinity && { timeout: formatDuration(4 * timeoutUs) }),

@@ -448,6 +448,21 @@ it("does not blame the retries that an error rate makes necessary", () => {
   });
 });
 
+it("reports a retry storm as ongoing although an unconnected system has a late fault", () => {
+  const faults = `${PAUSE}, { at: 14s, crash: other, for: 5s }`;
+  expect(
+    withTwoClients(
+      "other: {}",
+      `calls: db, rate: 60/s, ${RETRIES}`,
+      "calls: other, rate: 5/s, policy: {}",
+      faults,
+    ),
+  ).toMatchObject({
+    headline: "Retries keep db saturated",
+    isOngoing: true,
+  });
+});
+
 it("does not single out one of several sources of retries", () => {
   // The clients' retries alone would make 180 requests per second.
   const api =

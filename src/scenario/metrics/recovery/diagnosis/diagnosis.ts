@@ -163,7 +163,7 @@ export function diagnose(
     window,
     faults,
     active: faults.filter((one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs)),
-    isFinal: window === final && !endsIdle,
+    isFinal: window.toUs === final?.toUs && !endsIdle,
     hasDeadlock: deadlock !== undefined,
   });
   const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
@@ -180,9 +180,10 @@ export function diagnose(
   // If the run ends during or just after a fault, a feedback loop that was already running explains more.
   const beforeLastFault = (): Diagnosis | undefined => {
     const [previous, last] = [faults.at(-2), faults.at(-1)];
-    return previous && last && previous.toUs < last.fromUs
-      ? examineBefore("the last fault", secondHalf(previous.toUs, last.fromUs - 1))
-      : undefined;
+    if (previous === undefined || last === undefined || previous.toUs >= last.fromUs) return undefined;
+    const one = examineBefore("the last fault", secondHalf(previous.toUs, last.fromUs - 1));
+    if (one === undefined || affects(last, one, system.components)) return one;
+    return examine(system.window(one.fromUs, endUs));
   };
   const atEnd =
     examine(final) ??
@@ -279,6 +280,13 @@ function cyclesOfFault(
   if (last?.key === undefined || startsUs.length < 3 || endUs - last.fromUs > last.fromUs - startsUs.at(-2)!)
     return undefined;
   return system.window(startsUs[Math.floor((startsUs.length - 1) / 2)]!, last.fromUs);
+}
+
+/** Returns whether a fault can affect the systems that are connected to a diagnosed queue. */
+function affects({ nodes }: Disturbance, { path }: Diagnosis, components: readonly Component[]): boolean {
+  const start = components.filter(({ name }) => path.includes(name));
+  const ids = idsOf(Array.from(reachable(start, ({ callers, callees }) => [...callers, ...callees])));
+  return nodes.length === 0 || nodes.some((id) => ids.has(id));
 }
 
 /** Names the servers that end the run down or paused. */
@@ -491,6 +499,9 @@ function explain(
     isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
     isStopped ? "" : describeFeedback(feedback, load, tense),
     ...describeCircumstances(load.limit, evidence, tense),
+    !isStopped && lateFraction(load.limit.nodes, window) >= 0.5
+      ? `Most responses to its own calls ${tense("arrive", "arrived")} after their timeout.`
+      : "",
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
@@ -820,7 +831,7 @@ function describeFeedback(
       (missRatios === undefined
         ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
-    control?.outcome === "fails" && "Its load may be lower there only because requests fail.",
+    control?.outcome === "fails" && "It may keep up there only because requests fail.",
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)
