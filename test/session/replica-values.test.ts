@@ -116,3 +116,19 @@ run: { until: 3s }`);
   ]);
   expect(elected[0]!.flaw).toBe("");
 });
+
+test("marks a replica as stale once a client has read an unacknowledged write that it lacks", async () => {
+  const run = await runToEnd(`lightcone: 2
+title: An unacknowledged write
+cluster: { nodes: 3, program: raft, options: { initialLeader: n1 } }
+workload:
+  clients: 2
+  script: [{ at: 500ms, client: c1, write: [x, 1] }, { at: 1s, client: c1, write: [x, 2] }, { at: 1200ms, client: c2, read: x }]
+  target: n1
+network: { latency: 10ms }
+faults: [{ at: 900ms, isolate: n3 }, { at: 900ms, cut: { from: n1, to: c1 } }]
+run: { until: 2s }`);
+  const flawsAt = async (timeUs: number) => (await replicasAt(run, timeUs)).map(({ flaw }) => flaw);
+  expect(await flawsAt(1.19e6)).toEqual(["", "", ""]);
+  expect(await flawsAt(1.3e6)).toEqual(["", "", "stale"]);
+});

@@ -23,7 +23,7 @@ export function replicaFlaw(
 }
 
 /**
- * Returns whether a replica lacks an acknowledged write just after `event`. If the history does not decide that,
+ * Returns whether a replica lacks a write that was acknowledged or read, just after `event`. If the history does not decide that,
  * as for sets and counters, the replica is stale if another one has applied more updates and has a different value.
  */
 function isStaleReplica(
@@ -34,10 +34,20 @@ function isStaleReplica(
   event: number,
 ): boolean {
   const isOwn = (write: Operation): boolean => isMeantFor(info, write, info.nodes[node]!.group);
-  return shown.some(
-    ({ key, stored, isBehind }) =>
-      isOverwritten(operations.updatesOf(key), isOwn, stored, event, event) ?? isBehind,
-  );
+  return shown.some(({ key, stored, isBehind }) => {
+    // Values can repeat, so a read identifies a write only if another replica confirms that this one is behind.
+    const seen = isBehind ? valuesRead(operations, key, event) : undefined;
+    return isOverwritten(operations.updatesOf(key), isOwn, stored, event, event, seen) ?? isBehind;
+  });
+}
+
+/** Returns the values that the latest reads of a key have returned by `event`, as canonical JSON. */
+function valuesRead({ all }: Operations, key: string, event: number): ReadonlySet<string> {
+  const count = Operations.countUntil(all, event);
+  const reads = all
+    .slice(Math.max(0, count - MAX_OVERLAP), count)
+    .filter((one) => one.f === "read" && one.key === key && outcomeAt(one, event) === "ok");
+  return new Set(reads.map(({ output }) => toCanonicalJson((output ?? null) as Value)));
 }
 
 /** Returns whether a successful read missed a write that was acknowledged before the read began. */
@@ -64,6 +74,8 @@ function isMeantFor({ nodes, calls }: RunInfo, write: Operation, system: string 
  * Returns whether a register's `value` had been overwritten by `fromEvent`: it is neither the value of the latest write
  * acknowledged by then, nor that of a concurrent or later write up to `toEvent`. Returns undefined if no write was
  * acknowledged, or if the key is not a register.
+ *
+ * @param seen - Values that clients have read. A write of one of them counts as acknowledged.
  */
 function isOverwritten(
   updates: readonly Operation[],
@@ -71,6 +83,7 @@ function isOverwritten(
   value: Value,
   fromEvent: number,
   toEvent: number,
+  seen?: ReadonlySet<string>,
 ): boolean | undefined {
   // A value may consist of the siblings of concurrent writes.
   const parts = siblingsOf(value) ?? (Array.isArray(value) ? (value as readonly Value[]) : []);
@@ -84,8 +97,10 @@ function isOverwritten(
     if ((f !== "write" && f !== "cas") || operation.isOpaque === true) return undefined;
     if (latest !== undefined && completeEvent < latest.invokeEvent) continue;
     const written = (f === "cas" ? (input as readonly Value[])[1] : input) ?? null;
-    if (texts.includes(toCanonicalJson(written as Value))) return false;
-    if (latest !== undefined || outcomeAt(operation, fromEvent) !== "ok") continue;
+    const text = toCanonicalJson(written as Value);
+    if (texts.includes(text)) return false;
+    if (latest !== undefined || (outcomeAt(operation, fromEvent) !== "ok" && seen?.has(text) !== true))
+      continue;
     latest = operation;
     first = Math.max(0, index - MAX_OVERLAP);
   }

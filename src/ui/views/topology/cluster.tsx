@@ -74,16 +74,16 @@ export function Cluster(props: DrawingProps & { readonly partitions: readonly Pa
   );
 }
 
-/** Links the replicas of a long row that are not neighbors. Otherwise the row would look like a chain. */
+/** Links the replicas of a row that are not neighbors. Otherwise the row would look like a chain. */
 function RowArcs({
   info,
   side,
   places,
 }: Pick<Scene, "places"> & { readonly info: RunInfo; readonly side: readonly number[] }): ReactNode {
-  const arcs = meshOf(side.length > 3 ? side : []).flatMap(([from, to]) => {
+  const arcs = meshOf(side).flatMap(([from, to]) => {
     const [a, b, distance] = [places[from]!, places[to]!, Math.abs(side.indexOf(to) - side.indexOf(from))];
     if (distance === 1 || info.nodes[from]!.group !== info.nodes[to]!.group) return [];
-    return `M${a.x} ${a.y + a.r}q${(b.x - a.x) / 2} ${8 * distance} ${b.x - a.x} ${b.y - a.y}`;
+    return `M${a.x} ${a.y + a.r}q${(b.x - a.x) / 2} ${Math.max(24, 8 * distance)} ${b.x - a.x} ${b.y - a.y}`;
   });
   return arcs.length > 0 && <path d={arcs.join("")} fill="none" stroke="var(--rule)" />;
 }
