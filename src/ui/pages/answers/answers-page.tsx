@@ -6,7 +6,7 @@ import { useAsync } from "../../shared/browser/use-async.ts";
 import { Grade } from "../../views/common/question.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
+import { setWithUndo } from "../../shared/notice/notice-store.ts";
 import { TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { encodeAnswers } from "./submission-code.ts";
 import {
@@ -42,7 +42,7 @@ export function AnswersPage(): ReactNode {
               ))}
             </ol>
             <SubmitAnswers answers={answers} />
-            <TextButton onClick={() => startOver(answers)}>Start over as another student</TextButton>
+            <TextButton onClick={startOver}>Start over as another student</TextButton>
           </>
         )}
         <p className="quiet">
@@ -54,13 +54,8 @@ export function AnswersPage(): ReactNode {
 }
 
 /** Clears the answers on a shared computer. Otherwise, only the first student's answers would count. */
-function startOver(answers: Answers): void {
-  setAnswers({ student: "", given: [] });
-  notify({
-    subject: "answers",
-    text: "Removed the answers.",
-    action: { label: "Undo", run: () => setAnswers(answers) },
-  });
+function startOver(): void {
+  setWithUndo(useAnswers, { student: "", given: [] }, "Removed the answers.");
 }
 
 function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../base/index.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
+import { setWithUndo } from "../../shared/notice/notice-store.ts";
 import { decodeFirstValid, findSubmissionCodes } from "./submission-code.ts";
 import { questionKey, type Answers, type Question } from "../../run/state/answers-store.ts";
 
@@ -43,10 +43,7 @@ const lineOf = (code: string, text: string): number =>
   text.slice(0, text.search(new RegExp(`${code}(?![\\w-])`))).split("\n").length;
 
 export function clearSubmissions(): void {
-  const { all } = useClass.getState();
-  useClass.setState({ all: [] });
-  const action = { label: "Undo", run: () => useClass.setState({ all }) };
-  notify({ subject: "answers", text: "Deleted all answers.", action });
+  setWithUndo(useClass, { all: [] }, "Deleted all answers.");
 }
 
 /** A class's answers to one lesson's question. */

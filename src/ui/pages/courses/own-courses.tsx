@@ -1,15 +1,10 @@
 import type { ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
+import { setWithUndo } from "../../shared/notice/notice-store.ts";
 import { TextButton } from "../../shared/components/controls.tsx";
 import { courseHash } from "../../views/courses/course-file.ts";
-import {
-  deleteCourse,
-  saveCourse,
-  useCourseDraft,
-  useSavedCourses,
-} from "../../views/courses/course-storage.ts";
+import { savedCourses, useCourseDraft, useSavedCourses } from "../../views/courses/course-storage.ts";
 import type { Course } from "../../views/courses/courses.ts";
 import { SiteCard, SiteSection } from "../../views/site/site-page.tsx";
 import "./course-page.css";
@@ -55,10 +50,6 @@ export function OwnCourses(): ReactNode {
 }
 
 function remove(course: Course): void {
-  deleteCourse(course.name);
-  notify({
-    subject: "course",
-    text: `Removed “${course.title}”.`,
-    action: { label: "Undo", run: () => saveCourse(course) },
-  });
+  const courses = savedCourses().filter(({ name }) => name !== course.name);
+  setWithUndo(useSavedCourses, { courses }, `Removed “${course.title}”.`);
 }

@@ -1,4 +1,4 @@
-import { create } from "zustand";
+import { create, type StoreApi } from "zustand";
 
 /** An app-wide message with an optional action. It stays until the user acts on it or dismisses it. */
 export interface Notice {
@@ -12,6 +12,17 @@ export const useNotices = create<{ readonly notices: readonly Notice[] }>(() => 
 
 export function notify(notice: Notice): void {
   useNotices.setState(({ notices }) => ({ notices: [...without(notices, notice.subject), notice] }));
+}
+
+/** Changes a store and offers to undo that. The next change withdraws the offer, so it cannot overwrite newer input. */
+export function setWithUndo<T>(store: StoreApi<T>, change: Partial<T>, text: string): void {
+  const before = store.getState();
+  store.setState(change);
+  notify({ subject: text, text, action: { label: "Undo", run: () => store.setState(before, true) } });
+  const unsubscribe = store.subscribe(() => {
+    unsubscribe();
+    dismiss(text);
+  });
 }
 
 export function dismiss(subject: string): void {

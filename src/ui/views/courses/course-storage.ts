@@ -52,7 +52,3 @@ export function replaceLesson(earlier: readonly (string | undefined)[], lesson: 
   useSavedCourses.setState({ courses: savedCourses().map(update) });
   useCourseDraft.setState(({ course }) => ({ course: update(course) }));
 }
-
-export function deleteCourse(name: string): void {
-  useSavedCourses.setState({ courses: savedCourses().filter((course) => course.name !== name) });
-}

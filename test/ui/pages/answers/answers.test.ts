@@ -12,6 +12,7 @@ import {
   useClass,
 } from "../../../../src/ui/pages/answers/class-store.ts";
 import { resolveAnswer, toCsv } from "../../../../src/ui/pages/answers/answer-records.ts";
+import { useNotices } from "../../../../src/ui/shared/notice/notice-store.ts";
 
 const LESSON = "replication/single-point-of-failure";
 
@@ -127,4 +128,15 @@ test("labels the versions of a lesson that have the same title", () => {
     /\((built-in|version \w{4})\)/g,
   )!;
   expect([labels[0], new Set(labels).size]).toEqual(["(built-in)", 3]);
+});
+
+test("offers to undo a deletion only until newer answers arrive", async () => {
+  const undo = () => useNotices.getState().notices.find(({ action }) => action?.label === "Undo")?.action;
+  await importSubmissions(await encodeAnswers(answersOf("a", 1)));
+  clearSubmissions();
+  undo()!.run();
+  expect(useClass.getState().all.map(({ id }) => id)).toEqual(["a"]);
+  clearSubmissions();
+  await importSubmissions(await encodeAnswers(answersOf("b", 2)));
+  expect(undo()).toBeUndefined();
 });
