@@ -291,6 +291,21 @@ browserTest("changing a lesson's heading renames the lesson", async ({ openPage 
   expect(await ownLessons(page, "Handout").textContent()).toMatch(/^Week 3: quorums \(/);
 });
 
+for (const [lesson, label, result] of [
+  ["hedged-requests", "Hedge after 50 ms", /^Result: p99 latency \d/],
+  ["utilization-and-latency", "5 runs per point", /^Result: Mean latency \d/],
+] as const)
+  browserTest(`the handout of ${lesson} has the lesson's key figure and result`, async ({ openPage }) => {
+    const { page, problems } = await openPage(`#/handout/overload/${lesson}`, STILL);
+    const figure = page.locator(".sheet .plot");
+    await figure.waitFor();
+    expect(await figure.textContent()).not.toContain(label);
+    await page.getByLabel("With answers").check();
+    await figure.filter({ hasText: label, hasNotText: "Simulating" }).waitFor();
+    await page.locator(".sheet p", { hasText: result }).waitFor();
+    expect(problems).toEqual([]);
+  });
+
 browserTest("a handout has no empty chart before a question at time 0", async ({ openPage }) => {
   const { page } = await openPage("#/handout/replication/quorum-too-small", STILL);
   await page.locator(".sheet-choices").waitFor();

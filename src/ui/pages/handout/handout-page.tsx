@@ -172,25 +172,24 @@ interface FigureProps {
   readonly hasAnswers: boolean;
 }
 
-/** Draws the key figure, which ends at an unanswered question. A sweep is replaced by the default figure of its run. */
+/** Draws the key figure, which ends at an unanswered question, and the result. */
 function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactNode {
+  const figure = figureOf(run.info);
   // Nothing has happened yet when a question is asked at the start of the run.
   if (questionUs === 0) return null;
-  const figure = figureOf(
-    run.info.figure?.vary === undefined ? run.info : { ...run.info, figure: undefined },
-  );
-  const checks = questionUs === undefined ? run.report.checks : undefined;
+  const { checks, summary, lessonResult } = run.report;
   return (
-    <section>
+    <section className={name === undefined ? "sheet-figure" : "sheet-figure of-pair"}>
       {name !== undefined && <h2 className="read">{name}</h2>}
       <RunFigure
-        {...{ run, figure, checks }}
+        {...{ run, figure }}
+        checks={questionUs === undefined ? checks : undefined}
         seenUs={questionUs ?? run.info.untilUs}
-        height={name === undefined ? 240 : 170}
       />
       {hasAnswers && (
         <p className="actions">
-          Result: <ResultMark conclusion={run.report.summary} />
+          Result: {lessonResult !== undefined && <b>{lessonResult}</b>}
+          {(lessonResult === undefined || summary.status !== "ok") && <ResultMark conclusion={summary} />}
         </p>
       )}
     </section>

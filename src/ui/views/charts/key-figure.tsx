@@ -2,26 +2,19 @@ import { useEffect, type ReactNode } from "react";
 import {
   BIN_US,
   figureOf,
-  intervalOf,
   timeSeriesOf,
   type CheckView,
   type HistoryBar,
-  type RunInfo,
   type RunSoFar,
 } from "../../../session/index.ts";
 import { saveRun } from "../../run/engine/run-controller.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { selectOn, useSide } from "../../run/state/sides.ts";
-import { onDemand } from "../../shared/components/on-demand.tsx";
 import { peakOf } from "./kit/lines.tsx";
 import { RunFigure } from "./run-figure.tsx";
 import { useRunSoFar, useSeenUs } from "./use-run-so-far.ts";
-import { computeChart, useVariantCharts } from "./variant-charts.ts";
 import { pauseAt } from "../../run/state/player.ts";
-import "./charts.css";
-
-const SweepFigure = onDemand(async () => (await import("./sweep-figure.tsx")).SweepFigure);
 
 /** A history is redrawn at most this many times during playback. */
 const HISTORY_STEPS = 2_000;
@@ -40,44 +33,20 @@ export function KeyFigure(): ReactNode {
   const spanUs = figure?.to === undefined ? run?.info.untilUs : figure.to - (figure.from ?? 0);
   const seenUs = useSeenUs(figure?.kind === "history" ? spanUs! / HISTORY_STEPS : BIN_US);
   const minTop = useOriginalPeak(run, seenUs, isHidden ? undefined : checks);
-  const { charts, error } = useDeclaredVariants(run?.info);
   if (run === undefined || figure === undefined) return null;
-  const count = figure.variants?.length ?? 0;
-  const progress = charts.length < count ? `Simulating: ${charts.length} of ${count} runs` : undefined;
-  const note = error === undefined ? progress : `The other runs cannot be computed: ${error}`;
   const onSeek = (timeUs: number, bar?: HistoryBar): void => {
     pauseAt(timeUs);
     if (bar?.operation !== undefined) selectOn(side, { kind: "operation", index: bar.operation });
   };
+  // The text of the open run includes its settings.
+  const loadText = async () => (run.info.isEdited ? undefined : (await saveRun())?.text);
   return (
-    <div className="key-figure">
-      {figure.vary === undefined ? (
-        <RunFigure
-          {...{ run, figure, seenUs, minTop, onSeek }}
-          checks={isHidden ? undefined : (checks ?? [])}
-          {...(count > 0 && !isHidden && { variants: charts, note })}
-          playhead={side.playhead}
-        />
-      ) : (
-        <SweepFigure {...{ figure, isHidden }} info={run.info} />
-      )}
-    </div>
+    <RunFigure
+      {...{ run, figure, seenUs, minTop, onSeek, loadText }}
+      checks={isHidden ? undefined : (checks ?? [])}
+      playhead={side.playhead}
+    />
   );
-}
-
-/** Computes the charts of the key figure's `variants`. Only a setting that changes the axes runs them again. */
-function useDeclaredVariants(info: RunInfo | undefined): ReturnType<typeof useVariantCharts> {
-  const sets = info?.variantSettings ?? [];
-  const figure = info?.figure && { ...info.figure, interval: intervalOf(info, info.figure) };
-  const key = JSON.stringify([info?.file, info?.seed, info?.isEdited && info.text, sets, figure]);
-  return useVariantCharts(key, async function* (getEngine) {
-    if (info === undefined || sets.length === 0) return;
-    const engine = getEngine();
-    // The text of the open run includes its settings.
-    const text = (info.isEdited ? info : await saveRun())?.text ?? info.text;
-    for (const set of sets)
-      yield computeChart(engine, { file: info.file, seed: info.seed, text, set }, figure);
-  });
 }
 
 /** The highest value shown for the last run with its original settings. It outlives the change to a variant. */

@@ -1,40 +1,70 @@
 import type { ReactNode } from "react";
 import {
   declaredVariants,
+  intervalOf,
   overlayVariants,
   runChartOf,
   type CheckView,
   type Figure,
   type HistoryBar,
-  type RunChart,
   type RunSoFar,
 } from "../../../session/index.ts";
+import { onDemand } from "../../shared/components/on-demand.tsx";
 import type { Clock } from "./kit/axes.tsx";
 import { HistoryChart } from "./kit/history-chart.tsx";
 import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
+import { computeChart, useVariantCharts } from "./variant-charts.ts";
+import "./charts.css";
+
+const SweepFigure = onDemand(async () => (await import("./sweep-figure.tsx")).SweepFigure);
 
 interface Props {
   readonly run: RunSoFar;
-  /** A history or a time series. */
   readonly figure: Figure;
   /** Results after this time are hidden. */
   readonly seenUs: number;
-  /** The verdicts, if violations may be marked. */
+  /** The verdicts, if violations and the results of other runs may be shown. */
   readonly checks: readonly CheckView[] | undefined;
-  /** The charts of the figure's `variants`. Without them, only `run` is drawn. */
-  readonly variants?: readonly RunChart[] | undefined;
-  readonly note?: string | undefined;
+  /** Returns the scenario to which the figure's `variants` apply. Default: the text of `run`. */
+  readonly loadText?: () => Promise<string | undefined>;
   /** The minimum extent of the y axis of a time series. */
   readonly minTop?: number | undefined;
-  readonly height?: number | undefined;
   readonly playhead?: Clock;
   readonly onSeek?: (timeUs: number, bar?: HistoryBar) => void;
 }
 
-/** Draws a figure of a single run. It reads no store, so the run need not be the open one. */
-export function RunFigure({ run, figure, seenUs, checks, variants, minTop = 0, ...rest }: Props): ReactNode {
+/** Draws a key figure, and simulates the other runs that it needs. `run` need not be the open run. */
+export function RunFigure(props: Props): ReactNode {
+  const { run, figure, checks } = props;
+  return (
+    <div className="key-figure">
+      {figure.vary === undefined ? (
+        <TimeFigure {...props} />
+      ) : (
+        <SweepFigure figure={figure} info={run.info} isHidden={checks === undefined} />
+      )}
+    </div>
+  );
+}
+
+/** Draws a history or a time series. Only a setting that changes the axes runs its `variants` again. */
+function TimeFigure({ run, figure, seenUs, checks, loadText, minTop = 0, ...rest }: Props): ReactNode {
+  const { info } = run;
+  const { file, seed, variantSettings: sets = [] } = info;
+  const axes = info.figure && { ...info.figure, interval: intervalOf(info, info.figure) };
+  const key = JSON.stringify([file, seed, info.isEdited && info.text, sets, axes]);
+  const { charts, error } = useVariantCharts(key, async function* (getEngine) {
+    if (sets.length === 0) return;
+    const engine = getEngine();
+    const text = (await loadText?.()) ?? info.text;
+    for (const set of sets) yield computeChart(engine, { file, seed, text, set }, axes);
+  });
+  const hasVariants = sets.length > 0 && checks !== undefined;
   const own = runChartOf({ ...run, checks }, figure, seenUs);
-  const chart = variants === undefined ? own : overlayVariants(own, declaredVariants(run, own, variants));
+  const chart = hasVariants ? overlayVariants(own, declaredVariants(run, own, charts)) : own;
   if ("lanes" in chart) return <HistoryChart {...chart} {...rest} />;
-  return <TimeSeriesChart {...chart} top={Math.max(minTop, chart.top ?? 0)} {...rest} />;
+  const progress = charts.length < sets.length ? `Simulating: ${charts.length} of ${sets.length} runs` : "";
+  const note = error === undefined ? progress : `The other runs cannot be computed: ${error}`;
+  const top = Math.max(minTop, chart.top ?? 0);
+  return <TimeSeriesChart {...chart} {...rest} top={top} note={hasVariants ? note : undefined} />;
 }
