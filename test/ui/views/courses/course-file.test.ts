@@ -1,6 +1,10 @@
 import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
-import { deleteCourse, saveCourse, savedCourses } from "../../../../src/ui/views/courses/course-storage.ts";
+import {
+  saveCourse,
+  savedCourses,
+  useSavedCourses,
+} from "../../../../src/ui/views/courses/course-storage.ts";
 import {
   parseCourseFile,
   unpackCourse,
@@ -15,7 +19,7 @@ import {
 } from "../../../../src/scenario/migrate/v1-web-app.ts";
 
 beforeEach(() => {
-  for (const { name } of savedCourses()) deleteCourse(name);
+  useSavedCourses.setState({ courses: [] });
 });
 
 const OWN = "#/x/mine";
