@@ -306,6 +306,14 @@ for (const [lesson, label, result] of [
     expect(problems).toEqual([]);
   });
 
+browserTest("a handout without answers shows no fault after its question", async ({ openPage }) => {
+  const { page } = await openPage("#/handout/replication/quorum-overlap", STILL);
+  const figure = page.locator(".sheet .plot", { hasText: "n3 isolated" });
+  expect(await figure.textContent()).not.toContain("n1 crashed");
+  await page.getByLabel("With answers").check();
+  await figure.filter({ hasText: "n1 crashed" }).waitFor();
+});
+
 browserTest("a handout has no empty chart before a question at time 0", async ({ openPage }) => {
   const { page } = await openPage("#/handout/replication/quorum-too-small", STILL);
   await page.locator(".sheet-choices").waitFor();

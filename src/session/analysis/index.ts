@@ -65,7 +65,13 @@ export {
 } from "./trace/find-record.ts";
 export { EventClasses, type EventClass } from "./trace/event-classes.ts";
 export { flightOf, flightsAt, progressOf, type Flight } from "./trace/in-flight.ts";
-export { declaredVariants, overlayVariants, runChartOf, type RunChart } from "./figures/variants.ts";
+export {
+  declaredVariants,
+  figureUntil,
+  overlayVariants,
+  runChartOf,
+  type RunChart,
+} from "./figures/variants.ts";
 export { isStaleRead, replicaFlaw, violatingOperations } from "./trace/staleness.ts";
 export { contactOf, isAboutRoles, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";

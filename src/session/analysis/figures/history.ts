@@ -55,7 +55,10 @@ export function historyOf(
   // The axis is that of the whole run, so that it does not change during playback.
   const all = barsUntil(info.untilUs);
   const limitUs = Math.min(info.untilUs, ...all.map((bars) => bars[MAX_BARS_PER_LANE]?.fromUs ?? Infinity));
-  const times = all.flat().flatMap(({ fromUs, toUs }) => (toUs < info.untilUs ? [fromUs, toUs] : fromUs));
+  const times = all
+    .flat()
+    .flatMap(({ fromUs, toUs }) => (toUs < info.untilUs ? [fromUs, toUs] : fromUs))
+    .filter((timeUs) => timeUs <= (figure.to ?? Infinity));
   const [firstUs, lastUs] = times.length === 0 ? [0, limitUs] : [Math.min(...times), Math.max(...times)];
   const marginUs = MARGIN * (lastUs - firstUs || lastUs || limitUs);
   const fromUs = figure.from ?? (firstUs < lastUs / 4 ? 0 : Math.max(0, firstUs - marginUs));

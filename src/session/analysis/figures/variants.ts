@@ -4,7 +4,7 @@ import type { FaultMark, History, Series, TimeSeries } from "./figure-data.ts";
 import { annotationMarks } from "./annotations.ts";
 import { historyOf } from "./history.ts";
 import type { RunSoFar } from "./run-series.ts";
-import { faultMarksOf, timeSeriesOf } from "./time-series.ts";
+import { faultMarksOf, intervalOf, timeSeriesOf } from "./time-series.ts";
 
 /** The figure of one run, as the props of its chart. */
 export type RunChart = { readonly faults: readonly FaultMark[] } & (
@@ -17,9 +17,17 @@ export interface VariantLine extends Omit<Series, "values"> {
   readonly chart: RunChart | undefined;
 }
 
+/** Returns a figure whose time axis ends at `endUs` at the latest, or undefined if it would start then or later. */
+export function figureUntil({ info }: RunSoFar, figure: Figure, endUs: number): Figure | undefined {
+  if (endUs <= (figure.from ?? 0)) return undefined;
+  // A history leaves out a bar that starts at `to`, but an operation that starts at `endUs` belongs in the figure.
+  const to = Math.min(figure.to ?? Infinity, figure.kind === "history" ? endUs + 1 : endUs);
+  return { ...figure, to, interval: intervalOf(info, figure) };
+}
+
 /** Computes a history or a time series. Results after `seenUs` are left out. */
 export function runChartOf(run: RunSoFar, figure: Figure, seenUs: number): RunChart {
-  const faults = faultMarksOf(run);
+  const faults = faultMarksOf(run).filter(({ fromUs }) => fromUs <= (figure.to ?? Infinity));
   if (figure.kind === "history") return { ...historyOf(run, figure, seenUs, run.checks), faults };
   const { from = 0, to = Infinity } = figure;
   const untilUs = Math.min(to, run.info.untilUs);

@@ -1,6 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import {
   figureOf,
+  figureUntil,
   toLessonRun,
   type RunReport,
   type RunSoFar,
@@ -174,9 +175,9 @@ interface FigureProps {
 
 /** Draws the key figure, which ends at an unanswered question, and the result. */
 function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactNode {
-  const figure = figureOf(run.info);
-  // Nothing has happened yet when a question is asked at the start of the run.
-  if (questionUs === 0) return null;
+  const whole = figureOf(run.info);
+  const figure = questionUs === undefined ? whole : figureUntil(run, whole, questionUs);
+  if (figure === undefined) return null;
   const { checks, summary, lessonResult } = run.report;
   return (
     <section className={name === undefined ? "sheet-figure" : "sheet-figure of-pair"}>

@@ -4,6 +4,7 @@ import {
   createSession,
   declaredVariants,
   figureOf,
+  figureUntil,
   historyOf,
   latencyGridOf,
   overlayVariants,
@@ -333,4 +334,16 @@ test("counts reads without the writes", async () => {
 workload: { clients: 1, script: [{ at: 100ms, client: c1, write: [x, 1] }, { at: 200ms, client: c1, read: x }] }
 run: { until: 2s }`);
   expect(valuesAt(scripted, ["goodput", "reads"], 1)).toEqual([2, 1]);
+});
+
+test.each(["history", "time-series"] as const)("a %s that ends early shows nothing later", async (kind) => {
+  const whole = await run(`cluster: { nodes: 3, program: quorum }
+workload: { clients: 1, script: [{ at: 3.2s, client: c1, read: x }, { at: 6s, client: c1, read: x }] }
+faults: [{ at: 3s, crash: n2 }, { at: 5s, crash: n1 }]
+run: { until: 7s }`);
+  const chart = runChartOf(whole, figureUntil(whole, { kind, series: ["goodput"] }, 3.2e6)!, 3.2e6);
+  expect(chart.faults.map(({ label }) => label)).toEqual(["n2 crashed"]);
+  expect(("lanes" in chart ? chart.toUs : chart.untilUs) / 1e6).toBeCloseTo(3.2);
+  expect(chart.fromUs).toBeLessThan(3.2e6);
+  expect(figureUntil(whole, { kind, from: 4e6 }, 3.2e6)).toBeUndefined();
 });
