@@ -116,7 +116,7 @@ export {
   type LaterSettings,
 } from "./settings/setting-conflicts.ts";
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./settings/setting-unit.ts";
-export { settablePaths, type SettingText } from "./settings/settings.ts";
+export { findParamPath, settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
 export { calledReplicas, hasNoStore, historyMismatchOf } from "./topology/stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";

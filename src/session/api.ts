@@ -230,7 +230,10 @@ export interface RunInfo {
   readonly introduction?: string | undefined;
   /** The key figure, if the scenario declares one. See `figureOf`. */
   readonly figure?: Figure | undefined;
-  /** The settings of each of the key figure's `variants`, which apply to the scenario as written. */
+  /**
+   * The settings of each of the key figure's `variants`, which apply to the scenario as written. Undefined if an
+   * edit has changed a setting that they compare.
+   */
   readonly variantSettings?: readonly RunInfo["set"][] | undefined;
   /** The client policies that `reconfigure` faults set. */
   readonly policyChanges?: readonly {

@@ -3,6 +3,7 @@ export * from "./api.ts";
 export { exportFactsOf } from "./exports/run-facts.ts";
 export { faultSpansOf } from "./fault-spans.ts";
 export { editedFileName, runName } from "./run-name.ts";
+export { withoutOutdatedVariants } from "./figure-variants.ts";
 export { lessonFiles, withKey } from "./lesson-files.ts";
 export { lessonSeedOf, pathTo, squashBranches, toLessonRun, withPath } from "./lesson-run.ts";
 export { comparedCommand, isPairInSync, pairBranch, secondSideOf, withSecondSide } from "./pair-branch.ts";

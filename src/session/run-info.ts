@@ -25,6 +25,7 @@ import {
 } from "../scenario/index.ts";
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
 import { hasOwnQuestion, isLessonDetached, type Branch } from "./branch.ts";
+import { outdatesVariants } from "./figure-variants.ts";
 import { editedFileName } from "./run-name.ts";
 
 /** Session-level information about a run that its branch and cluster do not provide. */
@@ -86,7 +87,10 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     introduction:
       (scenario.document.lesson ?? scenario.document.predict) === undefined ? scenario.summary : undefined,
     figure: scenario.document.view?.figure,
-    variantSettings: variantSettingsOf(scenario, set),
+    variantSettings:
+      isEdited && outdatesVariants(scenario.original, scenario.written)
+        ? undefined
+        : variantSettingsOf(scenario, set),
     policyChanges: scenario.document.faults.flatMap((fault) =>
       "reconfigure" in fault && !fault.disabled && fault.to.policy !== undefined
         ? { atUs: fault.at.kind === "constant" ? fault.at.us : undefined, policy: limitsOf(fault.to.policy) }

@@ -314,6 +314,17 @@ browserTest("a handout without answers shows no fault after its question", async
   await figure.filter({ hasText: "n1 crashed" }).waitFor();
 });
 
+browserTest("a lesson's new run does not get the name of another variant", async ({ openPage }) => {
+  const set = encodeURIComponent("hedging={ delay: 50ms }");
+  const { page } = await openPage(`#/lesson/overload/hedged-requests?set=${set}&step=try`, STILL);
+  const figure = page.locator(".key-figure");
+  await figure.filter({ hasText: "No hedging" }).waitFor();
+  await chooseLessonOption(page, "Edit lesson");
+  await page.getByRole("button", { name: "Use the changed run" }).click();
+  await page.getByText("Correct answer: Less than 5% more").waitFor();
+  await figure.filter({ hasText: "p99", hasNotText: "No hedging" }).waitFor();
+});
+
 browserTest("a handout has no empty chart before a question at time 0", async ({ openPage }) => {
   const { page } = await openPage("#/handout/replication/quorum-too-small", STILL);
   await page.locator(".sheet-choices").waitFor();

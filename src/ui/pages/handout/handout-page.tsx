@@ -59,7 +59,7 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
   const runs = useSheetRuns(lessons);
   const isComputing = lessons === NONE || runs.length < lessons.length;
   const uniqueKey = createUniqueKeys();
-  const quiz = findCourse(of)?.quiz;
+  const { quiz, title } = findCourse(of) ?? {};
   return (
     <>
       <SiteHeader place="teach" />
@@ -76,6 +76,7 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
             {runs.length < lessons.length && `Drawing figure ${runs.length + 1} of ${lessons.length}…`}
           </output>
         </p>
+        {title !== undefined && <p className="read strong">{title}</p>}
         {runs.map((run, index) => {
           const lesson = lessons[index]!;
           const neutralTitle = lessons.length === 1 ? "Make a prediction" : `Lesson ${index + 1}`;

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
-import { lessonFiles, withKey, editedFileName } from "../../../session/index.ts";
+import { lessonFiles, withKey, withoutOutdatedVariants, editedFileName } from "../../../session/index.ts";
 import { debouncedEdits } from "../../run/engine/connection.ts";
 import { edit, reviseRun } from "../../run/engine/run-controller.ts";
 import { saveFile } from "../../shared/browser/save-file.ts";
@@ -91,13 +91,13 @@ function ChooseRun(): ReactNode {
 /** Makes the run shown the lesson's run, by opening it as a file of its own. */
 function adoptRun(): Promise<void> {
   write(useLesson.getState().text);
-  return reviseRun(({ lightcone, version, engine }, { file, text, seed }) => ({
+  return reviseRun(({ lightcone, version, engine, text: original }, { file, text, seed }) => ({
     lightcone,
     version,
     engine,
     // With the original name, the run's command would reproduce the original run.
     file: editedFileName(file, 0, []),
-    text: withKey(text, "seed", JSON.stringify(seed)),
+    text: withKey(withoutOutdatedVariants(text, original), "seed", JSON.stringify(seed)),
     seed,
     set: [],
     branches: [],
@@ -128,11 +128,13 @@ function download(): void {
     saveFile(name, new Blob([content], { type: "text/plain" }));
 }
 
+const choicesOf = ({ choices }: Prediction): string[] => choices.map((one) => one.trim()).filter(Boolean);
+
 /** Writes the draft of a file's question to the scenario. Returns what keeps it from being used, or an empty string. */
 async function saveQuestion(file = ""): Promise<string> {
   const draft = useQuestionDrafts.getState()[file];
   if (draft === undefined || fileOf(runNow()) !== file || differsFromLesson(runNow().info)) return "";
-  const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");
+  const choices = choicesOf(draft);
   if (draft.question.trim() === "" || choices.length < 2) return "a question and two answers are required";
   const filled = Object.entries({ ...draft, choices }).filter(([, value]) => value !== "");
   const [error] = await edit(
@@ -184,6 +186,7 @@ function Question({ file }: { readonly file: string }): ReactNode {
           onChange={(event) => change({ answer: Number(event.currentTarget.value) })}
         />
       </label>
+      <p className="write-wide quiet">Correct answer: {choicesOf(draft)[draft.answer - 1] ?? "none"}</p>
       <TimeInput label="Asked at" value={draft.at} onValue={(at) => change({ at })} />
       <TimeInput
         label="Answer revealed at"
