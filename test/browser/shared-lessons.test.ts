@@ -291,6 +291,40 @@ browserTest("changing a lesson's heading renames the lesson", async ({ openPage 
   expect(await ownLessons(page, "Handout").textContent()).toMatch(/^Week 3: quorums \(/);
 });
 
+for (const [lesson, label, result] of [
+  ["hedged-requests", "Hedge after 50 ms", /^Result: p99 latency \d/],
+  ["utilization-and-latency", "5 runs per point", /^Result: Mean latency \d/],
+] as const)
+  browserTest(`the handout of ${lesson} has the lesson's key figure and result`, async ({ openPage }) => {
+    const { page, problems } = await openPage(`#/handout/overload/${lesson}`, STILL);
+    const figure = page.locator(".sheet .plot");
+    await figure.waitFor();
+    expect(await figure.textContent()).not.toContain(label);
+    await page.getByLabel("With answers").check();
+    await figure.filter({ hasText: label, hasNotText: "Simulating" }).waitFor();
+    await page.locator(".sheet p", { hasText: result }).waitFor();
+    expect(problems).toEqual([]);
+  });
+
+browserTest("a handout without answers shows no fault after its question", async ({ openPage }) => {
+  const { page } = await openPage("#/handout/replication/quorum-overlap", STILL);
+  const figure = page.locator(".sheet .plot", { hasText: "n3 isolated" });
+  expect(await figure.textContent()).not.toContain("n1 crashed");
+  await page.getByLabel("With answers").check();
+  await figure.filter({ hasText: "n1 crashed" }).waitFor();
+});
+
+browserTest("a lesson's new run does not get the name of another variant", async ({ openPage }) => {
+  const set = encodeURIComponent("hedging={ delay: 50ms }");
+  const { page } = await openPage(`#/lesson/overload/hedged-requests?set=${set}&step=try`, STILL);
+  const figure = page.locator(".key-figure");
+  await figure.filter({ hasText: "No hedging" }).waitFor();
+  await chooseLessonOption(page, "Edit lesson");
+  await page.getByRole("button", { name: "Use the changed run" }).click();
+  await page.getByText("Correct answer: Less than 5% more").waitFor();
+  await figure.filter({ hasText: "p99", hasNotText: "No hedging" }).waitFor();
+});
+
 browserTest("a handout has no empty chart before a question at time 0", async ({ openPage }) => {
   const { page } = await openPage("#/handout/replication/quorum-too-small", STILL);
   await page.locator(".sheet-choices").waitFor();

@@ -1,6 +1,7 @@
 import { useEffect, useState, type ReactNode } from "react";
 import {
   figureOf,
+  figureUntil,
   toLessonRun,
   type RunReport,
   type RunSoFar,
@@ -58,7 +59,7 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
   const runs = useSheetRuns(lessons);
   const isComputing = lessons === NONE || runs.length < lessons.length;
   const uniqueKey = createUniqueKeys();
-  const quiz = findCourse(of)?.quiz;
+  const { quiz, title } = findCourse(of) ?? {};
   return (
     <>
       <SiteHeader place="teach" />
@@ -75,6 +76,7 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
             {runs.length < lessons.length && `Drawing figure ${runs.length + 1} of ${lessons.length}…`}
           </output>
         </p>
+        {title !== undefined && <p className="read strong">{title}</p>}
         {runs.map((run, index) => {
           const lesson = lessons[index]!;
           const neutralTitle = lessons.length === 1 ? "Make a prediction" : `Lesson ${index + 1}`;
@@ -172,25 +174,24 @@ interface FigureProps {
   readonly hasAnswers: boolean;
 }
 
-/** Draws the key figure, which ends at an unanswered question. A sweep is replaced by the default figure of its run. */
+/** Draws the key figure, which ends at an unanswered question, and the result. */
 function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactNode {
-  // Nothing has happened yet when a question is asked at the start of the run.
-  if (questionUs === 0) return null;
-  const figure = figureOf(
-    run.info.figure?.vary === undefined ? run.info : { ...run.info, figure: undefined },
-  );
-  const checks = questionUs === undefined ? run.report.checks : undefined;
+  const whole = figureOf(run.info);
+  const figure = questionUs === undefined ? whole : figureUntil(run, whole, questionUs);
+  if (figure === undefined) return null;
+  const { checks, summary, lessonResult } = run.report;
   return (
-    <section>
+    <section className={name === undefined ? "sheet-figure" : "sheet-figure of-pair"}>
       {name !== undefined && <h2 className="read">{name}</h2>}
       <RunFigure
-        {...{ run, figure, checks }}
+        {...{ run, figure }}
+        checks={questionUs === undefined ? checks : undefined}
         seenUs={questionUs ?? run.info.untilUs}
-        height={name === undefined ? 240 : 170}
       />
       {hasAnswers && (
         <p className="actions">
-          Result: <ResultMark conclusion={run.report.summary} />
+          Result: {lessonResult !== undefined && <b>{lessonResult}</b>}
+          {(lessonResult === undefined || summary.status !== "ok") && <ResultMark conclusion={summary} />}
         </p>
       )}
     </section>
