@@ -50,6 +50,7 @@ export class RpcClientHarness {
         void this.#dueUs.set(`${name} ${key}`, this.localUs + delayUs),
       cancelTimer: (name: string, key: number) => this.#dueUs.delete(`${name} ${key}`),
       monotonicTime: () => this.localUs,
+      suppresses: () => false,
     } as unknown as Context;
     const edge = { to: undefined, policy: callPolicy.parse(policy), target, ordinal: 4 };
     this.#caller = { rpc: createRpcClient([edge], ctx, { first: 4, step: 10 }), ctx };
