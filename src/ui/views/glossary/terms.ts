@@ -386,9 +386,9 @@ export const terms: readonly Term[] = [
     lesson: "replication/single-point-of-failure",
   },
   {
-    names: ["sync", "syncs"],
+    names: ["fsync"],
     description:
-      "Flushing buffered writes to durable storage (fsync). Writes that were not synced may be lost in a crash.",
+      "The system call that flushes buffered writes to durable storage. Writes not yet flushed may be lost in a crash.",
     lesson: "consensus/unsynced-entries",
   },
   {

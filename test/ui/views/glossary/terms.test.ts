@@ -47,3 +47,8 @@ test.each([
   const pieces = findTerms(lesson, new Set());
   expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.term.names[0]))).toEqual(names);
 });
+
+test('does not explain "sync" as a disk flush, because it also names synchronous replication', () => {
+  const pieces = findTerms("With sync, it waits for both backups to call fsync.", new Set());
+  expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.text))).toEqual(["fsync"]);
+});
