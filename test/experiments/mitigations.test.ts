@@ -725,3 +725,27 @@ test("lengthens a timeout behind the bottleneck, and that of closed-loop clients
   );
   expect(settingsOf(closed)["Longer timeouts"]).toEqual({ "clients.u.policy.timeout": "4s" });
 });
+
+test("says that the fastest mitigation discards acknowledged messages", async () => {
+  const text = `lightcone: 2
+title: A burst of jobs
+services:
+  jobs: { program: queue, consumer: workers, visibilityTimeout: 20s, prefetch: 200, delivery: at-most-once }
+  workers: { concurrency: 1, serviceTime: 100ms }
+clients:
+  users: { calls: jobs, rate: 4/s, mix: { write: 100 } }
+faults: [{ at: 4s, load: users, to: 40/s, for: 4s }]
+run: { until: 40s }
+`;
+  const ranking = await mitigate(text, { seeds: 5 });
+  const [best] = ranking.mitigations;
+  expect(best!.name).toBe("Rate limit");
+  expect(ranking.baseline!.discarded).toBeUndefined();
+  // The burst has 160 messages, of which the limit of 9 per second admits about 45.
+  expect(best!.discarded!.value).toBeGreaterThan(90);
+  expect(best!.discarded!.value).toBeLessThan(140);
+  expect(ranking.headline).toMatch(/^Rate limit \(which discards \d+ messages per run\) recovers fastest/);
+  expect(formatMitigationNotes(ranking).join("\n")).toMatch(
+    /lost or dead-lettered than in the baseline: .*Rate limit/,
+  );
+});

@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatAvailability, formatList, formatTime, mean } from "../../base/index.ts";
+import { formatAvailability, formatList, formatNumber, formatTime, mean } from "../../base/index.ts";
 import type { Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -54,6 +54,8 @@ export interface MitigationOutcome extends Mitigation {
   readonly hasUnfinished?: true;
   /** See `LoadOverTime.backlog`. */
   readonly backlog?: SampleMean;
+  /** See `LoadOverTime.discarded`. Absent if no run discarded a message. */
+  readonly discarded?: SampleMean;
   readonly goodput: MeanSeries;
   readonly offered: MeanSeries;
 }
@@ -215,6 +217,9 @@ function summarize(
     }),
     ...(runs.some(({ hasUnfinished }) => hasUnfinished) && { hasUnfinished: true }),
     ...(backlog !== undefined && { backlog }),
+    ...(runs.some(({ discarded }) => discarded !== undefined) && {
+      discarded: meanOf(runs.map(({ discarded = 0 }) => discarded))!,
+    }),
     goodput: seriesOf("goodput"),
     offered: seriesOf("offered"),
   };
@@ -225,6 +230,11 @@ function markPostponed(entry: Entry, baseline: Entry): Entry {
   const gain = availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
   const isPostponed = gain > MAX_LOSS && afterEndOf(entry) - afterEndOf(baseline) > gain / 2;
   return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed } } : entry;
+}
+
+/** Returns whether a mitigation discards noticeably more acknowledged messages than the baseline. */
+export function discardsMore({ discarded }: MitigationOutcome, baseline: MitigationOutcome): boolean {
+  return (discarded?.value ?? 0) > (1 + MIN_GAIN) * (baseline.discarded?.value ?? 0);
 }
 
 function recoveryTimeOf({ recovery }: MitigationRun): number | undefined {
@@ -277,9 +287,14 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   if (best === undefined) return "No standard mitigation applies";
   if (baseline.outcome.runs === 0) return "The baseline exceeds the limits of a run";
   const seeds = baseline.runs.length;
+  // Discarding a backlog speeds up recovery, so the headline never names such a mitigation without its cost.
+  const nameOf = ({ outcome }: Entry): string =>
+    discardsMore(outcome, baseline.outcome)
+      ? `${outcome.name} (which discards ${formatNumber(outcome.discarded!.value)} messages per run)`
+      : outcome.name;
   const isAhead = compareEntries(best, baseline) < 0;
   const hasNotRecovered = best.outcome.recovered?.count === 0;
-  const standing = isAhead ? `${best.outcome.name} leads` : "no mitigation beats the baseline";
+  const standing = isAhead ? `${nameOf(best)} leads` : "no mitigation beats the baseline";
   const undecided = `Too few seeds to decide; ${hasNotRecovered ? "no mitigation has recovered" : standing} so far`;
   if (seeds === 1) return undecided;
   const ofMeans = (pairs: readonly (readonly [number, number])[]) => differenceInterval(pairs, confidence);
@@ -294,7 +309,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       (pairs) => proportionDifferenceInterval(pairs, confidence),
     );
   const say = (winners: readonly Entry[], predicate: string): string => {
-    const [first, ...tied] = winners.map(({ outcome }) => outcome.name);
+    const [first, ...tied] = winners.map(nameOf);
     if (tied.length === 0) return `${first!} ${predicate}`;
     if (seeds < MIN_TIE_SEEDS) return undecided;
     const rivals = tied.length > 2 ? `${tied.length} others` : formatList(tied, " and ");
@@ -305,7 +320,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const isBetter = fraction > recoveredFraction(baseline);
   if (fraction > 0 && fraction < 1 && isBetter) {
     const isDecided = ranked.every(({ outcome }) => outcome.notWithinUs !== undefined);
-    return `No mitigation ${isDecided ? "recovers" : "is shown to recover"} in every run; ${best.outcome.name} recovers in ${best.outcome.recovered!.count} of ${seeds} runs`;
+    return `No mitigation ${isDecided ? "recovers" : "is shown to recover"} in every run; ${nameOf(best)} recovers in ${best.outcome.recovered!.count} of ${seeds} runs`;
   }
   if (fraction === 1 && (isBetter || isFaster(best, baseline))) {
     const winners = ranked.filter((one) => recoveredFraction(one) === 1 && !isFaster(best, one));
@@ -329,7 +344,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       leader !== undefined &&
       !winners.includes(leader) &&
       availabilityOf(leader.outcome) > availabilityOf(best.outcome) + MIN_TRADE_OFF;
-    const rest = `fastest${caveat}${isTradeOff ? `; ${leader.outcome.name} has the highest availability` : ""}`;
+    const rest = `fastest${caveat}${isTradeOff ? `; ${nameOf(leader)} has the highest availability` : ""}`;
     return say(winners, `recovers ${rest}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
@@ -343,7 +358,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const [from, to] = [baseline, leaders[0]!].map(({ outcome }) =>
       formatAvailability(outcome.availability!.value),
     );
-    return `${verdict}; ${leaders[0]!.outcome.name} raises availability from ${from!} to ${to!}`;
+    return `${verdict}; ${nameOf(leaders[0]!)} raises availability from ${from!} to ${to!}`;
   }
   if (leaders.length > 0) return say(leaders, "has the highest availability");
   // Rejecting requests lowers these measures too, which does not count as better.

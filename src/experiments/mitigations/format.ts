@@ -9,13 +9,16 @@ import {
   toPercent,
 } from "../../base/index.ts";
 import type { SampleMean } from "../statistics/sample-mean.ts";
-import type { MitigationOutcome, MitigationRanking } from "./comparison.ts";
+import { discardsMore, type MitigationOutcome, type MitigationRanking } from "./comparison.ts";
 
 /** A value, and its confidence interval or an empty string. */
 type Cell = readonly [value: string, interval: string];
 
 type Cells = Readonly<
-  Record<"recovered" | "recoveryTime" | "availability" | "backlog" | "degraded" | "latency", Cell>
+  Record<
+    "recovered" | "recoveryTime" | "availability" | "backlog" | "discarded" | "degraded" | "latency",
+    Cell
+  >
 >;
 
 /** Returns the columns that apply to a ranking, as keys of `formatMitigationCells` with their headings. */
@@ -30,6 +33,7 @@ export function mitigationColumns({
     ["recoveryTime", "Time to recovery", has("recovered")],
     ["availability", "Availability", true],
     ["backlog", "Undelivered messages", has("backlog")],
+    ["discarded", "Discarded", has("discarded")],
     ["degraded", "Degraded", has("degraded")],
     ["latency", "Mean latency", true],
   ] as const;
@@ -37,8 +41,17 @@ export function mitigationColumns({
 }
 
 export function formatMitigationCells(outcome: MitigationOutcome): Cells {
-  const { runs, recovered, recoveryTimeUs, notWithinUs, availability, backlog, degraded, latencyUs } =
-    outcome;
+  const {
+    runs,
+    recovered,
+    recoveryTimeUs,
+    notWithinUs,
+    availability,
+    backlog,
+    discarded,
+    degraded,
+    latencyUs,
+  } = outcome;
   const unknown =
     recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
   return {
@@ -59,14 +72,20 @@ export function formatMitigationCells(outcome: MitigationOutcome): Cells {
       availability === undefined
         ? [runs === 0 ? "Exceeds the limits of a run" : "–", ""]
         : toCell(availability, "%", (fraction) => Number.parseFloat(formatAvailability(fraction)).toFixed(1)),
-    backlog:
-      backlog === undefined ? ["–", ""] : toCell(backlog, "", (count) => formatNumber(Math.round(count))),
+    backlog: backlog === undefined ? ["–", ""] : toCell(backlog, "", formatCount),
+    discarded: backlog === undefined ? ["–", ""] : toCell(discarded ?? { value: 0 }, "", formatCount),
     degraded: [latencyUs === undefined ? "–" : formatPercent(degraded?.value ?? 0, 1), ""],
     latency: [latencyUs === undefined ? "–" : `${formatNumber(latencyUs.value / 1e3)} ms`, ""],
   };
 }
 
-function toCell({ value, low, high }: SampleMean, unit: string, format: (value: number) => string): Cell {
+const formatCount = (count: number): string => formatNumber(Math.round(count));
+
+function toCell(
+  { value, low, high }: Pick<SampleMean, "value" | "low" | "high">,
+  unit: string,
+  format: (value: number) => string,
+): Cell {
   return [
     format(value) + unit,
     low === undefined || high === undefined ? "" : `[${format(low)}, ${format(high)}]`,
@@ -91,10 +110,11 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
   const harmful = mitigations.filter(
     ({ availability }) => seeds > 1 && (availability?.high ?? availability?.value ?? 1) < floor,
   );
+  const lossy = mitigations.filter((one) => discardsMore(one, baseline));
   return [
     seeds === 1
       ? "One seed gives no confidence interval for a mean."
-      : `Means over the same ${seeds} seeds, with ${formatPercent(confidence)} confidence intervals.`,
+      : `Means over the same ${seeds} seeds, with ${formatPercent(confidence)} confidence intervals in brackets.`,
     "Availability includes the requests that complete after the end. Latency covers only those that succeed.",
     ...([baseline, ...mitigations].some(({ hasUnfinished }) => hasUnfinished)
       ? ["Requests that are still in flight after twice the run's duration count as failed."]
@@ -109,6 +129,11 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...(harmful.length === 0
       ? []
       : [`Lower availability than the baseline: ${harmful.map(({ name }) => name).join(", ")}.`]),
+    ...(lossy.length === 0
+      ? []
+      : [
+          `More acknowledged messages lost or dead-lettered than in the baseline: ${lossy.map(({ name }) => name).join(", ")}.`,
+        ]),
     ...(postponed.length === 0
       ? []
       : [

@@ -514,11 +514,14 @@ function rateLimit(site: Site): Proposal {
   return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));
 }
 
-function coalescing({ calls }: Site): Proposal {
+function coalescing({ calls, edges, path }: Site): Proposal {
   const caches = Array.from(
     new Set(calls.flatMap(({ from }) => (isSystem(from) && kindOf(from) === "cache" ? from : []))),
   );
-  if (caches.length === 0) return "no cache is in front of the bottleneck";
+  if (caches.length === 0)
+    return edges.some(({ to, isCached }) => isCached === true && path.includes(to))
+      ? "a step's cache has no such setting; a system with `program: cache` has"
+      : "no cache is in front of the bottleneck";
   const plain = caches.filter(
     (cache) => optionsOf(cache).singleFlight !== true && optionsOf(cache).leases !== true,
   );

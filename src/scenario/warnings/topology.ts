@@ -32,6 +32,7 @@ export interface Edge {
   /** Whether `from` retries its failed calls to `to` when `policy` is undefined. */
   readonly retriesByDefault?: boolean | undefined;
   readonly isCanceledBySibling?: boolean | undefined;
+  readonly isCached?: boolean | undefined;
 }
 
 /** The settings common to most workload kinds. Durations are in microseconds. */
@@ -116,6 +117,7 @@ export class Topology {
               concurrency,
               retriesByDefault,
               isCanceledBySibling,
+              isCached,
             }) => ({
               from,
               to: this.systemNamed(system),
@@ -124,6 +126,7 @@ export class Topology {
               concurrency,
               retriesByDefault,
               isCanceledBySibling,
+              isCached,
               policy: policy as CallPolicy | undefined,
               policyAt: [...from.optionsAt, ...policyAt],
             }),

@@ -840,3 +840,16 @@ it.each(["db", "worker"])(
     });
   },
 );
+
+it.each([
+  // After the purge, the cached call alone is 15 requests per second, and db serves 5.
+  ["cache-misses", "", ""],
+  // The uncached calls alone, 8 per second after the load has risen, exceed the capacity.
+  ["unknown", ", { call: db, probability: 0.2 }", ", { at: 10s, load: c, to: 40/s }"],
+])("blames a step's cache only if the load fits without its misses: %s", (loop, uncached, load) => {
+  const services = `api: { concurrency: 100, endpoints: { page: [{ call: db, cache: 600s, policy: { timeout: 500ms } }${uncached}] } },
+    db: { concurrency: 1, serviceTime: constant(200ms) }`;
+  const faults = `{ at: 10s, pause: db1, for: 2s }, { at: 10s, admin: api1, command: purge }${load}`;
+  const clients = "calls: api, rate: 15/s, keys: 1, policy: { timeout: 1s }";
+  expect(diagnosisOf(services, clients, faults, 25).loop).toBe(loop);
+});

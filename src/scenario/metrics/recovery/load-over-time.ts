@@ -30,6 +30,8 @@ export interface LoadOverTime {
    * without a queue, stream, outbox or write-behind cache.
    */
   readonly backlog?: number | undefined;
+  /** The part of `backlog` that was dropped or dead-lettered, and so will never be processed. Undefined if it is 0. */
+  readonly discarded?: number | undefined;
 }
 
 const MAX_POINTS = 60;
@@ -68,13 +70,19 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
       ? at
       : [];
   });
+  const atEnd = (columns: readonly number[]): number => sum(columns.map((at) => all.at(-1)?.values[at] ?? 0));
+  const discards = backlogs.filter((at) => {
+    const { node, name } = samples.columns[at]!;
+    return nodes[node]!.program.metrics!.measures[name]!.role === "dropped";
+  });
   return {
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),
     ...outcomesOf(cluster, limits),
     degraded: degraded === 0 ? undefined : degraded / ok,
-    backlog: backlogs.length === 0 ? undefined : sum(backlogs.map((at) => all.at(-1)?.values[at] ?? 0)),
+    backlog: backlogs.length === 0 ? undefined : atEnd(backlogs),
+    ...(atEnd(discards) > 0 && { discarded: atEnd(discards) }),
   };
 }
 

@@ -3,6 +3,7 @@
  * capacity without it. Retries on top of a load that is too high anyway are not the cause.
  */
 import { reachable } from "../../../../base/index.ts";
+import { callsOf } from "../../../topology/stores.ts";
 import type { Evidence, Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
@@ -17,7 +18,7 @@ export type FeedbackLoop = RepeatKind | "cache-misses" | "ejections" | "abandone
 /** A feedback loop, with a sentence that states the evidence for it if the load figures do not. */
 export interface Feedback {
   readonly loop: FeedbackLoop;
-  /** The cache that closes the loop, or that may do so. */
+  /** The cache, or the service with cached steps, that closes the loop or may do so. */
   readonly through?: Component;
   /** The miss ratios of `through` before the fault and now, if it has doubled. */
   readonly missRatios?: readonly number[];
@@ -59,15 +60,15 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   }
   if (misses !== undefined) {
     const [offered, now] = hasRepeats ? [control!.offered!, control!.window] : [demand!.offered, window];
-    const healthy = offered / growthThrough(misses.through, before!, now);
+    const healthy = offered / growthThrough(misses.through, bottleneck, before!, now);
     if (healthy * (1 + (demand?.margin ?? MARGIN)) < capacity) return { loop: "cache-misses", ...misses };
   }
   // A cache whose fetches time out stays empty. Without a healthy time to compare, its miss ratio could be the cause.
   const starved = upstream.find(
-    ({ kind, nodes }) =>
-      kind === "cache" &&
-      window.rate(nodes, "misses") > window.rate(nodes, "writes") &&
-      lateFraction(nodes, window) >= 0.5,
+    (one) =>
+      caches(one, involved) &&
+      window.rate(one.nodes, ...MISSES) > window.rate(one.nodes, "writes") &&
+      lateFraction(one.nodes, window) >= 0.5,
   );
   // The load would fit if there had never been retries, so this is not a plain overload.
   if (starved === undefined && (control?.fromUs ?? 0) > 0) return { loop: "unknown", ...misses };
@@ -97,16 +98,29 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
 export function hasOtherFeedback({ path, nodes }: Limit): boolean {
   const involved = Array.from(reachable(path.slice(-1), ({ callers }) => callers));
   const { contention } = nodes[0]!.spec.options as { contention?: unknown };
-  return contention !== undefined || involved.some(({ kind }) => kind === "cache");
+  return contention !== undefined || involved.some((one) => caches(one, involved));
+}
+
+/** The counters of a cache, followed by those of a service's cached steps. */
+const MISSES = ["misses", "local-misses"];
+const LOOKUPS = [...MISSES, "hits", "stale", "local-hits"];
+
+/** Returns whether a component is a cache, or a service that caches the results of calls to one of `callees`. */
+function caches({ kind, nodes }: Component, callees: readonly Component[]): boolean {
+  if (kind !== "service") return kind === "cache";
+  return callsOf(nodes[0]!).some(
+    ({ system, isCached }) => isCached === true && callees.some(({ name }) => name === system),
+  );
 }
 
 /** Returns the only caller of a bottleneck if it is a cache whose miss ratio has doubled. */
 function findMisses(
-  { callers: [cache, ...others] }: Component,
+  bottleneck: Component,
   before: LoadWindow,
   now: LoadWindow,
 ): { readonly through: Component; readonly missRatios: readonly number[] } | undefined {
-  if (cache?.kind !== "cache" || others.length > 0) return undefined;
+  const [cache, ...others] = bottleneck.callers;
+  if (cache === undefined || !caches(cache, [bottleneck]) || others.length > 0) return undefined;
   const [was, is] = [missRatio(cache, before), missRatio(cache, now)];
   return is > 2 * was ? { through: cache, missRatios: [was, is] } : undefined;
 }
@@ -116,16 +130,26 @@ export function lateFraction(nodes: Component["nodes"], window: LoadWindow): num
   return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
 }
 
-/** Returns the factor by which the fraction of a cache's requests that are misses or writes has grown. */
-function growthThrough({ nodes }: Component, before: LoadWindow, now: LoadWindow): number {
-  const [was, is] = [before, now].map((window) =>
-    ratio(window.rate(nodes, "misses", "writes"), window.rate(nodes, "misses", "writes", "hits", "stale")),
-  );
+/** Returns the factor by which the requests that a cache sends to its `callee` have grown, per request that it handles. */
+function growthThrough(
+  { kind, nodes }: Component,
+  callee: Component,
+  before: LoadWindow,
+  now: LoadWindow,
+): number {
+  const [was, is] = [before, now].map((window) => {
+    // A service can also make calls that bypass its cached steps, so count the first attempts at the callee.
+    const sent =
+      kind === "cache"
+        ? window.rate(nodes, "misses", "writes")
+        : window.rate(callee.nodes, "offered") - window.rate(callee.nodes, "offered-retries");
+    return ratio(sent, window.rate(nodes, ...LOOKUPS, "writes"));
+  });
   return is === 0 ? 1 : is! / was!;
 }
 
 function missRatio({ nodes }: Component, window: LoadWindow): number {
-  return ratio(window.rate(nodes, "misses"), window.rate(nodes, "misses", "hits", "stale"));
+  return ratio(window.rate(nodes, ...MISSES), window.rate(nodes, ...LOOKUPS));
 }
 
 /**
