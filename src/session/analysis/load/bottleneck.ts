@@ -71,7 +71,18 @@ export function explainMissingLimit(load: RunLoad, system: string, row: number):
   const reached = reachableFrom(load, system, false);
   const hasService = reached.some(({ kind }) => kind === "service");
   if (reached.length === 0) return "producers do not wait for consumers";
-  return obstacleIn(load, reached) ?? (hasService ? "too few completed requests" : "no service is called");
+  const windows = comparableWindows(load, row);
+  const isTooHigh = reached.some(
+    (group) => 2 * windows.filter((window) => isOverloaded(load, group, window)).length > windows.length,
+  );
+  if (isTooHigh) return obstacleIn(load, reached) ?? "the system is overloaded; lower the load";
+  return obstacleIn(load, reached) ?? (hasService ? "not enough measurements" : "no service is called");
+}
+
+/** Only a service can be overloaded in this sense. A cache, for example, forwards every request that it cannot serve. */
+function isOverloaded(load: RunLoad, { name, kind }: CallGroup, [row, meanUs]: Window): boolean {
+  const rate = (measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+  return kind === "service" && rate("served") < MIN_COMPLETION_RATIO * rate("offered");
 }
 
 /** Returns what rules out an estimate for these systems, whatever their measurements are. */
@@ -169,14 +180,7 @@ function measurements(
     if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
     // Skip this time window if an upstream service is overloaded. Some of its requests then never reach `service`,
     // which would make `callsPerRequest` too low.
-    //
-    // Other kinds of upstream system are not checked. A cache, for example, forwards every request that it cannot
-    // serve.
-    const isHeldBack = upstream.some(
-      ({ name, kind }) =>
-        kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),
-    );
-    if (isHeldBack) continue;
+    if (upstream.some((group) => isOverloaded(load, group, [row, meanUs]))) continue;
     const measured = { capacity, callsPerRequest: offered / systemOffered };
     all.push(measured);
     const isAmplified = load.groups.some(({ name }) => rate(name, "offered-retries") > 0);

@@ -13,6 +13,7 @@ import { nodesNamed } from "../../../../src/session/analysis/figures/time-series
 import { formatSent, rejectionCause } from "../../../../src/ui/views/services/exchange.ts";
 import { groupFacts } from "../../../../src/ui/views/services/group-facts.ts";
 import {
+  explainMissingLimit,
   limitApplies,
   estimateThroughputLimit,
   type ThroughputLimit,
@@ -718,4 +719,14 @@ test("estimates the maximum load of a producer although a stream loads its consu
   expect([limitApplies(load, "s", row), limitApplies(load, "s", row, false)]).toEqual([false, true]);
   // A request holds one of four slots for its service time and a round trip to the stream.
   expect(estimateThroughputLimit(load, "s", row, false)!.perSecond).toBeCloseTo(4 / 0.02, 0);
+});
+
+test("gives overload as the reason why a dependency's limit cannot be estimated", async () => {
+  // Blocked by db, s serves 50 of the 100 requests per second.
+  const services =
+    "s: { concurrency: 4, serviceTime: 1ms, calls: db }, db: { concurrency: 1, serviceTime: 20ms }";
+  const { load } = await run("", services);
+  const row = load.rowAt(9_000_000);
+  expect(estimateThroughputLimit(load, "s", row)).toBeUndefined();
+  expect(explainMissingLimit(load, "s", row)).toBe("the system is overloaded; lower the load");
 });
