@@ -28,8 +28,8 @@ export interface LevelWitness {
 }
 
 /**
- * An ordering edge between two operations. `kind` is "process order", "reads from", "real time", "write order" or
- * "causal", or, between transactions, "ww", "wr" or "rw".
+ * An ordering edge between two operations. `kind` is "process order", "reads from", "real time", "write order",
+ * "causal" or "rw", or, between transactions, "ww", "wr" or "rw".
  */
 export interface Relation {
   readonly from: number;

@@ -35,20 +35,23 @@ export function pairOutcome(
 
 /**
  * Summarizes each run by the first row that it fails: `CP: not available · AP: not consistent`. A run that passes every
- * row lists them all. Any other run is summarized by the last row.
+ * row lists them all, followed by `in this run`, because one run can refute a guarantee but cannot prove it.
+ * Any other run is summarized by the last row.
  */
 export function pairHeadline(
   { sides, outcomes }: PairInfo,
   reports: readonly [RunReport, RunReport],
 ): string {
-  const parts = reports.map((report, side) => {
+  const results = reports.map((report) => {
     const cells = outcomes.map((row) => ({ label: row.label.toLowerCase(), ...pairOutcome(row, report) }));
     const { label, holds, text } = cells.find((cell) => cell.holds === false) ?? cells.at(-1)!;
     const passed = cells.filter((cell) => cell.holds === true).map((cell) => cell.label);
-    const result = holds === undefined ? `${label} ${text}` : holds ? passed.join(" and ") : `not ${label}`;
-    return `${sides[side]!.name.split(":")[0]!}: ${result}`;
+    if (holds === undefined) return `${label} ${text}`;
+    return holds ? `${passed.join(" and ")} in this run` : `not ${label}`;
   });
-  return parts.join(" · ");
+  const names = sides.map(({ name }) => name.split(":")[0]!);
+  if (results[0] === results[1]) return `Both: ${results[0]!}`;
+  return results.map((result, side) => `${names[side]!}: ${result}`).join(" · ");
 }
 
 function checkOutcome(name: string, report: RunReport): PairOutcome {

@@ -38,7 +38,8 @@ browserTest(
 
     await page.evaluate(() => (location.hash = "#/answers"));
     await page.getByText("Because n1 is fast").waitFor();
-    expect(await page.getByRole("textbox", { name: "Class" }).inputValue()).toBe("7b");
+    await page.getByText("(class 7b)").waitFor();
+    expect(await page.getByRole("textbox", { name: "Class" }).count()).toBe(0);
     await page.getByRole("textbox", { name: "Your name" }).fill("Kim");
     await page.getByRole("img", { name: /submits your answers/ }).waitFor();
     const text = (await page.getByRole("button", { name: "Copy as text" }).getAttribute("title"))!;
@@ -484,4 +485,40 @@ browserTest("a lesson without a seed asks its question only for the default seed
     await page.getByRole("button", { name: questions === 1 ? "Next: Predict" : "Next: Watch" }).waitFor();
     expect(problems).toEqual([]);
   }
+});
+
+browserTest("a later class link leaves the code of earlier answers", async ({ openPage }) => {
+  const { page } = await openPage("#/lesson/transactions/lost-update?class=7b", { reducedMotion: "reduce" });
+  await answerQuestion(page, "Both");
+  await page.evaluate(() => (location.hash = "#/lesson/transactions/write-skew?class=8a"));
+  await page.getByText("Write skew", { exact: true }).first().waitFor();
+  await answerQuestion(page, "Neither");
+  await page.evaluate(() => (location.hash = "#/answers"));
+  await expect
+    .poll(() => page.getByText(/^\s*\(class /).allInnerTexts())
+    .toEqual([expect.stringContaining("7b"), expect.stringContaining("8a")]);
+});
+
+browserTest("the answer key follows a choice that is cut and pasted", async ({ openPage }) => {
+  const { page } = await openPage("#/lesson/transactions/lost-update", { reducedMotion: "reduce" });
+  await waitForRun(page);
+  await chooseLessonOption(page, "Edit lesson");
+  const choices = page.getByLabel("Answers, one per line");
+  await choices.fill("Ann\nBen\nNobody\nAll");
+  await page.getByText("Correct answer: none").waitFor();
+  await choices.fill("Ann\nBen\nNobody\nAll\nBoth");
+  expect(await page.getByLabel("Correct answer number").inputValue()).toBe("5");
+});
+
+browserTest("a projector shows outcomes and every lock of a transaction", async ({ openPage }) => {
+  const { page } = await openPage("#/lesson/transactions/lost-update?step=explain", {
+    reducedMotion: "reduce",
+  });
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.getByRole("button", { name: "Menu" }).click();
+  await page.getByRole("button", { name: /^Projector/ }).click();
+  await page.locator(".caller", { hasText: "committed (anomaly)" }).waitFor();
+  await page.evaluate(() => (location.hash = "#/lesson/transactions/write-skew-serializable?step=explain"));
+  const bars = page.locator(".history-lane", { hasText: "lock on ann" }).locator(".history-bar text");
+  await expect.poll(() => bars.allTextContents()).toEqual(["shared (ben)", "+ ann", "exclusive (ann)"]);
 });

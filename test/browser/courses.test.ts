@@ -62,3 +62,12 @@ browserTest("a gallery lesson that a course lists by its link stays in that cour
   await page.getByText("Lesson 1 of 2").waitFor();
   expect(await page.getByRole("link", { name: "Next lesson" }).getAttribute("href")).toContain("pairs/cap");
 });
+
+browserTest("the handout link of a new course opens in another browser", async ({ openPage }) => {
+  const { page } = await openPage("#/course", { reducedMotion: "reduce" });
+  await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("pairs/cap");
+  const hash = await page.getByRole("link", { name: "Handout" }).getAttribute("href");
+  const other = (await openPage(hash!, { reducedMotion: "reduce" })).page;
+  await other.getByText("My course").waitFor();
+  await other.locator(".sheet-choices").waitFor();
+});

@@ -174,7 +174,7 @@ for (const [lesson, value, result] of [
 
 for (const [choice, tried, result] of [
   ["Show the original run", /^200\sms$/, /CP: not available · AP: not consistent/],
-  ["Use the changed run", undefined, /CP: available and consistent · AP: available and consistent/],
+  ["Use the changed run", undefined, /Both: available and consistent in this run/],
 ] as const)
   browserTest(`after Try and "${choice}", the class link and handout have that run`, async ({ openPage }) => {
     const { page, problems } = await openPage(`${SHORT_PARTITION}&step=try`, STILL);
@@ -187,7 +187,7 @@ for (const [choice, tried, result] of [
     await page.locator(".run-result", { hasText: result }).waitFor();
     if (tried !== undefined) {
       await lessonColumn(page).getByRole("button", { name: tried }).click();
-      await page.locator(".run-result", { hasText: /CP: available.*AP: available/ }).waitFor();
+      await page.locator(".run-result", { hasText: /Both: available/ }).waitFor();
     }
     const copy = (await openShare(page)).getByRole("button", { name: "Copy link for a class" });
     await until("there is a link", async () => (await copy.getAttribute("title"))?.includes("#/x/") === true);
@@ -373,7 +373,7 @@ browserTest("a control of a pair changes both runs", async ({ openPage }) => {
     async () => (await page.locator(".pair-outcome .verdict-valid").count()) === 4,
   );
   await until("the URL has the setting", async () => hashOf(page).startsWith(`${CAP}?set=partitionDuration`));
-  await page.getByText("CP: available and consistent · AP: available and consistent").waitFor();
+  await page.getByText("Both: available and consistent in this run").waitFor();
   expect(problems).toEqual([]);
 });
 

@@ -30,7 +30,7 @@ test.each(runs)("the history of %s with %j is legible and agrees with the verdic
   );
   const covering = lanes.flatMap((bars) => bars.filter((bar, index) => bar.fromUs < (bars[index - 1]?.toUs ?? 0)));
   expect(covering, "operations that are drawn over another").toEqual([]);
-  for (const { label } of lanes.flat()) expect(label).not.toMatch(/^write .*: violation/);
+  for (const { label } of lanes.flat()) expect(label).not.toMatch(/^write .*anomaly/);
   const verdict = checks.find(({ name }) => name === "linearizable")?.verdict;
   if (lanes.flat().length > 0 && (verdict === "valid" || verdict === "invalid"))
     expect(lanes.flat().some(({ kind }) => kind === "violation"), "marks a violation").toBe(verdict === "invalid");

@@ -93,3 +93,12 @@ test.each([
     brief: text,
   });
 });
+
+test("a side that passes every row is not said to guarantee them", async () => {
+  const { pair, reports } = await runPair("cap");
+  const passing = { ...reports[0], requests: reports[1].requests };
+  expect(pairHeadline(pair, [passing, passing])).toBe("Both: available and consistent in this run");
+  expect(pairHeadline(pair, [reports[0], passing])).toBe(
+    "CP: not available · AP: available and consistent in this run",
+  );
+});

@@ -342,7 +342,11 @@ class Explanation {
   }
 
   #arrows(path: readonly Step[]): Arrow[] {
-    return this.#inferredEdgesOf(path).map(({ from, to }) => ({ from, to, kind: "write order" }));
+    return this.#inferredEdgesOf(path).map(({ from, to, read }) => ({
+      from,
+      to,
+      kind: from === read ? "rw" : "write order",
+    }));
   }
 
   #reasons(path: readonly Step[], name: (operation: number) => string): string {

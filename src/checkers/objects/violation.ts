@@ -17,7 +17,8 @@ export interface Violation {
 export interface Arrow {
   readonly from: number;
   readonly to: number;
-  readonly kind: "write order" | "causal";
+  /** `rw` leads from a read to a write that replaces the value that it returned. */
+  readonly kind: "write order" | "rw" | "causal";
 }
 
 /**

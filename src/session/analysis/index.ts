@@ -78,6 +78,7 @@ export { LinkRecords } from "./trace/link-records.ts";
 export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";
 export {
   formatClientOperation,
+  formatSuccess,
   Operations,
   outcomeAt,
   type Operation,

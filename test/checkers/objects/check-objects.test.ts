@@ -31,6 +31,21 @@ describe("consistency models for single operations", () => {
     );
   });
 
+  it("call an edge from a read to a later write an anti-dependency", () => {
+    const steps = [
+      [0, "write", "x", 1],
+      [0, "read", "y", null],
+      [1, "write", "y", 2],
+      [1, "read", "x", null],
+    ] as const;
+    const entries = steps.flatMap(([process, f, key, value]) =>
+      (["invoke", "ok"] as const).map((type) => ({ process, type, f, key, value })),
+    );
+    const { sequential } = checkLevels(toOperations(entries), models["register"]!, "all").results;
+    const kinds = sequential!.witness!.relations.map(({ kind }) => kind);
+    expect(kinds.sort()).toEqual(["process order", "process order", "rw", "rw"]);
+  });
+
   it.each([
     ["read-your-writes", "1 write 1; 0 read 1; 0 write 2; 0 read 1", 4],
     ["read-your-writes", "1 write 1; 0 cas [1,2]; 0 read 1", 3],

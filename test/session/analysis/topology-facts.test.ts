@@ -164,6 +164,8 @@ test.each([
 test.each([
   ["services/lock-order-deadlock", [/waits for .*merchant/, /waits for .*customer/]],
   ["messages/duplicate-delivery", [/k2 197: executed twice/]],
+  ["transactions/lost-update", [/w seat ben: committed \(anomaly\)$/]],
+  ["transactions/write-skew", [/w ben out: committed \(anomaly\)$/]],
   ["caches/stale-set", [/read 74: stale/, /read 74: stale/]],
 ])("marks the anomaly in the key figure of %s", async (name, expected) => {
   const { session, info, data } = await gallery(name);

@@ -58,17 +58,35 @@ export function lockLanes(
     .slice(0, MAX_LOCK_LANES)
     .map(([name, notes]) => ({
       name,
-      bars: notes.flatMap(({ node, event, text, value: waiters, timeUs }, index): HistoryBar[] => {
-        // A waiter does not change the holders, which the previous bar shows.
-        const label = text
-          .slice(name.length + 2)
-          .split("; ")
-          .at(-1)!;
-        const crash = data.nodes.phases(node).find((phase) => phase.event > event && phase.status === "down");
-        const toUs = Math.min(untilUs, notes[index + 1]?.timeUs ?? Infinity, crash?.timeUs ?? Infinity);
-        if (label === "free" || toUs <= Math.max(fromUs, timeUs)) return [];
-        const kind = waiters > 0 ? "candidate" : label.startsWith("exclusive") ? "leader" : "event";
-        return [{ fromUs: timeUs, toUs, label, kind }];
-      }),
+      bars: notes
+        .flatMap(({ node, event, text, value: waiters, timeUs }, index): HistoryBar[] => {
+          // A waiter does not change the holders, which the previous bar shows.
+          const label = text
+            .slice(name.length + 2)
+            .split("; ")
+            .at(-1)!;
+          const crash = data.nodes
+            .phases(node)
+            .find((phase) => phase.event > event && phase.status === "down");
+          const toUs = Math.min(untilUs, notes[index + 1]?.timeUs ?? Infinity, crash?.timeUs ?? Infinity);
+          if (label === "free" || toUs <= Math.max(fromUs, timeUs)) return [];
+          const kind = waiters > 0 ? "candidate" : label.startsWith("exclusive") ? "leader" : "event";
+          return [{ fromUs: timeUs, toUs, label, kind }];
+        })
+        .map(withShortLabel),
     }));
+}
+
+/** Shortens the label of a shared lock to the holders that joined since the previous bar, such as `+ ben`. */
+function withShortLabel(bar: HistoryBar, index: number, bars: readonly HistoryBar[]): HistoryBar {
+  const previous = bars[index - 1];
+  const before = previous?.toUs === bar.fromUs ? sharersOf(previous) : [];
+  const after = sharersOf(bar);
+  const joined = after.filter((holder) => !before.includes(holder));
+  const hasGrown = before.length > 0 && joined.length > 0 && before.every((holder) => after.includes(holder));
+  return hasGrown ? { ...bar, shortLabel: `+ ${joined.join(", ")}` } : bar;
+}
+
+function sharersOf({ label }: HistoryBar): string[] {
+  return /^shared \((.*)\)$/.exec(label)?.[1]!.split(", ") ?? [];
 }

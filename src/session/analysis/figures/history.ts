@@ -2,7 +2,7 @@ import { formatTime, isLeadingRole } from "../../../base/index.ts";
 import type { Figure } from "../../../scenario/index.ts";
 import type { CheckView } from "../../api.ts";
 import { coneOf, extendCone, isInFuture, isInPast, type LightCone } from "../causality/light-cone.ts";
-import { formatClientOperation, type Operation } from "../trace/operations.ts";
+import { formatClientOperation, formatSuccess, type Operation } from "../trace/operations.ts";
 import { isStaleRead, violatingOperations } from "../trace/staleness.ts";
 import { annotationBars, lockLanes } from "./annotations.ts";
 import type { History, HistoryBar, HistoryMessage } from "./figure-data.ts";
@@ -108,7 +108,8 @@ function operationBar(
   if (outcome === "fail") return noted(error === "aborted" ? error : "failed", "failed");
   if (violations !== undefined && isStaleRead(info, data, operation))
     return noted("stale", "violation", label.replace(/^read/, "stale"));
-  if (violations?.has(operation) === true) return noted("violation", "violation");
+  // The client received a normal response, so the label must not read as an error.
+  if (violations?.has(operation) === true) return noted(`${formatSuccess(operation)} (anomaly)`, "violation");
   return { ...bar, label, kind: "ok" };
 }
 

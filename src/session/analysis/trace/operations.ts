@@ -312,3 +312,9 @@ function formatReadValue(output: unknown): string {
 export function hasValidResponse({ outcome, f, error }: Operation): boolean {
   return outcome === "ok" || (outcome === "fail" && f === "cas" && error === undefined);
 }
+
+/** Returns the outcome of a successful operation, as its client sees it. */
+export function formatSuccess({ f }: Pick<Operation, "f">): string {
+  if (f === TRANSACTION) return "committed";
+  return f === "read" ? "returned" : "acknowledged";
+}

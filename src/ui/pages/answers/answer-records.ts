@@ -18,7 +18,7 @@ function rowsOf(all: readonly Answers[]): Row[] {
     given.map((answer) => {
       const { question, choice } = resolveAnswer(answer);
       return {
-        class: group,
+        class: answer.group ?? group,
         student,
         lesson: titleOf(answer),
         question: question?.question ?? "",

@@ -63,6 +63,7 @@ function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
   return (
     <li>
       {hash === undefined ? title : <a href={hash}>{title}</a>}
+      {answer.group !== undefined && <span className="quiet"> (class {answer.group})</span>}
       <p className="read">{question?.question}</p>
       {question === undefined ? <p>{choice}</p> : <Grade item={question} choice={answer.choice - 1} />}
       {answer.reason !== "" && <p className="quiet">Because {answer.reason}</p>}
@@ -82,7 +83,7 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
           Your name{" "}
           <TextInput value={answers.student} maxLength={80} onChange={(student) => setAnswers({ student })} />
         </label>
-        <label>
+        <label hidden={answers.given.every(({ group }) => group !== undefined)}>
           Class <TextInput value={answers.group} maxLength={40} onChange={(group) => setAnswers({ group })} />
         </label>
       </p>

@@ -7,6 +7,7 @@ import { questionKey, type GivenAnswer } from "../../run/state/answers-store.ts"
 import {
   clearSubmissions,
   importSubmissions,
+  splitByClass,
   tallyAnswers,
   useClass,
   type ImportResult,
@@ -31,8 +32,8 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
     replaceUrl("#/class", {});
     void importSubmissions(new URLSearchParams(`text=${added}`).get("text")!, setImported).then(setImported);
   }, [added]);
-  const groups = [...new Set(all.map((one) => one.group))].sort();
-  const shown = groups.includes(group) && groups.length > 1 ? all.filter((one) => one.group === group) : all;
+  const classes = splitByClass(all);
+  const shown = classes.get(group) ?? all;
   const titleOf = versionedTitles(shown);
   return (
     <>
@@ -48,14 +49,10 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
         )}
         {typeof imported === "number" && <progress aria-label="Answers read" value={imported} />}
         <output>{typeof imported === "object" && <ImportStatus result={imported} />}</output>
-        {groups.length > 1 && (
+        {classes.size > 1 && (
           <label>
             Class{" "}
-            <Select
-              value={group}
-              onChange={setGroup}
-              options={groups.map((one) => [one, one || "no class code"])}
-            >
+            <Select value={group} onChange={setGroup} options={[...classes.keys()].sort()}>
               <option value="">all</option>
             </Select>
           </label>

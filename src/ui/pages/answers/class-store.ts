@@ -46,6 +46,15 @@ export function clearSubmissions(): void {
   setWithUndo(useClass, { all: [] }, "Deleted all answers.");
 }
 
+/** Groups the submissions by class code. A student who answered under several codes is in each of those classes. */
+export function splitByClass(all: readonly Answers[]): ReadonlyMap<string, readonly Answers[]> {
+  const parts = all.flatMap((one) => {
+    const byCode = groupBy(one.given, ({ group = one.group }) => group);
+    return Array.from(byCode, ([group, given]) => ({ ...one, group, given }));
+  });
+  return groupBy(parts, ({ group }) => group || "no class code");
+}
+
 /** A class's answers to one lesson's question. */
 export interface Tally {
   readonly lesson: string;

@@ -13,34 +13,42 @@ const customQuestionSchema = z.object({
   choices: z.array(z.string()).max(1_000),
   answer: z.int().positive(),
 });
-const answer = z.tuple([z.string(), z.int().positive(), z.string(), customQuestionSchema.optional()]);
+const answer = z.tuple([
+  z.string(),
+  z.int().positive(),
+  z.string(),
+  customQuestionSchema.nullish(),
+  z.string().nullish(),
+]);
 const submissionSchema = z.tuple([z.string(), z.string(), z.string(), z.array(answer).max(1_000)]);
 
 export async function encodeAnswers({ id, student, group, given }: Answers): Promise<string> {
-  const answers = given.map(({ lesson, choice, reason, question }) => [
+  const answers = given.map(({ lesson, choice, reason, question, group: own }) => [
     lesson,
     choice,
     reason,
-    ...(question ? [{ ask: question.question, choices: question.choices, answer: question.answer }] : []),
+    question && { ask: question.question, choices: question.choices, answer: question.answer },
+    own,
   ]);
   return CODE_PREFIX + (await pack(JSON.stringify([id, student, group, answers])));
 }
 
 /** Decodes one student's submission code, or returns an error message. */
 async function decodeAnswers(text: string): Promise<Result<Answers, string>> {
-  const json = await unpack(text.slice(CODE_PREFIX.length));
+  const json = await unpack<unknown>(text.slice(CODE_PREFIX.length), JSON.parse);
   if (!json.ok) return json;
-  const read = submissionSchema.safeParse(tryParseJson(json.value));
+  const read = submissionSchema.safeParse(json.value);
   if (!read.success) return err("it does not contain valid answers");
   const [id, student, group, answers] = read.data;
   return ok({
     id,
     student,
     group,
-    given: answers.map(([lesson, choice, reason, question]) => ({
+    given: answers.map(([lesson, choice, reason, question, own]) => ({
       lesson,
       choice,
       reason,
+      group: own ?? undefined,
       ...(question && {
         question: { question: question.ask, choices: question.choices, answer: question.answer },
       }),
@@ -68,12 +76,4 @@ export async function decodeFirstValid(candidates: readonly string[]): Promise<R
     first ??= read;
   }
   return first!;
-}
-
-function tryParseJson(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
 }

@@ -50,6 +50,7 @@ export function CoursePage({ packed, isEditing }: { packed: string; isEditing?: 
   const { steps } = course;
   const setSteps = (changed: readonly CourseStep[]): void => setCourse({ ...course, steps: changed });
   const validated = parseCourseFile(serializeCourse(course));
+  const save = (): void => void (validated.ok && saveCourse(validated.value));
   const hash = useAsync(course, courseHash);
   if (packed !== "" && isEditing !== true && problem === "")
     return (
@@ -76,7 +77,7 @@ export function CoursePage({ packed, isEditing }: { packed: string; isEditing?: 
         )}
         {validated.ok && (
           // Every link in the preview leads to a page that looks the course up among the saved ones.
-          <div onClickCapture={() => saveCourse(validated.value)}>
+          <div onClickCapture={save} onAuxClickCapture={save} onContextMenuCapture={save}>
             <CourseSection course={validated.value} />
           </div>
         )}
@@ -127,15 +128,12 @@ export function CoursePage({ packed, isEditing }: { packed: string; isEditing?: 
             <DownloadButton className="outline" text={serializeCourse(course)} fileName="course.yaml">
               Download file
             </DownloadButton>
-            <LinkButton
-              href={`#/handout/${validated.value.name}`}
-              onClick={() => saveCourse(validated.value)}
-            >
+            <LinkButton href={hash?.replace("#/", "#/handout/")} onClick={save}>
               Handout
             </LinkButton>
             <TextButton
               onClick={() => {
-                saveCourse(validated.value);
+                save();
                 setCourse(EMPTY_COURSE);
                 announce("Saved in My work");
               }}

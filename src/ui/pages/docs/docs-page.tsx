@@ -77,6 +77,6 @@ function Doc({ name, anchor }: Props): ReactNode {
 }
 
 async function loadDoc(name: string): Promise<RenderedDoc | "failed"> {
-  const text = await unpack((await readPackedDoc(name)) ?? "");
+  const text = await unpack((await readPackedDoc(name)) ?? "", String);
   return text.ok ? renderDoc(name, text.value) : "failed";
 }

@@ -1,23 +1,17 @@
 import type { HistoryQuery } from "../../../experiments/index.ts";
 
-const pair = (family: HistoryQuery["family"], holds: string, broken: string): HistoryQuery => ({
-  family,
-  holds,
-  broken,
-});
-
 /** Pairs of consistency models that are easily confused. */
 export const EXAM_PAIRS: readonly HistoryQuery[] = [
-  pair("objects", "sequential", "linearizable"),
-  pair("objects", "causal-memory", "sequential"),
-  pair("transactions", "snapshot-isolation", "serializable"),
-  pair("objects", "monotonic-reads", "monotonic-writes"),
-  pair("objects", "read-your-writes", "monotonic-reads"),
-  pair("transactions", "serializable", "strict-serializable"),
-  pair("objects", "monotonic-reads", "read-your-writes"),
-  pair("transactions", "read-committed", "snapshot-isolation"),
-  pair("objects", "pram", "writes-follow-reads"),
-  pair("objects", "causal-convergence", "sequential"),
+  { family: "objects", holds: "sequential", broken: "linearizable" },
+  { family: "objects", holds: "causal-memory", broken: "sequential" },
+  { family: "transactions", holds: "snapshot-isolation", broken: "serializable" },
+  { family: "objects", holds: "monotonic-reads", broken: "monotonic-writes" },
+  { family: "objects", holds: "read-your-writes", broken: "monotonic-reads" },
+  { family: "transactions", holds: "serializable", broken: "strict-serializable" },
+  { family: "objects", holds: "monotonic-reads", broken: "read-your-writes" },
+  { family: "transactions", holds: "read-committed", broken: "snapshot-isolation" },
+  { family: "objects", holds: "pram", broken: "writes-follow-reads" },
+  { family: "objects", holds: "causal-convergence", broken: "sequential" },
 ];
 
 /** Returns the questions for the exam sheet with the given number. Consecutive sheets differ in selection and order. */

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { levelsOf, weakerThan, type Family } from "../../../checkers/index.ts";
+import { formatLevelVerdict, levelsOf, weakerThan, type Family } from "../../../checkers/index.ts";
 import type { HistorySearchResult } from "../../../experiments/index.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { toCanonicalJson, writeJsonLines, type HistoryEntry, type Value } from "../../../history/index.ts";
@@ -58,21 +58,12 @@ export function formatExamQuestion(family: Family, holds: string, broken: string
   );
 }
 
-/** Adjectives for the models that have one. */
-const ADJECTIVES: Readonly<Record<string, string>> = {
-  linearizable: "linearizable",
-  sequential: "sequentially consistent",
-  causal: "causally consistent",
-  "strict-serializable": "strict serializable",
-  serializable: "serializable",
-};
-
 /** Formats a question such as `Is this history linearizable?` or `Does it satisfy snapshot isolation?` */
 function formatModelQuestion(subject: string, family: Family, name: string): string {
-  const adjective = ADJECTIVES[name];
-  return adjective === undefined
-    ? `Does ${subject} satisfy ${inlineModelTitle(family, name)}?`
-    : `Is ${subject} ${adjective}?`;
+  const verdict = formatLevelVerdict(name, "invalid");
+  return verdict.startsWith("Not ")
+    ? `Is ${subject} ${verdict.slice("Not ".length)}?`
+    : `Does ${subject} satisfy ${inlineModelTitle(family, name)}?`;
 }
 
 type FoundHistory = Extract<HistorySearchResult, { kind: "found" }>;
@@ -83,33 +74,25 @@ type FoundHistory = Extract<HistorySearchResult, { kind: "found" }>;
  */
 export function toPageWitness(found: FoundHistory, wantsArrows: boolean): ResolvedWitness {
   const operations = found.operations.map((one): Operation => ({
-    index: one.index,
-    process: one.process,
+    ...one,
     node: one.process,
-    f: one.f,
     key: one.key ?? "",
-    input: one.input,
     invokeUs: one.invokeUs!,
     invokeEvent: -1,
-    invokeEntry: one.invokeEntry,
     outcome: "ok",
-    output: one.output,
     completeUs: one.completeUs!,
     completeEvent: -1,
-    completeEntry: one.completeEntry,
   }));
   const { witness } = found.broken;
   const operationIndex = (index: number): number => witness?.operations[index]?.index ?? -1;
-  const relations = wantsArrows
-    ? (witness?.relations ?? []).map(({ from, to, kind }) => ({
-        from: operationIndex(from),
-        to: operationIndex(to),
-        kind,
-      }))
-    : [];
+  const relations = (witness?.relations ?? []).map(({ from, to, kind }) => ({
+    from: operationIndex(from),
+    to: operationIndex(to),
+    kind,
+  }));
   return {
     operations,
-    relations: relations.filter(({ from, to }) => from >= 0 && to >= 0),
+    relations: wantsArrows ? relations.filter(({ from, to }) => from >= 0 && to >= 0) : [],
     culprit: undefined,
     keys: new Set(operations.map(({ key }) => key)).size,
   };

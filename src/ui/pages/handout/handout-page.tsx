@@ -26,7 +26,8 @@ import { orderChoices } from "../../views/common/choice-order.ts";
 import { splitLesson } from "../../views/lesson/lesson-sections.ts";
 import { Markdown } from "../../views/lesson/markdown.tsx";
 import { ResultMark } from "../../shared/components/verdict-mark.tsx";
-import { findCourse } from "../../views/courses/courses.ts";
+import { unpackCourse } from "../../views/courses/course-file.ts";
+import { findCourse, type Course } from "../../views/courses/courses.ts";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { parseRoute, runHash } from "../../shared/navigation/route.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -51,15 +52,15 @@ const NONE: readonly Lesson[] = [];
 /**
  * Renders printable lessons, each with its text, its key figure, its question, and optionally the answer.
  *
- * @param of - Name of a lesson or of a course, or `x/` followed by a packed link to a lesson of the user's own.
+ * @param of - Name of a lesson or of a course, or the packed link (`x/…` or `course/…`) to one of the user's own.
  */
 export function HandoutPage({ of }: { readonly of: string }): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
-  const lessons = useAsync(of, loadLessons) ?? NONE;
+  const { lessons = NONE, course } = useAsync(of, loadHandout) ?? {};
   const runs = useSheetRuns(lessons);
   const isComputing = lessons === NONE || runs.length < lessons.length;
   const uniqueKey = createUniqueKeys();
-  const { quiz, title } = findCourse(of) ?? {};
+  const { quiz, title } = course ?? {};
   return (
     <>
       <SiteHeader place="teach" />
@@ -101,10 +102,14 @@ export function HandoutPage({ of }: { readonly of: string }): ReactNode {
   );
 }
 
-function loadLessons(of: string): Promise<Lesson[]> {
-  const names = findCourse(of)?.steps.map(({ lesson }) => lesson) ?? [of.startsWith("x/") ? `#/${of}` : of];
+async function loadHandout(of: string): Promise<{ lessons: Lesson[]; course?: Course | undefined }> {
+  const linked = of.startsWith("course/") ? await unpackCourse(of.slice("course/".length)) : undefined;
+  if (linked?.ok === false) return { lessons: [missing(`This course cannot be read: ${linked.error}`)] };
+  // The saved course may have newer versions of its lessons than the link.
+  const course = findCourse(linked?.value.name ?? of) ?? linked?.value;
+  const names = course?.steps.map(({ lesson }) => lesson) ?? [of.startsWith("x/") ? `#/${of}` : of];
   const offline = missing("A lesson could not be loaded. Reload the page when you are back online");
-  return Promise.all(names.map((name) => loadLesson(name).catch(() => offline)));
+  return { course, lessons: await Promise.all(names.map((name) => loadLesson(name).catch(() => offline))) };
 }
 
 /** @param name - A scenario name or a URL fragment. */

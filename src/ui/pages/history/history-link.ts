@@ -27,14 +27,10 @@ export async function historyHash({ source, question }: LinkedHistory): Promise<
 
 /** Decodes the history in a link, or returns an error message. */
 export async function readHistoryLink(packed: string): Promise<LinkedHistory | string> {
-  const unpacked = await unpack(packed);
+  const unpacked = await unpack(packed, (json) => Object(JSON.parse(json)) as Record<string, unknown>);
   if (!unpacked.ok) return `This link cannot be read: ${unpacked.error}.`;
-  try {
-    const { name, text, question } = JSON.parse(unpacked.value) as Record<string, unknown>;
-    if (typeof name === "string" && typeof text === "string" && typeof question === "object")
-      return { source: { name, content: new Blob([text]) }, question: question ?? {} };
-  } catch {
-    // Fall through to the error below.
-  }
+  const { name, text, question } = unpacked.value;
+  if (typeof name === "string" && typeof text === "string" && typeof question === "object")
+    return { source: { name, content: new Blob([text]) }, question: question ?? {} };
   return "This link cannot be read: it contains no history.";
 }

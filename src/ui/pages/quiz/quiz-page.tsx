@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { hashValue } from "../../../base/index.ts";
-import { recordAnswer, setAnswers } from "../../run/state/answers-store.ts";
+import { recordAnswer } from "../../run/state/answers-store.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { Form, LinkButton, SubmitButton, TextButton } from "../../shared/components/controls.tsx";
 import { Choices, Grade } from "../../views/common/question.tsx";
@@ -39,19 +39,14 @@ export function QuizPage({ course: name, group }: Props): ReactNode {
             </ul>
           </section>
         )}
-        <Quiz key={name} title={course.title} questions={course.quiz} group={group} />
+        <Quiz key={name} course={course} group={group} />
       </main>
     </>
   );
 }
 
-interface QuizProps {
-  readonly title: string;
-  readonly questions: NonNullable<Course["quiz"]>;
-  readonly group: string | undefined;
-}
-
-function Quiz({ title, questions, group }: QuizProps): ReactNode {
+function Quiz({ course, group }: Omit<Props, "course"> & { readonly course: Course }): ReactNode {
+  const { title, quiz: questions = [] } = course;
   const stored = usePicks();
   // Questions can have the same text, and a teacher can reorder their choices.
   const keys = questions.map(({ question, choices }, index) => hashValue([title, index, question, choices]));
@@ -59,10 +54,9 @@ function Quiz({ title, questions, group }: QuizProps): ReactNode {
   const isChecked = useChecked((state) => state[title] === true) && !picks.includes(undefined);
   const setChecked = (value: boolean): void => useChecked.setState({ [title]: value });
   const onSubmit = (): void => {
-    if (group !== undefined) setAnswers({ group });
     for (const [index, { question, choices, answer }] of questions.entries()) {
-      const choice = picks[index]! + 1;
-      recordAnswer({ lesson: `${title}: quiz`, question: { question, choices, answer }, choice, reason: "" });
+      const given = { choice: picks[index]! + 1, reason: "", group };
+      recordAnswer({ lesson: `${title}: quiz`, question: { question, choices, answer }, ...given });
     }
     setChecked(true);
   };

@@ -10,13 +10,14 @@ export async function pack(text: string): Promise<string> {
   return toBase64Url(new Uint8Array(await new Response(deflated).arrayBuffer()));
 }
 
-/** Decodes packed text, or returns an error message. */
-export async function unpack(packed: string): Promise<Result<string, string>> {
+/** Decodes packed text and converts it with `parse`, which may throw. Returns an error message if either fails. */
+export async function unpack<T>(packed: string, parse: (text: string) => T): Promise<Result<T, string>> {
   if (!/^[\w-]*$/.test(packed)) return err("it contains invalid characters");
   try {
     const bytes = fromBase64Url(packed);
     const inflated = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
-    return await readText(inflated);
+    const text = await readText(inflated);
+    return text.ok ? ok(parse(text.value)) : text;
   } catch {
     return err("it is truncated or corrupted");
   }

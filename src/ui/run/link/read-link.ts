@@ -19,15 +19,9 @@ export interface DecodedLink {
 export type FindText = (file: string) => Promise<string | undefined>;
 
 export async function readLink(packed: string, findText: FindText): Promise<Result<DecodedLink, string>> {
-  const text = await unpack(packed);
-  if (!text.ok) return err(`This link cannot be read: ${text.error}`);
-  let json: unknown;
-  try {
-    json = JSON.parse(text.value);
-  } catch {
-    return err("This link cannot be read: it is truncated or corrupted");
-  }
-  return readState(json, "This link", findText);
+  const json = await unpack<unknown>(packed, JSON.parse);
+  if (!json.ok) return err(`This link cannot be read: ${json.error}`);
+  return readState(json.value, "This link", findText);
 }
 
 /**

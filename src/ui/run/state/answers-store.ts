@@ -19,6 +19,8 @@ export interface GivenAnswer {
   /** Index of the choice, starting at 1. */
   readonly choice: number;
   readonly reason: string;
+  /** The class code of the link through which the answer was given. */
+  readonly group?: string | undefined;
 }
 
 /** A student's submission. It stays in this browser until the student exports it. */
@@ -26,7 +28,7 @@ export interface Answers {
   /** Random ID, generated once, so that a resubmission replaces the previous one. */
   readonly id: string;
   readonly student: string;
-  /** The code that identifies the student's class to the teacher. */
+  /** The class code that the student typed. It applies to the answers that have none of their own. */
   readonly group: string;
   readonly given: readonly GivenAnswer[];
 }

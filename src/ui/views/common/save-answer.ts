@@ -19,8 +19,7 @@ export async function saveLessonAnswer(
   if (questionRef === undefined || choice === "skipped") return;
   const store = await import("../../run/state/answers-store.ts").catch(() => undefined);
   const { group } = useView.getState();
-  if (group !== undefined) store?.setAnswers({ group });
-  store?.recordAnswer({ ...questionRef, choice: choice + 1, reason });
+  store?.recordAnswer({ ...questionRef, choice: choice + 1, reason, group });
 }
 
 /**

@@ -74,6 +74,6 @@ export const courseHash = async (course: Omit<Course, "name">): Promise<string> 
   `#/course/${await pack(serializeCourse(course))}`;
 
 export async function unpackCourse(packed: string): Promise<Result<Course, string>> {
-  const text = await unpack(packed);
-  return text.ok ? parseCourseFile(text.value) : text;
+  const course = await unpack(packed, parseCourseFile);
+  return course.ok ? course.value : course;
 }

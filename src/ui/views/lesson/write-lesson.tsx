@@ -12,6 +12,7 @@ import { setView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
+import { followKey } from "./answer-key.ts";
 import { ChangedRunNotice } from "./changed-run.tsx";
 import { differsFromLesson } from "../common/lesson-run.ts";
 import { splitLesson } from "./lesson-sections.ts";
@@ -136,6 +137,7 @@ async function saveQuestion(file = ""): Promise<string> {
   if (draft === undefined || fileOf(runNow()) !== file || differsFromLesson(runNow().info)) return "";
   const choices = choicesOf(draft);
   if (draft.question.trim() === "" || choices.length < 2) return "a question and two answers are required";
+  if (choices[draft.answer - 1] === undefined) return "the correct answer must be one of the answers";
   const filled = Object.entries({ ...draft, choices }).filter(([, value]) => value !== "");
   const [error] = await edit(
     { do: "set", path: "predict", value: JSON.stringify(Object.fromEntries(filled)) },
@@ -151,9 +153,16 @@ function Question({ file }: { readonly file: string }): ReactNode {
   const [draft, setDraft] = useState(() => useQuestionDrafts.getState()[file] ?? currentQuestion());
   const [problem, setProblem] = useState("");
   const unsaved = useQuestionDrafts((state) => state[file]);
+  const [lastCorrect, setLastCorrect] = useState<string>();
+  const correct = choicesOf(draft)[draft.answer - 1] ?? lastCorrect;
   const change = (patch: Partial<Prediction>): void => {
     setDraft({ ...draft, ...patch });
     useQuestionDrafts.setState({ [file]: { ...draft, ...patch } });
+  };
+  const setChoices = (choices: string[]): void => {
+    setLastCorrect(correct);
+    const answer = correct === undefined ? draft.answer : followKey(draft.choices, choices, correct);
+    change({ choices, answer });
   };
   useEffect(() => {
     if (unsaved === undefined) return undefined;
@@ -174,7 +183,7 @@ function Question({ file }: { readonly file: string }): ReactNode {
       <TextField
         label="Answers, one per line (students see them shuffled)"
         value={draft.choices.join("\n")}
-        onValue={(text) => change({ choices: text.split("\n") })}
+        onValue={(text) => setChoices(text.split("\n"))}
       />
       <label>
         <span>Correct answer number</span>
@@ -182,7 +191,7 @@ function Question({ file }: { readonly file: string }): ReactNode {
           type="number"
           min={1}
           max={draft.choices.length}
-          value={draft.answer}
+          value={draft.answer || ""}
           onChange={(event) => change({ answer: Number(event.currentTarget.value) })}
         />
       </label>

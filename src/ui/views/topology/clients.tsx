@@ -2,6 +2,7 @@ import { memo, useContext, type ReactNode } from "react";
 import { clamp } from "../../../base/index.ts";
 import {
   contactOf,
+  formatSuccess,
   isAboutRoles,
   isStaleRead,
   Operations,
@@ -48,7 +49,7 @@ export const Client = memo(function Client({ info, data, node, scene }: NodeProp
   const result = shown && describeResult(shown, event, !isQuestionPending && isStaleRead(info, data, shown));
   const checks = useRun(({ report }) => (isQuestionPending ? undefined : report?.checks)) ?? [];
   const isViolation = result?.tone === "ok" && violatingOperations({ data }, checks).has(operation!);
-  const flag = isViolation && { detail: "violation", tone: "stale" };
+  const flag = isViolation && { detail: `${formatSuccess(shown!)} (anomaly)`, tone: "stale" };
   const { headline = "", detail = "", tone = "idle" } = { ...result, ...flag };
   const detailChars = Math.floor(labelWidth / textWidth("x"));
   const isLong = detail.length > detailChars;
@@ -63,14 +64,8 @@ export const Client = memo(function Client({ info, data, node, scene }: NodeProp
   // If space is short, the value matters more than its key.
   const headlines = wrap(wrap(headline).at(-1)!.endsWith("…") ? headline.replace(/ \S+ = /, " ") : headline);
   // Success is the only outcome that is clear without its caption.
-  const details =
-    tone === "ok" && isLong
-      ? []
-      : wrapWords(
-          result?.tone === "stale" && isLong ? "stale" : detail,
-          detailChars,
-          lines - headlines.length,
-        );
+  const brief = { ok: "", stale: isViolation ? formatSuccess(shown!) : "stale" }[tone] ?? detail;
+  const details = wrapWords(isLong ? brief : detail, detailChars, lines - headlines.length);
   // Keep the result inside the scene, and on the client's side of a wall.
   const extent =
     Math.max(...headlines.map((text) => textWidth(text, size)), ...details.map((text) => textWidth(text))) /

@@ -2,6 +2,7 @@ import { capitalize } from "../../../base/index.ts";
 import { TRANSACTION, type Value } from "../../../history/index.ts";
 import {
   formatClientOperation,
+  formatSuccess,
   outcomeAt,
   type Operation,
   type ReplicaValues,
@@ -81,7 +82,7 @@ export function describeResult(operation: Operation, event: number, isStale: boo
     // The replica may hold another value by now.
     const time = `at ${formatSeconds(operation.completeUs, operation.completeUs < 1e6 ? 2 : 1)} s`;
     if (isStale) return { headline, detail: `stale, ${time}`, tone: "stale" };
-    return { headline, detail: f === "read" ? time : "acknowledged", tone: "ok" };
+    return { headline, detail: f === "read" ? time : formatSuccess(operation), tone: "ok" };
   }
   if (TIMEOUTS.includes(error ?? "")) return { headline: "Times out", detail: text, tone: "timeout" };
   if (outcome === "info") return { headline: "Outcome unknown", detail: text, tone: "timeout" };

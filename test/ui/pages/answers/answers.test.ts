@@ -8,6 +8,7 @@ import { recordAnswer, useAnswers, type Answers } from "../../../../src/ui/run/s
 import {
   clearSubmissions,
   importSubmissions,
+  splitByClass,
   tallyAnswers,
   useClass,
 } from "../../../../src/ui/pages/answers/class-store.ts";
@@ -139,4 +140,21 @@ test("offers to undo a deletion only until newer answers arrive", async () => {
   clearSubmissions();
   await importSubmissions(await encodeAnswers(answersOf("b", 2)));
   expect(undo()).toBeUndefined();
+});
+
+test("counts and exports each answer under its own class code", async () => {
+  const given = ["8a", "9c", undefined].map((group, at) => ({
+    lesson: `l${at}`,
+    choice: 1,
+    reason: "",
+    group,
+  }));
+  await importSubmissions(await encodeAnswers({ ...answersOf("a", 1), given }));
+  const { all } = useClass.getState();
+  expect(toCsv(all).match(/^\d\w/gm)).toEqual(["8a", "9c", "7b"]);
+  const lessons = Array.from(splitByClass(all), ([code, own]) => [
+    code,
+    tallyAnswers(own).map(({ lesson }) => lesson),
+  ]);
+  expect(Object.fromEntries(lessons)).toEqual({ "8a": ["l0"], "9c": ["l1"], "7b": ["l2"] });
 });

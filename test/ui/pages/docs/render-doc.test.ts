@@ -11,7 +11,7 @@ const pages = new Map(docs.map(({ name }) => [name, renderDoc(name, textOf(name)
 test.each(docs)(
   "$name unpacks to its file, and its links and search results lead to a heading",
   async ({ name, sections }) => {
-    expect(await unpack((await readPackedDoc(name))!)).toEqual({ ok: true, value: textOf(name) });
+    expect(await unpack((await readPackedDoc(name))!, String)).toEqual({ ok: true, value: textOf(name) });
     const links = Array.from(
       pages.get(name)!.matchAll(/href="#\/docs\/([\w-]+)\/?([^"]*)"/g),
       ([, page, anchor]) => [page!, anchor!] as const,

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { pointsOf } from "../../../../src/ui/views/consistency-map/witness/witness-arrow.ts";
 import {
   layoutWitness,
   type WitnessBar,
@@ -138,4 +139,28 @@ test("routes an upward arrow around a label that fills the lower bar, and keeps 
   const [down, up] = placed as [(typeof placed)[number], (typeof placed)[number]];
   const isApart = Math.abs(down.labelX - up.labelX) > 2 * half || Math.abs(down.labelY - up.labelY) >= 12;
   expect(isApart).toBe(true);
+});
+
+const inSequence = (...callers: string[]): WitnessBar[] =>
+  callers.map((caller, at) => ({ caller, label: "read x = 1", fromUs: 20 * at, endUs: 20 * at + 10 }));
+
+test.each([
+  [3, 0],
+  [0, 3],
+])("routes an arrow from bar %i to bar %i clear of the other bars", (from, to) => {
+  const join = { from, to, label: "rw", isBracket: false };
+  const { joins, bars } = layoutWitness(inSequence("p1", "p1", "p2", "p2"), [join], measures);
+  const curve = joins[0]!.path.match(/[\d.]+/g)!.map(Number) as unknown as Parameters<typeof pointsOf>[0];
+  for (const bar of bars.slice(1, 3))
+    expect(
+      pointsOf(curve).filter(([x, y]) => x > bar.x && x < bar.x + bar.width && Math.abs(y - bar.y) < 8),
+    ).toEqual([]);
+});
+
+test("stacks the labels of two arrows between the same bars", () => {
+  const joins = [0, 1, 2].map((from) => ({ from, to: from + 1, label: "process order", isBracket: false }));
+  joins.push({ ...joins[1]!, label: "reads from" });
+  const placed = layoutWitness(inSequence("p1", "p1", "p1", "p1"), joins, { ...measures, width: 420 }).joins;
+  expect(placed[3]!.labelX).toBeCloseTo(placed[1]!.labelX);
+  expect(placed[3]!.labelY - placed[1]!.labelY).toBeGreaterThanOrEqual(measures.textSize);
 });

@@ -1,4 +1,4 @@
-import type { PlacedBar } from "./witness-layout.ts";
+import type { PlacedBar, WitnessMeasures } from "./witness-layout.ts";
 
 /** Geometry of the arrows between the bars of a witness. */
 
@@ -40,12 +40,13 @@ export function pointsOf([x0, y0, x1, y1, x2, y2, x3, y3]: Curve): (readonly [x:
   });
 }
 
-interface Viewport {
-  readonly textSize: number;
-  readonly width: number;
-}
-
-export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewport): Arrow {
+export function arrow(
+  from: PlacedBar,
+  to: PlacedBar,
+  bars: readonly PlacedBar[],
+  space: WitnessMeasures,
+): Arrow {
+  const { textSize, width } = space;
   if (from.y === to.y) return arcWithinRow(from, to, textSize);
   const edge = (from.y < to.y ? 1 : -1) * (BAR_HEIGHT / 2);
   // Put the arrow's label directly below the upper row, because the space above the lower row holds that row's bar
@@ -54,19 +55,28 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   // The arrow connects bars in two different rows. Each bar has its label above it, so the arrow must avoid the top
   // edge of the bar in the lower row. It attaches to that bar's left end instead, whether it points down or up.
   const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - ARROWHEAD_LENGTH));
+  // An arrow that ran along the lower row behind another bar would seem to attach to that bar, so it passes above it.
+  const lower = edge > 0 ? to : from;
+  const isBlocked = (x: number): boolean =>
+    bars.some((bar) => bar.y === lower.y && bar.x < lower.x && bar.x + bar.width > x);
+  const controlFrom = (x: number): readonly [x: number, y: number] =>
+    isBlocked(x) ? [lower.x - ARROWHEAD_LENGTH, lower.y - 3.6 * textSize] : [(x + lower.x) / 2, lower.y];
+  const labelBase = lower.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP;
+  const aboveLower = [lower.x, "end", lower.y - 2.5 * textSize] as const;
   if (edge > 0 && outX + 8 < to.x)
     return {
-      curve: [outX, from.y + edge, outX, to.y, (outX + to.x) / 2, to.y, to.x - 1, to.y],
+      curve: [outX, from.y + edge, outX, to.y, ...controlFrom(outX), to.x - 1, to.y],
       labelPositions: [
-        [Math.min(to.x, to.labelX) - 10, "end", to.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP],
-        [outX + 8, "begin", from.y + BAR_HEIGHT / 2 + textSize + 1],
+        isBlocked(outX) ? aboveLower : [Math.min(to.x, to.labelX) - 10, "end", labelBase],
+        [outX + 8, "begin", middle],
         [outX - 8, "end", middle],
       ],
     };
-  // If the arrow points up and the two bars overlap in time, draw it as a straight vertical line. Place the line just
-  // to the right of the lower bar's label.
-  const upX = from.labelEnd + 8;
-  if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(from.x + from.width, to.x + to.width) - 4)
+  // If the arrow points up and the two bars overlap in time, draw it as a straight vertical line. Place the line
+  // to the right of the lower bar's label, with space for arrow labels on both sides.
+  const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
+  const upX = Math.max(from.labelEnd + 8, (from.x + Math.min(fromEnd, toEnd)) / 2);
+  if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(fromEnd, toEnd) - 4)
     return {
       curve: [upX, from.y + edge, upX, from.y + edge, upX, to.y - edge, upX, to.y - edge],
       labelPositions: [
@@ -74,16 +84,15 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
         [upX - 8, "end", middle],
       ],
     };
-  const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
   const overlaps = from.x < toEnd && to.x < fromEnd;
   const bend = Math.max(fromEnd, toEnd, from.labelEnd) + ARROWHEAD_LENGTH;
   if (edge < 0 && overlaps && bend <= width) return arcToTheRight(from, to, bend, middle);
   const inX = Math.max(to.x + 4, Math.min(to.x + to.width - 5, from.x - 2.5 * ARROWHEAD_LENGTH));
   if (edge < 0 && inX + 8 < from.x)
     return {
-      curve: [from.x, from.y, (inX + from.x) / 2, from.y, inX, from.y, inX, to.y - edge],
+      curve: [from.x, from.y, ...controlFrom(inX), inX, from.y, inX, to.y - edge],
       labelPositions: [
-        [inX - 8, "end", middle],
+        isBlocked(inX) ? aboveLower : [inX - 8, "end", middle],
         [inX, "begin", from.y + textSize * 1.4],
         [inX + 8, "begin", to.y + BAR_HEIGHT / 2 + textSize + 1],
       ],
@@ -139,6 +148,7 @@ function arcWithinRow(from: PlacedBar, to: PlacedBar, textSize: number): Arrow {
     curve: [x1, y, x1, y + textSize, x2, y + textSize, x2, y],
     labelPositions: [
       [(x1 + x2) / 2, "middle", y + textSize * 1.9],
+      [(x1 + x2) / 2, "middle", y + textSize * 3],
       [x2 + 8, "begin", y + textSize],
     ],
   };

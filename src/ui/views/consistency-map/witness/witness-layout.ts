@@ -75,7 +75,9 @@ export function layoutWitness(
   const callers = Array.from(new Set(bars.map(({ caller }) => caller)));
   const left = Math.max(...callers.map(widthOf)) + textSize;
   const x = warpedTime(bars, left, width);
-  const pitch = textSize * 4;
+  const arrows = joins.filter(({ isBracket }) => !isBracket);
+  const pitch = textSize * (arrows.length > 3 && callers.length > 1 ? 6 : 4);
+  const yOf = (row: number): number => row * pitch + 3 * textSize;
   const rows = rowsOf(bars, callers, (bar) => {
     const from = labelXOf(bar, x, measures);
     return [from, from + widthOf(bar.label)];
@@ -86,13 +88,12 @@ export function layoutWitness(
     return {
       x: barX,
       width: Math.max(3, x(bar.endUs) - barX),
-      y: (rows.rowOf[index]! + 0.75) * pitch,
+      y: yOf(rows.rowOf[index]!),
       labelX,
       labelEnd: labelX + widthOf(bar.label),
     };
   });
-  const lanesEnd = rows.count * pitch;
-  const arrows = joins.filter(({ isBracket }) => !isBracket);
+  const lanesEnd = yOf(rows.count - 1) + textSize;
   const brackets = joins.filter(({ isBracket }) => isBracket);
   const space = { ...measures, left };
   const placedArrows = placeArrows(arrows, placed, space);
@@ -101,7 +102,7 @@ export function layoutWitness(
   return {
     height: arrowsEnd + brackets.length * textSize * 2.6 + textSize,
     left,
-    lanes: callers.map((caller, index) => ({ caller, y: (rows.firstOf[index]! + 0.75) * pitch })),
+    lanes: callers.map((caller, index) => ({ caller, y: yOf(rows.firstOf[index]!) })),
     bars: placed,
     joins: [
       ...placedArrows,
@@ -189,7 +190,7 @@ export function placeArrows(
   bars: readonly PlacedBar[],
   space: WitnessViewport,
 ): PlacedJoin[] {
-  const arrows = joins.map(({ from, to }) => arrow(bars[from]!, bars[to]!, space));
+  const arrows = joins.map(({ from, to }) => arrow(bars[from]!, bars[to]!, bars, space));
   const taken: Box[] = [...bars.map(labelBox), ...arrows.map(boxOfHead)];
   const curves = arrows.flatMap(({ curve }) => pointsOf(curve));
   return arrows.map(({ curve, labelPositions }, index): PlacedJoin => {
