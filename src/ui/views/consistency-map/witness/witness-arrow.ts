@@ -63,9 +63,10 @@ export function arrow(
     isBlocked(x) ? [lower.x - ARROWHEAD_LENGTH, lower.y - 3.6 * textSize] : [(x + lower.x) / 2, lower.y];
   const labelBase = lower.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP;
   const aboveLower = [lower.x, "end", lower.y - 2.5 * textSize] as const;
+  const startX = isBlocked(outX) ? from.x + from.width / 2 : outX;
   if (edge > 0 && outX + 8 < to.x)
     return {
-      curve: [outX, from.y + edge, outX, to.y, ...controlFrom(outX), to.x - 1, to.y],
+      curve: [startX, from.y + edge, startX, to.y, ...controlFrom(outX), to.x - 1, to.y],
       labelPositions: [
         isBlocked(outX) ? aboveLower : [Math.min(to.x, to.labelX) - 10, "end", labelBase],
         [outX + 8, "begin", middle],
@@ -149,7 +150,6 @@ function arcWithinRow(from: PlacedBar, to: PlacedBar, textSize: number): Arrow {
     labelPositions: [
       [(x1 + x2) / 2, "middle", y + textSize * 1.9],
       [(x1 + x2) / 2, "middle", y + textSize * 3],
-      [x2 + 8, "begin", y + textSize],
     ],
   };
 }
