@@ -386,6 +386,16 @@ test.each([
   expect((await mitigate(text, { seeds: 1 })).baseline!.backlog!.value).toBeCloseTo(50, -1);
 });
 
+test("counts the writes that a write-behind cache loses in a crash as discarded", async () => {
+  const text = system(
+    "s: { program: cache, calls: db, writePolicy: write-behind, flushInterval: 5s }, db: { program: single-node, nodes: 1 }",
+    "calls: s, rate: 10/s, arrivals: constant, keys: 100000, mix: { write: 1 }",
+    "{ at: 3s, crash: s1, for: 1s }",
+  ).replace("40s", "10s");
+  // The crash comes before the first flush.
+  expect((await mitigate(text, { seeds: 1 })).baseline!.discarded!.value).toBeCloseTo(30, -0.5);
+});
+
 test("gives every variant the same availability in an outage that none of them ends", async () => {
   const text = system(
     "db: { serviceTime: 1ms }",

@@ -520,7 +520,7 @@ function coalescing({ calls, edges, path }: Site): Proposal {
   );
   if (caches.length === 0)
     return edges.some(({ to, isCached }) => isCached === true && path.includes(to))
-      ? "a step's cache has no such setting; a system with `program: cache` has"
+      ? "a cached step has no `singleFlight` setting"
       : "no cache is in front of the bottleneck";
   const plain = caches.filter(
     (cache) => optionsOf(cache).singleFlight !== true && optionsOf(cache).leases !== true,

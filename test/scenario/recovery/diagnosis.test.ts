@@ -844,12 +844,21 @@ it.each(["db", "worker"])(
 it.each([
   // After the purge, the cached call alone is 15 requests per second, and db serves 5.
   ["cache-misses", "", ""],
+  ["cache-misses", "{ call: flags, cache: 1ms }, ", ""],
   // The uncached calls alone, 8 per second after the load has risen, exceed the capacity.
-  ["unknown", ", { call: db, probability: 0.2 }", ", { at: 10s, load: c, to: 40/s }"],
-])("blames a step's cache only if the load fits without its misses: %s", (loop, uncached, load) => {
-  const services = `api: { concurrency: 100, endpoints: { page: [{ call: db, cache: 600s, policy: { timeout: 500ms } }${uncached}] } },
-    db: { concurrency: 1, serviceTime: constant(200ms) }`;
+  ["unknown", "{ call: db, probability: 0.2 }, ", ", { at: 10s, load: c, to: 40/s }"],
+])("blames a step's cache only if the load fits without its misses: %s %s", (loop, other, load) => {
+  const services = `api: { concurrency: 100, endpoints: { page: [${other}{ call: db, cache: 600s, policy: { timeout: 500ms } }] } },
+    db: { concurrency: 1, serviceTime: constant(200ms) }${other.includes("flags") ? ", flags: { serviceTime: 1ms }" : ""}`;
   const faults = `{ at: 10s, pause: db1, for: 2s }, { at: 10s, admin: api1, command: purge }${load}`;
   const clients = "calls: api, rate: 15/s, keys: 1, policy: { timeout: 1s }";
   expect(diagnosisOf(services, clients, faults, 25).loop).toBe(loop);
+});
+
+it("does not blame a cached step that calls another system than the bottleneck", () => {
+  const services = `api: { concurrency: 100, endpoints: { page: [{ call: flags, cache: 1ms }, { call: db, policy: { timeout: 500ms } }] } },
+    db: { concurrency: 1, serviceTime: constant(200ms) }, flags: { serviceTime: 1ms }`;
+  const { loop, detail } = diagnosisOf(services, "calls: api, rate: 15/s, policy: { timeout: 1s }");
+  expect(loop).toBe("none");
+  expect(detail).not.toMatch(/refill|cache/);
 });

@@ -30,7 +30,7 @@ export interface LoadOverTime {
    * without a queue, stream, outbox or write-behind cache.
    */
   readonly backlog?: number | undefined;
-  /** The part of `backlog` that was dropped or dead-lettered, and so will never be processed. Undefined if it is 0. */
+  /** The part of `backlog` that was lost, dropped or dead-lettered, and so will never be processed. Undefined if it is 0. */
   readonly discarded?: number | undefined;
 }
 
@@ -64,7 +64,8 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
   const backlogs = samples.columns.flatMap(({ node, name }, at) => {
     const { forwarding, metrics } = nodes[node]!.program;
     const { role, outcome } = metrics?.measures?.[name] ?? {};
-    if (forwarding?.isAsync !== true) return role === "backlog" && forwardsLater(nodes[node]!) ? at : [];
+    if (forwarding?.isAsync !== true)
+      return (role === "backlog" || outcome === "unflushed") && forwardsLater(nodes[node]!) ? at : [];
     // A producer learns of a rejection, so that lowers the availability instead.
     return role === "backlog" || role === "in-flight" || (role === "dropped" && outcome !== "rejected")
       ? at
@@ -73,7 +74,8 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
   const atEnd = (columns: readonly number[]): number => sum(columns.map((at) => all.at(-1)?.values[at] ?? 0));
   const discards = backlogs.filter((at) => {
     const { node, name } = samples.columns[at]!;
-    return nodes[node]!.program.metrics!.measures[name]!.role === "dropped";
+    const { role } = nodes[node]!.program.metrics!.measures[name]!;
+    return role !== "backlog" && role !== "in-flight";
   });
   return {
     timesUs: points.map(({ timeUs }) => timeUs),

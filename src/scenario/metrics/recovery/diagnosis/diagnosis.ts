@@ -811,7 +811,7 @@ function describeDemand(
 }
 
 function describeFeedback(
-  { loop, through, missRatios, isMostlyLate }: Feedback,
+  { loop, through, missRatios, callRates, isMostlyLate }: Feedback,
   { limit, repeaters, control, stopReason }: MeasuredLoad,
   tense: Tense,
 ): string {
@@ -827,7 +827,10 @@ function describeFeedback(
     control !== undefined && describeControl(kinds, limit, control),
     stopReason !== undefined && `${capitalize(stopReason)}.`,
     isMostlyLate === true && `Most responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+    callRates !== undefined &&
+      `The cached steps of ${through!.name} ${tense("miss", "missed")} more often, and its calls rose from ${callRates.map((rate) => formatNumber(rate)).join(" to ")} req/s.`,
     through !== undefined &&
+      callRates === undefined &&
       (missRatios === undefined
         ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),

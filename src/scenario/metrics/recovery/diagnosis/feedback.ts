@@ -22,6 +22,8 @@ export interface Feedback {
   readonly through?: Component;
   /** The miss ratios of `through` before the fault and now, if it has doubled. */
   readonly missRatios?: readonly number[];
+  /** Replaces `missRatios` if `through` is a service: its first attempts per second at the bottleneck. */
+  readonly callRates?: readonly number[];
   /** Set if most responses arrive after their caller has timed out. */
   readonly isMostlyLate?: true;
 }
@@ -113,16 +115,23 @@ function caches({ kind, nodes }: Component, callees: readonly Component[]): bool
   );
 }
 
-/** Returns the only caller of a bottleneck if it is a cache whose miss ratio has doubled. */
+/** Returns the only caller of a bottleneck if its cache lets twice as many requests through as before. */
 function findMisses(
   bottleneck: Component,
   before: LoadWindow,
   now: LoadWindow,
-): { readonly through: Component; readonly missRatios: readonly number[] } | undefined {
+): (Pick<Feedback, "missRatios" | "callRates"> & { readonly through: Component }) | undefined {
   const [cache, ...others] = bottleneck.callers;
   if (cache === undefined || !caches(cache, [bottleneck]) || others.length > 0) return undefined;
   const [was, is] = [missRatio(cache, before), missRatio(cache, now)];
-  return is > 2 * was ? { through: cache, missRatios: [was, is] } : undefined;
+  if (cache.kind === "cache") return is > 2 * was ? { through: cache, missRatios: [was, is] } : undefined;
+  // The miss ratio of a service covers all of its cached steps, including those that call other systems.
+  if (is <= was || growthThrough(cache, bottleneck, before, now) <= 2) return undefined;
+  return { through: cache, callRates: [before, now].map((window) => firstAttempts(bottleneck, window)) };
+}
+
+function firstAttempts({ nodes }: Component, window: LoadWindow): number {
+  return window.rate(nodes, "offered") - window.rate(nodes, "offered-retries");
 }
 
 /** Returns the fraction of the responses to some callers that arrive after their timeout. */
@@ -139,10 +148,7 @@ function growthThrough(
 ): number {
   const [was, is] = [before, now].map((window) => {
     // A service can also make calls that bypass its cached steps, so count the first attempts at the callee.
-    const sent =
-      kind === "cache"
-        ? window.rate(nodes, "misses", "writes")
-        : window.rate(callee.nodes, "offered") - window.rate(callee.nodes, "offered-retries");
+    const sent = kind === "cache" ? window.rate(nodes, "misses", "writes") : firstAttempts(callee, window);
     return ratio(sent, window.rate(nodes, ...LOOKUPS, "writes"));
   });
   return is === 0 ? 1 : is! / was!;
@@ -161,8 +167,7 @@ export function findEjections(service: Component, { window, active }: Evidence):
   if (service.kind !== "service" || active.some(({ kind }) => kind !== "load" && kind !== "reconfigure"))
     return undefined;
   const demandUs = ratio(
-    window.rate(nodes, "busy-slot-time") *
-      (window.rate(nodes, "offered") - window.rate(nodes, "offered-retries")),
+    window.rate(nodes, "busy-slot-time") * firstAttempts(service, window),
     window.rate(nodes, "served", "failed"),
   );
   if (demandUs >= window.rate(nodes, "available-slot-time")) return undefined;
