@@ -30,4 +30,4 @@ lesson: ./stale-set.md
 next: caches/write-behind
 view:
   result: "{stale-reads} stale reads"
-  figure: { kind: history, title: Operations on k1, lanes: [people2, people1, people4, people6], key: k1, from: 1268ms, to: 1345ms }
+  figure: { kind: history, title: Operations on k1, lanes: [people2, people1, people4, cache, people6], key: k1, annotations: [race], from: 1268ms, to: 1345ms }

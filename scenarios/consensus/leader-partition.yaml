@@ -48,11 +48,11 @@ claims:
   - { description: "After the partition heals, there is one leader, and n1 is a follower.", expect: "leaders(at=7s) == 1 and role(n1, at=7s) == follower" }
   - { description: "c1 reads 9. Its own write of 7 was discarded.", expect: "result(c1, 3) == 9" }
   - { description: "The history is linearizable.", expect: "check(linearizable) == valid" }
-  - { description: "The larger side now needs more than a second to elect a leader.", with: { electionTimeout: 1s..2s }, expect: "count(elected, from=2s, to=3s) == 0 and count(elected, from=3s, to=4s) == 1" }
+  - { description: "The larger side now elects its leader between 3 s and 4 s, more than a second after the partition. Until then, neither side can commit.", with: { electionTimeout: 1s..2s }, expect: "count(elected, from=2s, to=3s) == 0 and count(elected, from=3s, to=4s) == 1" }
 lesson: ./leader-partition.md
 next: consensus/first-election
 view:
   from: 1.97s
   speed: 0.04
   selected: n4
-  figure: { kind: history, lanes: [c1, c2, n4] }
+  figure: { kind: history, lanes: [n1, c1, n4, c2] }

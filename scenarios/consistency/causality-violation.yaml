@@ -45,6 +45,7 @@ claims:
   - { description: "Read your writes and monotonic reads hold.", expect: "check(read-your-writes) == valid and check(monotonic-reads) == valid" }
   - { description: "The store's internal invariant detects the violation when it occurs.", expect: "violated(causal/causal-order)" }
   - { description: "The question arrives in time, so eve sees it. That is only timing, not a guarantee.", with: { linkLatency: 100ms }, expect: 'result(eve, 2) == "where?"' }
+  - { description: "n3 hides the reply until the question arrives. eve first sees neither post and later both.", with: { dependencies: true }, expect: 'result(eve, 1) == none and result(eve, 2) == none and result(eve, 3) == "here" and result(eve, 4) == "where?" and check(causal) == valid' }
 lesson: ./causality-violation.md
 next: consistency/causal-order
 view: { selected: n3, figure: { kind: history } }

@@ -29,7 +29,7 @@ faults:
 run: { until: 5s }
 seed: 1
 params:
-  removal: { path: "workload.script[6].at", choices: [2.6s, 4s], label: time of c1's removal }
+  removal: { path: "workload.script[6].at", choices: [2.6s, 2.8s, 4s], label: time of c1's removal }
   replication: { path: cluster.options.replication, choices: [operation, state], label: what replicas send }
 checks: [convergence]
 metrics: [lost-updates, operations-ok]
@@ -45,7 +45,8 @@ claims:
   - { description: "The final cart contains everything that was added on either side.", expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
   - { description: "No acknowledged update is lost, and all replicas agree.", expect: "metric(lost-updates) == 0 and check(convergence) == valid" }
   - { description: "Every operation succeeds immediately, even during the partition.", expect: "metric(operations-ok) == 9 and metric(latency max) < 15ms" }
+  - { description: "The removal is now the later operation, but n1 has not observed tag n2#3, so the milk still stays.", with: { removal: 2.8s }, expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"milk\",\"tea\"]'" }
   - { description: "n1 has seen both additions by then, so the removal deletes the milk.", with: { removal: 4s }, expect: "result(c3, 1) == '[\"bread\",\"eggs\",\"tea\"]'" }
 lesson: ./or-set.md
 next: consistency/causal-availability
-view: { figure: { kind: history } }
+view: { figure: { kind: history, title: Updates and their tags, lanes: [n1, n2, c3], annotations: [tag] } }

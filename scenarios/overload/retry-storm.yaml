@@ -26,7 +26,7 @@ predict:
   choices: [Within a second, "After a few seconds, when the queue is empty", "Not while the load and the retries continue"]
   answer: 3
   revealAt: 6s
-  explanation: From about 3.8 s on, every response arrives after its deadline.
+  explanation: From about 3.8 s on, every response arrives after its one-second deadline.
 claims:
   - { description: "Before the pause, every request succeeds.", expect: "metric(operations-fail, from=0s, to=1.5s) == 0 and metric(operations-ok, from=1s, to=2s) > 0" }
   - { description: "Starting two seconds after the pause, no request succeeds.", expect: "metric(operations-ok, from=4.5s, to=10s) == 0" }

@@ -32,7 +32,7 @@ pair:
   sides:
     - { name: "CP: Raft", description: Like etcd }
     - name: "AP: quorum, R = W = 1"
-      description: Like Cassandra at consistency level ONE
+      description: Like Cassandra, waiting for one replica
       with: &ap
         cluster: { nodes: 3, program: quorum, options: { n: 3, r: 1, w: 1, antiEntropyInterval: 300ms, timeout: 200ms } }
   outcomes:

@@ -46,7 +46,7 @@ claims:
   - { description: "After the link recovers, n1 steps down.", expect: "leaders(at=4s) == 1 and leader(at=4s) == n2 and role(n1, at=4s) == backup" }
   - { description: "The 3 is lost, although it was acknowledged.", expect: "result(c2, 3) == 2" }
   - { description: "The history is not linearizable.", expect: "check(linearizable) == invalid" }
-  - { description: "n1 steps down and does not acknowledge the 3, so no acknowledged write is lost. As a candidate for a later epoch, n1 gets no support.", with: { fencing: true }, expect: "outcome(c1, 2) == info and leaders(at=1.5s) == 1 and check(linearizable) == valid" }
+  - { description: "n1 steps down and does not acknowledge the 3, so no acknowledged write is lost. n1 requests epoch 4, but it lacks the 2, so n2 stays primary in epoch 2.", with: { fencing: true }, expect: "outcome(c1, 2) == info and leaders(at=1.5s) == 1 and role(n1, at=2.8s) == candidate and leader(at=4s) == n2 and check(linearizable) == valid" }
 lesson: ./split-brain.md
 next: replication/fencing
 view: { selected: n3, figure: { kind: history, lanes: [n1, n2, c1, c2] } }

@@ -68,6 +68,23 @@ run: { until: 20s }
   expect(problems).toEqual([]);
 });
 
+browserTest(
+  "says that a queue's clients only enqueue, and states the window of the rates",
+  async ({ visit }) => {
+    const source = `lightcone: 2
+title: Queue
+services: { jobs: { program: queue, consumer: worker }, worker: { serviceTime: 5ms } }
+clients: { users: { calls: jobs, rate: 40/s, arrivals: constant, mix: { write: 100 } } }
+run: { until: 20s }
+`;
+    const { page, problems } = await visit(await scenarioUrl("queue.yaml", source, 7_300_000));
+    const drawing = page.locator(".call-drawing");
+    await drawing.getByText("Enqueued 40/s", { exact: true }).waitFor();
+    await drawing.getByText("Rates over 500 ms", { exact: true }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);
+
 browserTest("twelve services are readable at 1280 × 720 without zooming", async ({ visit }) => {
   const source = `lightcone: 2
 title: Twelve services

@@ -41,6 +41,14 @@ export function removalOf(set: OrSet, element: Value): SetEffect {
   return { do: "remove", element, tags: memberOf(set, toCanonicalJson(element))?.tags ?? [] };
 }
 
+/** Describes an effect with its tags, such as `add milk (n2#3)` for the third update of replica n2. */
+export function describeTags(effect: SetEffect, nameOf: (node: number) => string): string {
+  const clock = effect.do === "add" ? withEntry([], effect.node, effect.count) : effect.tags;
+  const tags = clock.flatMap((count, node) => (count > 0 ? `${nameOf(node)}#${count}` : []));
+  const element = typeof effect.element === "string" ? effect.element : toCanonicalJson(effect.element);
+  return `${effect.do} ${element} (${tags.join(", ") || "no tag"})`;
+}
+
 export function applyToSet(set: OrSet, effect: SetEffect): OrSet {
   return effect.do === "add" ? add(set, effect) : remove(set, effect);
 }

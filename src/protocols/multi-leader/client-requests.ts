@@ -47,6 +47,8 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
     return;
   }
   if (stamp !== undefined) noteVersion(request, ctx);
+  const tags = typeOf(state).describeTags?.(prepared.effect, (index) => ctx.nameOf(ctx.replicas[index]!));
+  if (tags !== undefined) ctx.annotate("tag", tags);
   execute(state, request, prepared, ctx);
   if (stamp !== undefined && typeOf(state).stampOf?.(contentOf(state, key)) !== stamp) {
     if (state.options.replication === "state") noteLoser(state, key, prepared.effect, ctx);

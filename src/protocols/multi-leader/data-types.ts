@@ -21,6 +21,7 @@ import {
 import { latestOf, type LwwRegister, type Stamp } from "../crdt/lww-register.ts";
 import {
   applyToSet,
+  describeTags,
   elementsOf,
   EMPTY_OR_SET,
   mergeOrSets,
@@ -71,6 +72,7 @@ const orSet = createDataType<OrSet, SetEffect>({
   },
   effect: applyToSet,
   merge: mergeOrSets,
+  describeTags,
   valueOf: elementsOf,
 });
 
@@ -140,6 +142,8 @@ export interface DataType<Content = unknown, Effect = unknown> {
   valueOf(content: Content): Value;
   /** Returns the timestamp of the content, for types that have timestamps. */
   stampOf?(content: Content): Stamp | undefined;
+  /** Describes the tags that an effect adds or removes. `nameOf` returns the name of the replica with an index. */
+  describeTags?(effect: Effect, nameOf: (node: number) => string): string;
 }
 
 export interface Prepared<Effect> {

@@ -97,7 +97,7 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
     describe,
     describeMessage,
     describeCell,
-    notes: ["version", "discard", "conflict", "held", "clock-limit"],
+    notes: ["version", "discard", "conflict", "held", "clock-limit", "tag"],
     keyEvents: ["conflict", "held", "clock-limit"],
     assumptions: [
       "Replicas keep every update and every tombstone forever.",

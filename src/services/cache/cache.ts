@@ -175,7 +175,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
   },
   display: {
     kind: "cache",
-    notes: ["buffered", "discard"],
+    notes: ["buffered", "discard", "race"],
     describe,
     assumptions: [
       "A cache is empty after a restart, and its unflushed writes are lost.",

@@ -136,8 +136,11 @@ export function onFetched(
   if (callResult.type === "ok") state.refreshedUs = nowUs;
   if (!isInvalidated) endFetch(state, key, handle);
   if (callResult.type === "ok" && isInvalidated) state.discardedFetches++;
-  else if (isCacheable(callResult) && !hasNewer(state, key, callResult.call.sinceUs, nowUs))
+  else if (isCacheable(callResult) && !hasNewer(state, key, callResult.call.sinceUs, nowUs)) {
     storeEntry(state, key, fetchedValue, ctx);
+    if (fetched.hasRaced)
+      ctx.annotate("race", `stores the fetched ${key} = ${JSON.stringify(fetchedValue ?? null)}`);
+  }
   callers.forEach((pending, index) => {
     const { client, request, readyUs, waitSpan } = pending;
     if (waitSpan !== undefined) ctx.endSpan(waitSpan, callResult.error);

@@ -133,8 +133,10 @@ export type Task =
       readonly key: string;
       /** The requests waiting for this fetch. Initially empty for a background refresh. */
       readonly callers: PendingRequest[];
-      /** Whether the key was written during the fetch. */
+      /** Whether a write revoked the fetch's lease. */
       isInvalidated: boolean;
+      /** Whether a write deleted the key's entry during the fetch, which has no lease. Only annotations depend on it. */
+      hasRaced?: true;
       /** The slot of the fetch's call. Set only if the fetch serves a single caller, which can cancel it. */
       slot: number | undefined;
       /** The span of a fetch that other requests can join, or `NO_SPAN`. */

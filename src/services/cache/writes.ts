@@ -88,7 +88,17 @@ function updateEntries(
   const updates = type === "ok" && writePolicy === "write-through";
   state.hasLeaseConflict ||= updates && !hadNoOverlap;
   if (updates && hadNoOverlap) storeEntry(state, key, writtenValue(request), ctx);
-  else for (const entryKey of entryKeysOf(state, key)) deleteEntry(state, entryKey);
+  else for (const entryKey of entryKeysOf(state, key)) invalidate(state, entryKey, ctx);
+}
+
+/** Deletes an entry. A fetch that is still in flight can store the old value again, which is annotated as a race. */
+function invalidate(state: CacheState, key: string, ctx: Context): void {
+  deleteEntry(state, key);
+  const handles = state.fetches.get(key);
+  if (handles === undefined) return;
+  for (const handle of handles)
+    (state.tasks.items[handle] as Extract<Task, { kind: "fetch" }>).hasRaced = true;
+  ctx.annotate("race", `invalidates ${key} during a fetch`);
 }
 
 function beginWriting({ writesInFlight }: CacheState, key: string): void {

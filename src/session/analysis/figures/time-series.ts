@@ -35,6 +35,26 @@ export function hasLoad({ nodes }: RunInfo): boolean {
   return nodes.some((node) => node.hasLoad);
 }
 
+/**
+ * Returns whether a client group, or all clients, call only queues and streams. A successful request then means that
+ * a message was enqueued, not that it was processed.
+ */
+export function onlyEnqueues(info: RunInfo, clients = "clients"): boolean {
+  const groups = new Set(nodesNamed(info, clients).map((node) => info.nodes[node]!.group));
+  const kinds = info.calls
+    .filter(({ from }) => groups.has(from))
+    .map(({ to }) => info.nodes.find(({ group }) => group === to)?.displayKind);
+  return kinds.length > 0 && kinds.every((kind) => kind === "queue" || kind === "stream");
+}
+
+/** Defines the success rate that the topology shows for a run's clients. Returns undefined if it shows none. */
+export function defineSuccess(info: RunInfo): string | undefined {
+  if (info.measures.length === 0 || !hasLoad(info)) return undefined;
+  return onlyEnqueues(info)
+    ? "enqueued means accepted for delivery, but not necessarily processed."
+    : "goodput is the rate of requests that succeed in time.";
+}
+
 /** Returns the IDs of the nodes that a name selects: a node, system or client group, `clients` or `replicas`. */
 export function nodesNamed({ nodes }: RunInfo, target: string): number[] {
   const named = nodes.flatMap(({ name, group }, id) => (name === target || group === target ? id : []));

@@ -1,4 +1,4 @@
-import { sum, addToGroup, countLeading, mean, percentile } from "../../../base/index.ts";
+import { sum, addToGroup, countLeading, formatTime, mean, percentile } from "../../../base/index.ts";
 import { strictestSlo } from "../../../metrics/index.ts";
 import type { FaultSpan, NodeInfo, RunInfo } from "../../api.ts";
 import { phaseAt, type NodeStatus } from "../trace/node-history.ts";
@@ -201,6 +201,12 @@ export class RunLoad {
   /** Returns the rows of the samples at which a window starts and ends. */
   rowsOf(row: number, window: RateWindow): readonly [fromRow: number, toRow: number] {
     return typeof window === "number" ? [this.rowAt(this.timeAt(row) - window), row] : window;
+  }
+
+  /** Returns a caption that states the length of a window, or "" before the first sample. */
+  describeWindow(row: number, window: RateWindow): string {
+    const [from, to] = this.rowsOf(row, window);
+    return from < to ? `Rates over ${formatTime(this.timeAt(to) - this.timeAt(from))}` : "";
   }
 
   /** The time of the last sample. */

@@ -2,7 +2,7 @@ import { EllipsisIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { capitalize } from "../../../base/index.ts";
 import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
-import { hasLoad } from "../../../session/index.ts";
+import { defineSuccess } from "../../../session/index.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { askedAtUs, hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -122,15 +122,14 @@ function StepContent({ sections, step }: Steps): ReactNode {
   const predict = useLesson((state) => state.predict);
   const isLoading = useLesson((state) => state.status === "loading");
   const title = useRun((state) => state.info?.title);
-  const showsGoodput = useRun(({ info }) => info !== undefined && info.measures.length > 0 && hasLoad(info));
+  const success = useRun(({ info }) => info && defineSuccess(info));
   const claims = useRun((state) => state.report?.claims);
   const facts = claims?.filter((claim) => claim.verdict === "valid" && claim.isForOtherSettings !== true);
   if (step === "predict") return <PredictionForm />;
   if (isLoading) return <p className="quiet">Loading the lesson…</p>;
   const { headline = "", text } = sections[step];
-  const ownTitle = sections.title === "" ? title : sections.title;
   const defaultHeadline = {
-    setup: ownTitle,
+    setup: sections.title === "" ? title : sections.title,
     watch: "Watch the run",
     explain: "What happened",
     try: "Try it",
@@ -162,8 +161,8 @@ function StepContent({ sections, step }: Steps): ReactNode {
           <Violations />
         </p>
       )}
-      {step === "watch" && showsGoodput && !/goodput/i.test(sections.setup.text + text) && (
-        <p className="lesson-note">In the picture, goodput is the rate of requests that succeed in time.</p>
+      {step === "watch" && success !== undefined && !/goodput/i.test(sections.setup.text + text) && (
+        <p className="lesson-note">In the picture, {success}</p>
       )}
       {(step === "watch" || step === "explain") && <PredictionResult explains={step === "explain"} />}
       {step === "explain" && sections.sources !== "" && (

@@ -168,10 +168,13 @@ function statusLines(
   const texts = variants.map((role) => [role, flaw].filter(Boolean).join(", "));
   if (styleOfRole(phase.role) === "candidate") texts.push(roles.at(-1)!);
   const text = texts.find((one) => textWidth(one) <= width) ?? (flaw || texts.at(-1)!);
+  // Terms decide between rival leaders, so a leader's flaw takes a second line instead of displacing its term.
+  const wraps = isFigure && styleOfRole(phase.role) === "leader" && flaw !== "" && text !== texts[0];
+  const rows = wraps ? [roles.find((role) => textWidth(role) <= width) ?? "", flaw] : [text];
   const queued = sum(Object.values(frame?.queuedFrom ?? {}));
   const isQueued = phase.status !== "down" && queued >= (phase.status === "paused" ? 1 : MIN_BUSY_QUEUE);
   return [
-    ...(text === "" ? [] : [[capitalize(text), flaw ? "tf tb" : phaseTextClass(phase)] as const]),
+    ...rows.filter(Boolean).map((row): Line => [capitalize(row), flaw ? "tf tb" : phaseTextClass(phase)]),
     ...(isQueued ? [[`${formatInteger(queued)} queued`, "tf"] as const] : []),
   ];
 }

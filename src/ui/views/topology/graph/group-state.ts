@@ -2,6 +2,7 @@ import { pluralize } from "../../../../base/index.ts";
 import {
   exchangeOf,
   isActiveLeader,
+  onlyEnqueues,
   phaseAt,
   queueLoad,
   streamLoad,
@@ -112,10 +113,12 @@ function captionsOf(
     const { retries, sent, inTime, errors } = exchangeOf(load, group, row, window);
     // There is space for only one word.
     const repeats = load.repeatsOf(group.name).replace("retries and hedges", "resent");
+    const success = onlyEnqueues(info, name) ? "Enqueued" : "Goodput";
     return [
       ...when(retries, `${formatWholePercent(retries / sent)} ${repeats}`, "tc tb"),
-      [`Goodput ${formatRate(inTime)}`, inTime > 0 || errors === 0 ? "t2" : "tf tb"],
+      [`${success} ${formatRate(inTime)}`, inTime > 0 || errors === 0 ? "t2" : "tf tb"],
       ...when(errors, `${formatMean(errors)} errors/s`),
+      [load.describeWindow(row, window), "t3"],
     ];
   }
   if (kind === "load-balancer") {

@@ -66,6 +66,7 @@ export function RetryLoopFigure({
   const { load, row, timeUs } = now;
   const { clients, server, store } = chain;
   const loop = retryLoopAt(info, load, chain, row, now.window);
+  const span = load.describeWindow(row, now.window);
   const width = clamp(view.width - (view.width < 640 ? 16 : 48), MIN_SIZE.width, MAX_SIZE.width);
   const height = clamp(view.height - 8, MIN_SIZE.height, Math.min(MAX_SIZE.height, width * 0.55));
   const fit = Math.min(1, view.width / width, view.height / height);
@@ -91,6 +92,7 @@ export function RetryLoopFigure({
   const summary = `${name}: ${formatMean(loop.first)} new requests and ${formatMean(loop.retries)} ${repeats} per second, ${formatInteger(loop.queued)} queued, goodput ${formatMean(loop.inTime)} per second`;
   const serverBox = { x: serverLeft, y: top, width: width - serverLeft - 1, height: boxBottom - top };
   const serverX = (serverLeft + width) / 2;
+  const notesX = queueLeft + (frame.queueRight - queueLeft) * 0.66;
   const middle = (top + boxBottom) / 2;
   const offset = `${((view.width - width * fit) / 2) * unit} ${((view.height - height * fit) / 2) * unit}`;
   return (
@@ -138,12 +140,9 @@ export function RetryLoopFigure({
             </text>
           )}
         </g>
-        {loop.late > 0 && <LateResponses frame={frame} rate={loop.late} />}
-        <Lines
-          lines={isNarrow ? [] : queueNotes(loop)}
-          x={queueLeft + (frame.queueRight - queueLeft) * 0.66}
-          y={boxBottom + 18}
-        />
+        {!isNarrow && <Lines lines={[[span, "t3"]]} x={width - 220} y={bottom + 6} />}
+        {loop.late > 0 && <LateResponses frame={frame} loop={loop} />}
+        {!isNarrow && <Lines lines={queueNotes(loop)} x={notesX} y={boxBottom + 18} />}
       </g>
     </svg>
   );
@@ -350,18 +349,13 @@ function queueNotes(loop: RetryLoop): Line[] {
   return notes.flatMap((text): Line[] => (text === false ? [] : [[text, "t2"]]));
 }
 
-function LateResponses({
-  frame: { width, isNarrow, boxBottom, bottom, serverLeft },
-  rate,
-}: {
-  readonly frame: Frame;
-  readonly rate: number;
-}): ReactNode {
+function LateResponses({ frame, loop }: PartProps): ReactNode {
+  const { width, isNarrow, boxBottom, bottom, serverLeft } = frame;
   const x = (serverLeft + width) / 2 - 12;
   const y = boxBottom + clamp(bottom - boxBottom - (isNarrow ? 70 : 86), 16, 60);
   const lines: Line[] = [
     ["Late responses", ""],
-    [perSecond(rate), "tb"],
+    [perSecond(loop.late), "tb"],
     ["all discarded", "t2"],
   ];
   return (
