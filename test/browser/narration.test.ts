@@ -43,3 +43,33 @@ browserTest(
     expect(problems).toEqual([]);
   },
 );
+
+browserTest("shows clients and replicas at the same instant during playback", async ({ visit }) => {
+  const { page } = await visit("#/lesson/replication/quorum-too-small?step=watch&at=1.5s");
+  await waitForRun(page);
+  await page.getByRole("button", { name: "Play", exact: true }).click();
+  const frames = await page.evaluate(async () => {
+    const found: { written: string; values: string[] }[] = [];
+    const texts = (selector: string) =>
+      Array.from(document.querySelectorAll(selector), (one) => one.textContent);
+    for (let frame = 0; frame < 300; frame++) {
+      await new Promise(requestAnimationFrame);
+      const written = /Writes x = (\d+) acknowledged/.exec(texts(".caller text").join(" "))?.[1];
+      if (written !== undefined) found.push({ written, values: texts(".replica text") });
+    }
+    return found;
+  });
+  expect(new Set(frames.map(({ written }) => written)).size).toBeGreaterThan(1);
+  // A replica stores a write before the client learns of it.
+  const holds = (values: string[], written: string) =>
+    values.some((text) => text.split(" ").at(-1) === written);
+  expect(frames.filter(({ written, values }) => !holds(values, written))).toEqual([]);
+});
+
+browserTest("names both faults that share a time span in a figure", async ({ visit }) => {
+  const { page } = await visit("#/lesson/consensus/lease-read?step=explain");
+  await page
+    .locator(".plot-faults text", { hasText: /slow; Partition/ })
+    .first()
+    .waitFor();
+});

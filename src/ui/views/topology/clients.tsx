@@ -34,9 +34,10 @@ export interface NodeProps {
 export const Client = memo(function Client({ info, data, node, scene }: NodeProps): ReactNode {
   useRun((state) => state.version);
   const list = data.operations.ofNode(node);
-  const operation = usePlayhead(({ event }) => list[Operations.countUntil(list, event) - 1]);
+  // Replicas show the values of the frame, which lags the playhead. Clients must show the same instant.
+  const operation = useRun(({ frame }) => list[Operations.countUntil(list, frame?.event ?? -1) - 1]);
   // Once the operation has completed, later events change nothing here.
-  const event = usePlayhead((state) => Math.min(state.event, operation?.completeEvent ?? -1));
+  const event = useRun(({ frame }) => Math.min(frame?.event ?? -1, operation?.completeEvent ?? -1));
   const isQuestionPending = useLesson(isWithheld);
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
   const place = scene.places[node]!;

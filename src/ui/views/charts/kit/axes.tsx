@@ -176,10 +176,14 @@ export function Faults({
       from: x(Math.max(startUs, fromUs)),
       width: Math.max(2, x(Math.min(endUs, toUs)) - x(Math.max(startUs, fromUs))),
     }));
-  const wishes = marks.map(({ label, from, width }) => ({
-    at: from + width / 2,
-    size: textWidth(label, textSize) + 8,
-  }));
+  const labels: { label: string; at: number }[] = []; // Faults with the same span share one.
+  for (const { label, from, width } of marks) {
+    const [at, last] = [from + width / 2, labels.at(-1)];
+    const isSame = last !== undefined && Math.abs(last.at - at) < textSize && last.label !== label;
+    if (isSame && textWidth(last.label + label, textSize) < 0.8 * (right - left)) last.label += `; ${label}`;
+    else labels.push({ label, at });
+  }
+  const wishes = labels.map(({ label, at }) => ({ at, size: textWidth(label, textSize) + 8 }));
   const centers = hasLabels ? placeBarLabels(wishes, 1, left, right).map((place) => place?.at) : [];
   const shade = marks.map(
     ({ from, width }) => `M${from} ${top - HATCH_HEIGHT}h${width}V${bottom}h${-width}z`,
@@ -203,7 +207,7 @@ export function Faults({
         <path className="plot-fault" d={shade.join("")} />
         <path className="plot-fault-edge" d={instants + (marks.length <= MAX_EDGED_FAULTS ? edges : "")} />
         <path fill={`url(#${hatch})`} d={hatches} />
-        {marks.map(
+        {labels.map(
           ({ label }, index) =>
             centers[index] !== undefined && (
               <text
