@@ -862,3 +862,40 @@ it("does not blame a cached step that calls another system than the bottleneck",
   expect(loop).toBe("none");
   expect(detail).not.toMatch(/refill|cache/);
 });
+
+it.each([
+  [
+    "{ at: 5s, crash: pay }",
+    "",
+    /100% of its responses are errors, and pay is unavailable\. Faults in effect/,
+  ],
+  ["", ", errorRate: 90%", /the error rate of pay is (8[5-9]|9[0-5])%/],
+])("names a failing dependency behind a rate limit: %s%s", (fault, option, cause) => {
+  const services = `api: { concurrency: 100, serviceTime: 10ms, rateLimit: 100/s, calls: pay, policy: { timeout: 200ms } },
+    pay: { concurrency: 100, serviceTime: 10ms${option} }`;
+  const { headline, detail } = diagnosisOf(
+    services,
+    "calls: api, rate: 150/s, policy: { timeout: 1s }",
+    fault,
+  );
+  expect(headline).toBe(
+    "The bottleneck is the rate limit of api, but most of the requests that it admits fail",
+  );
+  expect(detail).toMatch(/it serves (99(\.\d)?|10[01]) req\/s/);
+  expect(detail).toMatch(cause);
+});
+
+it("counts failed requests toward what a concurrency limit serves", () => {
+  // Each request holds one of the 5 slots for 100 ms.
+  const services = `api: { concurrency: 5, serviceTime: constant(10ms), calls: pay, policy: { timeout: 2s } },
+    pay: { concurrency: 100, serviceTime: constant(90ms), errorRate: 50% }`;
+  expect(diagnosisOf(services, "calls: api, rate: 60/s, policy: {}").admitted).toEqual(near(50));
+});
+
+it("names the service whose errors fail requests if nothing is congested", () => {
+  const services =
+    "api: { concurrency: 9, serviceTime: 1ms, calls: pay, policy: {} }, pay: { serviceTime: 1ms, errorRate: 100% }";
+  expect(diagnosisOf(services, "calls: api, rate: 20/s, policy: {}").headline).toBe(
+    "No bottleneck, but the error rate of pay is 100%",
+  );
+});

@@ -142,10 +142,11 @@ function serviceFlow({ nodes, kind }: Limit, window: LoadWindow): Flow | undefin
     return callsOf(nodes[0]!).length > 1
       ? undefined
       : { offered, throughput: window.rate(nodes, "finished"), retried };
-  const isOwnWork = kind === "work" || kind === "cores";
+  // A request that fails has passed the limit too, unless it failed while waiting for a pool or lock.
+  const countsFailures = kind !== "pool" && kind !== "lock" && window.has(nodes, "served");
   return {
     offered,
-    throughput: window.rate(nodes, "served", "responses", ...(isOwnWork ? ["failed"] : [])),
+    throughput: window.rate(nodes, "served", "responses", ...(countsFailures ? ["failed"] : [])),
     retried,
   };
 }

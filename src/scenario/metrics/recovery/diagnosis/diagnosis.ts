@@ -215,7 +215,9 @@ export function diagnose(
   const cause =
     describeStopped(system.components) ??
     describeLocalRejections(system.components, final) ??
-    (failed < MARGIN ? undefined : describeLateResponses(system.components, final));
+    (failed < MARGIN
+      ? undefined
+      : (describeLateResponses(system.components, final) ?? describeInjected(system.components, final)));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, untilUs)!)
@@ -499,6 +501,7 @@ function explain(
     isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
     isStopped ? "" : describeFeedback(feedback, load, tense),
     ...describeCircumstances(load.limit, evidence, tense),
+    isStopped ? "" : describeErrors(load.limit, evidence, tense),
     !isStopped && lateFraction(load.limit.nodes, window) >= 0.5
       ? `Most responses to its own calls ${tense("arrive", "arrived")} after their timeout.`
       : "",
@@ -506,7 +509,11 @@ function explain(
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
-    headline: headlineOf(load, feedback.loop, tense),
+    headline:
+      headlineOf(load, feedback.loop, tense) +
+      (isAdmissionLimit(load.limit) && errorRatio(load.limit.nodes, window) >= 0.5
+        ? `, but most of the requests that it ${tense("admits fail", "admitted failed")}`
+        : ""),
     detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
     ...common,
     loop: feedback.loop,
@@ -619,7 +626,6 @@ function describeCircumstances(
   const others = all.filter((node) => !nodes.includes(node) && !down.includes(node));
   const offered = window.rate(all, "offered");
   const share = ratio(window.rate(nodes, "offered"), offered);
-  const errors = ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   const paused = pausedFraction(nodes, window, active);
   const { pauses, contention } = nodes[0]!.spec.options as { pauses?: unknown; contention?: unknown };
@@ -641,9 +647,39 @@ function describeCircumstances(
       `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused.`,
     others.length > 0 &&
       `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
-    errors >= 2 * MARGIN && `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors.`,
     faults !== "" && faults,
   ].filter((sentence) => sentence !== false);
+}
+
+/** Returns whether a limit rejects requests. Raising it does not help if the admitted requests fail. */
+function isAdmissionLimit({ kind }: Limit): boolean {
+  return kind === "rate-limit" || kind === "in-flight";
+}
+
+/** Returns the fraction of a service's responses that are errors, without rejections. */
+function errorRatio(nodes: Limit["nodes"], window: LoadWindow): number {
+  return ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
+}
+
+/** Reports the errors of a bottleneck, which no capacity would prevent, and where they come from. */
+function describeErrors(limit: Limit, { window, active, isFinal }: Evidence, tense: Tense): string {
+  const errors = window.has(limit.nodes, "served") ? errorRatio(limit.nodes, window) : 0;
+  if (errors < 2 * MARGIN) return "";
+  const dependencies = Array.from(reachable(limit.path.at(-1)!.callees, ({ callees }) => callees));
+  const cause =
+    (isFinal ? describeStopped(dependencies) : undefined) ?? describeInjected(dependencies, window);
+  const sentence = `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors${cause === undefined ? "" : `, and ${cause}`}.`;
+  return sentence + (isAdmissionLimit(limit) ? describeFaults(active) : "");
+}
+
+/** Names the service whose `errorRate` fails the most requests. */
+function describeInjected(components: readonly Component[], window: LoadWindow): string | undefined {
+  const rateOf = ({ nodes }: Component): number => window.rate(nodes, "injected-errors");
+  const [worst] = components.filter((one) => rateOf(one) > 0).sort((a, b) => rateOf(b) - rateOf(a));
+  const errors = worst && ratio(rateOf(worst), window.rate(worst.nodes, "served", "failed"));
+  return errors === undefined || errors < MARGIN
+    ? undefined
+    : `the error rate of ${worst!.name} is ${formatPercent(Math.min(1, errors), 0)}`;
 }
 
 /** Describes a queue whose bottleneck is unknown. */
