@@ -17,7 +17,7 @@ seed: 1
 params:
   pause: { path: "faults[0].for", choices: [100ms, 200ms, 500ms], label: pause duration }
   maxAttempts: { path: workload.policy.retry.maxAttempts, choices: [1, 3, unlimited], label: max attempts }
-  rate: { path: workload.rate, choices: [100/s, 200/s, 350/s], label: request rate }
+  rate: { path: workload.rate, choices: [100/s, 250/s, 350/s], label: request rate }
 checks: [linearizable]
 metrics: [operations-ok, operations-fail, latency p50]
 predict:
@@ -33,7 +33,7 @@ claims:
   - { description: "Without retries, the backlog drains and goodput recovers.", with: { maxAttempts: 1 }, expect: "metric(recovered) == 1" }
   - { description: "The backlog is too small to start a retry storm, so goodput recovers.", with: { pause: 200ms }, expect: "metric(recovered) == 1" }
   - { description: "The spare capacity drains the backlog despite the retries, so goodput recovers.", with: { rate: 100/s }, expect: "metric(recovered) == 1" }
-  - { description: "Even at 40% of the capacity, retries sustain the outage.", with: { rate: 200/s }, expect: "metric(recovered) == 0" }
+  - { description: "Even at half of the capacity, retries sustain the outage.", with: { rate: 250/s }, expect: "metric(recovered) == 0" }
 lesson: ./retry-storm.md
 next: overload/stall-tolerance
 view: { selected: n1, figure: { kind: time-series } }

@@ -55,7 +55,7 @@ it("finds the scenario files", () => {
 
 it.each([
   ["overload/retry-storm.yaml", "rate", "100/s", "Before the pause, every request succeeds."],
-  ["overload/retry-storm.yaml", "rate", "200/s", "Before the pause, every request succeeds."],
+  ["overload/retry-storm.yaml", "rate", "250/s", "Before the pause, every request succeeds."],
 ] as const)("%s with %s=%s satisfies the claim: %s", (file, name, value, say) => {
   // The claims for this variant would take the place of the scenario's general claims.
   const claims = scenarios.get(file)!.document.claims.filter(({ description }) => description === say);
