@@ -899,3 +899,32 @@ it("names the service whose errors fail requests if nothing is congested", () =>
     "No bottleneck, but the error rate of pay is 100%",
   );
 });
+
+it.each([
+  [
+    "600ms",
+    ", but failures may have another cause",
+    /optional, yet 100% of the requests fail: most responses to c arrive/,
+  ],
+  ["100ms", "", /^(?!.*optional)/],
+])(
+  "does not blame failures on an optional dependency, with a required one of %s",
+  (time, caveat, sentence) => {
+    const services = `api: { concurrency: 200, endpoints: { page: [{ call: recs, optional: true, policy: { timeout: 50ms } }, { call: pay, policy: {} }] } },
+    recs: { concurrency: 1, serviceTime: 50ms }, pay: { concurrency: 50, serviceTime: constant(${time}) }`;
+    const { headline, detail } = diagnosisOf(services, "calls: api, rate: 30/s, policy: { timeout: 500ms }");
+    expect(headline).toBe(`The load exceeds the capacity of recs${caveat}`);
+    expect(detail).toMatch(sentence);
+  },
+);
+
+it("blames retries if the control run's backlog drains within the diagnosed time", () => {
+  // The spike leaves 125 requests, which drain at 8 per second.
+  const services =
+    "api: { concurrency: 4, serviceTime: 2ms, calls: db }, db: { concurrency: 1, serviceTime: constant(30ms) }";
+  const spike = "{ at: 8s, load: c, to: 75/s, for: 3s }";
+  for (const seconds of [30, 32, 34, 36])
+    expect(diagnosisOf(services, `calls: api, rate: 25/s, ${RETRIES}`, spike, seconds).loop).toBe(
+      "client-retries",
+    );
+});

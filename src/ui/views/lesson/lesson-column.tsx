@@ -57,9 +57,9 @@ export function LessonColumn(): ReactNode {
   useStepPlayback(current);
   useRemote(back, forward);
   useEffect(() => {
-    // On a phone, the reader has scrolled past the picture to read or answer. Only the question needs no picture.
-    if (step === "predict") document.querySelector(".lesson-text")?.scrollIntoView({ block: "nearest" });
-    else document.querySelector(".lesson-tab")?.scrollTo(0, 0);
+    // On a phone, the reader has scrolled past the picture to read or answer. Show as much of it as the question allows.
+    document.querySelector(".lesson-tab")?.scrollTo(0, 0);
+    if (step === "predict") document.querySelector(".lesson .choice")?.scrollIntoView({ block: "nearest" });
   }, [step]);
   if (isUnknown) return <p className="lesson table-empty quiet">Loading the lesson…</p>;
   return (

@@ -95,7 +95,7 @@ export class ControlRuns {
     // The backlog can favor other endpoints than the new requests, so their rates cannot be compared.
     if (found.outcome === "overloaded" && fromUs > 0 && hasDifferentEndpoints(limit.nodes))
       return { ...found, outcome: "saturated" };
-    return found.outcome === "fits" && fitsByFailing(found, capacity)
+    return found.outcome === "fits" && fitsByFailing(found, path.at(-1)!, capacity)
       ? { ...found, outcome: "fails" }
       : found;
   }
@@ -117,11 +117,15 @@ export function idsOf(components: readonly Component[]): Set<NodeId> {
  */
 function fitsByFailing(
   { window, nodes, offered, capacity, succeeded }: Counterfactual,
+  bottleneck: Component,
   measured: number | undefined,
 ): boolean {
   // While a backlog drains, requests time out after they have reached the bottleneck.
   if (capacity !== undefined || succeeded === undefined || offered === undefined) return false;
-  if (succeeded >= 1 - MARGIN) return false;
+  // A backlog can also finish draining within the window.
+  const end = window.slice(Math.floor(0.75 * (window.samples.length - 1)), window.samples.length - 1);
+  const atEnd = successRatio(Array.from(reachable([bottleneck], ({ callers }) => callers)), end) ?? 0;
+  if (Math.max(succeeded, atEnd) >= 1 - MARGIN) return false;
   const utilization = measured === undefined ? ownUtilization(nodes, window) : offered / measured;
   return utilization * (1 + MARGIN) >= succeeded;
 }

@@ -12,6 +12,7 @@ import {
 } from "../../../../base/index.ts";
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
 import { describeFault, hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
+import { callsOf } from "../../../topology/stores.ts";
 import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import type { ExtraRunOptions } from "../extra-run.ts";
@@ -33,7 +34,7 @@ import {
   type Limit,
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
-import { ControlRuns, idsOf, type Counterfactual } from "./counterfactual.ts";
+import { ControlRuns, idsOf, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
 import {
   findEjections,
@@ -496,6 +497,7 @@ function explain(
   if (load === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
   const isStopped = STOPPED.includes(load.limit.kind);
   const feedback: Feedback = isStopped ? { loop: "none" } : findFeedback(load, evidence, before);
+  const otherCause = describeOtherCause(load.limit, window);
   const sentences = [
     load.limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
     isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
@@ -506,11 +508,13 @@ function explain(
       ? `Most responses to its own calls ${tense("arrive", "arrived")} after their timeout.`
       : "",
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
+    otherCause ?? "",
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
     headline:
       headlineOf(load, feedback.loop, tense) +
+      (otherCause === undefined ? "" : ", but failures may have another cause") +
       (isAdmissionLimit(load.limit) && errorRatio(load.limit.nodes, window) >= 0.5
         ? `, but most of the requests that it ${tense("admits fail", "admitted failed")}`
         : ""),
@@ -649,6 +653,32 @@ function describeCircumstances(
       `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
     faults !== "" && faults,
   ].filter((sentence) => sentence !== false);
+}
+
+/**
+ * Explains that a bottleneck need not be why requests fail, if they do although it blocks no caller and every route
+ * from the clients to it has an optional call.
+ */
+function describeOtherCause({ path }: Limit, window: LoadWindow): string | undefined {
+  const upstream = Array.from(reachable(path, ({ callers }) => callers));
+  const requiring = reachable(path, ({ name, callers }) =>
+    callers.filter(
+      ({ kind, nodes }) =>
+        kind === "clients" ||
+        callsOf(nodes[0]!).some((call) => call.system === name && call.isOptional !== true),
+    ),
+  );
+  if (path.length > 1 || Array.from(requiring).some(({ kind }) => kind === "clients")) return undefined;
+  const failed = 1 - (successRatio(upstream, window) ?? 1);
+  if (failed < 2 * MARGIN) return undefined;
+  const others = Array.from(reachable(upstream, ({ callees }) => callees)).filter((one) => one !== path[0]);
+  const cause =
+    describeInjected(others, window) ??
+    describeLateResponses(
+      others.filter(({ kind }) => kind === "clients"),
+      window,
+    );
+  return `Calls to ${path[0]!.name} are optional, yet ${formatPercent(failed, 0)} of the requests fail${cause === undefined ? "" : `: ${cause}`}.`;
 }
 
 /** Returns whether a limit rejects requests. Raising it does not help if the admitted requests fail. */
@@ -855,7 +885,8 @@ function describeFeedback(
   const names = namesOf(repeaters).filter((name) => name !== UNNAMED.client);
   const kinds = formatList(repeatKindsOf(repeaters), " and ") || "retries";
   const behind = reachable(limit.path.slice(-1), ({ callees }) => callees);
-  const isOwn = repeaters.every(({ callers }) => callers.every((one) => behind.has(one)));
+  const callers = Array.from(reachable(limit.path.slice(-1), (one) => one.callers));
+  const isOwn = repeaters.every((repeater) => repeater.callers.every((one) => behind.has(one)));
   return [
     repeaters.length > 0 &&
       (names.length > 0 || control === undefined) &&
@@ -870,7 +901,8 @@ function describeFeedback(
       (missRatios === undefined
         ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
-    control?.outcome === "fails" && "It may keep up there only because requests fail.",
+    control?.outcome === "fails" &&
+      `${capitalize(describeLateResponses(callers, control.window)?.concat(" even then") ?? "it may keep up there only because requests fail")}.`,
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)
