@@ -79,6 +79,7 @@ export {
   type RunOptions,
   type RunResult,
   InternalError,
+  formatSettingFlags,
 } from "./run/run.ts";
 export { splitClauses, validateClauses } from "./expressions/tokens.ts";
 export { evaluate, type Environment } from "./expressions/evaluate.ts";

@@ -426,7 +426,7 @@ test("skips what is already in place", () => {
 
 test("changes the clients and the CPU of a cluster, and keeps a default policy", () => {
   const text = gallery("retry-storm");
-  expect(planOf(text).variants[0]!.change).toBe("Timeout 200 ms, unlimited attempts");
+  expect(planOf(text).variants[0]!.change).toBe("Timeout 200 ms, unlimited attempts at clients");
   expect(settingsOf(planOf(text))).toMatchObject({ "More capacity": { "cluster.cpuPerEvent": "1ms" } });
   // Remove the policy, and the parameter and claim that refer to it.
   const withoutPolicy = text.replaceAll(/^.*maxAttempts.*\n/gm, "");

@@ -51,6 +51,20 @@ it.each([
   expect(row!.evidence).toContain(evidence);
 });
 
+it.each([
+  [false, 1],
+  [true, 0],
+])("warns about a TTL as long as the run unless the cache starts warm: %s", (warm, count) => {
+  const text = `lightcone: 2
+title: A cache
+services: { c: { program: cache, calls: db, ttl: 30s, warm: ${warm} }, db: { serviceTime: 1ms } }
+clients: { users: { calls: c, rate: 50/s, keys: 100, mix: { read: 1 } } }
+run: { until: 30s }`;
+  expect(warningsOf(parse(text)).filter((one) => one.includes("no effect within the run"))).toHaveLength(
+    count,
+  );
+});
+
 it("warns about pauses only if the first one is after the run", () => {
   expect(warningsOf(parse(document(PAUSES, "5s")))).toEqual([
     '`services.s.pauses` has no effect within the run: "s" pauses about every 30s, and `run.until` is 5s.',

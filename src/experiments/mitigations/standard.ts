@@ -150,14 +150,14 @@ function extend(first: Proposal, other: Proposal): Proposal {
   return conflicts || set.length === 0 ? first : combine([first, { ...other, set }]);
 }
 
-/** Describes the clients' timeouts and retries, such as "Timeout 1 s, 3 attempts". */
+/** Describes the clients' timeouts and retries, such as "Timeout 1 s, 3 attempts at clients". */
 export function describeBaseline(scenario: Scenario): string {
   const policies = siteOf(scenario, undefined).clientCalls.map(({ policy }) => {
     const timeoutUs = timeoutOf(policy);
     const attempts = attemptsOf(policy);
     return `${timeoutUs === Infinity ? "No timeout" : `Timeout ${formatTime(timeoutUs)}`}, ${attempts >= Number.MAX_SAFE_INTEGER ? "unlimited attempts" : pluralize(attempts, "attempt")}`;
   });
-  return new Set(policies).size === 1 ? policies[0]! : "The current settings";
+  return new Set(policies).size === 1 ? `${policies[0]!} at clients` : "The current settings";
 }
 
 function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {

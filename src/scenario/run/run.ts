@@ -430,8 +430,12 @@ export function toInternalError(
 
 /** Returns the command that runs the scenario with the given seed. */
 export function replayCommand(scenario: Pick<Scenario, "file" | "set" | "params">, seed: string): string {
-  const settings = withoutOverridden(scenario.set, scenario.params, ["seed"])
+  return `npx lightcone run ${shellQuote(scenario.file)} --seed ${shellQuote(seed)}${formatSettingFlags(scenario)}`;
+}
+
+/** Returns a scenario's overrides, except the seed, as `--set` flags that each have a leading space. */
+export function formatSettingFlags({ set, params }: Pick<Scenario, "set" | "params">): string {
+  return withoutOverridden(set, params, ["seed"])
     .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
     .join("");
-  return `npx lightcone run ${shellQuote(scenario.file)} --seed ${shellQuote(seed)}${settings}`;
 }

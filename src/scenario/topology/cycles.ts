@@ -25,6 +25,8 @@ interface DeclaredCycle extends Cycle {
    * intervals, or a cache entry may be refreshed before its TTL.
    */
   readonly mayActEarly: boolean;
+  /** Whether the cycle is already running at time 0, because a warm cache's entries start with random ages. */
+  readonly isRunning?: boolean;
 }
 
 /** The options of a system that cause periodic behavior: recurring pauses and expiration after a TTL. */
@@ -93,7 +95,8 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
     if (ttl < Infinity) {
       const items = program.forwarding?.isAsync === true ? "messages" : "entries";
       const description = `${items} of "${name}" expire after ${formatDuration(ttl)}`;
-      cycles.push({ path: [...optionsAt, "ttl"], description, periodUs: ttl, mayActEarly: true });
+      const isRunning = (program.forwarding?.initialEntries?.(settings.options) ?? 0) > 0;
+      cycles.push({ path: [...optionsAt, "ttl"], description, periodUs: ttl, mayActEarly: true, isRunning });
     }
   }
   return cycles.sort((a, b) => b.periodUs - a.periodUs);

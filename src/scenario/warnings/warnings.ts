@@ -116,7 +116,7 @@ function roundedDurations(value: unknown, path: Path): string[] {
  */
 function missedCycles(scenario: Scenario): string[] {
   return cyclesOf(systemsOf(scenario.document))
-    .filter(({ periodUs }) => periodUs >= scenario.untilUs)
+    .filter(({ periodUs, isRunning }) => periodUs >= scenario.untilUs && isRunning !== true)
     .map(
       ({ path, description, mayActEarly }) =>
         `\`${formatPath(path)}\` ${mayActEarly ? "may have" : "has"} no effect within the run: ${description}, and \`run.until\` is ${formatDuration(scenario.untilUs)}.`,

@@ -388,7 +388,7 @@ function describeSkippedFault({ line, text, timeUs, why, count }: SkippedFault, 
 }
 
 function describeResult(
-  { title, file, variantClaims }: Scenario,
+  { title, file, set, params, variantClaims }: Scenario,
   result: RunResult,
   untriggered: readonly UntriggeredSetting[],
   {
@@ -444,7 +444,7 @@ function describeResult(
             `${formatStopCause(result.exceededLimit)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
           ),
         ]),
-    ...section("Diagnosis", formatDiagnosis(result.diagnosis, file)),
+    ...section("Diagnosis", formatDiagnosis(result.diagnosis, { file, set, params })),
     ...section(
       "Faults without effect",
       abridge(

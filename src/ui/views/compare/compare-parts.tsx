@@ -39,8 +39,8 @@ export function Overlay({ timesUs, goodput, offered }: OverlayProps): ReactNode 
   const common = { unit: "req/s", timesUs, faults, height: CHART_HEIGHT };
   return (
     <div className="compare-overlay">
-      <TimeSeriesChart title="Goodput" series={goodput} {...common} />
-      <TimeSeriesChart title="Offered load" series={offered} {...common} />
+      <TimeSeriesChart title="Goodput at clients" series={goodput} {...common} />
+      <TimeSeriesChart title="Offered load at clients" series={offered} {...common} />
     </div>
   );
 }

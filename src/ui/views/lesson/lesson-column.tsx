@@ -57,9 +57,9 @@ export function LessonColumn(): ReactNode {
   useStepPlayback(current);
   useRemote(back, forward);
   useEffect(() => {
-    // On a phone, the reader has scrolled past the picture to read or answer. Show as much of it as the question allows.
+    // On a phone, the reader has scrolled past the picture to read or answer. Show as much of it as the choices allow.
     document.querySelector(".lesson-tab")?.scrollTo(0, 0);
-    if (step === "predict") document.querySelector(".lesson .choice")?.scrollIntoView({ block: "nearest" });
+    if (step === "predict") document.querySelector(".lesson fieldset")?.scrollIntoView({ block: "nearest" });
   }, [step]);
   if (isUnknown) return <p className="lesson table-empty quiet">Loading the lesson…</p>;
   return (
