@@ -38,3 +38,8 @@ export function shortName(name: string, maxChars: number): string {
 
 /** Approximate character width of a bold label, in ems. */
 export const CHAR_WIDTH_EM = 0.6;
+
+/** Estimates the width of a text, in pixels. An average Inter glyph is slightly wider than half the font size. */
+export function textWidth(text: string, size = 12): number {
+  return text.length * size * 0.57;
+}

@@ -96,8 +96,3 @@ export interface TimelineLayout {
   readonly rows: TimelineRows;
   readonly isPhone: boolean;
 }
-
-/** Estimates text width. An average Inter glyph is slightly wider than half the font size. */
-export function textWidth(text: string, size: number): number {
-  return text.length * size * 0.56;
-}

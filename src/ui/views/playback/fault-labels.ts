@@ -1,5 +1,5 @@
+import { textWidth } from "../../shared/components/fit-text.ts";
 import type { FaultMark } from "./fault-mark-list.ts";
-import { textWidth } from "../common/timeline-scale.ts";
 
 /** The text and left edge of each fault's label. A fault whose label does not fit has no entry. */
 export type FaultLabels = ReadonlyMap<FaultMark, { readonly text: string; readonly x: number }>;

@@ -1,5 +1,6 @@
 import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import type { PointerHandlers } from "../../shared/browser/use-wheel.ts";
+import { textWidth } from "../../shared/components/fit-text.ts";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { useBranchRows } from "../branches/branch-tree.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
@@ -14,7 +15,6 @@ import { faultMarks, stackBars, thinMarks, type FaultMark } from "./fault-mark-l
 import { KeyEventMarks } from "./key-event-marks.tsx";
 import {
   roundedTimeAt,
-  textWidth,
   timelineEnds,
   timelineRows,
   timeScale,

@@ -14,12 +14,12 @@ import { nameInGroup } from "../../run/data/groups.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { shortName, wrapWords } from "../../shared/components/fit-text.ts";
+import { shortName, wrapWords, textWidth } from "../../shared/components/fit-text.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Lines, type Line } from "./label.tsx";
 import { Arrowhead, Cross } from "./links.tsx";
 import { IsFigure, Pressable } from "./pressable.tsx";
-import { fractionAtWall, pointBetween, textWidth, type Place, type Scene } from "./scene.ts";
+import { fractionAtWall, pointBetween, type Place, type Scene } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 import { describeResult } from "./value-labels.ts";
 

@@ -2,15 +2,8 @@ import { memo, type ReactNode } from "react";
 import type { LinkFrame } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { crossPath, type Point } from "../../shared/components/glyphs.ts";
-import {
-  fractionAtWall,
-  LINE_HEIGHT,
-  pointBetween,
-  textWidth,
-  WALL_WIDTH,
-  wayBetween,
-  type Scene,
-} from "./scene.ts";
+import { textWidth } from "../../shared/components/fit-text.ts";
+import { fractionAtWall, LINE_HEIGHT, pointBetween, WALL_WIDTH, wayBetween, type Scene } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 
 /** Draws the links between replicas, and the walls of a partition across them. */

@@ -1,5 +1,5 @@
+import { textWidth } from "../../shared/components/fit-text.ts";
 import { addToGroup } from "../../../base/index.ts";
-import { textWidth } from "./scene.ts";
 
 /** The sides of one active partition. A node on none of the sides can reach all of them. */
 export type Partition = readonly (readonly number[])[];

@@ -6,7 +6,7 @@ import { useDifference } from "../../run/state/difference-store.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { shortName, wrapWords } from "../../shared/components/fit-text.ts";
+import { shortName, wrapWords, textWidth } from "../../shared/components/fit-text.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
 import { termColor } from "../../shared/components/term-color.ts";
 import { formatInteger } from "../../shared/format/time.ts";
@@ -14,7 +14,7 @@ import { formatPhase, phaseTextClass, styleOfRole } from "../common/role-style.t
 import type { NodeProps } from "./clients.tsx";
 import { Lines, type Line } from "./label.tsx";
 import { IsFigure, Pressable } from "./pressable.tsx";
-import { LINE_HEIGHT, textWidth } from "./scene.ts";
+import { LINE_HEIGHT } from "./scene.ts";
 import { usePress } from "./use-press.ts";
 import { formatValues } from "./value-labels.ts";
 

@@ -35,11 +35,6 @@ export interface Scene {
 export const LINE_HEIGHT = 15;
 export const WALL_WIDTH = 12;
 
-/** Returns the approximate width of a text. */
-export function textWidth(text: string, size = 12): number {
-  return text.length * size * 0.57;
-}
-
 /** Above this many replicas, a full mesh is unreadable, so none of its links are drawn. */
 const MAX_MESH_REPLICAS = 12;
 

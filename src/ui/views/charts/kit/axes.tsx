@@ -1,9 +1,9 @@
 import { scaleLinear, scaleLog, type ScaleContinuousNumeric } from "d3";
 import { useEffect, useId, useRef, type ReactNode } from "react";
 import type { FaultMark } from "../../../../session/index.ts";
-import { shortName } from "../../../shared/components/fit-text.ts";
+import { shortName, textWidth } from "../../../shared/components/fit-text.ts";
 import { placeBarLabels } from "./history-labels.ts";
-import { textWidth, thin } from "./labels.ts";
+import { thin } from "./labels.ts";
 
 export type Scale = ScaleContinuousNumeric<number, number>;
 

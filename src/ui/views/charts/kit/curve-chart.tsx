@@ -1,6 +1,7 @@
 import { bisectCenter } from "d3";
 import type { ReactNode } from "react";
 import type { Limit, Series } from "../../../../session/index.ts";
+import { textWidth } from "../../../shared/components/fit-text.ts";
 import {
   axisHeight,
   marginFor,
@@ -12,7 +13,7 @@ import {
   type Tick,
 } from "./axes.tsx";
 import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
-import { formatValue, textWidth, thin } from "./labels.ts";
+import { formatValue, thin } from "./labels.ts";
 import { lineStyleOf } from "./line-style.ts";
 import { columnsOf, layoutLabels, LineLabels, Lines, peakOf } from "./lines.tsx";
 

@@ -1,9 +1,10 @@
 import type { KeyboardEvent, ReactNode } from "react";
+import { textWidth } from "../../../shared/components/fit-text.ts";
 import { axisHeight, marginFor, XAxis } from "./axes.tsx";
 import { ChartFrame, type Surface } from "./chart-frame.tsx";
 import { valueTicks } from "./curve-chart.tsx";
 import { HEAT_STEPS, type HeatScale } from "./heat-scale.ts";
-import { textWidth, thin } from "./labels.ts";
+import { thin } from "./labels.ts";
 
 export interface HeatCell {
   readonly value: number | undefined;

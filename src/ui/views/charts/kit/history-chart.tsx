@@ -2,10 +2,10 @@ import { scaleLinear } from "d3";
 import { useSyncExternalStore, type ReactNode } from "react";
 import { formatInstant } from "../../../../base/index.ts";
 import type { FaultMark, History, HistoryBar } from "../../../../session/index.ts";
+import { textWidth } from "../../../shared/components/fit-text.ts";
 import { axisHeight, Faults, faultsHeight, marginFor, PlayheadLine, TimeAxis, type Clock } from "./axes.tsx";
 import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
 import { placeBarLabels } from "./history-labels.ts";
-import { textWidth } from "./labels.ts";
 
 interface Props extends History {
   readonly faults: readonly FaultMark[];

@@ -1,13 +1,5 @@
 import { formatInteger } from "../../../shared/format/time.ts";
 
-/** Mean width of a character of a label, in ems. */
-const CHAR_WIDTH_EM = 0.58;
-
-/** Returns the estimated width of a label, in pixels. */
-export function textWidth(text: string, textSize: number): number {
-  return text.length * CHAR_WIDTH_EM * textSize;
-}
-
 /** Formats a value with three significant digits, or as an integer from 100: `0.025`, `8.4`, `1,050`. */
 export function formatValue(value: number): string {
   return Math.abs(value) >= 100 ? formatInteger(value) : String(Number(value.toPrecision(3)));

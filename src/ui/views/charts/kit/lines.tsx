@@ -1,9 +1,10 @@
 import { area, curveLinear, curveStepAfter, line } from "d3";
 import type { ReactNode } from "react";
 import type { Series, SeriesValues } from "../../../../session/index.ts";
+import { textWidth } from "../../../shared/components/fit-text.ts";
 import type { Plot, Scale } from "./axes.tsx";
 import { isolatedBins } from "./isolated-bins.ts";
-import { spread, textWidth } from "./labels.ts";
+import { spread } from "./labels.ts";
 import { lineClass, lineStyleOf, type LineStyle } from "./line-style.ts";
 
 interface LinesProps {

@@ -3,9 +3,10 @@ import { addToGroup, clamp, groupBy, sum } from "../../../../base/index.ts";
 import type { CallGroup } from "../../../../session/index.ts";
 import type { Size } from "../../../shared/browser/use-size.ts";
 import type { Point } from "../../../shared/components/glyphs.ts";
+import { textWidth } from "../../../shared/components/fit-text.ts";
 import { ringOf } from "../cluster-layout.ts";
 import { partitionSides, type Partition } from "../partition-sides.ts";
-import { LINE_HEIGHT, meshOf, textWidth, type Place, type Scene, type Wall } from "../scene.ts";
+import { LINE_HEIGHT, meshOf, type Place, type Scene, type Wall } from "../scene.ts";
 import { coverRoutes, type Route } from "./graph-routes.ts";
 import { LabelSpace } from "./label-space.ts";
 
