@@ -1,7 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { checkLevels, models, OBJECT_LEVELS, weakerThan } from "../../src/checkers/index.ts";
 import { toCanonicalJson } from "../../src/history/index.ts";
-import { findHistory, type HistorySearchResult } from "../../src/experiments/index.ts";
+import {
+  createExperimentWorker,
+  findHistory,
+  type HistorySearchResult,
+} from "../../src/experiments/index.ts";
 import { toCausalOrder, shapesOf, type Shape } from "../../src/experiments/find-history/history-shapes.ts";
 import { isThorough, sample } from "../thorough.ts";
 
@@ -124,4 +128,14 @@ describe("shapes of small histories", () => {
     expect(toCausalOrder([read, write])).toEqual([write, read]);
     expect(toCausalOrder([read, { ...write, process: 0 }])).toBeUndefined();
   });
+});
+
+it.each([
+  [0, "stopped"],
+  [1e9, "found"],
+])("a worker with a time limit of %d ms ends the search as %s", (budgetMs, kind) => {
+  let nowMs = 0;
+  const worker = createExperimentWorker(() => nowMs++);
+  const query = { family: "objects", holds: "pram", broken: "writes-follow-reads" } as const;
+  expect(worker.findHistory(query, budgetMs, () => {}).kind).toBe(kind);
 });

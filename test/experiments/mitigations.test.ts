@@ -759,3 +759,17 @@ run: { until: 40s }
     /lost or dead-lettered than in the baseline: .*Rate limit/,
   );
 });
+
+test("names every resource that more capacity doubles", () => {
+  const text = system(
+    "db: { concurrency: 2, cores: 2, serviceTime: 40ms }",
+    "calls: db, rate: 70/s, policy: { timeout: 500ms }",
+  );
+  expect(planOf(text).variants.find(({ name }) => name === "More capacity")).toMatchObject({
+    change: "2× concurrency and cores at db",
+    set: [
+      ["services.db.concurrency", "4"],
+      ["services.db.cores", "4"],
+    ],
+  });
+});

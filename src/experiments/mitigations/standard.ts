@@ -272,7 +272,7 @@ function retryBudget(site: Site): Proposal {
   }));
 }
 
-/** Allows as many attempts as the bottleneck can serve if every request uses all of them. */
+/** Allows as many attempts as the bottleneck can serve if every request uses all of them, but fewer than now. */
 function fewerAttempts(site: Site): Proposal {
   if (site.retrying.length === 0) return NO_RETRIES;
   const { capacity = 0, firstAttempts = 0 } = site.diagnosis?.bottleneck ?? {};
@@ -683,8 +683,9 @@ function doubleResource(site: Site): Proposal {
         }
       : "replicas that are listed by name cannot be doubled";
   const services = path.filter((system) => kindOf(system) === "service");
+  const hasCores = services.some((service) => optionsOf(service).cores !== undefined);
   return {
-    change: `2× concurrency${at(services)}`,
+    change: `2× concurrency${hasCores ? " and cores" : ""}${at(services)}`,
     set: services.flatMap((service) =>
       (["concurrency", "cores"] as const).flatMap((key) =>
         doubled(scenario, service, key, optionsOf(service)[key]),

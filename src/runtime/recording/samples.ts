@@ -85,7 +85,7 @@ export interface SampleColumn {
    * The name of a counter or gauge. It is either declared by the node's program or one of these, which the simulator
    * maintains for each replica:
    *
-   * - `offered`, `offered-retries`: counters of the requests sent to the replica.
+   * - `offered`, `offered-retries`: counters of the requests sent to the replica, in a run with services.
    * - `queued`: a gauge of all waiting requests. It adds up the program's own queue, the CPU queue and the requests
    *   that are blocked by a pause.
    * - `delayed`: a counter of the requests that arrived while the replica was paused or its CPU was busy. This counter
@@ -181,9 +181,7 @@ export class Samples {
       return indexes;
     });
     const replicas = nodes.filter(({ isReplica }) => isMeasured && isReplica);
-    this.#offered = replicas
-      .filter(({ program }) => program.metrics?.measures?.["arrived"] !== undefined)
-      .map(({ id }) => id);
+    this.#offered = hasServices(nodes) ? replicas.map(({ id }) => id) : [];
     for (const node of this.#offered)
       columns.push({ node, name: "offered" }, { node, name: "offered-retries" });
     this.#queued = replicas.map(({ id }) => ({ id, waiting: waitingColumns.get(id) }));

@@ -928,3 +928,14 @@ it("blames retries if the control run's backlog drains within the diagnosed time
       "client-retries",
     );
 });
+
+it("names a service that retries into a cache", () => {
+  // Each of the 20 slots of api sends an attempt every 100 ms, which is twice the capacity of db.
+  const services = `api: { concurrency: 20, serviceTime: 1ms, calls: cache, policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 0s } } },
+    cache: { program: cache, calls: db, capacity: 1, policy: { timeout: 1s } }, ${DB}`;
+  const clients = "calls: api, rate: 60/s, keys: 1000, mix: { read: 1 }, policy: { timeout: 1s }";
+  expect(diagnosisOf(services, clients, PAUSE, 30)).toMatchObject({
+    retrying: ["api"],
+    loop: "service-retries",
+  });
+});

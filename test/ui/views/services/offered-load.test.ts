@@ -730,3 +730,17 @@ test("gives overload as the reason why a dependency's limit cannot be estimated"
   expect(estimateThroughputLimit(load, "s", row)).toBeUndefined();
   expect(explainMissingLimit(load, "s", row)).toBe("the system is overloaded; lower the load");
 });
+
+test.each(["program: cache, calls: origin", "program: single-node, nodes: 1"])(
+  "counts the retries on an edge into %s",
+  async (callee) => {
+    const policy = "{ timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 0s } }";
+    const origin = callee.includes("origin") ? ", origin: { serviceTime: 1ms }" : "";
+    const services = `s: { concurrency: 100, serviceTime: 1ms, calls: db, policy: ${policy} }, db: { ${callee} }${origin}`;
+    const clients = "p: { calls: s, count: 1, rate: 20/s, arrivals: constant, mix: { read: 1 }, policy: {} }";
+    const { info, data, load } = await run("{ at: 1s, crash: db }", services, clients);
+    const { sent, retries } = callRate(info, data, "s", "db", load.rowAt(9_000_000))!;
+    expect(sent).toBeCloseTo(80, -0.5);
+    expect(retries).toBeCloseTo(60, -0.5);
+  },
+);

@@ -134,7 +134,8 @@ interface Flow {
 }
 
 function serviceFlow({ nodes, kind }: Limit, window: LoadWindow): Flow | undefined {
-  if (!window.has(nodes, "offered")) return undefined;
+  // Caches and stores count neither their arrivals nor their completions.
+  if (!window.has(nodes, "arrived")) return undefined;
   const offered = window.rate(nodes, "offered");
   const retried = ratio(window.rate(nodes, "offered-retries"), offered);
   // A stream counts the messages of all consumer groups together.
@@ -308,7 +309,7 @@ class Routes {
   #overloadOf(system: Component): number | undefined {
     const { nodes } = system;
     const window = this.#window;
-    if (!window.has(nodes, "offered")) return system === this.#path[0] ? undefined : 1;
+    if (!window.has(nodes, "arrived")) return system === this.#path[0] ? undefined : 1;
     const { offered, admitted } = flowThrough(system, window);
     // Messages that wait for a redelivery return to the backlog, so its growth does not show what was let through.
     if (redelivers(system, window) && Math.abs(offered - admitted) > 2 * MARGIN * offered) return undefined;
@@ -384,9 +385,8 @@ function isIdle(system: Component, window: LoadWindow): boolean {
   return window.has(system.nodes, "offered") && offered + admitted + window.rate(system.nodes, "sent") === 0;
 }
 
-function arrivalsAt({ nodes, kind }: Component, window: LoadWindow): number | undefined {
-  if (window.has(nodes, "offered")) return window.rate(nodes, "offered");
-  return kind === "cache" ? window.rate(nodes, "hits", "misses", "stale", "writes") : undefined;
+function arrivalsAt({ nodes }: Component, window: LoadWindow): number | undefined {
+  return window.has(nodes, "offered") ? window.rate(nodes, "offered") : undefined;
 }
 
 function retriedAt({ nodes }: Component, window: LoadWindow): number | undefined {
