@@ -118,6 +118,12 @@ const faultForms = (known: typeof workloads) => ({
       "Nodes to pause, as in a garbage collection. They keep their state, but their work makes no progress. An open-loop client skips the arrivals during the pause.",
     ),
     for: span,
+    trial: z
+      .boolean()
+      .optional()
+      .describe(
+        "Marks the pause that Test recovery added in the editor, which replaces or removes it. The run is the same without it.",
+      ),
   }),
   resume: z.strictObject({
     ...timingFields,

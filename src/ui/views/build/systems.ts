@@ -186,6 +186,7 @@ const TRIAL_DURATION = "3s";
 interface Trial {
   readonly at: string;
   readonly pause: string;
+  readonly for: string;
 }
 
 const SECOND = 1_000_000;
@@ -194,7 +195,7 @@ const EARLIEST_START_US = 3 * SECOND;
 /** The time that a trial reserves at the end of the run to observe recovery. */
 const RECOVERY_WINDOW_US = 20 * SECOND;
 
-/** Returns the trial of a scenario, which is recognized as the last pause that lasts `TRIAL_DURATION`. */
+/** Returns the trial of a scenario, which is the last pause with `trial: true`. */
 export function trialOf({ faults }: Data): Trial | undefined {
   return Array.isArray(faults) ? faults.findLast(isTrial) : undefined;
 }
@@ -203,7 +204,8 @@ export function trialOf({ faults }: Data): Trial | undefined {
 export function describeTrial(data: Data): string {
   const others = (data["faults"] as readonly unknown[]).length - 1;
   const suffix = others === 0 ? "" : `, with ${pluralize(others, "other fault")}`;
-  return `${trialOf(data)!.pause} paused for 3 s${suffix}`;
+  const trial = trialOf(data)!;
+  return `${trial.pause} paused for ${trial.for.replace(/(?<=\d)(?=[a-z]+$)/, " ")}${suffix}`;
 }
 
 /** Adds a trial, or replaces the previous one. It starts at `nowUs` if that leaves enough time to observe recovery. */
@@ -211,7 +213,7 @@ export function withTrial(data: Data, pause: string, nowUs: number, untilUs: num
   const faults: readonly unknown[] = Array.isArray(data["faults"]) ? data["faults"] : [];
   const isLate = nowUs > untilUs - RECOVERY_WINDOW_US;
   const atUs = isLate ? EARLIEST_START_US : Math.max(EARLIEST_START_US, nowUs);
-  const trial = { at: `${Math.ceil(atUs / 100_000) / 10}s`, pause, for: TRIAL_DURATION };
+  const trial = { at: `${Math.ceil(atUs / 100_000) / 10}s`, pause, for: TRIAL_DURATION, trial: true };
   const last = faults.findLastIndex(isTrial);
   return { ...data, faults: last < 0 ? [...faults, trial] : faults.with(last, trial) };
 }
@@ -226,10 +228,9 @@ export function withoutFaults(data: Data, isRemoved: (fault: unknown) => boolean
   return withKey(data, "faults", others.length === 0 ? undefined : others);
 }
 
-/** A fault with any other key, such as `every`, is the user's own. */
 function isTrial(fault: unknown): fault is Trial {
-  const { at: _, pause, for: length, ...others } = asRecord(fault);
-  return typeof pause === "string" && length === TRIAL_DURATION && Object.keys(others).length === 0;
+  const { pause, for: length, trial } = asRecord(fault);
+  return trial === true && typeof pause === "string" && typeof length === "string";
 }
 
 /** Replaces the given settings of a component as it is now, and leaves its other settings alone. */

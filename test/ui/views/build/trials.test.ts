@@ -6,9 +6,9 @@ const SECOND = 1_000_000;
 
 it("starts a trial fault at the current time and replaces the previous one", () => {
   const first = withTrial({ faults: [crash] }, "orders", 10.02 * SECOND, 60 * SECOND);
-  expect(first["faults"]).toEqual([crash, { at: "10.1s", pause: "orders", for: "3s" }]);
+  expect(first["faults"]).toEqual([crash, { at: "10.1s", pause: "orders", for: "3s", trial: true }]);
   const second = withTrial(first, "store", 20 * SECOND, 60 * SECOND);
-  expect(second["faults"]).toEqual([crash, { at: "20s", pause: "store", for: "3s" }]);
+  expect(second["faults"]).toEqual([crash, { at: "20s", pause: "store", for: "3s", trial: true }]);
   expect(withoutTrial(second)).toEqual({ faults: [crash] });
   expect(trialOf(withoutTrial(second))).toBeUndefined();
 });
@@ -18,7 +18,7 @@ it("schedules a trial early enough to observe the recovery", () => {
   expect(withoutTrial(withTrial({}, "orders", 0, 60 * SECOND))).toEqual({});
 });
 
-it("does not replace a repeated pause", () => {
-  const own = { at: "1s", every: "10s", pause: "orders", for: "3s" };
+it("does not replace a pause that the user wrote", () => {
+  const own = { at: "1s", pause: "orders", for: "3s" };
   expect(withoutTrial(withTrial({ faults: [own] }, "orders", 0, 60 * SECOND))).toEqual({ faults: [own] });
 });
