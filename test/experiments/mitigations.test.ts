@@ -59,10 +59,13 @@ test("derives the values of the mitigations from the diagnosis", () => {
   expect(plan.variants).toHaveLength(11);
   expect(plan.skipped).toEqual([
     { name: "Request coalescing", reason: "no cache is in front of the bottleneck" },
-    { name: "Lower prefetch", reason: "no redeliveries were found" },
-    { name: "No hedging", reason: "no caller hedges" },
-    { name: "Health checks", reason: "no fault affects the replicas behind a load balancer" },
-    { name: "Least connections", reason: "no load balancer has unevenly saturated backends" },
+    { name: "Lower prefetch", reason: "no queue's redeliveries were found to load the bottleneck" },
+    { name: "No hedging", reason: "no caller on the way to the bottleneck hedges" },
+    { name: "Health checks", reason: "no fault affects a load balancer's backend that has several replicas" },
+    {
+      name: "Least connections",
+      reason: "the bottleneck is not an unevenly loaded service behind a load balancer",
+    },
   ]);
 });
 

@@ -71,7 +71,8 @@ type Proposal = Omit<Mitigation, "name"> | string;
 
 const PRESENT = "already in place";
 const NO_RETRIES = "no retries were found on the way to the bottleneck";
-const NO_QUEUE = "no service has a lasting queue";
+const NO_TIMEOUT = "no caller on the way to the bottleneck has a timeout";
+const NO_QUEUE = "no lasting queue was found";
 const NO_OPTION = "the system with the queue has no such setting";
 /** Stands in for the timeout if no caller has one. */
 const DEFAULT_TIMEOUT_US = 1_000_000;
@@ -364,7 +365,7 @@ function longerTimeouts(site: Site): Proposal {
       timeoutOf(call.policy) < Infinity &&
       (behind.has(call.from) || site.calls.some(({ from, to }) => from === call.from && to === call.to)),
   );
-  if (calls.length === 0) return "no caller has a timeout";
+  if (calls.length === 0) return NO_TIMEOUT;
   return changePolicies(site, calls, "4× timeouts and deadlines", ({ timeoutUs, deadlineUs }) => ({
     ...(timeoutUs < Infinity && { timeout: formatDuration(4 * timeoutUs) }),
     ...(deadlineUs < Infinity && { deadline: formatDuration(4 * deadlineUs) }),
@@ -377,7 +378,7 @@ function circuitBreaker(site: Site): Proposal {
   const direct = site.calls.filter(({ to }) => to === path.at(-1));
   const isUnavailable = diagnosis?.bottleneck?.kind === "unavailable" && direct.length > 0;
   const calls = isUnavailable ? direct : retrying.length > 0 ? retrying : clientCalls;
-  if (calls.length === 0) return "no client sends requests";
+  if (calls.length === 0) return "no client's requests reach the bottleneck";
   const openUs = 3 * site.timeoutUs;
   return changePolicies(
     site,
@@ -452,8 +453,8 @@ function deadlinePropagation(site: Site): Proposal {
   const isHonored = (path.length > 0 ? path : calls.map(({ to }) => to)).some(
     ({ program, settings }) => program.server?.honors?.(settings.options).includes("deadline") === true,
   );
-  if (!isHonored) return "no server drops expired requests";
-  if (calls.every(({ policy }) => timeoutOf(policy) === Infinity)) return "no caller has a timeout";
+  if (!isHonored) return "no server on the way to the bottleneck drops expired requests";
+  if (calls.every(({ policy }) => timeoutOf(policy) === Infinity)) return NO_TIMEOUT;
   // A system passes on the deadline that it inherits, so it needs to send its own only if that can come earlier.
   const inheritedUs = calls.some(({ to }) => to.program.forwarding?.isAsync === true)
     ? Infinity
@@ -537,7 +538,7 @@ function noHedging({ scenario, calls }: Site): Proposal {
   const hedging = calls.filter(
     ({ policyAt }) => valueAtPath(scenario.written, [...policyAt, "hedging"]) !== undefined,
   );
-  if (hedging.length === 0) return "no caller hedges";
+  if (hedging.length === 0) return "no caller on the way to the bottleneck hedges";
   const set = hedging.map(({ policyAt }) => {
     const {
       hedging: _,
@@ -570,7 +571,7 @@ function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
       ? from
       : [],
   );
-  if (balancers.length === 0) return "no fault affects the replicas behind a load balancer";
+  if (balancers.length === 0) return "no fault affects a load balancer's backend that has several replicas";
   const plain = Array.from(new Set(balancers)).filter((one) => optionsOf(one).healthCheck === undefined);
   return combine([
     PRESENT,
@@ -589,7 +590,8 @@ function leastConnections({ path, edges, diagnosis }: Site): Proposal {
   const balancers = edges.flatMap(({ from, to }) =>
     isUneven && to === service && isSystem(from) && kindOf(from) === "load-balancer" ? from : [],
   );
-  if (balancers.length === 0) return "no load balancer has unevenly saturated backends";
+  if (balancers.length === 0)
+    return "the bottleneck is not an unevenly loaded service behind a load balancer";
   return combine(
     balancers.map((one) =>
       optionsOf(one).algorithm === "least-connections"
@@ -604,7 +606,7 @@ function lowerPrefetch({ edges, diagnosis }: Site): Proposal {
   const edge = edges.find(
     ({ from, concurrency }) => concurrency?.option === "prefetch" && redelivers(from as System, diagnosis),
   );
-  if (edge === undefined) return "no redeliveries were found";
+  if (edge === undefined) return "no queue's redeliveries were found to load the bottleneck";
   const { concurrency = 1 } = optionsOf(edge.to);
   if (edge.concurrency!.value! <= concurrency) return PRESENT;
   return changeOption(edge.from as System, "prefetch", concurrency, `Prefetch ${concurrency}`);

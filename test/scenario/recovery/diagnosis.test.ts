@@ -939,3 +939,27 @@ it("names a service that retries into a cache", () => {
     loop: "service-retries",
   });
 });
+
+it.each([
+  // The 3 slots serve 3 / 145 ms = 20.7 requests per second, and db serves 22.2.
+  ["21.5/s", "api", "concurrency"],
+  ["30/s", "db", "work"],
+])("names the caller's slots if its busy dependency could serve the load: %s", (rate, system, kind) => {
+  const services = `api: { concurrency: 3, endpoints: { page: [{ serviceTime: constant(100ms) }, db] }, policy: {} },
+    db: { concurrency: 1, serviceTime: constant(45ms) }`;
+  const { bottleneck, detail } = diagnosisOf(services, `calls: api, rate: ${rate}, policy: {}`, "", 60);
+  expect(detail.includes("The concurrency of api is a limit too")).toBe(system === "db");
+  expect(bottleneck).toMatchObject({ system, kind });
+});
+
+it("names a prefetch that would be too low even without redeliveries", () => {
+  // Two deliveries at a time allow at most 1.7 of the 10 messages per second.
+  const services = `jobs: { program: queue, consumer: workers, visibilityTimeout: 1s, maxDeliveries: 5, prefetch: 2 },
+    workers: { concurrency: 20, serviceTime: constant(1200ms) }`;
+  expect(
+    diagnosisOf(services, "calls: jobs, rate: 10/s, mix: { write: 1 }, policy: {}").bottleneck,
+  ).toMatchObject({
+    system: "jobs",
+    resource: "prefetch",
+  });
+});

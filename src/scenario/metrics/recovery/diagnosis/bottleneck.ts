@@ -158,6 +158,18 @@ export function admittedWhenBusy(system: Component, window: LoadWindow): number 
   return (flowThrough({ ...system, nodes }, window).admitted * system.nodes.length) / nodes.length;
 }
 
+/**
+ * Returns whether a service's slots limit it even if a dependency on `nodes` had more capacity. They are all in use, and
+ * fewer than a tenth of them wait in that dependency's queue.
+ */
+export function isSlotLimited(caller: Component, nodes: readonly Node[], window: LoadWindow): boolean {
+  return (
+    caller.kind === "service" &&
+    slotUtilization(caller.nodes, window) >= SATURATED &&
+    congestionOf(nodes, window) < 0.1 * window.mean(caller.nodes, "concurrency")
+  );
+}
+
 /** Returns the limit behind a queue, or undefined if the measurements do not identify one. */
 export function findLimit(queue: Component, evidence: Evidence): Limit | undefined {
   const { window } = evidence;
@@ -183,8 +195,16 @@ export function findLimit(queue: Component, evidence: Evidence): Limit | undefin
     const [busiest] = [...behind, ...(busy === undefined ? [] : [{ ...busy, path }])].sort(
       (a, b) => b.utilization - a.utilization,
     );
+    // A busy dependency is not the limit if it has no queue and could serve all of the load that its caller holds back.
+    const hasHeadroom =
+      configured?.kind === "concurrency" &&
+      behind.includes(busiest!) &&
+      busiest!.kind === "work" &&
+      offered > admitted &&
+      busiest!.utilization * offered < admitted &&
+      isSlotLimited(component, busiest!.nodes, window);
     // A rate limit rejects requests however fast the dependencies are.
-    if (configured?.kind === "rate-limit" || busiest === undefined)
+    if (configured?.kind === "rate-limit" || busiest === undefined || hasHeadroom)
       return configured && { ...configured, path };
     return busiest;
   };
@@ -391,8 +411,10 @@ function deliveryLimit(nodes: readonly Node[], window: LoadWindow): string | und
   const [finished, redelivered] = [window.rate(nodes, "finished"), window.rate(nodes, "redelivered")];
   // A message that keeps failing blocks its partition, however high the limit is.
   const isFull = window.mean(nodes, "active") >= SATURATED * window.mean(nodes, "concurrency");
-  if (redelivered >= finished || (redelivered > 0 && !isFull) || window.rate(nodes, "rebalances") > 0)
-    return undefined;
+  // Redeliveries do not explain the backlog if the messages would not fit even if every delivery succeeded.
+  const isTooLow = finished > 0 && window.rate(nodes, "offered") > 2 * (finished + redelivered);
+  if ((redelivered >= finished && !isTooLow) || (redelivered > 0 && !isFull)) return undefined;
+  if (window.rate(nodes, "rebalances") > 0) return undefined;
   return callsOf(nodes[0]!)
     .map(({ concurrency }, at) => {
       const own = saturationsOf(nodes, at);

@@ -25,6 +25,7 @@ import {
   findLimit,
   findQueues,
   inFlightBehind,
+  isSlotLimited,
   ownUtilization,
   pausedFraction,
   slotUtilization,
@@ -638,7 +639,11 @@ function describeCircumstances(
   ).trim();
   const checks = ratio(window.rate(nodes, "health-check-time"), window.rate(nodes, "available-slot-time"));
   const rejecting = describeLocalRejections(Array.from(reachable(path, ({ callers }) => callers)), window);
+  const caller = path.at(-2);
   return [
+    caller !== undefined &&
+      isSlotLimited(caller, nodes, window) &&
+      `The concurrency of ${caller.name} ${tense("is", "was")} a limit too, so more capacity at ${name} alone would gain little.`,
     checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
     rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
     pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
