@@ -963,3 +963,13 @@ it("names a prefetch that would be too low even without redeliveries", () => {
     resource: "prefetch",
   });
 });
+
+it.each(["4ms", "25ms"])(
+  "names a dependency whose slots are full while it calls a third service for %s",
+  (time) => {
+    // The 4 slots of db serve less than 120 requests per second.
+    const services = `api: { concurrency: 10, serviceTime: 1ms, calls: db, policy: {} },
+    db: { replicas: 2, concurrency: 2, serviceTime: exponential(30ms), calls: tax, policy: {} }, tax: { concurrency: 50, serviceTime: ${time} }`;
+    expect(diagnosisOf(services, "calls: api, rate: 130/s, policy: {}").bottleneck?.system).toBe("db");
+  },
+);

@@ -188,7 +188,13 @@ export function findLimit(queue: Component, evidence: Evidence): Limit | undefin
     const behind = blockingCallees(component, window, path.length > 1).flatMap((callee) =>
       visited.has(callee) ? [] : (search([...path, callee]) ?? []),
     );
-    const configured = isCongested(component, window) ? configuredLimit(component, evidence) : undefined;
+    // A caller's slots bound the queue of a dependency, which can therefore be saturated without a long queue.
+    const isFull =
+      path.length > 1 &&
+      slotUtilization(component.nodes, window) >= SATURATED &&
+      mean(window.backlog(component.nodes)) >= 1;
+    const configured =
+      isFull || isCongested(component, window) ? configuredLimit(component, evidence) : undefined;
     // A busy service explains its callers' queues, but not the requests that wait at its own pools or rate limit.
     const busy =
       configured === undefined || ["concurrency", "in-flight"].includes(configured.kind) ? own : undefined;
@@ -249,8 +255,12 @@ function ownLimit(
     if (kind !== undefined)
       return { kind, nodes: running.filter((one) => saturatedDevice(one, window) === kind), utilization: 1 };
   }
-  const utilizationOf = (some: readonly Node[]): number =>
-    Math.min(1, ratio(ownUtilization(some, window), 1 - pausedFraction(some, window, active)));
+  const utilizationOf = (some: readonly Node[]): number => {
+    // Short calls are too small a part of a slot's time to be the limit, but the slot is not free during them.
+    const hasShortCalls = blockedSlots(some, window) < MIN_BLOCKED * window.mean(some, "active");
+    const used = Math.max(ownUtilization(some, window), hasShortCalls ? slotUtilization(some, window) : 0);
+    return Math.min(1, ratio(used, 1 - pausedFraction(some, window, active)));
+  };
   const busy = running.filter((node) => utilizationOf([node]) >= SATURATED);
   const longest = Math.max(...busy.map((node) => congestionOf([node], window)));
   const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
