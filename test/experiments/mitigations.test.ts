@@ -776,3 +776,18 @@ test("names every resource that more capacity doubles", () => {
     ],
   });
 });
+
+test.each(["20s", "60s"])(
+  "does not recommend longer timeouts for a permanent overload that lasts %s",
+  async (until) => {
+    // The queue's delay grows by 0.12 s per second, and reaches the longer timeout of 4 s after 33 s.
+    const text = system(
+      "db: { concurrency: 1, serviceTime: constant(40ms) }",
+      "calls: db, rate: 28/s, arrivals: constant, policy: { timeout: 1s }",
+    ).replace("until: 40s", `until: ${until}`);
+    const { headline, mitigations } = await mitigate(text, { seeds: 2 });
+    expect(mitigations.at(-1)).toMatchObject({ name: "Longer timeouts", isPostponed: true });
+    expect(mitigations.find(({ name }) => name === "LIFO queue")!.isPostponed).toBeUndefined();
+    expect(headline).toBe("More capacity has the highest availability");
+  },
+);

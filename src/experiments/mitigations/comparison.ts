@@ -42,8 +42,8 @@ export interface MitigationOutcome extends Mitigation {
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
   /**
-   * Set if most of its gain in availability is due to requests that succeed after the end. Those can displace later
-   * requests, so the gain may vanish in a longer run. The headline ignores it.
+   * Set if its gain in availability may vanish in a longer run: most of it is due to requests that succeed after the end,
+   * requests are still piling up, or the run ends in an outage anyway. The headline ignores the gain.
    */
   readonly isPostponed?: true;
   /** The mean latency of the requests that succeeded, in microseconds. */
@@ -72,7 +72,7 @@ export interface MitigationRanking {
   readonly timesUs: readonly number[];
   /** Absent until its first run has finished. */
   readonly baseline?: MitigationOutcome;
-  /** Best first: by the fraction of runs that recovered, then by recovery time, availability, backlog, degraded responses and latency. */
+  /** Best first: by the fraction of runs that recovered, then by recovery time, whether a gain lasts, availability, backlog, degraded responses and latency. */
   readonly mitigations: readonly MitigationOutcome[];
   readonly skipped: readonly SkippedMitigation[];
 }
@@ -225,10 +225,21 @@ function summarize(
   };
 }
 
+/** A run ends in an outage if the goodput in its last points is below this fraction of both its peak and the load. */
+const OUTAGE_GOODPUT = 0.05;
+const FINAL_POINTS = 6;
+
 function markPostponed(entry: Entry, baseline: Entry): Entry {
   const afterEndOf = ({ runs }: Entry): number => mean(runs.map((run) => run?.afterEnd ?? 0));
   const gain = availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
-  const isPostponed = gain > MAX_LOSS && afterEndOf(entry) - afterEndOf(baseline) > gain / 2;
+  const { runs, outcome } = entry;
+  const isPilingUp = 2 * runs.filter((run) => run?.isPilingUp).length > runs.length;
+  const [goodput, offered] = [outcome.goodput, outcome.offered].map(({ values }) =>
+    mean(values.slice(-FINAL_POINTS)),
+  );
+  const endsInOutage = goodput! < OUTAGE_GOODPUT * Math.min(offered!, Math.max(...outcome.goodput.values));
+  const isPostponed =
+    gain > MAX_LOSS && (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || isPilingUp || endsInOutage);
   return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed } } : entry;
 }
 
@@ -251,6 +262,7 @@ function compareEntries(one: Entry, other: Entry): number {
   return (
     recoveredFraction(other) - recoveredFraction(one) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
+    Number(a.isPostponed === true) - Number(b.isPostponed === true) ||
     availabilityOf(b) - availabilityOf(a) ||
     (SECONDARY.map(([key]) => (a[key]?.value ?? 0) - (b[key]?.value ?? 0)).find(Boolean) ?? 0)
   );

@@ -137,7 +137,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...(postponed.length === 0
       ? []
       : [
-          `Higher availability mostly through successes after the end, so a longer run may show no gain: ${postponed.map(({ name }) => name).join(", ")}.`,
+          `Ranked lower because they may only postpone failures, so a longer run may show no gain: ${postponed.map(({ name }) => name).join(", ")}.`,
         ]),
     ...(idle.length === 0
       ? []

@@ -19,6 +19,8 @@ export interface LoadOverTime {
   readonly availability: number | undefined;
   /** The part of `availability` that is due to successes after the end. */
   readonly afterEnd?: number;
+  /** Set if the requests in flight keep piling up in the second half of the run. */
+  readonly isPilingUp?: true;
   /** The mean latency of those requests, in microseconds. */
   readonly latencyUs?: number | undefined;
   /** The fraction of the successes during the run whose response was degraded. Undefined if none was. */
@@ -35,6 +37,8 @@ export interface LoadOverTime {
 }
 
 const MAX_POINTS = 60;
+/** The fraction of the new requests that must remain in flight to count as a pile-up. */
+const MIN_PILE_UP = 0.01;
 /** The simulated time between two checks for requests in flight. */
 const CHECK_INTERVAL_US = 250_000;
 
@@ -77,7 +81,17 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
     const { role } = nodes[node]!.program.metrics!.measures[name]!;
     return role !== "backlog" && role !== "in-flight";
   });
+  const quarters = [0.5, 0.75, 1].flatMap((part) => all[Math.ceil(part * all.length) - 1] ?? []);
+  const [started, ...ended] = ["started", "ok", "failed", "unknown"].map((measure) =>
+    totalsAt(measure, quarters),
+  );
+  const [half = 0, late = 0, end = 0] = started!.map(
+    (count, at) => count - sum(ended.map((one) => one[at]!)),
+  );
+  // The growth must exceed the random variation of the count, and be a noticeable part of the load.
+  const minGrowth = Math.max(3 * Math.sqrt(end), MIN_PILE_UP * (started!.at(-1)! - started![0]!));
   return {
+    ...(half < late && late < end && end - half > minGrowth && { isPilingUp: true }),
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),
