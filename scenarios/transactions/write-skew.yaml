@@ -38,7 +38,7 @@ claims:
   - { description: "Snapshot isolation holds.", expect: "check(snapshot-isolation) == valid and check(transactional/first-committer-wins) == valid" }
   - { description: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
   - { description: "Ben's transaction is aborted, and he stays on duty.", with: { isolation: serializable }, expect: "outcome(ben, 1) == fail and result(eve, 2) == '[[\"r\",\"ann\",\"out\"],[\"r\",\"ben\",\"in\"]]'" }
-  - { description: "Ben now reads that Ann is out, but only by luck of timing. A real application would stop there, but this fixed script still writes.", with: { operationTime: 1ms }, expect: "result(ben, 1) == '[[\"r\",\"ann\",\"out\"],[\"r\",\"ben\",\"in\"],[\"w\",\"ben\",\"out\"]]' and check(serializable) == valid" }
+  - { description: "Ben now reads that Ann is out, but only because of the timing. A real application would stop there, but this fixed script still writes.", with: { operationTime: 1ms }, expect: "result(ben, 1) == '[[\"r\",\"ann\",\"out\"],[\"r\",\"ben\",\"in\"],[\"w\",\"ben\",\"out\"]]' and check(serializable) == valid" }
 lesson: ./write-skew.md
 next: transactions/write-skew-serializable
 view: { selected: n1, figure: { kind: history, lanes: [ann, ben], from: 480ms, to: 620ms } }
