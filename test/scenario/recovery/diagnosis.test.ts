@@ -973,3 +973,27 @@ it.each(["4ms", "25ms"])(
     expect(diagnosisOf(services, "calls: api, rate: 130/s, policy: {}").bottleneck?.system).toBe("db");
   },
 );
+
+it.each([120, 140, 200])(
+  "finds an overload of %d requests per second behind flapping health checks",
+  (rate) => {
+    // The two remaining replicas serve 2 × 2 / 40 ms = 100 requests per second.
+    const services = `lb: { program: load-balancer, calls: api, healthCheck: { interval: 500ms, timeout: 500ms }, policy: { timeout: 2s } },
+    api: { replicas: 3, concurrency: 2, serviceTime: constant(40ms) }`;
+    const clients = `calls: lb, rate: ${rate}/s, policy: { timeout: 1s }`;
+    const { headline, detail, bottleneck } = diagnosisOf(services, clients, "{ at: 8s, crash: api1 }", 60);
+    expect(headline).toMatch(/^The load exceeds the capacity of part of api/);
+    expect(detail).toMatch(/eject/);
+    expect(bottleneck).toMatchObject({ offered: near(rate), capacity: near(100) });
+  },
+);
+
+it("names a crashed service as well as an unrelated bottleneck", () => {
+  const [first, second] = [
+    "calls: a, rate: 150/s, policy: { timeout: 1s }",
+    "calls: db, rate: 150/s, policy: {}",
+  ];
+  expect(withTwoClients("a: { serviceTime: 1ms }", first, second, "{ at: 4s, crash: a }").headline).toBe(
+    "The load exceeds the capacity of db; a is unavailable, which may be why requests fail",
+  );
+});

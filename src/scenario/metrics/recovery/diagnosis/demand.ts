@@ -311,6 +311,12 @@ class Routes {
     const window = this.#window;
     if (!window.has(nodes, "arrived")) return system === this.#path[0] ? undefined : 1;
     const { offered, admitted } = flowThrough(system, window);
+    // A load balancer fails requests while it has ejected every backend. Only the backends count the others.
+    if (window.rate(nodes, "ejections") > 0 && window.levels(nodes, ["healthy"]).includes(0)) {
+      const backend = system.callees[0]!;
+      const forwarded = window.rate(backend.nodes, "offered") - window.rate(nodes, "retried");
+      return backend.callers.length === 1 && forwarded > 0 ? offered / forwarded : undefined;
+    }
     // Messages that wait for a redelivery return to the backlog, so its growth does not show what was let through.
     if (redelivers(system, window) && Math.abs(offered - admitted) > 2 * MARGIN * offered) return undefined;
     // A request can expire in the queue or after it has made its calls. Without a queue, all of them have made them.

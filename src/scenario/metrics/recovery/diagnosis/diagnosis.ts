@@ -189,7 +189,10 @@ export function diagnose(
   };
   const atEnd =
     examine(final) ??
-    (final && isSampled ? explainHiddenOverload(system, evidenceOf(final), controls) : undefined);
+    (final && isSampled
+      ? (explainHiddenOverload(system, evidenceOf(final), controls) ??
+        explainFlapping(system, evidenceOf(final)))
+      : undefined);
   const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs < MIN_FINAL_US;
   const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
@@ -207,7 +210,8 @@ export function diagnose(
             .toReversed()
             .map(({ fromUs, toUs }) => examine(secondHalf(fromUs, Math.min(toUs - 1, endUs)))),
         ]));
-  if (found !== undefined || final === undefined || !hasServices(cluster.nodes)) return found;
+  if (found !== undefined || final === undefined || !hasServices(cluster.nodes))
+    return found && final ? withOutages(found, system.components, final) : found;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
@@ -392,6 +396,53 @@ function explainHiddenOverload(
   return undefined;
 }
 
+/** Finds an overload that leaves no lasting queue, because a load balancer keeps ejecting the overloaded replicas. */
+function explainFlapping(
+  { components }: MeasuredSystem,
+  { window, active, isFinal }: Evidence,
+): Diagnosis | undefined {
+  const tense = tenseOf(true);
+  for (const { name, nodes: own, callees } of components) {
+    const service = callees[0];
+    if (!isFinal || window.rate(own, "ejections") === 0 || service?.kind !== "service") continue;
+    const nodes = service.nodes.filter(({ status }) => status === "up");
+    // If the slots mostly wait for calls, the limit can be a dependency.
+    const utilization = ownUtilization(nodes, window);
+    if (utilization <= slotUtilization(nodes, window) / 2) continue;
+    const limit: Limit = { kind: "work", path: [service], nodes, utilization };
+    const demand = measureDemand(limit, window);
+    if (demand?.capacity === undefined || demand.offered * (1 - demand.margin) <= demand.capacity) continue;
+    const load = { limit, demand, repeaters: demand.repeaters, control: undefined };
+    const loop = demand.repeaters.length === 0 ? "none" : "unknown";
+    return {
+      headline: headlineOf(load, loop, tense),
+      detail: `${describeDemand(limit, demand, tense)} Its queue does not last, because ${name} keeps ejecting its replicas.${describeFaults(active)}`,
+      fromUs: window.fromUs,
+      toUs: window.toUs,
+      isOngoing: true,
+      bottleneck: toBottleneck(load),
+      path: [service.name],
+      admitted: demand.capacity,
+      loop,
+      retrying: namesOf(demand.repeaters),
+    };
+  }
+  return undefined;
+}
+
+/** Adds the systems that are down to the headline if requests fail. A bottleneck elsewhere need not be the reason. */
+function withOutages(found: Diagnosis, components: readonly Component[], window: LoadWindow): Diagnosis {
+  const stopped = describeStopped(
+    components.filter(
+      ({ name, nodes }) => !found.path.includes(name) && nodes.every(({ status }) => status !== "up"),
+    ),
+  );
+  const isNamed = found.bottleneck === undefined || found.bottleneck.kind === "unavailable";
+  if (stopped === undefined || isNamed || found.detail.includes(stopped)) return found;
+  if ((successRatio(components, window) ?? 1) > 1 - 2 * MARGIN) return found;
+  return { ...found, headline: `${found.headline}; ${stopped}, which may be why requests fail` };
+}
+
 /** Describes a policy's limit that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
 function explainCallerLimit({ caller, layer, fraction }: CallerLimit): Partial<Diagnosis> {
   const { name, nodes, kind } = caller;
@@ -507,6 +558,9 @@ function explain(
     isStopped ? "" : describeErrors(load.limit, evidence, tense),
     !isStopped && lateFraction(load.limit.nodes, window) >= 0.5
       ? `Most responses to its own calls ${tense("arrive", "arrived")} after their timeout.`
+      : "",
+    !isStopped && target.callers.some(({ nodes }) => window.rate(nodes, "ejections") > 0)
+      ? `Its load balancer ${tense("ejects", "ejected")} replicas.`
       : "",
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
     otherCause ?? "",
@@ -872,7 +926,7 @@ function describeDemand(
 ): string {
   const supply =
     capacity === undefined
-      ? `${tense("serves", "served")} ${formatNumber(throughput)} req/s${["work", "cores"].includes(limit.kind) ? ", which may be below its capacity" : ""}`
+      ? `${tense("serves", "served")} ${formatNumber(throughput)} req/s${["work", "cores"].includes(limit.kind) ? ", which can differ from its capacity" : ""}`
       : `${tense("can", "could")} serve ${formatNumber(capacity)} req/s`;
   const name = labelOf(limit.path.at(-1)!, limit.nodes);
   // In charts, the offered load is the arrival rate. The estimate that includes held-back requests is the demand.
