@@ -35,6 +35,7 @@ it("follows blocked services from the queue to the one that is saturated by its 
   // Payments serves 8 / 40 ms = 200 requests per second, and the clients make 3 attempts at 100 per second.
   expect(diagnose(SHOP)).toMatchObject({
     headline: "Retries keep payments saturated",
+    detail: expect.stringContaining("The bottleneck there is the concurrency limit of checkout.") as string,
     isOngoing: true,
     path: ["frontend", "checkout", "payments"],
     bottleneck: {
@@ -864,11 +865,7 @@ it("does not blame a cached step that calls another system than the bottleneck",
 });
 
 it.each([
-  [
-    "{ at: 5s, crash: pay }",
-    "",
-    /100% of its responses are errors, and pay is unavailable\. Faults in effect/,
-  ],
+  ["{ at: 5s, crash: pay }", "", /pay is unavailable/],
   ["", ", errorRate: 90%", /the error rate of pay is (8[5-9]|9[0-5])%/],
 ])("names a failing dependency behind a rate limit: %s%s", (fault, option, cause) => {
   const services = `api: { concurrency: 100, serviceTime: 10ms, rateLimit: 100/s, calls: pay, policy: { timeout: 200ms } },
@@ -878,9 +875,8 @@ it.each([
     "calls: api, rate: 150/s, policy: { timeout: 1s }",
     fault,
   );
-  expect(headline).toBe(
-    "The bottleneck is the rate limit of api, but most of the requests that it admits fail",
-  );
+  expect(headline).toMatch(/^The bottleneck is the rate limit of api; in addition, /);
+  expect(headline).toMatch(cause);
   expect(detail).toMatch(/it serves (99(\.\d)?|10[01]) req\/s/);
   expect(detail).toMatch(cause);
 });
@@ -903,10 +899,10 @@ it("names the service whose errors fail requests if nothing is congested", () =>
 it.each([
   [
     "600ms",
-    ", but failures may have another cause",
-    /optional, yet 100% of the requests fail: most responses to c arrive/,
+    "; in addition, most responses to c arrive after its timeout",
+    /without this limit, 0% of the requests succeed, as in this run/,
   ],
-  ["100ms", "", /^(?!.*optional)/],
+  ["100ms", "", /^(?!.*without this limit)/],
 ])(
   "does not blame failures on an optional dependency, with a required one of %s",
   (time, caveat, sentence) => {
@@ -994,6 +990,50 @@ it("names a crashed service as well as an unrelated bottleneck", () => {
     "calls: db, rate: 150/s, policy: {}",
   ];
   expect(withTwoClients("a: { serviceTime: 1ms }", first, second, "{ at: 4s, crash: a }").headline).toBe(
-    "The load exceeds the capacity of db; a is unavailable, which may be why requests fail",
+    "The load exceeds the capacity of db; in addition, a is unavailable",
   );
+});
+
+it("names the next limit if lifting the bottleneck's does not end the overload", () => {
+  // Without its own limit, api passes all 150 req/s on to db, which serves 100.
+  const services = `api: { concurrency: 500, cores: 1, serviceTime: constant(20ms), maxInFlight: 500, calls: db, policy: {} }, ${DB}`;
+  const clients = "calls: api, policy: { timeout: 1s }, rate:";
+  const { headline, detail } = diagnosisOf(services, `${clients} 150/s`);
+  expect(headline).toMatch(/ of api; the next limit is the capacity of db$/);
+  expect(detail).toContain(
+    "In a control run without this limit, 0% of the requests succeed, as in this run.",
+  );
+  expect(diagnosisOf(services, `${clients} 80/s`).headline).not.toContain(";");
+});
+
+it("shows that a rate limit protects the service behind it", () => {
+  const service = "db: { concurrency: 2, serviceTime: constant(20ms), rateLimit: 75/s }";
+  expect(diagnosisOf(service, "calls: db, rate: 150/s, policy: { timeout: 1s }")).toMatchObject({
+    headline: "The bottleneck is the rate limit of db; the next limit is the capacity of db",
+    detail: expect.stringContaining("0% of the requests succeed instead of 50%") as string,
+  });
+});
+
+it("lifts a limit that a reconfiguration has set", () => {
+  const faults =
+    "{ at: 0s, reconfigure: db, to: { concurrency: 4 } }, { at: 4s, reconfigure: db, to: { concurrency: 1 } }";
+  expect(diagnosisOf(DB, "calls: db, rate: 150/s, policy: { timeout: 1s }", faults).headline).toBe(
+    "The load exceeds the capacity of db",
+  );
+});
+
+it("only names a system that is down if the bottleneck's limit cannot be lifted", () => {
+  const services = `a: { serviceTime: 1ms },
+    api: { concurrency: 500, locks: { row: {} }, endpoints: { get: { lock: row, steps: [{ serviceTime: constant(10ms) }] } } }`;
+  const clients = "calls: a, rate: 50/s, policy: { timeout: 1s } }, d: { calls: api, rate: 150/s, policy: {}";
+  expect(diagnosisOf(services, clients, "{ at: 4s, crash: a }").headline).toMatch(
+    /api; a is unavailable, which may be why requests fail$/,
+  );
+});
+
+it("does not take a wave of completions on shared cores for the capacity", () => {
+  // Two cores serve 2 / 20 ms = 100 requests per second.
+  const service = "api: { concurrency: 1000, cores: 2, serviceTime: constant(20ms) }";
+  const clients = "calls: api, rate: 70/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
+  expect(diagnosisOf(service, clients, "{ at: 8s, pause: api, for: 3s }", 25).admitted).toEqual(near(100));
 });

@@ -100,11 +100,7 @@ const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
  * and rejected requests.
  */
 export function findQueues(components: readonly Component[], window: LoadWindow): Component[] {
-  const failing = components.filter(
-    ({ kind, nodes }) =>
-      kind === "clients" && window.rate(nodes, "ok") < (1 - MIN_REJECTED) * window.rate(nodes, "started"),
-  );
-  const required = reachable(failing, requiredCallees);
+  const required = requiredByFailingClients(components, window);
   // A queue that accepts every message does not fail its producers.
   const isCritical = (one: Component): boolean =>
     required.has(one) &&
@@ -114,6 +110,18 @@ export function findQueues(components: readonly Component[], window: LoadWindow)
     .map((one) => ({ one, rank: Number(isCritical(one)), size: congestionOf(one.nodes, window) }))
     .sort((a, b) => b.rank - a.rank || b.size - a.size)
     .map(({ one }) => one);
+}
+
+/** Returns the client groups whose requests fail, and the systems without which these cannot succeed. */
+export function requiredByFailingClients(
+  components: readonly Component[],
+  window: LoadWindow,
+): ReadonlySet<Component> {
+  const failing = components.filter(
+    ({ kind, nodes }) =>
+      kind === "clients" && window.rate(nodes, "ok") < (1 - MIN_REJECTED) * window.rate(nodes, "started"),
+  );
+  return reachable(failing, requiredCallees);
 }
 
 function requiredCallees(caller: Component): readonly Component[] {

@@ -3,7 +3,7 @@
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
 import { reachable, sum } from "../../../../base/index.ts";
-import type { Cluster, Mechanism, NodeId, Suppression } from "../../../../runtime/index.ts";
+import type { Cluster, ClusterSpec, Mechanism, NodeId, Suppression } from "../../../../runtime/index.ts";
 import { createControl } from "../control-run.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
@@ -17,6 +17,7 @@ import {
   repeatersAround,
 } from "./demand.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { withoutLimits, type Resource } from "./relief.ts";
 
 /** The state of a bottleneck in a control run, during the diagnosed time span. */
 export interface Counterfactual {
@@ -58,13 +59,21 @@ export class ControlRuns {
   measure(suppression: Suppression, toUs: number): MeasuredSystem | Stop {
     const { mechanisms, callees, fromUs } = suppression;
     const key = JSON.stringify([mechanisms, fromUs, Array.from(callees).sort((a, b) => a - b)]);
-    const control =
-      this.#runs.get(key) ??
-      createControl(this.#cluster, { ...this.#cluster.spec, suppression, sampling: "all" });
+    return this.#simulate(key, NAMES[mechanisms[0]!], { ...this.#cluster.spec, suppression }, toUs);
+  }
+
+  /** Like `measure`, for a run without the limits on some resources. Undefined if these cannot be lifted. */
+  measureUnlimited(resources: readonly Resource[], toUs: number): MeasuredSystem | Stop | undefined {
+    const spec = withoutLimits(this.#cluster, resources);
+    const key = JSON.stringify(resources.map(({ system, kind, resource }) => [system.name, kind, resource]));
+    return spec && this.#simulate(key, "the bottleneck", spec, toUs);
+  }
+
+  #simulate(key: string, omitted: string, spec: ClusterSpec, toUs: number): MeasuredSystem | Stop {
+    const control = this.#runs.get(key) ?? createControl(this.#cluster, { ...spec, sampling: "all" });
     this.#runs.set(key, control);
     return (
-      runExtra(`control run without ${NAMES[mechanisms[0]!]}`, control, this.#options, toUs) ??
-      new MeasuredSystem(control)
+      runExtra(`control run without ${omitted}`, control, this.#options, toUs) ?? new MeasuredSystem(control)
     );
   }
 

@@ -12,7 +12,6 @@ import {
 } from "../../../../base/index.ts";
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
 import { describeFault, hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
-import { callsOf } from "../../../topology/stores.ts";
 import { requestLog } from "../../request-log.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import type { ExtraRunOptions } from "../extra-run.ts";
@@ -28,6 +27,7 @@ import {
   isSlotLimited,
   ownUtilization,
   pausedFraction,
+  requiredByFailingClients,
   slotUtilization,
   type BottleneckKind,
   type CallerLimit,
@@ -211,7 +211,7 @@ export function diagnose(
             .map(({ fromUs, toUs }) => examine(secondHalf(fromUs, Math.min(toUs - 1, endUs)))),
         ]));
   if (found !== undefined || final === undefined || !hasServices(cluster.nodes))
-    return found && final ? withOutages(found, system.components, final) : found;
+    return found && final ? withOtherCauses(found, system, evidenceOf(final), controls) : found;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
@@ -430,17 +430,70 @@ function explainFlapping(
   return undefined;
 }
 
-/** Adds the systems that are down to the headline if requests fail. A bottleneck elsewhere need not be the reason. */
-function withOutages(found: Diagnosis, components: readonly Component[], window: LoadWindow): Diagnosis {
-  const stopped = describeStopped(
-    components.filter(
-      ({ name, nodes }) => !found.path.includes(name) && nodes.every(({ status }) => status !== "up"),
-    ),
-  );
-  const isNamed = found.bottleneck === undefined || found.bottleneck.kind === "unavailable";
-  if (stopped === undefined || isNamed || found.detail.includes(stopped)) return found;
-  if ((successRatio(components, window) ?? 1) > 1 - 2 * MARGIN) return found;
-  return { ...found, headline: `${found.headline}; ${stopped}, which may be why requests fail` };
+/**
+ * Adds the causes of failures that would remain without the bottlenecks. A control run without their limits shows these.
+ * If there can be no such run, only systems that are down are named.
+ */
+function withOtherCauses(
+  found: Diagnosis,
+  { components }: MeasuredSystem,
+  evidence: Evidence,
+  controls: ControlRuns,
+): Diagnosis {
+  const succeeded = successRatio(components, evidence.window) ?? 1;
+  if (succeeded > 1 - 2 * MARGIN || found.bottleneck === undefined) return found;
+  const resources = [found, ...(found.others ?? [])].map(({ bottleneck }) => ({
+    ...bottleneck!,
+    system: components.find(({ name }) => name === bottleneck!.system)!,
+  }));
+  const control =
+    found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, found.toUs) : undefined;
+  if (control === undefined || "reason" in control) {
+    const stopped = describeStopped(
+      components.filter(
+        ({ name, nodes }) => !found.path.includes(name) && nodes.every(({ status }) => status !== "up"),
+      ),
+    );
+    if (stopped === undefined || found.bottleneck.kind === "unavailable") return found;
+    return { ...found, headline: `${found.headline}; ${stopped}, which may be why requests fail` };
+  }
+  const window = control.window(evidence.window.fromUs, evidence.window.toUs)!;
+  const relieved = successRatio(control.components, window) ?? 1;
+  if (relieved > 1 - 2 * MARGIN) return found;
+  const required = requiredByFailingClients(control.components, window);
+  const next = findQueues(Array.from(required), window)
+    .slice(0, MAX_QUEUES)
+    .map((queue) => findLimit(queue, { ...evidence, window, hasDeadlock: false }))
+    .find((limit) => limit !== undefined && !STOPPED.includes(limit.kind));
+  const cause =
+    describeStopped(components.filter(({ name }) => Array.from(required).some((one) => one.name === name))) ??
+    describeInjected(Array.from(required), window) ??
+    (next === undefined
+      ? (describeLocalRejections(control.components, window) ??
+        describeLateResponses(control.components, window))
+      : undefined);
+  const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
+  const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
+  const limit = next && (next.kind === "work" ? `the capacity of ${nameOf(next)}` : nameOf(next));
+  const rest =
+    limit !== undefined
+      ? ` The bottleneck there is ${limit}.`
+      : cause === undefined
+        ? describeBusiest(control.components, window, "service there") + describeFaults(evidence.active)
+        : "";
+  const addition =
+    cause !== undefined
+      ? `in addition, ${cause}`
+      : limit === undefined
+        ? "requests fail even without this limit"
+        : `the next limit is ${limit}`;
+  // A feedback loop explains the outage at whichever limit it reaches.
+  const isExplained = cause === undefined && limit !== undefined && found.loop in LOOP_SUBJECTS;
+  return {
+    ...found,
+    headline: isExplained ? found.headline : `${found.headline}; ${addition}`,
+    detail: `${found.detail} In a control run without ${resources.length === 1 ? "this limit" : "these limits"}, ${outcome}.${rest}`,
+  };
 }
 
 /** Describes a policy's limit that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
@@ -491,12 +544,18 @@ function baselineOf(
 }
 
 function describeSpareCapacity(services: readonly Component[], window: LoadWindow, failed: number): string {
-  const [busiest] = services
+  return `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the completed requests fail`}.${describeBusiest(services, window)}`;
+}
+
+/** Returns a sentence with a leading space, or nothing if there is no service. */
+function describeBusiest(components: readonly Component[], window: LoadWindow, noun = "service"): string {
+  const [busiest] = components
+    .filter(({ kind }) => kind === "service")
     .map(({ name, nodes }) => ({ name, utilization: utilizationOf(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
-  const sentence = `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the completed requests fail`}.`;
-  if (busiest === undefined) return sentence;
-  return `${sentence} The busiest service is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
+  return busiest === undefined
+    ? ""
+    : ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
 }
 
 /** Like the metric `utilization`, counts the slots that wait for a call. */
@@ -524,12 +583,7 @@ function explain(
     toUs: window.toUs,
     isOngoing,
     path: (limit?.path ?? [queue]).map(({ name }) => name),
-    admitted:
-      demand !== undefined &&
-      limit?.path.length === 1 &&
-      (limit.kind === "cpu" || limit.nodes.length === queue.nodes.length)
-        ? demand.throughput
-        : Math.max(admittedWhenBusy(queue, window), healthyCapacity(queue, limit, evidence, before)),
+    admitted: admittedAt(queue, load, evidence, before),
     retrying: namesOf(repeaters),
     ...(load !== undefined && { bottleneck: toBottleneck(load) }),
   };
@@ -549,7 +603,6 @@ function explain(
   if (load === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
   const isStopped = STOPPED.includes(load.limit.kind);
   const feedback: Feedback = isStopped ? { loop: "none" } : findFeedback(load, evidence, before);
-  const otherCause = describeOtherCause(load.limit, window);
   const sentences = [
     load.limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
     isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
@@ -563,16 +616,10 @@ function explain(
       ? `Its load balancer ${tense("ejects", "ejected")} replicas.`
       : "",
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
-    otherCause ?? "",
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
-    headline:
-      headlineOf(load, feedback.loop, tense) +
-      (otherCause === undefined ? "" : ", but failures may have another cause") +
-      (isAdmissionLimit(load.limit) && errorRatio(load.limit.nodes, window) >= 0.5
-        ? `, but most of the requests that it ${tense("admits fail", "admitted failed")}`
-        : ""),
+    headline: headlineOf(load, feedback.loop, tense),
     detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
     ...common,
     loop: feedback.loop,
@@ -618,19 +665,29 @@ function measureLoad(found: Limit, evidence: Evidence, controls: ControlRuns): M
   return { limit, demand: measureDemand(limit, window), repeaters, control };
 }
 
-/**
- * Returns the load at `queue` that would saturate the bottleneck in a healthy system, or 0 if that is unknown. In an
- * outage, retries further downstream can leave far less for the queue to admit.
- */
-function healthyCapacity(
+/** Returns `Diagnosis.admitted`. */
+function admittedAt(
   queue: Component,
-  limit: Limit | undefined,
-  { active }: Evidence,
+  load: Load | undefined,
+  { window, active }: Evidence,
   before: LoadWindow | undefined,
 ): number {
-  if (before === undefined || active.length > 0 || limit?.kind !== "work" || limit.path.length === 1)
-    return 0;
-  return ratio(before.rate(queue.nodes, "offered"), ownUtilization(limit.nodes, before));
+  if (load === undefined) return admittedWhenBusy(queue, window);
+  const { limit, demand } = load;
+  const { contention } = limit.nodes[0]!.spec.options as { contention?: unknown };
+  // The load at `queue` that would saturate the bottleneck in the healthy system, or 0 if that is unknown.
+  const healthy =
+    before !== undefined && active.length === 0 && (limit.kind === "work" || limit.kind === "cores")
+      ? ratio(before.rate(queue.nodes, "offered"), ownUtilization(limit.nodes, before))
+      : 0;
+  // In an outage, retries further downstream can leave far less for the queue to admit.
+  if (limit.path.length > 1) return Math.max(admittedWhenBusy(queue, window), healthy);
+  if (demand === undefined || (limit.kind !== "cpu" && limit.nodes.length < queue.nodes.length))
+    return admittedWhenBusy(queue, window);
+  // Requests that share cores complete in waves, so the throughput can be on either side of the capacity.
+  return demand.capacity === undefined && healthy > 0 && contention === undefined
+    ? healthy
+    : demand.throughput;
 }
 
 type Tense = (present: string, past: string) => string;
@@ -714,51 +771,19 @@ function describeCircumstances(
   ].filter((sentence) => sentence !== false);
 }
 
-/**
- * Explains that a bottleneck need not be why requests fail, if they do although it blocks no caller and every route
- * from the clients to it has an optional call.
- */
-function describeOtherCause({ path }: Limit, window: LoadWindow): string | undefined {
-  const upstream = Array.from(reachable(path, ({ callers }) => callers));
-  const requiring = reachable(path, ({ name, callers }) =>
-    callers.filter(
-      ({ kind, nodes }) =>
-        kind === "clients" ||
-        callsOf(nodes[0]!).some((call) => call.system === name && call.isOptional !== true),
-    ),
-  );
-  if (path.length > 1 || Array.from(requiring).some(({ kind }) => kind === "clients")) return undefined;
-  const failed = 1 - (successRatio(upstream, window) ?? 1);
-  if (failed < 2 * MARGIN) return undefined;
-  const others = Array.from(reachable(upstream, ({ callees }) => callees)).filter((one) => one !== path[0]);
-  const cause =
-    describeInjected(others, window) ??
-    describeLateResponses(
-      others.filter(({ kind }) => kind === "clients"),
-      window,
-    );
-  return `Calls to ${path[0]!.name} are optional, yet ${formatPercent(failed, 0)} of the requests fail${cause === undefined ? "" : `: ${cause}`}.`;
-}
-
-/** Returns whether a limit rejects requests. Raising it does not help if the admitted requests fail. */
-function isAdmissionLimit({ kind }: Limit): boolean {
-  return kind === "rate-limit" || kind === "in-flight";
-}
-
 /** Returns the fraction of a service's responses that are errors, without rejections. */
 function errorRatio(nodes: Limit["nodes"], window: LoadWindow): number {
   return ratio(window.rate(nodes, "failed"), window.rate(nodes, "served", "failed"));
 }
 
 /** Reports the errors of a bottleneck, which no capacity would prevent, and where they come from. */
-function describeErrors(limit: Limit, { window, active, isFinal }: Evidence, tense: Tense): string {
+function describeErrors(limit: Limit, { window, isFinal }: Evidence, tense: Tense): string {
   const errors = window.has(limit.nodes, "served") ? errorRatio(limit.nodes, window) : 0;
   if (errors < 2 * MARGIN) return "";
   const dependencies = Array.from(reachable(limit.path.at(-1)!.callees, ({ callees }) => callees));
   const cause =
     (isFinal ? describeStopped(dependencies) : undefined) ?? describeInjected(dependencies, window);
-  const sentence = `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors${cause === undefined ? "" : `, and ${cause}`}.`;
-  return sentence + (isAdmissionLimit(limit) ? describeFaults(active) : "");
+  return `${formatPercent(errors, 0)} of its responses ${tense("are", "were")} errors${cause === undefined ? "" : `, and ${cause}`}.`;
 }
 
 /** Names the service whose `errorRate` fails the most requests. */
@@ -883,21 +908,27 @@ const RESOURCE_NAMES: Partial<Record<BottleneckKind, string>> = {
   "rate-limit": "rate limit",
 };
 
-function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackLoop, tense: Tense): string {
-  const { kind, resource } = limit;
-  const system = labelOf(limit.path.at(-1)!, limit.nodes);
-  const is = tense("is", "was");
-  if (kind === "deadlock") return `A deadlock blocks ${system}`;
-  if (kind === "lost-calls") return `Lost calls without a timeout block ${system}`;
-  if (kind === "unavailable")
-    return `Requests ${tense("wait", "waited")} for ${system}, which ${is} unavailable`;
+/** Names a saturated resource, such as "the rate limit of api". */
+function nameOf({ kind, resource, path, nodes }: Limit): string {
+  const system = labelOf(path.at(-1)!, nodes);
   const part =
     resource === undefined
       ? RESOURCE_NAMES[kind]
       : kind === "deliveries" || kind === "in-flight"
         ? `"${resource.split(".").at(-1)!}" limit`
         : `${kind} "${resource}"`;
-  const name = part === undefined ? system : `the ${part} of ${system}`;
+  return part === undefined ? system : `the ${part} of ${system}`;
+}
+
+function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackLoop, tense: Tense): string {
+  const { kind } = limit;
+  const system = labelOf(limit.path.at(-1)!, limit.nodes);
+  const is = tense("is", "was");
+  if (kind === "deadlock") return `A deadlock blocks ${system}`;
+  if (kind === "lost-calls") return `Lost calls without a timeout block ${system}`;
+  if (kind === "unavailable")
+    return `Requests ${tense("wait", "waited")} for ${system}, which ${is} unavailable`;
+  const name = nameOf(limit);
   const kinds = repeatKindsOf(repeaters);
   // The control run has no repeats at all, so it does not tell which of several sources is responsible.
   const hasSeveralSources = repeaters.some((one) => one.loop !== loop);

@@ -1,0 +1,70 @@
+/**
+ * Tests a bottleneck by experiment. It explains an outage only if the requests succeed in a control run in which its
+ * limit is lifted. Otherwise, that run shows what else stands in their way.
+ */
+import {
+  isRandom,
+  resolveNodes,
+  type Cluster,
+  type ClusterSpec,
+  type NodeSpec,
+} from "../../../../runtime/index.ts";
+import type { BottleneckKind } from "./bottleneck.ts";
+import type { Component } from "./load-window.ts";
+
+/** A resource of one system. */
+export interface Resource {
+  readonly system: Component;
+  readonly kind: BottleneckKind;
+  /** The name of the pool, or of the option that sets the limit. */
+  readonly resource?: string | undefined;
+}
+
+/** The largest concurrency that a scenario can set. */
+const UNLIMITED = 100_000;
+
+/**
+ * Returns the run without the limits on some resources. Undefined if a limit cannot be lifted, as with a lock, or if a
+ * fault sets it together with that of another system.
+ */
+export function withoutLimits(cluster: Cluster, resources: readonly Resource[]): ClusterSpec | undefined {
+  const nodes = [...cluster.spec.nodes];
+  const faults = [...cluster.spec.faults];
+  for (const one of resources) {
+    const lifted = new Set<string>();
+    for (const { id, spec } of one.system.nodes) {
+      const options = unlimitedOptions(one, spec);
+      if (options === undefined) return undefined;
+      for (const key of Object.keys(options)) lifted.add(key);
+      nodes[id] = {
+        ...spec,
+        options: { ...(spec.options as object), ...options },
+        ...(one.kind === "cpu" && { costUs: 0 }),
+      };
+    }
+    for (const [at, { fault, ...planned }] of faults.entries()) {
+      if (fault.do !== "reconfigure" || !Object.keys(fault.settings).some((key) => lifted.has(key))) continue;
+      if (fault.nodes.some(isRandom)) return undefined;
+      const isOwn = resolveNodes(cluster, fault.nodes).map((node) => one.system.nodes.includes(node));
+      if (!isOwn.includes(true)) continue;
+      if (isOwn.includes(false)) return undefined;
+      const settings = Object.fromEntries(Object.entries(fault.settings).filter(([key]) => !lifted.has(key)));
+      faults[at] = { ...planned, fault: { ...fault, settings } };
+    }
+  }
+  return { ...cluster.spec, nodes, faults };
+}
+
+function unlimitedOptions({ system, kind, resource }: Resource, { options }: NodeSpec): object | undefined {
+  if (kind === "work" || kind === "cores")
+    return { concurrency: UNLIMITED, cores: undefined, contention: undefined };
+  if (kind === "cpu") return {};
+  if (kind === "concurrency") return { concurrency: UNLIMITED };
+  if (kind === "in-flight") return { maxInFlight: undefined };
+  if (kind === "rate-limit" && resource === undefined) return { rateLimit: undefined };
+  if (kind === "connections" && system.kind === "load-balancer") return { connections: undefined };
+  if (kind === "deliveries" && resource === "prefetch") return { prefetch: UNLIMITED };
+  if (kind !== "pool") return undefined;
+  const { pools } = options as { pools: Readonly<Record<string, object>> };
+  return { pools: { ...pools, [resource!]: { ...pools[resource!], size: UNLIMITED } } };
+}
