@@ -24,7 +24,7 @@ export function CopyButton({ text, itemName, children, className = "textual" }: 
   const copy = (): void => void copyText(text, itemName).then(setCopied);
   if (children !== undefined)
     return (
-      <Button className={className} onClick={copy} title={text}>
+      <Button className={className} onClick={copy} title={text} disabled={text === ""}>
         {isCopied ? "Copied" : children}
       </Button>
     );

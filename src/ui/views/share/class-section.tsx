@@ -14,7 +14,7 @@ import { dropsQuestion, withLessonRun, withoutOtherBranches } from "./shown-bran
 import { setShareOpen, useShare } from "./share-store.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { useAsync } from "../../shared/browser/use-async.ts";
-import { Checkbox, TextInput } from "../../shared/components/controls.tsx";
+import { Button, Checkbox, TextInput } from "../../shared/components/controls.tsx";
 
 /** Student permissions, as pairs of URL keyword and label. */
 const PERMISSIONS = [
@@ -134,7 +134,13 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
 function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
   const hash = useAsync(state, shortestHashFor);
   const className = useShare((share) => (share.isForClass ? "primary" : "outline"));
-  const link = hash === undefined ? "" : linkTo(hash);
+  if (hash === undefined)
+    return (
+      <Button className={className} disabled>
+        Preparing the link…
+      </Button>
+    );
+  const link = linkTo(hash);
   if (isFile() || link.length > MAX_LINK_LENGTH)
     return (
       <DownloadRun className={className} state={state}>
