@@ -791,3 +791,15 @@ test.each(["20s", "60s"])(
     expect(headline).toBe("More capacity has the highest availability");
   },
 );
+
+test("combines health checks with more capacity if a backend's replica crashes", () => {
+  const services = `lb: { program: load-balancer, calls: api, policy: { timeout: 1s } },
+    api: { replicas: 3, concurrency: 1, serviceTime: 200ms }`;
+  const plan = planOf(
+    system(services, "calls: lb, rate: 13/s, policy: { timeout: 1s }", "{ at: 5s, crash: api1 }"),
+  );
+  expect(Object.keys(settingsOf(plan)["Health checks and more capacity"]!)).toEqual([
+    "services.lb.healthCheck",
+    "services.api.concurrency",
+  ]);
+});

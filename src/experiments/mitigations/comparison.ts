@@ -343,9 +343,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     const hasFasterRival = [baseline, ...ranked].some(
       ({ outcome }) => (outcome.recoveryTimeUs?.value ?? Infinity) < best.outcome.recoveryTimeUs!.value,
     );
-    const caveat =
-      (hasFasterRival ? " of those that recovered in every run" : "") +
-      (open.length === 0 ? "" : "; others with inconclusive runs may be as fast");
+    const caveat = hasFasterRival || open.length > 0 ? " of those that recovered in every run" : "";
     const [leader] = leadersOf(
       [baseline, ...ranked].filter(isLasting),
       best,

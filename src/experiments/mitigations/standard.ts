@@ -131,6 +131,10 @@ export function standardMitigations(
     ...(site.retrying.some((call) => holdsDuringBackoff(site, call)) && {
       "Shorter backoff": shorterBackoff,
     }),
+    ...(scenario.document.faults.some((fault) => "crash" in fault) &&
+      typeof healthChecks(site) !== "string" && {
+        "Health checks and more capacity": healthChecksWithHeadroom,
+      }),
     ...((isUnprovoked || canSlowDown) && { "Longer timeouts": longerTimeouts }),
   };
   return Object.entries(proposers).map(([name, propose]) => {
@@ -556,7 +560,8 @@ function noHedging({ scenario, calls }: Site): Proposal {
   };
 }
 
-function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
+/** Returns the edges from load balancers to backends that have several replicas and can be affected by a fault. */
+function failingBackends({ scenario, edges }: Site): Edge[] {
   const topology = new Topology(scenario);
   // Only a crash or a pause names exactly the nodes that it affects.
   const failing = topology.faults.flatMap((fault): readonly Edge["from"][] => {
@@ -564,13 +569,16 @@ function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
     const nodes = "crash" in fault ? fault.crash : "pause" in fault ? fault.pause : undefined;
     return nodes === undefined ? topology.systems : topology.ownersOf(nodes);
   });
-  const intervalUs = Math.ceil(timeoutUs / 2);
-  const check = { interval: formatDuration(intervalUs), timeout: formatDuration(intervalUs) };
-  const balancers = edges.flatMap(({ from, to }) =>
-    isSystem(from) && kindOf(from) === "load-balancer" && to.replicas.length > 1 && failing.includes(to)
-      ? from
-      : [],
+  return edges.filter(
+    ({ from, to }) =>
+      isSystem(from) && kindOf(from) === "load-balancer" && to.replicas.length > 1 && failing.includes(to),
   );
+}
+
+function healthChecks(site: Site): Proposal {
+  const intervalUs = Math.ceil(site.timeoutUs / 2);
+  const check = { interval: formatDuration(intervalUs), timeout: formatDuration(intervalUs) };
+  const balancers = failingBackends(site).map(({ from }) => from as System);
   if (balancers.length === 0) return "no fault affects a load balancer's backend that has several replicas";
   const plain = Array.from(new Set(balancers)).filter((one) => optionsOf(one).healthCheck === undefined);
   return combine([
@@ -578,6 +586,17 @@ function healthChecks({ scenario, edges, timeoutUs }: Site): Proposal {
     ...plain.map((one) =>
       changeOption(one, "healthCheck", check, `Health checks every ${formatTime(intervalUs)}`),
     ),
+  ]);
+}
+
+/** Health checks move the load of a failed replica to the others, which may not have room for it. */
+function healthChecksWithHeadroom(site: Site): Proposal {
+  const backends = new Set(failingBackends(site).map(({ to }) => to));
+  const services = Array.from(backends).filter((one) => kindOf(one) === "service");
+  if (services.length === 0) return NO_OPTION;
+  return combine([
+    healthChecks(site),
+    ...services.map((one) => doubleResource({ ...site, path: [one], diagnosis: undefined })),
   ]);
 }
 

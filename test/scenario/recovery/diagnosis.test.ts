@@ -268,7 +268,7 @@ it("reports a retry storm that precedes the pause in which the run ends", () => 
 it("points out idle replicas beside a saturated one, and errors that cause retries", () => {
   const services = `lb: { program: load-balancer, calls: db, algorithm: consistent-hash }, db: { replicas: 4, serviceTime: constant(20ms), concurrency: 1 }`;
   expect(diagnosisOf(services, "calls: lb, rate: 70/s, keys: 1, policy: {}", "", 6).detail).toContain(
-    "100% of the requests to db go to 1 of its 4 replicas; the rest are at 0% utilization.",
+    "100% of the requests to db go to 1 of its 4 replicas. The other replicas of db are at 0% utilization.",
   );
   const failing = "db: { concurrency: 2, serviceTime: constant(20ms), errorRate: 100% }";
   expect(diagnosisOf(failing, `calls: db, rate: 70/s, ${RETRIES}`, "", 6).detail).toContain(
@@ -1036,4 +1036,56 @@ it("does not take a wave of completions on shared cores for the capacity", () =>
   const service = "api: { concurrency: 1000, cores: 2, serviceTime: constant(20ms) }";
   const clients = "calls: api, rate: 70/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
   expect(diagnosisOf(service, clients, "{ at: 8s, pause: api, for: 3s }", 25).admitted).toEqual(near(100));
+});
+
+it.each(["rate: 200/s, until: 12s", "rate: 200/s, maxOperations: 2400", "rate: [[12s, 200/s], [12s, 0/s]]"])(
+  "does not average the load across its drop: %s",
+  (load) => {
+    const clients = (policy: string): string =>
+      `calls: db, rate: 20/s, ${policy} }, d: { count: 1, arrivals: constant, calls: db, ${load}, ${policy}`;
+    // After the drop, even three attempts per request fit the capacity.
+    expect(diagnosisOf(DB, clients(RETRIES))).toMatchObject({
+      headline: "A backlog keeps db saturated",
+      bottleneck: { offered: near(60) },
+      loop: "none",
+    });
+    const bounded = "db: { concurrency: 2, serviceTime: constant(20ms), queueSize: 10 }";
+    expect(diagnosisOf(bounded, clients("policy: {}"))).toMatchObject({
+      headline: "The load exceeded the capacity of db",
+      bottleneck: { offered: near(220), capacity: near(100) },
+      isOngoing: false,
+    });
+  },
+);
+
+it("measures the load before the only client group stops, although its requests still wait", () => {
+  expect(diagnosisOf(DB, "calls: db, rate: 250/s, until: 12s, policy: {}").bottleneck).toMatchObject({
+    offered: near(250),
+  });
+});
+
+it("finds a backlog that drains within the final time span", () => {
+  // The 420 requests of the cold start drain at 40 per second, until 17.5 s.
+  const service = "db: { concurrency: 2, serviceTime: constant(20ms), coldStart: constant(7s) }";
+  expect(diagnosisOf(service, "calls: db, rate: 60/s, policy: { timeout: 500ms }")).toMatchObject({
+    headline: "A backlog kept db saturated",
+    isOngoing: false,
+  });
+});
+
+it("names a consumer's slots if the prefetch only just fills them", () => {
+  const services = `jobs: { program: queue, consumer: worker, prefetch: 2 },
+    worker: { concurrency: 2, serviceTime: constant(10ms), calls: partner, policy: {} },
+    partner: { concurrency: 100, serviceTime: constant(190ms) }`;
+  expect(diagnosisOf(services, "calls: jobs, rate: 25/s, mix: { write: 100 }, policy: {}")).toMatchObject({
+    bottleneck: { system: "worker", kind: "concurrency" },
+    detail: expect.stringContaining("mostly for partner, which takes 190 ms per request") as string,
+  });
+});
+
+it("names an open circuit breaker that outlasts the congestion", () => {
+  const policy = "policy: { timeout: 500ms, circuitBreaker: { openDuration: 60s } }";
+  expect(
+    diagnosisOf(DB, `calls: db, rate: 60/s, ${policy}`, "{ at: 4s, pause: db, for: 5s }").headline,
+  ).toMatch(/the policy of c rejects requests/);
 });

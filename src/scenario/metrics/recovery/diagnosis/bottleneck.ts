@@ -196,11 +196,8 @@ export function findLimit(queue: Component, evidence: Evidence): Limit | undefin
     const behind = blockingCallees(component, window, path.length > 1).flatMap((callee) =>
       visited.has(callee) ? [] : (search([...path, callee]) ?? []),
     );
-    // A caller's slots bound the queue of a dependency, which can therefore be saturated without a long queue.
-    const isFull =
-      path.length > 1 &&
-      slotUtilization(component.nodes, window) >= SATURATED &&
-      mean(window.backlog(component.nodes)) >= 1;
+    // A caller's slots bound the queue of a dependency, which can therefore be saturated without a queue.
+    const isFull = path.length > 1 && slotUtilization(component.nodes, window) >= SATURATED;
     const configured =
       isFull || isCongested(component, window) ? configuredLimit(component, evidence) : undefined;
     // A busy service explains its callers' queues, but not the requests that wait at its own pools or rate limit.

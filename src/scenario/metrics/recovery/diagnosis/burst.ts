@@ -7,6 +7,7 @@ import { type Component, type LoadWindow } from "./load-window.ts";
 const MIN_PEAK = 20;
 /** A burst exceeds the 75th percentile of the requests in flight by this factor, which random arrivals rarely do. */
 const MIN_FACTOR = 5;
+const MAX_BRIEF_US = 5_000_000;
 
 interface Burst {
   readonly service: Component;
@@ -52,7 +53,7 @@ export function explainBurst({ service, window, peak, peakUs, queued, median }: 
   const { name, callers } = service;
   const subject = callers.every(({ kind }) => kind === "cache") ? "Cache misses" : "Requests";
   return {
-    headline: `${subject} piled up briefly at ${name}`,
+    headline: `${subject} piled up ${window.toUs - window.fromUs <= MAX_BRIEF_US ? "briefly " : ""}at ${name}`,
     detail: `At ${formatInstant(peakUs)}, ${name} had ${formatNumber(peak)} requests in flight, ${queued === 0 ? "none" : formatNumber(queued)} of them queued. The median is ${formatNumber(median)}.`,
     fromUs: window.fromUs,
     toUs: window.toUs,

@@ -13,8 +13,10 @@ import {
 import { sumBins, type Recovery } from "../../../../metrics/index.ts";
 import { describeFault, hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
 import { requestLog } from "../../request-log.ts";
+import type { ClientOptions } from "../../../../workloads/index.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
 import type { ExtraRunOptions } from "../extra-run.ts";
+import { loadOf } from "../load-plan.ts";
 import {
   admittedWhenBusy,
   blockedSlots,
@@ -142,13 +144,23 @@ export function diagnose(
   const lastEndUs = Math.max(...series.map(({ byEnd }) => byEnd.timesUs.at(-1) ?? 0));
   // If all requests start at nearly the same time, the load consists of their backlog and their retries.
   const isBurst = lastStartUs - firstStartUs < MIN_FINAL_US;
-  const endUs = hasPending ? untilUs : isBurst ? lastEndUs : lastStartUs;
   const system = new MeasuredSystem(cluster);
+  const groups = system.components.filter(({ kind }) => kind === "clients");
+  const stopUs = Math.max(...groups.map(({ nodes }) => loadOf(nodes[0]!)?.untilUs ?? untilUs));
+  const endUs = !hasPending
+    ? isBurst
+      ? lastEndUs
+      : lastStartUs
+    : isBurst
+      ? untilUs
+      : Math.min(stopUs, untilUs);
   const controls = new ControlRuns(cluster, options);
   const faults = disturbancesOf(cluster, untilUs).filter(
     ({ hadEffect, fromUs }) => hadEffect && fromUs < endUs,
   );
-  const lastChangeUs = Math.max(0, ...faults.map(({ fromUs, toUs }) => (toUs < endUs ? toUs : fromUs)));
+  const drops = loadDropsOf(cluster, groups).filter(({ toUs }) => toUs < endUs - MIN_FINAL_US);
+  const changesUs = [...faults, ...drops].map(({ fromUs, toUs }) => (toUs < endUs ? toUs : fromUs));
+  const lastChangeUs = Math.max(0, ...changesUs);
   const drain = recovery?.kind === "recovered" ? recovery : undefined;
   const recoveredUs =
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
@@ -187,6 +199,7 @@ export function diagnose(
     if (one === undefined || affects(last, one, system.components)) return one;
     return examine(system.window(one.fromUs, endUs));
   };
+  const isFailing = (window: LoadWindow): boolean => (successRatio(groups, window) ?? 1) < 1 - 2 * MARGIN;
   const atEnd =
     examine(final) ??
     (final && isSampled
@@ -209,6 +222,14 @@ export function diagnose(
             .slice(-MAX_FAULTS)
             .toReversed()
             .map(({ fromUs, toUs }) => examine(secondHalf(fromUs, Math.min(toUs - 1, endUs)))),
+          ...drops
+            .slice(-MAX_FAULTS)
+            .toReversed()
+            .map(({ fromUs }) =>
+              examine(secondHalf(Math.max(firstStartUs, ...changesUs.filter((us) => us < fromUs)), fromUs)),
+            ),
+          // A backlog can finish draining within the final span.
+          final && isFailing(final) ? examine(final.slice(0, final.samples.length >> 1)) : undefined,
         ]));
   if (found !== undefined || final === undefined || !hasServices(cluster.nodes))
     return found && final ? withOtherCauses(found, system, evidenceOf(final), controls) : found;
@@ -247,6 +268,27 @@ export function diagnose(
     retrying: [],
     ...(callerLimit ? explainCallerLimit(callerLimit) : burst && explainBurst(burst)),
   };
+}
+
+/**
+ * Returns the time spans in which the load falls, in order. Unlike a rise, that is no disturbance, but rates cannot be
+ * averaged across it either.
+ */
+function loadDropsOf(cluster: Cluster, groups: readonly Component[]): Pick<Disturbance, "fromUs" | "toUs">[] {
+  const log = requestLog(cluster);
+  const drops = groups.flatMap(({ name, nodes }) => {
+    const { rate = [], untilUs = Infinity } = loadOf(nodes[0]!) ?? {};
+    const series = Array.from(log.get(name)?.values() ?? [], ({ byStart }) => byStart);
+    const limit = sum(nodes.map(({ spec }) => (spec.options as ClientOptions).limit));
+    const isExhausted = sum(series.map(({ requests }) => sum(requests))) >= limit;
+    const stopUs = isExhausted ? Math.max(0, ...series.map(({ timesUs }) => timesUs.at(-1) ?? 0)) : untilUs;
+    const falls = rate.flatMap(([toUs, to], at) => {
+      const [fromUs, from] = rate[at - 1] ?? [toUs, to];
+      return to < (1 - 2 * MARGIN) * from && toUs < stopUs ? { fromUs, toUs } : [];
+    });
+    return [...falls, { fromUs: stopUs, toUs: stopUs }];
+  });
+  return drops.sort((a, b) => a.toUs - b.toUs);
 }
 
 /**
@@ -432,7 +474,7 @@ function explainFlapping(
 
 /**
  * Adds the causes of failures that would remain without the bottlenecks. A control run without their limits shows these.
- * If there can be no such run, only systems that are down are named.
+ * Without such a run, only a system that is down or a client's own policy is named, as a suspect.
  */
 function withOtherCauses(
   found: Diagnosis,
@@ -449,13 +491,15 @@ function withOtherCauses(
   const control =
     found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, found.toUs) : undefined;
   if (control === undefined || "reason" in control) {
-    const stopped = describeStopped(
-      components.filter(
-        ({ name, nodes }) => !found.path.includes(name) && nodes.every(({ status }) => status !== "up"),
-      ),
+    const down = components.filter(
+      ({ name, nodes }) => !found.path.includes(name) && nodes.every(({ status }) => status !== "up"),
     );
-    if (stopped === undefined || found.bottleneck.kind === "unavailable") return found;
-    return { ...found, headline: `${found.headline}; ${stopped}, which may be why requests fail` };
+    const suspect =
+      (found.isOngoing && found.bottleneck.kind === "unavailable" ? undefined : describeStopped(down)) ??
+      (found.isOngoing ? undefined : describeLocalRejections(components, evidence.window));
+    return suspect === undefined
+      ? found
+      : { ...found, headline: `${found.headline}; ${suspect}, which may be why requests fail` };
   }
   const window = control.window(evidence.window.fromUs, evidence.window.toUs)!;
   const relieved = successRatio(control.components, window) ?? 1;
@@ -730,7 +774,8 @@ function describeCircumstances(
   if (kind === "deliveries") {
     const [used, allowed] = [window.mean(nodes, "active"), window.mean(nodes, "concurrency")];
     const skew = `Only ${formatNumber(used)} of ${formatNumber(allowed)} possible deliveries ${tense("are", "were")} in flight on average, so a higher limit may not help.`;
-    return [`Its consumers ${tense("are", "were")} not saturated.`, ...(used < allowed / 2 ? [skew] : [])];
+    const consumers = describeBusiest(path.at(-1)!.callees, window, "consumer").trim();
+    return [consumers, ...(used < allowed / 2 ? [skew] : [])];
   }
   if (kind !== "work" && kind !== "cores") return [];
   const { name, nodes: all } = path.at(-1)!;
@@ -766,7 +811,10 @@ function describeCircumstances(
       all.length > 1 &&
       `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused.`,
     others.length > 0 &&
-      `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas; the rest ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
+      share > nodes.length / all.length + 2 * MARGIN &&
+      `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas.`,
+    others.length > 0 &&
+      `The other replicas of ${name} ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
     faults !== "" && faults,
   ].filter((sentence) => sentence !== false);
 }
