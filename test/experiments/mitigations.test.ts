@@ -785,8 +785,11 @@ test.each(["20s", "60s"])(
       "db: { concurrency: 1, serviceTime: constant(40ms) }",
       "calls: db, rate: 28/s, arrivals: constant, policy: { timeout: 1s }",
     ).replace("until: 40s", `until: ${until}`);
-    const { headline, mitigations } = await mitigate(text, { seeds: 2 });
-    expect(mitigations.at(-1)).toMatchObject({ name: "Longer timeouts", isPostponed: true });
+    const { headline, baseline, mitigations } = await mitigate(text, { seeds: 2 });
+    const better = mitigations.filter(
+      ({ availability }) => availability!.value > baseline!.availability!.value,
+    );
+    expect(better.at(-1)).toMatchObject({ name: "Longer timeouts", isPostponed: true });
     expect(mitigations.find(({ name }) => name === "LIFO queue")!.isPostponed).toBeUndefined();
     expect(headline).toBe("More capacity has the highest availability");
   },
@@ -802,4 +805,24 @@ test("combines health checks with more capacity if a backend's replica crashes",
     "services.lb.healthCheck",
     "services.api.concurrency",
   ]);
+});
+
+test("derives limits per replica from the replicas that still run", () => {
+  const services = `lb: { program: load-balancer, calls: app, healthCheck: { interval: 1s, timeout: 500ms }, policy: { timeout: 1s } },
+    app: { replicas: 4, concurrency: 2, serviceTime: constant(50ms) }`;
+  const plan = planOf(
+    system(services, "calls: lb, rate: 110/s, policy: { timeout: 2s }", "{ at: 10s, crash: [app1, app2] }"),
+  );
+  // 90% of 2 / 50 ms, less one health check per second.
+  expect(settingsOf(plan)["Rate limit"]).toEqual({ "services.app.rateLimit": "35/s" });
+});
+
+test("ranks a gain that may not last below a lasting one, but above a loss", () => {
+  const { mitigations } = rankRuns({
+    Baseline: runsOf(0.5, 0.5, 0.5),
+    Harmful: runsOf(0.3, 0.3, 0.3),
+    Postponing: thrice({ availability: 0.9, isPilingUp: true }),
+    Lasting: runsOf(0.6, 0.6, 0.6),
+  });
+  expect(mitigations.map(({ name }) => name)).toEqual(["Lasting", "Postponing", "Harmful"]);
 });

@@ -167,6 +167,8 @@ interface Entry {
   /** By seed. Undefined for a run that stopped early. */
   readonly runs: readonly (MitigationRun | undefined)[];
   readonly outcome: MitigationOutcome;
+  /** The availability of the baseline, if the gain over it may not last. */
+  readonly lasting?: number;
 }
 
 function summarize(
@@ -240,7 +242,8 @@ function markPostponed(entry: Entry, baseline: Entry): Entry {
   const endsInOutage = goodput! < OUTAGE_GOODPUT * Math.min(offered!, Math.max(...outcome.goodput.values));
   const isPostponed =
     gain > MAX_LOSS && (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || isPilingUp || endsInOutage);
-  return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed } } : entry;
+  const lasting = availabilityOf(baseline.outcome);
+  return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed }, lasting } : entry;
 }
 
 /** Returns whether a mitigation discards noticeably more acknowledged messages than the baseline. */
@@ -262,7 +265,7 @@ function compareEntries(one: Entry, other: Entry): number {
   return (
     recoveredFraction(other) - recoveredFraction(one) ||
     (a.recoveryTimeUs?.value ?? 0) - (b.recoveryTimeUs?.value ?? 0) ||
-    Number(a.isPostponed === true) - Number(b.isPostponed === true) ||
+    (other.lasting ?? availabilityOf(b)) - (one.lasting ?? availabilityOf(a)) ||
     availabilityOf(b) - availabilityOf(a) ||
     (SECONDARY.map(([key]) => (a[key]?.value ?? 0) - (b[key]?.value ?? 0)).find(Boolean) ?? 0)
   );

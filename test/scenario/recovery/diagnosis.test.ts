@@ -568,7 +568,7 @@ it.each([
     "",
   ],
   [
-    "Requests back up at api while part of s (2 of 3 replicas) is unavailable",
+    "Requests back up at api while s1 and s2 are unavailable",
     `${tier("api", "s", "concurrency: 2")}, s: { program: raft, nodes: 3 }`,
     "calls: api",
     "{ at: 2s, crash: [s1, s2] }",

@@ -1,5 +1,5 @@
 /** Summarizes what the clients of a finished run experienced, for comparing runs on the same axes. */
-import { sum, valuesOf } from "../../../base/index.ts";
+import { mean, sum, valuesOf } from "../../../base/index.ts";
 import { RunMetrics, sumBins } from "../../../metrics/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
 import type { RunLimits } from "../../run/limits.ts";
@@ -81,12 +81,14 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
     const { role } = nodes[node]!.program.metrics!.measures[name]!;
     return role !== "backlog" && role !== "in-flight";
   });
-  const quarters = [0.5, 0.75, 1].flatMap((part) => all[Math.ceil(part * all.length) - 1] ?? []);
+  const secondHalf = all.slice(all.length >> 1);
   const [started, ...ended] = ["started", "ok", "failed", "unknown"].map((measure) =>
-    totalsAt(measure, quarters),
+    totalsAt(measure, secondHalf),
   );
-  const [half = 0, late = 0, end = 0] = started!.map(
-    (count, at) => count - sum(ended.map((one) => one[at]!)),
+  const inFlight = started!.map((count, at) => count - sum(ended.map((one) => one[at]!)));
+  // Single samples vary too much, so compare the means of three consecutive spans.
+  const [half = 0, late = 0, end = 0] = [0, 1, 2].map((third) =>
+    mean(inFlight.slice((third * inFlight.length) / 3, ((third + 1) * inFlight.length) / 3)),
   );
   // The growth must exceed the random variation of the count, and be a noticeable part of the load.
   const minGrowth = Math.max(3 * Math.sqrt(end), MIN_PILE_UP * (started!.at(-1)! - started![0]!));

@@ -112,6 +112,8 @@ const MAX_FAULTS = 3;
 /** The number of congested systems that are examined, and of the bottlenecks that are reported. */
 const MAX_QUEUES = 20;
 const MAX_BOTTLENECKS = 4;
+/** Up to this many replicas of a system are listed by name. */
+const MAX_NAMED = 3;
 /** A shorter time after the last fault shows little but that fault. */
 const MIN_FINAL_US = 2_000_000;
 /** A collapse has at least this many waiting and rejected requests, and this multiple of their earlier number. */
@@ -206,7 +208,7 @@ export function diagnose(
       ? (explainHiddenOverload(system, evidenceOf(final), controls) ??
         explainFlapping(system, evidenceOf(final)))
       : undefined);
-  const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs < MIN_FINAL_US;
+  const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs <= MIN_FINAL_US;
   const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
@@ -343,7 +345,9 @@ function affects({ nodes }: Disturbance, { path }: Diagnosis, components: readon
 function describeStopped(components: readonly Component[]): string | undefined {
   const names = components.flatMap((one) => {
     const stopped = one.nodes.filter(({ isReplica, status }) => isReplica && status !== "up");
-    return stopped.length === 0 ? [] : labelOf(one, stopped);
+    if (stopped.length === 0) return [];
+    const isFew = stopped.length < Math.min(MAX_NAMED + 1, one.nodes.length);
+    return isFew ? stopped.map(({ name }) => name) : labelOf(one, stopped);
   });
   if (names.length === 0) return undefined;
   return `${formatList(names, names.length === 2 ? " and " : ", ")} ${names.length === 1 ? "is" : "are"} unavailable`;
@@ -464,7 +468,7 @@ function explainFlapping(
       isOngoing: true,
       bottleneck: toBottleneck(load),
       path: [service.name],
-      admitted: demand.capacity,
+      admitted: (demand.capacity * service.nodes.length) / nodes.length,
       loop,
       retrying: namesOf(demand.repeaters),
     };
@@ -519,11 +523,12 @@ function withOtherCauses(
   const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
   const limit = next && (next.kind === "work" ? `the capacity of ${nameOf(next)}` : nameOf(next));
+  const busy = control.components.filter(({ nodes }) => utilizationOf(nodes, window) >= 0.5);
   const rest =
     limit !== undefined
       ? ` The bottleneck there is ${limit}.`
       : cause === undefined
-        ? describeBusiest(control.components, window, "service there") + describeFaults(evidence.active)
+        ? describeBusiest(busy, window, "service there") + describeFaults(evidence.active)
         : "";
   const addition =
     cause !== undefined
