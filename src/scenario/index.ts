@@ -97,7 +97,7 @@ export {
   type Recovery,
   type ClientLoadPlan,
 } from "../metrics/index.ts";
-export { loadOverTime, type LoadOverTime } from "./metrics/recovery/load-over-time.ts";
+export { HEALTHY_AVAILABILITY, loadOverTime, type LoadOverTime } from "./metrics/recovery/load-over-time.ts";
 export { isSystem, Topology } from "./warnings/topology.ts";
 export { type Param, type Scenario, type Verdict } from "./scenario.ts";
 export {

@@ -785,11 +785,8 @@ test.each(["20s", "60s"])(
       "db: { concurrency: 1, serviceTime: constant(40ms) }",
       "calls: db, rate: 28/s, arrivals: constant, policy: { timeout: 1s }",
     ).replace("until: 40s", `until: ${until}`);
-    const { headline, baseline, mitigations } = await mitigate(text, { seeds: 2 });
-    const better = mitigations.filter(
-      ({ availability }) => availability!.value > baseline!.availability!.value,
-    );
-    expect(better.at(-1)).toMatchObject({ name: "Longer timeouts", isPostponed: true });
+    const { headline, mitigations } = await mitigate(text, { seeds: 2 });
+    expect(mitigations.find(({ name }) => name === "Longer timeouts")!.isPostponed).toBe(true);
     expect(mitigations.find(({ name }) => name === "LIFO queue")!.isPostponed).toBeUndefined();
     expect(headline).toBe("More capacity has the highest availability");
   },
@@ -825,4 +822,53 @@ test("ranks a gain that may not last below a lasting one, but above a loss", () 
     Lasting: runsOf(0.6, 0.6, 0.6),
   });
   expect(mitigations.map(({ name }) => name)).toEqual(["Lasting", "Postponing", "Harmful"]);
+});
+
+test("continues a run to see that a capacity just below the load does not last", async () => {
+  // Twice the capacity is 40 req/s. The queue then grows by 1 per second, and exceeds the timeout after 80 s.
+  const db = "db: { concurrency: 1, serviceTime: constant(50ms) }";
+  const isPostponedAt = async (rate: number) => {
+    const text = system(
+      db,
+      `calls: db, arrivals: constant, count: 1, rate: ${rate}/s, policy: { timeout: 2s }`,
+    );
+    const { mitigations } = await mitigate(text, { seeds: 1 });
+    return mitigations.find(({ name }) => name === "More capacity")!.isPostponed;
+  };
+  expect([await isPostponedAt(41), await isPostponedAt(39)]).toEqual([true, undefined]);
+});
+
+test("ignores a gain that has faded by the end of the run", () => {
+  const { mitigations } = rankRuns({
+    Baseline: thrice({ availability: 0.37, finalAvailability: 0.33 }),
+    Faded: thrice({ availability: 0.49, finalAvailability: 0.33 }),
+    Lasting: thrice({ availability: 0.46, finalAvailability: 0.43 }),
+  });
+  expect(mitigations.map(({ name, isPostponed }) => [name, isPostponed])).toEqual([
+    ["Lasting", undefined],
+    ["Faded", true],
+  ]);
+});
+
+test("puts a circuit breaker at the clients that wait, and not at a queue's producers", () => {
+  const services = `web: { concurrency: 50, serviceTime: 5ms, calls: db, policy: { timeout: 500ms } },
+    jobs: { program: queue, consumer: worker, prefetch: 100, visibilityTimeout: 60s },
+    worker: { concurrency: 100, serviceTime: 5ms, calls: db, policy: { timeout: 10s } },
+    db: { concurrency: 1, serviceTime: 50ms }`;
+  const clients =
+    "calls: web, rate: 10/s, policy: { timeout: 1s } }, batch: { calls: jobs, rate: 12/s, mix: { write: 100 }";
+  const settings = settingsOf(planOf(system(services, clients)));
+  expect(Object.keys(settings["Circuit breaker"]!)).toEqual(["clients.u.policy.circuitBreaker"]);
+  expect(settings["Retry budget"]).toBeUndefined();
+});
+
+test("puts a circuit breaker in front of an overloaded optional dependency", () => {
+  const services = `site: { concurrency: 200, endpoints: { page: { call: rec, optional: true, policy: { timeout: 200ms } } } },
+    rec: { concurrency: 1, serviceTime: 40ms }`;
+  const settings = settingsOf(
+    planOf(system(services, "calls: site, rate: 40/s, policy: { timeout: 500ms }")),
+  );
+  expect(Object.keys(settings["Circuit breaker"]!)).toEqual([
+    "services.site.endpoints.page.policy.circuitBreaker",
+  ]);
 });

@@ -1,6 +1,6 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
 import { formatAvailability, formatList, formatNumber, formatTime, mean } from "../../base/index.ts";
-import type { Diagnosis } from "../../scenario/index.ts";
+import { HEALTHY_AVAILABILITY, type Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
 import {
@@ -43,7 +43,7 @@ export interface MitigationOutcome extends Mitigation {
   readonly availability?: SampleMean;
   /**
    * Set if its gain in availability may vanish in a longer run: most of it is due to requests that succeed after the end,
-   * requests are still piling up, or the run ends in an outage anyway. The headline ignores the gain.
+   * requests are still piling up, or the run ends about as degraded as the baseline. The headline ignores the gain.
    */
   readonly isPostponed?: true;
   /** The mean latency of the requests that succeeded, in microseconds. */
@@ -227,21 +227,15 @@ function summarize(
   };
 }
 
-/** A run ends in an outage if the goodput in its last points is below this fraction of both its peak and the load. */
-const OUTAGE_GOODPUT = 0.05;
-const FINAL_POINTS = 6;
-
 function markPostponed(entry: Entry, baseline: Entry): Entry {
   const afterEndOf = ({ runs }: Entry): number => mean(runs.map((run) => run?.afterEnd ?? 0));
   const gain = availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
-  const { runs, outcome } = entry;
-  const isPilingUp = 2 * runs.filter((run) => run?.isPilingUp).length > runs.length;
-  const [goodput, offered] = [outcome.goodput, outcome.offered].map(({ values }) =>
-    mean(values.slice(-FINAL_POINTS)),
-  );
-  const endsInOutage = goodput! < OUTAGE_GOODPUT * Math.min(offered!, Math.max(...outcome.goodput.values));
+  const { runs } = entry;
+  const isPilingUp = 2 * runs.filter((run) => run?.isPilingUp).length >= runs.length;
+  const finalOf = (one: Entry): number => mean(one.runs.map((run) => run?.finalAvailability ?? 1));
+  const hasFaded = finalOf(entry) < HEALTHY_AVAILABILITY && finalOf(entry) - finalOf(baseline) < gain / 4;
   const isPostponed =
-    gain > MAX_LOSS && (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || isPilingUp || endsInOutage);
+    gain > MAX_LOSS && (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || isPilingUp || hasFaded);
   const lasting = availabilityOf(baseline.outcome);
   return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed }, lasting } : entry;
 }

@@ -11,6 +11,9 @@ import {
 import type { SampleMean } from "../statistics/sample-mean.ts";
 import { discardsMore, type MitigationOutcome, type MitigationRanking } from "./comparison.ts";
 
+/** Without a confidence interval, a loss of availability is reported only from this size. */
+const MIN_SINGLE_LOSS = 0.05;
+
 /** A value, and its confidence interval or an empty string. */
 type Cell = readonly [value: string, interval: string];
 
@@ -108,7 +111,8 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
   // A value that is the same for every seed has no interval.
   const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
   const harmful = mitigations.filter(
-    ({ availability }) => seeds > 1 && (availability?.high ?? availability?.value ?? 1) < floor,
+    ({ availability }) =>
+      (availability?.high ?? availability?.value ?? 1) < floor - (seeds === 1 ? MIN_SINGLE_LOSS : 0),
   );
   const lossy = mitigations.filter((one) => discardsMore(one, baseline));
   return [

@@ -54,6 +54,8 @@ interface Site {
   /** The calls through which requests reach the bottleneck, or all calls if there is none. */
   readonly calls: readonly Call[];
   readonly clientCalls: readonly Call[];
+  /** Those of `clientCalls` that wait for the congested systems. */
+  readonly waitingClientCalls: readonly Call[];
   /** The calls that were seen to retry, and the client calls that can. */
   readonly retrying: readonly Call[];
   /** The shortest timeout of a call on the way to the last of `guarded`. */
@@ -177,6 +179,12 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   };
   const calls = callsTo(path.at(-1));
   const clientCalls = calls.filter(({ from }) => !isSystem(from));
+  // A queue responds before it delivers, so its producers notice nothing of an overload behind it.
+  const waiting = reachable<Edge["from"]>(path, (one) =>
+    one !== path[0] && isSystem(one) && isAsync(one) ? [] : callersOf(one, edges),
+  );
+  const isAffected = ({ to }: Call): boolean =>
+    path.length === 0 || (waiting.has(to) && (to === path[0] || !isAsync(to)));
   const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
   const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
   const isBehindQueue =
@@ -201,10 +209,12 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     guarded,
     calls,
     clientCalls,
+    waitingClientCalls: clientCalls.filter(isAffected),
     retrying: all.filter(
       (call) =>
         seen.includes(call) ||
-        (retries(call) && (isBlocking(call) || (!isBehindQueue && candidates.includes(call)))),
+        (retries(call) &&
+          (isBlocking(call) || (!isBehindQueue && candidates.includes(call) && isAffected(call)))),
     ),
     timeoutUs: timeoutUs === Infinity ? DEFAULT_TIMEOUT_US : timeoutUs,
   };
@@ -225,7 +235,7 @@ function callersOf(callee: Edge["from"], edges: readonly Edge[]): Edge["from"][]
 /** Returns whether a system is a queue or stream whose redeliveries add to the load. */
 function redelivers(system: System, diagnosis: Diagnosis | undefined): boolean {
   return (
-    system.program.forwarding?.isAsync === true &&
+    isAsync(system) &&
     (diagnosis?.retrying.includes(system.name!) === true ||
       (diagnosis?.loop === "redeliveries" && diagnosis.path.includes(system.name!)))
   );
@@ -376,13 +386,16 @@ function longerTimeouts(site: Site): Proposal {
   }));
 }
 
-/** Puts the breaker in front of an unavailable dependency, and otherwise at the callers that add the load. */
+/** Puts the breaker in front of an unavailable or optional dependency, and otherwise at the callers that add the load. */
 function circuitBreaker(site: Site): Proposal {
-  const { diagnosis, path, retrying, clientCalls } = site;
-  const direct = site.calls.filter(({ to }) => to === path.at(-1));
-  const isUnavailable = diagnosis?.bottleneck?.kind === "unavailable" && direct.length > 0;
-  const calls = isUnavailable ? direct : retrying.length > 0 ? retrying : clientCalls;
-  if (calls.length === 0) return "no client's requests reach the bottleneck";
+  const { diagnosis, path, retrying, waitingClientCalls } = site;
+  const direct = site.calls.filter(
+    ({ to, isOptional }) =>
+      to === path.at(-1) && (isOptional === true || diagnosis?.bottleneck?.kind === "unavailable"),
+  );
+  const seen = diagnosis?.retrying.length === 0 ? [] : retrying;
+  const calls = [direct, seen, waitingClientCalls].find(({ length }) => length > 0);
+  if (calls === undefined) return "no client waits for the bottleneck";
   const openUs = 3 * site.timeoutUs;
   return changePolicies(
     site,
@@ -460,7 +473,7 @@ function deadlinePropagation(site: Site): Proposal {
   if (!isHonored) return "no server on the way to the bottleneck drops expired requests";
   if (calls.every(({ policy }) => timeoutOf(policy) === Infinity)) return NO_TIMEOUT;
   // A system passes on the deadline that it inherits, so it needs to send its own only if that can come earlier.
-  const inheritedUs = calls.some(({ to }) => to.program.forwarding?.isAsync === true)
+  const inheritedUs = calls.some(({ to }) => isAsync(to))
     ? Infinity
     : Math.max(...clientCalls.map(({ policy }) => timeoutOf(policy)));
   const timed = calls.filter(({ from, policy }) =>
@@ -815,6 +828,7 @@ function at(owners: readonly Edge["from"][]): string {
 
 const perReplica = ({ replicas }: System): string => (replicas.length > 1 ? " per replica" : "");
 const kindOf = ({ program }: System): string => program.display.kind ?? "store";
+const isAsync = ({ program }: System): boolean => program.forwarding?.isAsync === true;
 const optionsOf = ({ settings }: System): Options => settings.options as Options;
 const attemptsOf = ({ retry }: CallPolicy): number => retry?.maxAttempts ?? 1;
 const timeoutOf = ({ timeoutUs, deadlineUs }: CallPolicy): number => Math.min(timeoutUs, deadlineUs);

@@ -33,6 +33,7 @@ export interface Edge {
   readonly retriesByDefault?: boolean | undefined;
   readonly isCanceledBySibling?: boolean | undefined;
   readonly isCached?: boolean | undefined;
+  readonly isOptional?: boolean | undefined;
 }
 
 /** The settings common to most workload kinds. Durations are in microseconds. */
@@ -118,6 +119,7 @@ export class Topology {
               retriesByDefault,
               isCanceledBySibling,
               isCached,
+              isOptional,
             }) => ({
               from,
               to: this.systemNamed(system),
@@ -127,6 +129,7 @@ export class Topology {
               retriesByDefault,
               isCanceledBySibling,
               isCached,
+              isOptional,
               policy: policy as CallPolicy | undefined,
               policyAt: [...from.optionsAt, ...policyAt],
             }),

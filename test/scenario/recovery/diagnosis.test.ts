@@ -1089,3 +1089,16 @@ it("names an open circuit breaker that outlasts the congestion", () => {
     diagnosisOf(DB, `calls: db, rate: 60/s, ${policy}`, "{ at: 4s, pause: db, for: 5s }").headline,
   ).toMatch(/the policy of c rejects requests/);
 });
+
+it.each([
+  [10, 120, false],
+  [120, 10, true],
+])("weighs late responses by the traffic of each caller: %i and %i req/s", (short, long, isLate) => {
+  const caller = (timeout: string): string =>
+    `{ concurrency: 2000, serviceTime: 1ms, calls: db, policy: { timeout: ${timeout} } }`;
+  const { detail } = diagnosisOf(
+    `web: ${caller("500ms")}, reports: ${caller("60s")}, ${DB}`,
+    `calls: web, rate: ${short}/s, policy: {} }, d: { calls: reports, rate: ${long}/s, policy: {}`,
+  );
+  expect(detail.includes("Most responses arrive after")).toBe(isLate);
+});

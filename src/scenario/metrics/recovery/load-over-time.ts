@@ -1,7 +1,8 @@
 /** Summarizes what the clients of a finished run experienced, for comparing runs on the same axes. */
 import { mean, sum, valuesOf } from "../../../base/index.ts";
-import { RunMetrics, sumBins } from "../../../metrics/index.ts";
+import { countInFlight, RunMetrics, sumBins, type RequestSeries } from "../../../metrics/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
+import { loadOf } from "./load-plan.ts";
 import type { RunLimits } from "../../run/limits.ts";
 import { callsOf } from "../../topology/stores.ts";
 import { requestLog } from "../request-log.ts";
@@ -19,7 +20,9 @@ export interface LoadOverTime {
   readonly availability: number | undefined;
   /** The part of `availability` that is due to successes after the end. */
   readonly afterEnd?: number;
-  /** Set if the requests in flight keep piling up in the second half of the run. */
+  /** The fraction of the requests that succeeded, of those that completed in the last sixth of the run. */
+  readonly finalAvailability?: number | undefined;
+  /** Set if the requests in flight keep piling up in the second half of the run, or after it until requests fail. */
   readonly isPilingUp?: true;
   /** The mean latency of those requests, in microseconds. */
   readonly latencyUs?: number | undefined;
@@ -36,7 +39,14 @@ export interface LoadOverTime {
   readonly discarded?: number | undefined;
 }
 
+/** Below this fraction of successes, a run counts as degraded. */
+export const HEALTHY_AVAILABILITY = 0.9;
+
 const MAX_POINTS = 60;
+const COLLAPSED_AVAILABILITY = 0.6;
+const FINAL_PART = 1 / 6;
+/** A run is continued to at most this multiple of its duration. */
+const MAX_DURATIONS = 5;
 /** The fraction of the new requests that must remain in flight to count as a pile-up. */
 const MIN_PILE_UP = 0.01;
 /** The simulated time between two checks for requests in flight. */
@@ -92,12 +102,18 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
   );
   // The growth must exceed the random variation of the count, and be a noticeable part of the load.
   const minGrowth = Math.max(3 * Math.sqrt(end), MIN_PILE_UP * (started!.at(-1)! - started![0]!));
+  const counted = cluster.observer instanceof RunMetrics && { counted: cluster.observer };
+  const copy = copyOf({ cluster, untilUs: spec.untilUs, ...counted }, MAX_DURATIONS * spec.untilUs);
+  const outcomes = outcomesOf(cluster, copy, limits);
+  const isPilingUp =
+    (half < late && late < end && end - half > minGrowth) || overflowsLater(cluster, copy, end, limits);
   return {
-    ...(half < late && late < end && end - half > minGrowth && { isPilingUp: true }),
+    ...(isPilingUp && { isPilingUp }),
+    finalAvailability: successRatioBefore(cluster, spec.untilUs, spec.untilUs * FINAL_PART),
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),
-    ...outcomesOf(cluster, limits),
+    ...outcomes,
     degraded: degraded === 0 ? undefined : degraded / ok,
     backlog: backlogs.length === 0 ? undefined : atEnd(backlogs),
     ...(atEnd(discards) > 0 && { discarded: atEnd(discards) }),
@@ -110,15 +126,12 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
  */
 function outcomesOf(
   cluster: Cluster,
+  copy: Cluster,
   limits: RunLimits,
 ): Pick<LoadOverTime, "availability" | "afterEnd" | "latencyUs" | "hasUnfinished"> {
-  const {
-    observer,
-    spec: { untilUs },
-  } = cluster;
+  const { untilUs } = cluster.spec;
   const totalsOf = (run: Cluster) => {
-    const series = Array.from(requestLog(run).values()).flatMap((group) => Array.from(group.values()));
-    const totals = series.map(({ byStart }) => sumBins(byStart, 0, untilUs));
+    const totals = seriesOf(run).map(({ byStart }) => sumBins(byStart, 0, untilUs));
     const total = (key: keyof (typeof totals)[number]): number => sum(totals.map((one) => one[key]));
     const [requests, succeeded] = [total("requests"), total("succeeded")];
     return {
@@ -127,13 +140,52 @@ function outcomesOf(
       hasUnfinished: requests > succeeded + total("failed"),
     };
   };
-  const counted = observer instanceof RunMetrics && { counted: observer };
-  const copy = copyOf({ cluster, untilUs, ...counted }, 2 * untilUs);
   const stepUs = Math.max(CHECK_INTERVAL_US, Math.ceil(untilUs / MAX_POINTS));
   for (let timeUs = untilUs; timeUs < 2 * untilUs && totalsOf(copy).hasUnfinished; timeUs += stepUs)
     if (runExtra("continuation", copy, { limits }, timeUs + stepUs) !== undefined) break;
   const totals = totalsOf(copy);
   return { ...totals, afterEnd: (totals.availability ?? 0) - (totalsOf(cluster).availability ?? 0) };
+}
+
+/**
+ * Returns whether a queue that has not emptied lately makes requests fail in a longer run. A load just above the capacity
+ * adds too little to the queue within the run to be told from random variation.
+ *
+ * @param inFlight - The number of requests in flight at the end of the run.
+ */
+function overflowsLater(cluster: Cluster, copy: Cluster, inFlight: number, limits: RunLimits): boolean {
+  const { nodes, samples, spec } = cluster;
+  const spanUs = Math.ceil(spec.untilUs * FINAL_PART);
+  const availabilityAt = (run: Cluster, toUs: number): number => successRatioBefore(run, toUs, spanUs) ?? 1;
+  const last = valuesOf(samples.taken).filter(({ timeUs }) => timeUs > spec.untilUs - spanUs);
+  const hasQueue = samples.columns.some(({ node, name }, at) => {
+    const { forwarding, metrics } = nodes[node]!.program;
+    const isQueue = metrics?.measures?.[name]?.role === "backlog" && forwarding?.isAsync !== true;
+    return isQueue && last.every(({ values }) => values[at]! > 0);
+  });
+  // Closed-loop clients bound the queue.
+  const isOpenLoop = nodes.some((node) => loadOf(node)?.rate !== undefined);
+  if (!hasQueue || !isOpenLoop || availabilityAt(cluster, spec.untilUs) < HEALTHY_AVAILABILITY) return false;
+  const firstUs = Math.max(spec.untilUs, copy.nowUs) + spanUs;
+  for (let toUs = firstUs; toUs <= copy.spec.untilUs; toUs += spanUs) {
+    if (runExtra("continuation", copy, { limits }, toUs) !== undefined) return false;
+    const now = sum(seriesOf(copy).map(({ byStart }) => countInFlight(byStart, 0, Infinity)));
+    if (now <= inFlight / 4) return false;
+    // Load shedding fails a varying part of the requests, but does not collapse.
+    if (availabilityAt(copy, toUs) < COLLAPSED_AVAILABILITY) return true;
+  }
+  return false;
+}
+
+function seriesOf(run: Cluster): RequestSeries[] {
+  return Array.from(requestLog(run).values()).flatMap((group) => Array.from(group.values()));
+}
+
+/** Returns the fraction of successes among the requests that completed in a time span, or undefined if none did. */
+function successRatioBefore(run: Cluster, toUs: number, spanUs: number): number | undefined {
+  const totals = seriesOf(run).map(({ byEnd }) => sumBins(byEnd, toUs - spanUs, toUs));
+  const requests = sum(totals.map((one) => one.requests));
+  return requests === 0 ? undefined : sum(totals.map((one) => one.succeeded)) / requests;
 }
 
 /** Returns whether a node forwards writes after it has acknowledged them, as a write-behind cache or an outbox does. */

@@ -794,7 +794,7 @@ function describeCircumstances(
   const share = ratio(window.rate(nodes, "offered"), offered);
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   const paused = pausedFraction(nodes, window, active);
-  const { pauses, contention } = nodes[0]!.spec.options as { pauses?: unknown; contention?: unknown };
+  const { pauses, contention, warmUp } = nodes[0]!.spec.options as Readonly<Record<string, unknown>>;
   const faults = describeFaults(
     active.filter((one) => one.kind !== "load" && one.kind !== "reconfigure"),
   ).trim();
@@ -808,6 +808,7 @@ function describeCircumstances(
     checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
     rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
     pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
+    warmUp !== undefined && "It is slower during the warm-up after each start.",
     contention !== undefined && `Contention ${tense("slows", "slowed")} it down as its concurrency rises.`,
     paused >= MARGIN && `It ${tense("is", "was")} paused ${formatPercent(paused, 0)} of the time.`,
     expired >= 2 * MARGIN &&
@@ -1014,6 +1015,8 @@ function describeDemand(
       : `${tense("can", "could")} serve ${formatNumber(capacity)} req/s`;
   const name = labelOf(limit.path.at(-1)!, limit.nodes);
   // In charts, the offered load is the arrival rate. The estimate that includes held-back requests is the demand.
+  if (arrivals > (1 + 2 * MARGIN) * offered)
+    return `New requests for ${name} ${tense("amount", "amounted")} to an estimated ${formatNumber(offered)} req/s, and an upstream backlog ${tense("adds", "added")} ${formatNumber(arrivals - offered)} req/s; it ${supply}.`;
   return offered > (1 + 2 * MARGIN) * arrivals
     ? `The demand for ${name} ${tense("is", "was")} an estimated ${formatNumber(offered)} req/s, of which ${formatNumber(arrivals)} ${tense("reach", "reached")} it; it ${supply}.`
     : `The offered load at ${name} ${tense("is", "was")} ${formatNumber(offered)} req/s; it ${supply}.`;

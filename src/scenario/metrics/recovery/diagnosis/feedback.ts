@@ -78,19 +78,28 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   // If the same load was served before the fault and the fault is over, something has reduced the capacity.
   const served = before?.rate(limit.nodes, "served") ?? 0;
   if (served > (1 + 2 * MARGIN) * capacity && active.length === 0) return { loop: "unknown" };
-  // The client groups count together, so that a small group with a short timeout does not decide the result.
-  const clients = upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
-  const lateOfAll = Math.max(
-    ...[clients, ...upstream.flatMap(({ kind, nodes }) => (kind === "clients" ? [] : [nodes]))].map((nodes) =>
-      lateFraction(nodes, window),
-    ),
-  );
+  const lateOfAll = Math.max(0, ...tiersOf(bottleneck).map((nodes) => lateFraction(nodes, window)));
   // Callers count the responses of all replicas together, but only those of the saturated replicas are late.
   const share = ratio(window.rate(limit.nodes, "served"), window.rate(bottleneck.nodes, "served"));
   const late = share === 0 ? lateOfAll : Math.min(1, lateOfAll / share);
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
   return { loop: hasRepeats ? "abandoned-work" : "none", isMostlyLate: true };
+}
+
+/**
+ * Returns the callers of a system, then their callers, and so on. Each tier carries all of the load, so a small caller
+ * with a short timeout does not decide its result.
+ */
+function tiersOf(system: Component): Component["nodes"][] {
+  const tiers: Component["nodes"][] = [];
+  const seen = new Set([system]);
+  for (let tier = system.callers; tier.some((one) => !seen.has(one));) {
+    tiers.push(tier.flatMap(({ nodes }) => nodes));
+    for (const one of tier) seen.add(one);
+    tier = Array.from(new Set(tier.flatMap((one) => (one.callers.length === 0 ? one : one.callers))));
+  }
+  return tiers;
 }
 
 /**
