@@ -872,3 +872,19 @@ test("puts a circuit breaker in front of an overloaded optional dependency", () 
     "services.site.endpoints.page.policy.circuitBreaker",
   ]);
 });
+
+test("sizes limits for the capacity before a scale-up that does not end the outage", () => {
+  const clients = "calls: db, rate: 40/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
+  const faults = "{ at: 5s, pause: db, for: 3s }, { at: 25s, reconfigure: db, to: { concurrency: 2 } }";
+  const plan = planOf(system("db: { concurrency: 1, serviceTime: constant(20ms) }", clients, faults));
+  // 90% of 1 / 20 ms.
+  expect(settingsOf(plan)["Rate limit"]).toEqual({ "services.db.rateLimit": "45/s" });
+});
+
+test("counts the runs that have collapsed together with those that are about to", () => {
+  const { mitigations } = rankRuns({
+    Baseline: thrice({ availability: 0.36, finalAvailability: 0 }),
+    Short: [{ finalAvailability: 0 }, { isPilingUp: true }, {}].map((run) => ({ availability: 0.7, ...run })),
+  } as Parameters<typeof rankRuns>[0]);
+  expect(mitigations[0]!.isPostponed).toBe(true);
+});

@@ -230,12 +230,13 @@ function summarize(
 function markPostponed(entry: Entry, baseline: Entry): Entry {
   const afterEndOf = ({ runs }: Entry): number => mean(runs.map((run) => run?.afterEnd ?? 0));
   const gain = availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
-  const { runs } = entry;
-  const isPilingUp = 2 * runs.filter((run) => run?.isPilingUp).length >= runs.length;
-  const finalOf = (one: Entry): number => mean(one.runs.map((run) => run?.finalAvailability ?? 1));
-  const hasFaded = finalOf(entry) < HEALTHY_AVAILABILITY && finalOf(entry) - finalOf(baseline) < gain / 4;
+  const fading = entry.runs.filter((run, seed) => {
+    const [final = 1, other = 1] = [run, baseline.runs[seed]].map((one) => one?.finalAvailability);
+    return run?.isPilingUp === true || (final < HEALTHY_AVAILABILITY && final - other < gain / 4);
+  });
   const isPostponed =
-    gain > MAX_LOSS && (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || isPilingUp || hasFaded);
+    gain > MAX_LOSS &&
+    (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || 2 * fading.length >= entry.runs.length);
   const lasting = availabilityOf(baseline.outcome);
   return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed }, lasting } : entry;
 }

@@ -1,5 +1,12 @@
 /** The jobs of a comparison of mitigations: one that plans it, and one for each run. */
-import { formatTime, formatVariantName, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  formatDuration,
+  formatTime,
+  formatVariantName,
+  ok,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
 import {
   clientGroupsOf,
   createRun,
@@ -85,18 +92,21 @@ function planMitigations(
   if (!hasLoad) return ok({ ...plan, diagnosis: undefined, variants: [], skipped: [] });
   // Of the checks, the diagnosis needs only the one for deadlocks.
   const checks = scenario.checks.includes("no-deadlock") && scenario.document.run.record !== "metrics";
-  const measured = parseCombination(source, [...MEASURED, ["checks", checks ? "[no-deadlock]" : "[]"]]);
+  const measuring: SweepSet = [...MEASURED, ["checks", checks ? "[no-deadlock]" : "[]"]];
+  const measured = parseCombination(source, measuring);
   if (!measured.ok) return measured;
-  const { diagnosis } = runToEnd(measured.value, seed ?? scenario.seed).result({
-    diagnoses: true,
-    acceptsOutage: true,
-  });
+  const diagnose = (one: Scenario): Diagnosis | undefined =>
+    runToEnd(one, seed ?? scenario.seed).result({ diagnoses: true, acceptsOutage: true }).diagnosis;
+  const diagnosis = diagnose(measured.value);
   const variants: Mitigation[] = [{ name: "Baseline", change: describeBaseline(scenario), set: [] }];
   const skipped: SkippedMitigation[] = [];
   const texts = new Set([scenario.text]);
   const changes = new Reconfigurations(scenario, seed ?? scenario.seed, diagnosis?.toUs ?? scenario.untilUs);
   const current = parseCombination(source, changes.inForce);
-  const standard = standardMitigations(current.ok ? current.value : scenario, diagnosis).map((one) =>
+  const { disabled } = changes;
+  const earlier = disabled.length === 0 ? undefined : parseCombination(source, [...measuring, ...disabled]);
+  const sized = withLowerCapacity(diagnosis, earlier?.ok === true ? diagnose(earlier.value) : undefined);
+  const standard = standardMitigations(current.ok ? current.value : scenario, sized).map((one) =>
     "reason" in one ? one : changes.redirect(one),
   );
   for (const one of [...standard, ...claimedMitigations(source, scenario)]) {
@@ -112,6 +122,21 @@ function planMitigations(
     variants.push(namesakes === 0 ? one : { ...one, name: `${one.name} (${namesakes + 1})` });
   }
   return ok({ ...plan, diagnosis, variants, skipped });
+}
+
+/**
+ * Takes the capacity from the diagnosis before a reconfiguration if the same bottleneck was saturated then, and had less.
+ * Limits apply from the start, so those that are sized for a later scale-up would not prevent the outage.
+ */
+function withLowerCapacity(
+  final: Diagnosis | undefined,
+  earlier: Diagnosis | undefined,
+): Diagnosis | undefined {
+  const [now, before] = [final?.bottleneck, earlier?.bottleneck];
+  if (earlier?.isOngoing !== true || now?.capacity === undefined || before?.capacity === undefined)
+    return final;
+  if (earlier.path.join() !== final!.path.join() || before.capacity >= now.capacity) return final;
+  return { ...final!, admitted: earlier.admitted!, bottleneck: { ...now, capacity: before.capacity } };
 }
 
 /**

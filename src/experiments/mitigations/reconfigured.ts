@@ -18,6 +18,8 @@ import type { Mitigation } from "./mitigation.ts";
 /** One setting of a system or client group that a `reconfigure` fault replaces. */
 interface Replacement {
   readonly atUs: number;
+  /** The index of the fault in `faults`. */
+  readonly index: number;
   /** The path of the initial value. */
   readonly path: string;
   /** The path of the new value in the fault. */
@@ -55,6 +57,7 @@ export class Reconfigurations {
             const initial = valueAtPath(scenario.written, path);
             return {
               atUs: fromUs,
+              index,
               path: formatPath(path),
               faultPath: formatPath(["faults", index, "to", key]),
               value,
@@ -66,6 +69,12 @@ export class Reconfigurations {
         });
       })
       .sort((a, b) => a.atUs - b.atUs);
+  }
+
+  /** The overrides that disable the faults whose settings are in force. */
+  get disabled(): SweepSet {
+    const indexes = new Set(this.#replacements.flatMap(({ isInForce, index }) => (isInForce ? index : [])));
+    return Array.from(indexes, (index) => [formatPath(["faults", index, "disabled"]), "true"]);
   }
 
   /** The overrides that make the settings in force the initial ones. */

@@ -1102,3 +1102,21 @@ it.each([
   );
   expect(detail.includes("Most responses arrive after")).toBe(isLate);
 });
+
+it("counts a queue's consumer among the callers whose responses are in time", () => {
+  const services = `jobs: { program: queue, consumer: w, prefetch: 20 },
+    w: { concurrency: 20, serviceTime: 2ms, calls: db, policy: { timeout: 5s } }, ${DB}`;
+  const clients =
+    "calls: jobs, rate: 110/s, mix: { write: 100 } }, d: { calls: db, rate: 20/s, policy: { timeout: 150ms }";
+  const { bottleneck, detail } = diagnosisOf(services, clients);
+  expect(bottleneck?.system).toBe("db");
+  expect(detail).not.toContain("Most responses");
+});
+
+it("does not take the responses to duplicates for timeouts", () => {
+  const text = `lightcone: 2\ntitle: T\nservices: { ${DB} }\nclients: { c: { calls: db, rate: 80/s, policy: { timeout: 60s } } }\nnetwork: { duplicate: 50% }\nrun: { until: 20s }`;
+  expect(diagnose(text)).toMatchObject({
+    headline: "The load exceeds the capacity of db",
+    detail: expect.not.stringContaining("Most responses") as string,
+  });
+});

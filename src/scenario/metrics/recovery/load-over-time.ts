@@ -43,7 +43,8 @@ export interface LoadOverTime {
 export const HEALTHY_AVAILABILITY = 0.9;
 
 const MAX_POINTS = 60;
-const COLLAPSED_AVAILABILITY = 0.6;
+/** A run has collapsed if its availability falls to this fraction of that at its end. */
+const COLLAPSE_FACTOR = 0.6;
 const FINAL_PART = 1 / 6;
 /** A run is continued to at most this multiple of its duration. */
 const MAX_DURATIONS = 5;
@@ -165,14 +166,17 @@ function overflowsLater(cluster: Cluster, copy: Cluster, inFlight: number, limit
   });
   // Closed-loop clients bound the queue.
   const isOpenLoop = nodes.some((node) => loadOf(node)?.rate !== undefined);
-  if (!hasQueue || !isOpenLoop || availabilityAt(cluster, spec.untilUs) < HEALTHY_AVAILABILITY) return false;
+  const final = availabilityAt(cluster, spec.untilUs);
+  if (!hasQueue || !isOpenLoop || final < 1 - HEALTHY_AVAILABILITY) return false;
   const firstUs = Math.max(spec.untilUs, copy.nowUs) + spanUs;
-  for (let toUs = firstUs; toUs <= copy.spec.untilUs; toUs += spanUs) {
+  // If requests fail already, either the collapse has begun or the failures are steady.
+  const lastUs = Math.min(copy.spec.untilUs, final < HEALTHY_AVAILABILITY ? firstUs + spanUs : Infinity);
+  for (let toUs = firstUs; toUs <= lastUs; toUs += spanUs) {
     if (runExtra("continuation", copy, { limits }, toUs) !== undefined) return false;
     const now = sum(seriesOf(copy).map(({ byStart }) => countInFlight(byStart, 0, Infinity)));
     if (now <= inFlight / 4) return false;
     // Load shedding fails a varying part of the requests, but does not collapse.
-    if (availabilityAt(copy, toUs) < COLLAPSED_AVAILABILITY) return true;
+    if (availabilityAt(copy, toUs) < COLLAPSE_FACTOR * final) return true;
   }
   return false;
 }

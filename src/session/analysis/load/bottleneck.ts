@@ -22,6 +22,9 @@ const ESTIMATE_INTERVAL_US = 1_000_000;
  */
 const MIN_COMPLETION_RATIO = 0.9;
 
+/** A cache is still filling if the calls per request behind it fall below this fraction of their first value. */
+const MIN_STEADY_RATIO = 0.9;
+
 /**
  * Estimates the highest request rate that `system` can sustain before it or one of its dependencies saturates. For
  * example, a dependency that can serve 100 calls per second and is called by one request in ten allows 1,000 requests
@@ -33,6 +36,7 @@ const MIN_COMPLETION_RATIO = 0.9;
  * @returns Undefined if no reliable estimate is possible:
  *
  * - The capacity of one of the services could not be measured.
+ * - The limit is behind a cache that was still filling when an outage began.
  * - Requests come from more than one outside caller.
  * - A service has a limit other than `concurrency`, such as a rate limit, that may be reached first.
  */
@@ -46,12 +50,18 @@ export function estimateThroughputLimit(
   if (obstacleIn(load, reached) !== undefined) return undefined;
   const windows = comparableWindows(load, row);
   const limits: ThroughputLimit[] = [];
+  const behindColdCache = new Set<string>();
   for (const { name: service, kind } of reached) {
     if (kind !== "service" || load.series(service).at("offered", load.rowAt(load.sampledUs)) === 0) continue;
     const callers = reachable([service], (callee) => load.callersOf(callee).map(({ name }) => name));
     const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
+    // An early outage leaves only the windows in which a cache was still filling.
+    const [first, last] = [measured[0]!.callsPerRequest, measured.at(-1)!.callsPerRequest];
+    const isFilling = measured.length === 1 || last < MIN_STEADY_RATIO * first;
+    if (isFilling && 2 * measured.length < windows.length && upstream.some(({ kind }) => kind === "cache"))
+      behindColdCache.add(service);
     // Each element of `measured` has a capacity that was measured over a few seconds. Prefer the long-term capacity if
     // it is available. The topology view shows the long-term value on the service's label, and this estimate should
     // agree with it.
@@ -62,7 +72,8 @@ export function estimateThroughputLimit(
     // Windows with few requests give noisy estimates, so take the median.
     limits.push({ service, perSecond: percentile(estimates, 0.5) });
   }
-  return limits.toSorted((a, b) => a.perSecond - b.perSecond)[0];
+  const [lowest] = limits.toSorted((a, b) => a.perSecond - b.perSecond);
+  return lowest === undefined || behindColdCache.has(lowest.service) ? undefined : lowest;
 }
 
 /** Returns why `system` has no throughput limit at the sample with index `row`, as a phrase. */

@@ -26,7 +26,7 @@ import { Checkbox, OutlineButton, Select, TextButton } from "../../shared/compon
 
 /** The number of best mitigations that the charts show at first, and the most that they can tell apart. */
 const [DEFAULT_LINES, MAX_LINES] = [3, 7];
-const MAX_LABEL_LENGTH = 24;
+const MAX_LABEL_LENGTH = 32;
 /** With fewer runs, the confidence bands are so wide that they flatten the lines. */
 const MIN_BAND_RUNS = 5;
 const SEED_CHOICES = [3, 10, 30, 100];

@@ -48,3 +48,31 @@ test("estimates the throughput limit from the bottleneck service, ignoring the e
 test("has no estimate for a run without samples", () => {
   expect(estimateThroughputLimit(new RunLoad(info, new RunData(info)), "site", 0)).toBeUndefined();
 });
+
+test("has no estimate behind a cache that was still filling when an outage began", () => {
+  const cached = loadInfo([
+    { name: "site", kind: "service", calls: ["cache"] },
+    { name: "cache", kind: "cache", calls: ["db"] },
+    { name: "db", kind: "service" },
+    { name: "people", kind: "clients", calls: ["site"] },
+  ]);
+  /** The site receives 100 requests per second until `outageAt`. The cache's misses fall from 100 to 20 per second. */
+  const estimate = (outageAt: number) => {
+    const data = new RunData(cached);
+    const valueOf = (node: number, name: string, row: number): number => {
+      const seconds = (row + 1) / 10;
+      const healthy = Math.min(seconds, outageAt);
+      const served = node === 2 ? 20 * healthy + 80 * (1 - Math.exp(-healthy)) : 100 * healthy;
+      if (name === "concurrency") return 10;
+      if (name === "busy-slot-time") return served * (node === 2 ? 0.1 : 0.01) * 1e6;
+      return name === "served" ? served : name === "offered" ? (node === 0 ? 100 * seconds : served) : 0;
+    };
+    data.samples!.append(samplesOf(cached, 300, valueOf));
+    const load = new RunLoad(cached, data);
+    load.extend();
+    return estimateThroughputLimit(load, "site", 0);
+  };
+  // The database serves 100 requests per second, and receives a fifth of the load.
+  expect(estimate(Infinity)).toEqual({ service: "db", perSecond: expect.closeTo(500, 0) as number });
+  expect(estimate(3)).toBeUndefined();
+});

@@ -1039,7 +1039,8 @@ function describeFeedback(
       `${capitalize(kinds)}${names.length === 0 ? "" : ` from ${formatList(names)}`} ${isOwn ? `${tense("keep", "kept")} it occupied` : `${tense("add", "added")} to its load`}.`,
     control !== undefined && describeControl(kinds, limit, control),
     stopReason !== undefined && `${capitalize(stopReason)}.`,
-    isMostlyLate === true && `Most responses ${tense("arrive", "arrived")} after their caller's timeout.`,
+    isMostlyLate === true &&
+      `Most responses ${tense("arrive", "arrived")} after their caller ${tense("has", "had")} stopped waiting.`,
     callRates !== undefined &&
       `The cached steps of ${through!.name} ${tense("miss", "missed")} more often, and its calls rose from ${callRates.map((rate) => formatNumber(rate)).join(" to ")} req/s.`,
     through !== undefined &&

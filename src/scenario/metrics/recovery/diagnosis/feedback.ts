@@ -7,7 +7,7 @@ import { callsOf } from "../../../topology/stores.ts";
 import type { Evidence, Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
-import { ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { isAsync, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /**
  * What sustains the saturation. `abandoned-work` is an overload in which most responses arrive after their caller has
@@ -97,7 +97,11 @@ function tiersOf(system: Component): Component["nodes"][] {
   for (let tier = system.callers; tier.some((one) => !seen.has(one));) {
     tiers.push(tier.flatMap(({ nodes }) => nodes));
     for (const one of tier) seen.add(one);
-    tier = Array.from(new Set(tier.flatMap((one) => (one.callers.length === 0 ? one : one.callers))));
+    // Requests start at clients, and at the consumers of a queue.
+    const next = tier.flatMap((one) =>
+      one.callers.length === 0 ? one : one.callers.map((caller) => (isAsync(caller) ? one : caller)),
+    );
+    tier = Array.from(new Set(next));
   }
   return tiers;
 }
@@ -145,7 +149,9 @@ function firstAttempts({ nodes }: Component, window: LoadWindow): number {
 
 /** Returns the fraction of the responses to some callers that arrive after their timeout. */
 export function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
-  return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
+  // The counter `late` includes the responses to duplicates and hedges. Only clients count their timeouts.
+  const hasTimeouts = nodes.some(({ isReplica }) => isReplica) || window.rate(nodes, "timeouts") > 0;
+  return hasTimeouts ? ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely")) : 0;
 }
 
 /** Returns the factor by which the requests that a cache sends to its `callee` have grown, per request that it handles. */
