@@ -1,12 +1,5 @@
 /** The jobs of a comparison of mitigations: one that plans it, and one for each run. */
-import {
-  formatDuration,
-  formatTime,
-  formatVariantName,
-  ok,
-  type InputError,
-  type Result,
-} from "../../base/index.ts";
+import { formatTime, formatVariantName, ok, type InputError, type Result } from "../../base/index.ts";
 import {
   clientGroupsOf,
   createRun,
@@ -125,7 +118,7 @@ function planMitigations(
 }
 
 /**
- * Takes the capacity from the diagnosis before a reconfiguration if the same bottleneck was saturated then, and had less.
+ * Takes the capacity from the diagnosis without the reconfigurations, if the same bottleneck has less there.
  * Limits apply from the start, so those that are sized for a later scale-up would not prevent the outage.
  */
 function withLowerCapacity(

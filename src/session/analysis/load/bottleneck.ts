@@ -60,7 +60,7 @@ export function estimateThroughputLimit(
     // An early outage leaves only the windows in which a cache was still filling.
     const [first, last] = [measured[0]!.callsPerRequest, measured.at(-1)!.callsPerRequest];
     const isFilling = measured.length === 1 || last < MIN_STEADY_RATIO * first;
-    if (isFilling && 2 * measured.length < windows.length && upstream.some(({ kind }) => kind === "cache"))
+    if (isFilling && 2 * measured.length < windows.length && upstream.some((one) => one.kind === "cache"))
       behindColdCache.add(service);
     // Each element of `measured` has a capacity that was measured over a few seconds. Prefer the long-term capacity if
     // it is available. The topology view shows the long-term value on the service's label, and this estimate should
