@@ -888,3 +888,14 @@ test("counts the runs that have collapsed together with those that are about to"
   } as Parameters<typeof rankRuns>[0]);
   expect(mitigations[0]!.isPostponed).toBe(true);
 });
+
+test("keeps the gain of a mitigation that ends a retry storm before an unrelated crash", async () => {
+  const clients = "calls: db, rate: 15/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
+  const faults = "{ at: 5s, pause: db, for: 3s }, { at: 30s, crash: db }";
+  const { mitigations } = await mitigate(system("db: { serviceTime: constant(40ms) }", clients, faults), {
+    seeds: 1,
+  });
+  const shedding = mitigations.find(({ name }) => name === "Load shedding")!;
+  expect(shedding.availability!.value).toBeGreaterThan(0.6);
+  expect(shedding.isPostponed).toBeUndefined();
+});

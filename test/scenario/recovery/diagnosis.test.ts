@@ -260,7 +260,8 @@ it("names both retries and hedges if a caller makes both", () => {
 it("reports a retry storm that precedes the pause in which the run ends", () => {
   const faults = `${PAUSE}, { at: 18s, pause: db, for: 5s }`;
   expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults)).toMatchObject({
-    headline: "Retries kept db saturated before the last fault",
+    headline:
+      "Retries kept db saturated before the last fault; db is unavailable, which may be why requests fail",
     bottleneck: { offered: near(180) },
   });
 });
@@ -1119,4 +1120,11 @@ it("does not take the responses to duplicates for timeouts", () => {
     headline: "The load exceeds the capacity of db",
     detail: expect.not.stringContaining("Most responses") as string,
   });
+});
+
+it.each([18, 20, 30])("reports the retry storm before a final crash, in a run of %i s", (seconds) => {
+  const faults = `${PAUSE}, { at: 17s, crash: db }`;
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults, seconds).headline).toBe(
+    "Retries kept db saturated before the last fault; db is unavailable, which may be why requests fail",
+  );
 });

@@ -2,6 +2,7 @@
 import { mean, sum, valuesOf } from "../../../base/index.ts";
 import { countInFlight, RunMetrics, sumBins, type RequestSeries } from "../../../metrics/index.ts";
 import type { Cluster, Node } from "../../../runtime/index.ts";
+import { disturbancesOf } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
 import type { RunLimits } from "../../run/limits.ts";
 import { callsOf } from "../../topology/stores.ts";
@@ -20,7 +21,10 @@ export interface LoadOverTime {
   readonly availability: number | undefined;
   /** The part of `availability` that is due to successes after the end. */
   readonly afterEnd?: number;
-  /** The fraction of the requests that succeeded, of those that completed in the last sixth of the run. */
+  /**
+   * The fraction of the requests that succeeded, of those that completed in the last sixth of the run. Undefined with
+   * faults at several times, because the end then says nothing about the earlier ones.
+   */
   readonly finalAvailability?: number | undefined;
   /** Set if the requests in flight keep piling up in the second half of the run, or after it until requests fail. */
   readonly isPilingUp?: true;
@@ -106,11 +110,15 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
   const counted = cluster.observer instanceof RunMetrics && { counted: cluster.observer };
   const copy = copyOf({ cluster, untilUs: spec.untilUs, ...counted }, MAX_DURATIONS * spec.untilUs);
   const outcomes = outcomesOf(cluster, copy, limits);
-  const isPilingUp =
-    (half < late && late < end && end - half > minGrowth) || overflowsLater(cluster, copy, end, limits);
+  const faultsUs = new Set(disturbancesOf(cluster, spec.untilUs).map(({ fromUs }) => fromUs));
+  // What a further fault does to the end of a run says nothing about the mitigation of the earlier ones.
+  const hasLateFault = faultsUs.size > 1 && Array.from(faultsUs).some((us) => us > spec.untilUs / 2);
+  const isGrowing = half < late && late < end && end - half > minGrowth;
+  const isPilingUp = !hasLateFault && (isGrowing || overflowsLater(cluster, copy, end, limits));
   return {
     ...(isPilingUp && { isPilingUp }),
-    finalAvailability: successRatioBefore(cluster, spec.untilUs, spec.untilUs * FINAL_PART),
+    finalAvailability:
+      faultsUs.size > 1 ? undefined : successRatioBefore(cluster, spec.untilUs, spec.untilUs * FINAL_PART),
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
     offered: rates("attempts"),

@@ -19,7 +19,7 @@ export interface Series {
   /** The bounds of a confidence band. */
   readonly low?: SeriesValues;
   readonly high?: SeriesValues;
-  /** Values that stand in where `values` has a gap. They are dotted and have their own label. */
+  /** Values for the times at which `values` has a gap or says little. They are dotted and have their own label. */
   readonly substitute?: { readonly label: string; readonly values: SeriesValues };
   /** Whether each value holds until the next point. */
   readonly isStepped?: boolean;

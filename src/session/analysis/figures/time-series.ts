@@ -121,6 +121,14 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     const values = seriesValues(run, name, nodes, interval);
     return inRange(cumulative ? runningTotal(values, allTimesUs, from) : values, seenUs);
   };
+  // Latency covers only successes, so it says little while most requests fail.
+  const oldestInOutages = (nodes: readonly number[]): SeriesValues => {
+    const isOutage = valuesOf("availability", nodes).map((percent = 0) => percent < 50);
+    return valuesOf("oldest-request", nodes).map((age, at, ages) => {
+      const isStalled = (one: number): boolean => isOutage[one] === true && ages[one] !== undefined;
+      return [at - 1, at, at + 1].some(isStalled) ? age : undefined;
+    });
+  };
   const requests = (spec.series ?? LOAD_SERIES).flatMap((text) => requestsOf(info, text));
   const lines = requests.filter(({ name }) => !LIMIT_SERIES.includes(name));
   const isOneName = lines.every(({ name }) => name === lines[0]!.name);
@@ -138,7 +146,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
       values: valuesOf(name, nodes),
       ...(isLimit ? { isLimit } : hasLooks && LOOKS[name]),
       ...(name === "latency-p99" &&
-        hasLooks && { substitute: { label: "Oldest request", values: valuesOf("oldest-request", nodes) } }),
+        hasLooks && { substitute: { label: "Oldest request", values: oldestInOutages(nodes) } }),
     };
   });
   const first = (lines[0] ?? requests[0])!;

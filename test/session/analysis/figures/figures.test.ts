@@ -107,6 +107,21 @@ test("shows the age of the oldest request while none succeeds", async () => {
   expect(latencyGridOf(paused, 2e6).cells.flat(2).length).toBeCloseTo(200, -1);
 });
 
+test("shows the age of the oldest request while only a few succeed", async () => {
+  const mixed = await run(`services: { a: { serviceTime: 1ms }, b: { serviceTime: 1ms } }
+clients:
+  many: { calls: a, rate: 100/s, policy: { timeout: 1s } }
+  few: { calls: b, count: 1, rate: 20/s, arrivals: constant, policy: { timeout: 1s } }
+faults: [{ at: 2s, pause: a, for: 4s }]
+run: { until: 6s }`);
+  const { series, timesUs } = timeSeriesOf(mixed, standardCharts(mixed).main[1]!, Infinity);
+  const { values, substitute } = series[0]!;
+  const [healthy, failing] = [timesUs.indexOf(1e6), timesUs.indexOf(5e6)];
+  expect(values[failing]).toBeLessThan(50);
+  expect(substitute!.values[failing]).toBeCloseTo(1_000, -2);
+  expect([values[healthy], substitute!.values[healthy]]).toEqual([expect.any(Number), undefined]);
+});
+
 test("derives the load and the backlog of a cluster from its trace", async () => {
   const cluster = await run(`cluster: { nodes: 3, program: causal }
 workload: { clients: 1, target: n1, rate: 100/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 5s } }

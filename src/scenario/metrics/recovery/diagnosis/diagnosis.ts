@@ -208,7 +208,9 @@ export function diagnose(
       ? (explainHiddenOverload(system, evidenceOf(final), controls) ??
         explainFlapping(system, evidenceOf(final)))
       : undefined);
-  const endsInFault = atEnd?.bottleneck?.kind === "unavailable" || endUs - lastChangeUs <= MIN_FINAL_US;
+  const endsDown = atEnd === undefined && system.components.some(isDown);
+  const endsInFault =
+    atEnd?.bottleneck?.kind === "unavailable" || endsDown || endUs - lastChangeUs <= MIN_FINAL_US;
   const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
@@ -339,6 +341,10 @@ function affects({ nodes }: Disturbance, { path }: Diagnosis, components: readon
   const start = components.filter(({ name }) => path.includes(name));
   const ids = idsOf(Array.from(reachable(start, ({ callers, callees }) => [...callers, ...callees])));
   return nodes.length === 0 || nodes.some((id) => ids.has(id));
+}
+
+function isDown({ nodes }: Component): boolean {
+  return nodes.every(({ status }) => status !== "up");
 }
 
 /** Names the servers that end the run down or paused. */
@@ -495,9 +501,9 @@ function withOtherCauses(
   const control =
     found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, found.toUs) : undefined;
   if (control === undefined || "reason" in control) {
-    const down = components.filter(
-      ({ name, nodes }) => !found.path.includes(name) && nodes.every(({ status }) => status !== "up"),
-    );
+    // A diagnosis that says "unavailable" has named its own systems already.
+    const named = found.bottleneck.kind === "unavailable" ? found.path : [];
+    const down = components.filter((one) => isDown(one) && !named.includes(one.name));
     const suspect =
       (found.isOngoing && found.bottleneck.kind === "unavailable" ? undefined : describeStopped(down)) ??
       (found.isOngoing ? undefined : describeLocalRejections(components, evidence.window));
@@ -535,7 +541,9 @@ function withOtherCauses(
       ? `in addition, ${cause}`
       : limit === undefined
         ? "requests fail even without this limit"
-        : `the next limit is ${limit}`;
+        : found.path.slice(0, -1).includes(next!.path.at(-1)!.name)
+          ? `in addition, ${limit} is too low`
+          : `the next limit is ${limit}`;
   // A feedback loop explains the outage at whichever limit it reaches.
   const isExplained = cause === undefined && limit !== undefined && found.loop in LOOP_SUBJECTS;
   return {

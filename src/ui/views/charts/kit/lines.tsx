@@ -50,24 +50,14 @@ export function Lines({ series, xs, y }: LinesProps): ReactNode {
             <circle key={at} className="plot-point" cx={xs[at]} cy={y(one.values[at]!)} r="2" />
           ))}
           {one.substitute && (
-            <path className={lineClass({ ...style, dash: "dotted" })} d={through(one, substituted(one))} />
+            <path
+              className={lineClass({ ...style, dash: "dotted" })}
+              d={through(one, one.substitute.values)}
+            />
           )}
         </g>
       ))}
     </>
-  );
-}
-
-/** Returns the substitute values, together with the adjacent real values that join them to the line. */
-function substituted({ values, substitute }: Series): SeriesValues {
-  const isSubstituted = (at: number): boolean =>
-    values[at] === undefined && substitute!.values[at] !== undefined;
-  return values.map((value, at) =>
-    value === undefined
-      ? substitute!.values[at]
-      : isSubstituted(at - 1) || isSubstituted(at + 1)
-        ? value
-        : undefined,
   );
 }
 

@@ -194,9 +194,11 @@ function Drawing(props: DrawingProps): ReactNode {
 function linesOf(series: Series, index: number): { name: string; values: SeriesValues; style: LineStyle }[] {
   const { label, values, substitute } = series;
   const line = { name: label, values, style: lineStyleOf(series, index) };
-  const gaps = values.map((value, at) => (value === undefined ? substitute?.values[at] : undefined));
-  if (gaps.every((value) => value === undefined)) return [line];
-  return [line, { name: substitute!.label, values: gaps, style: { ...line.style, dash: "dotted" } }];
+  if (substitute?.values.some((value) => value !== undefined) !== true) return [line];
+  return [
+    line,
+    { name: substitute.label, values: substitute.values, style: { ...line.style, dash: "dotted" } },
+  ];
 }
 
 function rowsOf({ timesUs, unit, series: measured }: TimeSeries, series: readonly Series[]): Rows {
