@@ -899,3 +899,16 @@ test("keeps the gain of a mitigation that ends a retry storm before an unrelated
   expect(shedding.availability!.value).toBeGreaterThan(0.6);
   expect(shedding.isPostponed).toBeUndefined();
 });
+
+test("limits the retries of a tier that retries only early in the outage", () => {
+  // Once the pause is over, the 2 slots of api keep the queue of db too short for a timeout.
+  const services = `api: { concurrency: 2, serviceTime: 1ms, calls: db, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } },
+    db: { serviceTime: constant(40ms) }`;
+  const clients = "calls: api, rate: 15/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
+  const plan = planOf(system(services, clients, "{ at: 5s, pause: db, for: 3s }"));
+  expect(plan.diagnosis!.retrying).toEqual(["u"]);
+  expect(settingsOf(plan)["Fewer attempts"]).toEqual({
+    "clients.u.policy.retry.maxAttempts": "1",
+    "services.api.policy.retry.maxAttempts": "1",
+  });
+});

@@ -190,7 +190,11 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const isBehindQueue =
     systems.some((one) => redelivers(one, diagnosis)) || diagnosis?.bottleneck?.kind === "deliveries";
   // Without a measured load, the diagnosis does not know who retries.
-  const candidates = path.length > 0 && diagnosis?.bottleneck?.offered === undefined ? calls : clientCalls;
+  // If some callers were seen to retry, other services can have done so at another stage of the outage.
+  const candidates =
+    path.length > 0 && diagnosis?.bottleneck?.offered === undefined
+      ? calls
+      : calls.filter(({ from }) => !isSystem(from) || (seen.length > 0 && kindOf(from) === "service"));
   // A service holds its slots, pools and locks during its own retries and those of its dependencies.
   const isBlocking = ({ from }: Call): boolean =>
     (from === path.at(-1) && diagnosis?.bottleneck?.kind === "concurrency") ||

@@ -105,7 +105,7 @@ function Preview({ kind }: { readonly kind: Kind }): ReactNode {
   if (added === undefined) return "Add a component";
   const callers = all.filter(({ calls }) => calls.includes(added.name)).map(({ name }) => name);
   const path = [callers.join(", "), added.name, added.calls.join(", ")].filter((part) => part !== "");
-  return `Adds ${path.join(" → ")}, next to the selection`;
+  return `Adds ${path.join(" → ")}`;
 }
 
 /** A connection being dragged from a component to the pointer, in viewport pixels. */
