@@ -1128,3 +1128,14 @@ it.each([18, 20, 30])("reports the retry storm before a final crash, in a run of
     "Retries kept db saturated before the last fault; db is unavailable, which may be why requests fail",
   );
 });
+
+it("does not take new, uncacheable traffic for a cache that cannot refill", () => {
+  const services = `cache: { program: cache, ttl: 60s, calls: db, policy: { timeout: 60s } }, ${DB}`;
+  const group = "calls: cache, mix: { read: 100 }, policy: { timeout: 1s }";
+  const clients = `${group}, rate: 200/s, keys: 50 }, scan: { ${group}, rate: 5/s, keys: 1000000`;
+  expect(diagnosisOf(services, clients, "{ at: 10s, load: scan, to: 150/s }")).toMatchObject({
+    headline: "The bottleneck is db",
+    detail: expect.stringContaining("The miss ratio of cache rose") as string,
+    loop: "unknown",
+  });
+});

@@ -61,6 +61,8 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
     return { loop: isPlain && (mayDrain || before === undefined) ? "none" : "unknown" };
   }
   if (misses !== undefined) {
+    // Other clients can ask for other keys, so the earlier miss ratio says nothing about theirs.
+    if (hasMixChanged(upstream, before!, window)) return { loop: "unknown", ...misses };
     const [offered, now] = hasRepeats ? [control!.offered!, control!.window] : [demand!.offered, window];
     const healthy = offered / growthThrough(misses.through, bottleneck, before!, now);
     if (healthy * (1 + (demand?.margin ?? MARGIN)) < capacity) return { loop: "cache-misses", ...misses };
@@ -141,6 +143,15 @@ function findMisses(
   // The miss ratio of a service covers all of its cached steps, including those that call other systems.
   if (is <= was || growthThrough(cache, bottleneck, before, now) <= 2) return undefined;
   return { through: cache, callRates: [before, now].map((window) => firstAttempts(bottleneck, window)) };
+}
+
+/** Returns whether the share of some client group in the new requests differs between two time spans. */
+function hasMixChanged(components: readonly Component[], before: LoadWindow, now: LoadWindow): boolean {
+  const groups = components.filter(({ kind }) => kind === "clients");
+  const all = groups.flatMap(({ nodes }) => nodes);
+  const shareIn = (window: LoadWindow, { nodes }: Component): number =>
+    ratio(window.rate(nodes, "started"), window.rate(all, "started"));
+  return groups.some((one) => Math.abs(shareIn(now, one) - shareIn(before, one)) > 2 * MARGIN);
 }
 
 function firstAttempts({ nodes }: Component, window: LoadWindow): number {
