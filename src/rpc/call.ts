@@ -35,7 +35,7 @@ export interface RpcClient {
   readonly results: Fifo<CallResult>;
   /** The number of successful responses that completed a call. */
   timely: number;
-  /** The number of successful responses that arrived after their attempt was abandoned. */
+  /** The number of successful responses that no call was waiting for, up to the number of timeouts. */
   late: number;
 }
 

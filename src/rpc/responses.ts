@@ -40,7 +40,9 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
   }
   if (isSuccess(response) && edge?.options.isProbe !== true) {
     if (isAwaited) rpc.timely++;
-    else rpc.late++;
+    // No call waits for the responses to duplicates and hedges either, but their attempts have not timed out.
+    else if (rpc.late < rpc.edges.reduce((count, { layers }) => count + layers.counts.timeouts, 0))
+      rpc.late++;
   }
   if (isAwaited) admit(caller, edge!);
   return isAwaited;

@@ -16,7 +16,7 @@ export interface Branch extends Recipe {
   /** The edits that turn the parent branch's scenario and seed into this branch's. */
   readonly changes: readonly Change[];
   /**
-   * The scenario and seed as they were opened, or as last typed in the text editor. Excludes later changes made with
+   * The scenario and seed as they were opened, or as last changed in the editor. Excludes later changes made with
    * other controls, such as injecting a fault or setting a parameter.
    */
   readonly written: Recipe;

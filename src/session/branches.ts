@@ -310,7 +310,7 @@ export class Branches {
     },
   ): Branch {
     const { parent, ...rest } = fields;
-    const isTyped = fields.changes.some((change) => change.do === "text" && change.usesFileSeed === true);
+    const isTyped = fields.changes.some((change) => change.do === "text");
     const branch: Branch = {
       ...newBranch(recipe),
       ...rest,

@@ -297,7 +297,7 @@ function findTagInfo(program: Program, name: string): TagInfo | undefined {
 }
 
 /**
- * Returns the fault plan. A fault is marked as manually added (`isManual`) unless the scenario, as opened or last typed
+ * Returns the fault plan. A fault is marked as manually added (`isManual`) unless the scenario, as opened or last changed
  * in the editor, has the same fault at the same time, or a parameter has changed it.
  */
 function faultsOf({ scenario, seed, written, set }: Branch): FaultInfo[] {

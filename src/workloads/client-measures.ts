@@ -18,7 +18,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
   hedges: { description: "hedged requests", kind: "counter" },
   timeouts: { description: "requests that timed out", kind: "counter" },
   timely: { description: "successful responses received in time", kind: "counter" },
-  late: { description: "successful responses received after the request was abandoned", kind: "counter" },
+  late: { description: "successful responses received after their timeout", kind: "counter" },
   "rejected-locally": {
     description:
       "requests rejected locally by the circuit breaker, rate limit, bulkhead, adaptive throttling or retry budget",

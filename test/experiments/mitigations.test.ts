@@ -255,7 +255,7 @@ test("addresses the redeliveries of a queue that is overloaded even without them
   });
 });
 
-test("doubles a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
+test("raises a bulkhead that rejects calls, and the concurrency that a node overrides", () => {
   const bulkhead = planOf(
     system(
       "api: { concurrency: 50, serviceTime: 0, calls: db, policy: { bulkhead: 1 } }, db: { concurrency: 10, serviceTime: 300ms }",
@@ -268,7 +268,7 @@ test("doubles a bulkhead that rejects calls, and the concurrency that a node ove
     detail: expect.stringMatching(/delayed or rejected 7\d%/),
   });
   expect(settingsOf(bulkhead)["More capacity"]).toEqual({
-    "services.api.policy.bulkhead.maxConcurrent": "2",
+    "services.api.policy.bulkhead.maxConcurrent": "8",
   });
   const db = "db: { concurrency: 4, serviceTime: 400ms, nodeOptions: { db1: { concurrency: 1 } } }";
   expect(settingsOf(planOf(system(db, "calls: db, rate: 4/s, policy: {}")))["More capacity"]).toMatchObject({
@@ -373,7 +373,7 @@ test("raises a timeout and a limit on requests in flight that are too low", () =
   expect(
     settingsOf(planOf(system(`${db}, maxInFlight: 1 }`, "calls: db, rate: 9/s, policy: {}"))),
   ).toMatchObject({
-    "More capacity": { "services.db.maxInFlight": "2" },
+    "More capacity": { "services.db.maxInFlight": "8" },
   });
 });
 
@@ -642,22 +642,23 @@ test("changes the retries that hold a service's slots, and enlarges a service th
   });
 });
 
+const EMPTY_RUN = {
+  kind: "run",
+  recovery: undefined,
+  hasStoppedEarly: false,
+  timesUs: [],
+  goodput: [],
+  offered: [],
+  availability: 1,
+} as const;
+
 function rankRuns(runs: Record<string, readonly Partial<MitigationRun>[]>) {
   const seeds = Object.values(runs)[0]!.length;
   const comparison = new MitigationComparison({ seeds });
   const variants = Object.keys(runs).map((name) => ({ name, change: "", set: [] }));
   comparison.take([{ kind: "plan", title: "T", diagnosis: undefined, variants, skipped: [] }]);
-  const run = {
-    kind: "run",
-    recovery: undefined,
-    hasStoppedEarly: false,
-    timesUs: [],
-    goodput: [],
-    offered: [],
-    availability: 1,
-  } as const;
   for (let seed = 0; seed < seeds; seed++)
-    comparison.take(Object.values(runs).map((all) => ({ ...run, ...all[seed] })));
+    comparison.take(Object.values(runs).map((all) => ({ ...EMPTY_RUN, ...all[seed] })));
   return comparison.result();
 }
 
@@ -824,18 +825,19 @@ test("ranks a gain that may not last below a lasting one, but above a loss", () 
   expect(mitigations.map(({ name }) => name)).toEqual(["Lasting", "Postponing", "Harmful"]);
 });
 
-test("continues a run to see that a capacity just below the load does not last", async () => {
+test("continues a run to see that a capacity just below the load does not last", () => {
   // Twice the capacity is 40 req/s. The queue then grows by 1 per second, and exceeds the timeout after 80 s.
   const db = "db: { concurrency: 1, serviceTime: constant(50ms) }";
-  const isPostponedAt = async (rate: number) => {
+  const isPilingUpAt = (rate: number) => {
     const text = system(
       db,
       `calls: db, arrivals: constant, count: 1, rate: ${rate}/s, policy: { timeout: 2s }`,
     );
-    const { mitigations } = await mitigate(text, { seeds: 1 });
-    return mitigations.find(({ name }) => name === "More capacity")!.isPostponed;
+    const set = [["services.db.concurrency", "2"]] as const;
+    const run = runMitigationJob({ file: "test.yaml", text, set: [] }, { kind: "run", set, seed: "1" });
+    return run.ok && (run.value as MitigationRun).isPilingUp;
   };
-  expect([await isPostponedAt(41), await isPostponedAt(39)]).toEqual([true, undefined]);
+  expect([isPilingUpAt(41), isPilingUpAt(39)]).toEqual([true, undefined]);
 });
 
 test("ignores a gain that has faded by the end of the run", () => {
@@ -911,4 +913,81 @@ test("limits the retries of a tier that retries only early in the outage", () =>
     "clients.u.policy.retry.maxAttempts": "1",
     "services.api.policy.retry.maxAttempts": "1",
   });
+});
+
+test("adds capacity until the load fits", () => {
+  const services = `api: { concurrency: 500, serviceTime: 1ms, blocking: false, calls: [a, b], policy: { timeout: 1s } },
+    a: { concurrency: 1, serviceTime: constant(100ms) }, b: { concurrency: 1, serviceTime: constant(50ms) }`;
+  // At 30 req/s, a needs 3 slots and b needs 1.5.
+  const plan = planOf(system(services, "calls: api, rate: 30/s, policy: { timeout: 3s }"));
+  expect(settingsOf(plan)["More capacity"]).toMatchObject({
+    "services.a.concurrency": "4",
+    "services.b.concurrency": "2",
+  });
+  const { variants } = planOf(
+    system("db: { serviceTime: constant(100ms) }", "calls: db, rate: 30/s, policy: {}"),
+  );
+  expect(variants.find(({ name }) => name === "More capacity")!.change).toBe("4× concurrency at db");
+});
+
+test("lets longer runs decide whether a gain lasts", () => {
+  const comparison = new MitigationComparison({ seeds: 1 });
+  const names = ["Baseline", "Slow", "Short", "Modest", "Harmful"];
+  const variants = names.map((name) => ({ name, change: "", set: [["title", name]] as const }));
+  comparison.take([{ kind: "plan", title: "T", diagnosis: undefined, variants, skipped: [] }]);
+  const take = (...runs: (readonly [number, number])[]) =>
+    comparison.take(
+      runs.map(([availability, finalAvailability]) => ({ ...EMPTY_RUN, availability, finalAvailability })),
+    );
+  const pending = () =>
+    comparison.next().map((job) => job.kind === "run" && `${job.set[0]![1]} ${job.stretch}`);
+  take([0.2, 0], [0.4, 0], [0.9, 0.9], [0.6, 0.6], [0.1, 0]);
+  expect(pending()).toEqual(["Baseline 4", "Slow 4", "Short 4"]);
+  take([0.05, 0], [0.7, 1], [0.3, 0]);
+  // The leader has dropped out, so the next one is tested.
+  expect(pending()).toEqual(["Modest 4"]);
+  take([0.6, 0.6]);
+  expect(pending()).toEqual([]);
+  expect(comparison.progress).toEqual({ runs: 10, expected: 10 });
+  expect(comparison.result().mitigations.map(({ name, isPostponed }) => [name, isPostponed])).toEqual([
+    ["Modest", undefined],
+    ["Slow", undefined],
+    ["Short", true],
+    ["Harmful", undefined],
+  ]);
+});
+
+test("limits the concurrency of a service that contention has slowed down", async () => {
+  const services = "api: { concurrency: 50, serviceTime: 20ms, cores: 1, contention: { halfSpeedAt: 20 } }";
+  const text = system(
+    services,
+    "calls: api, rate: 30/s, policy: { timeout: 1s }",
+    "{ at: 5s, pause: api, for: 2s }",
+  );
+  const { diagnosis, mitigations } = await mitigate(text, { seeds: 1 });
+  expect(diagnosis).toMatchObject({
+    headline: "Contention keeps the CPU of api saturated",
+    loop: "contention",
+  });
+  expect(mitigations.find(({ name }) => name === "Concurrency limit")).toMatchObject({
+    set: [["services.api.maxInFlight", "8"]],
+    recovered: { count: 1 },
+  });
+});
+
+test("relaxes the health checks in front of an overloaded service", () => {
+  const services = `lb: { program: load-balancer, calls: web, healthCheck: { interval: 500ms, timeout: 1s } },
+    web: { replicas: 2, serviceTime: 50ms }`;
+  const plan = planOf(system(services, "calls: lb, rate: 60/s, policy: { timeout: 1s }"));
+  expect(settingsOf(plan)["Tolerant health checks"]).toEqual({ "services.lb.healthCheck.timeout": "4s" });
+});
+
+test("describes and charts a retry storm between services where it happens", async () => {
+  const services = `api: { concurrency: 500, serviceTime: 1ms, calls: db, policy: { timeout: 500ms, retry: { maxAttempts: 3 } } },
+    db: { serviceTime: constant(40ms) }`;
+  const clients = "calls: api, rate: 15/s, arrivals: constant, policy: { timeout: 5s }";
+  const text = system(services, clients, "{ at: 5s, pause: db, for: 3s }");
+  const { baseline, offeredAt } = await mitigate(text, { seeds: 1 });
+  expect([baseline!.change, offeredAt]).toEqual(["Timeout 500 ms, 3 attempts at api", "db"]);
+  expect(baseline!.offered.values.slice(-20).reduce((a, b) => a + b) / 20).toBeCloseTo(45, -0.5);
 });

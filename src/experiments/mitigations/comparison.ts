@@ -43,7 +43,7 @@ export interface MitigationOutcome extends Mitigation {
   readonly availability?: SampleMean;
   /**
    * Set if its gain in availability may vanish in a longer run: most of it is due to requests that succeed after the end,
-   * requests are still piling up, or the run ends about as degraded as the baseline. The headline ignores the gain.
+   * requests are still piling up, or the run ends about as degraded as the baseline. Longer runs decide this if there are any. The headline ignores the gain.
    */
   readonly isPostponed?: true;
   /** The mean latency of the requests that succeeded, in microseconds. */
@@ -70,6 +70,8 @@ export interface MitigationRanking {
   readonly confidence: number;
   /** The times of the values of `goodput` and `offered`. Each value covers the interval that ends at its time. */
   readonly timesUs: readonly number[];
+  /** The service at which `offered` is measured, if the feedback loop adds load behind the clients. Otherwise, it covers the clients. */
+  readonly offeredAt?: string;
   /** Absent until its first run has finished. */
   readonly baseline?: MitigationOutcome;
   /** Best first: by the fraction of runs that recovered, then by recovery time, whether a gain lasts, availability, backlog, degraded responses and latency. */
@@ -85,12 +87,17 @@ export interface MitigationOptions {
   readonly diagnosedSeed?: string | undefined;
 }
 
-/** The first round plans the comparison. Each further round runs every variant with one seed. */
+/**
+ * The first round plans the comparison. Each further round runs every variant with one seed. The last rounds use longer
+ * runs to test whether gains in availability last.
+ */
 export class MitigationComparison implements Experiment<MitigationJob, MitigationOutput> {
   readonly #options: MitigationOptions;
   #plan: MitigationPlan | undefined;
   /** The runs by seed, and then by variant. */
   readonly #rounds: (readonly MitigationRun[])[] = [];
+  /** The longer runs by the index of their variant, and then by seed. */
+  readonly #longer = new Map<number, readonly MitigationRun[]>();
 
   constructor(options: MitigationOptions) {
     this.#options = options;
@@ -103,39 +110,91 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
 
   get progress(): ExperimentProgress {
     const variants = this.#plan?.variants.length ?? TYPICAL_VARIANTS;
+    const longer = this.#longer.size * this.#longerSeeds;
     return {
-      runs: (this.#plan === undefined ? 0 : 1) + variants * this.#rounds.length,
-      expected: 1 + variants * this.#options.seeds,
+      runs: (this.#plan === undefined ? 0 : 1) + variants * this.#rounds.length + longer,
+      expected: 1 + variants * this.#options.seeds + longer + this.#untested().length * this.#longerSeeds,
     };
+  }
+
+  get #longerSeeds(): number {
+    return Math.min(LONGER_SEEDS, this.#options.seeds);
+  }
+
+  /** Returns the indexes of the variants that need longer runs: those with a doubtful gain, and that with the highest. */
+  #untested(): number[] {
+    if (this.#rounds.length < this.#options.seeds) return [];
+    const [baseline, ...others] = this.#entries(this.#rounds);
+    const gaining = others.filter((one) => gainOf(one, baseline!) > MAX_LOSS);
+    const [leader] = gaining
+      .filter(({ outcome }) => outcome.isPostponed !== true)
+      .sort((a, b) => availabilityOf(b.outcome) - availabilityOf(a.outcome));
+    const doubtful = gaining.filter(
+      (one) => one.outcome.isPostponed === true || (one === leader && recoveredFraction(one) < 1),
+    );
+    return doubtful.length === 0
+      ? []
+      : [baseline!, ...doubtful].map(({ index }) => index).filter((index) => !this.#longer.has(index));
+  }
+
+  /** Returns the baseline, followed by the mitigations in the order of the plan. */
+  #entries(rounds: readonly (readonly MitigationRun[])[]): Entry[] {
+    const { confidence = CONFIDENCE } = this.#options;
+    const entries = (this.#plan?.variants ?? []).slice(0, rounds[0]!.length).map((variant, index): Entry => {
+      const runs = rounds.map((round) => finished(round[index]!));
+      const outcome = {
+        ...variant,
+        ...summarize(
+          runs.filter((run) => run !== undefined),
+          confidence,
+        ),
+      };
+      return { index, runs, longer: this.#longer.get(index)?.map(finished), outcome };
+    });
+    return entries.map((one) => markPostponed(one, entries[0]!));
   }
 
   next(): readonly MitigationJob[] {
     if (this.#plan === undefined) return [{ kind: "plan", seed: this.#options.diagnosedSeed }];
-    if (this.#rounds.length === this.#options.seeds) return [];
-    const seed = String(this.#rounds.length + 1);
-    return this.#plan.variants.map(({ set }) => ({ kind: "run", set, seed }));
+    const { variants, diagnosis } = this.#plan;
+    if (this.#rounds.length < this.#options.seeds)
+      return variants.map(({ set }) => ({
+        kind: "run",
+        set,
+        seed: String(this.#rounds.length + 1),
+        offeredAt: offeredAtOf(diagnosis),
+      }));
+    return this.#untested().flatMap((index) =>
+      Array.from({ length: this.#longerSeeds }, (_, at) => ({
+        kind: "run" as const,
+        set: variants[index]!.set,
+        seed: String(at + 1),
+        stretch: STRETCH,
+      })),
+    );
   }
 
   take(results: readonly MitigationOutput[]): void {
     const [first] = results;
     if (first?.kind === "plan") this.#plan = first;
     // An interrupted round is dropped, so that all variants cover the same seeds.
-    else if (results.length === this.#plan?.variants.length)
-      this.#rounds.push(results as readonly MitigationRun[]);
+    if (first?.kind !== "run" || results.length !== this.next().length) return;
+    const runs = results as readonly MitigationRun[];
+    if (this.#rounds.length < this.#options.seeds) this.#rounds.push(runs);
+    else
+      for (const [at, index] of this.#untested().entries())
+        this.#longer.set(index, runs.slice(at * this.#longerSeeds, (at + 1) * this.#longerSeeds));
   }
 
   /** @param partial - The runs so far of the first seed, in job order. They are ranked until that seed has finished. */
   result(partial: readonly MitigationRun[] = []): MitigationRanking {
     const { confidence = CONFIDENCE } = this.#options;
-    const { variants = [], skipped = [], diagnosis } = this.#plan ?? {};
+    const { skipped = [], diagnosis } = this.#plan ?? {};
     const rounds = this.#rounds.length === 0 ? [partial] : this.#rounds;
     const timesUs = rounds.flat().find(({ hasStoppedEarly }) => !hasStoppedEarly)?.timesUs ?? [];
-    const [baseline, ...others] = variants.slice(0, rounds[0]!.length).map((variant, index): Entry => {
-      const runs = rounds.map((round) => (round[index]!.hasStoppedEarly ? undefined : round[index]!));
-      const finished = runs.filter((run) => run !== undefined);
-      return { runs, outcome: { ...variant, ...summarize(finished, confidence) } };
-    });
-    const ranked = others.map((one) => markPostponed(one, baseline!)).sort(compareEntries);
+    const [baseline, ...others] = this.#entries(rounds);
+    const ranked = others.sort(compareEntries);
+    const offeredAt = offeredAtOf(diagnosis);
     return {
       headline:
         baseline !== undefined && this.#rounds.length > 0
@@ -147,6 +206,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
       seeds: this.#rounds.length,
       confidence,
       timesUs,
+      ...(offeredAt !== undefined && { offeredAt }),
       ...(baseline !== undefined && { baseline: baseline.outcome }),
       mitigations: ranked.map(({ outcome }) => outcome),
       skipped,
@@ -154,8 +214,19 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
   }
 }
 
+function offeredAtOf(diagnosis: Diagnosis | undefined): string | undefined {
+  const isInternal = ["service-retries", "redeliveries", "cache-misses"].includes(diagnosis?.loop ?? "");
+  const { system, kind = "" } = diagnosis?.bottleneck ?? {};
+  // Other kinds of systems do not count their arrivals.
+  return isInternal && ["work", "cores"].includes(kind) ? system : undefined;
+}
+
 /** The number of variants that progress estimates assume until the plan is known. */
 const TYPICAL_VARIANTS = 10;
+
+/** The longer runs last this many times as long as the scenario, and use this many seeds. */
+const STRETCH = 4;
+const LONGER_SEEDS = 2;
 
 /** With fewer seeds, the intervals are too wide to report variants as tied. */
 const MIN_TIE_SEEDS = 5;
@@ -163,9 +234,16 @@ const MIN_TIE_SEEDS = 5;
 /** The headline also names a variant whose availability exceeds that of the fastest by this much. */
 const MIN_TRADE_OFF = 0.03;
 
+/** By seed. Undefined for a run that stopped early. */
+type Runs = readonly (MitigationRun | undefined)[];
+
+const finished = (run: MitigationRun): MitigationRun | undefined => (run.hasStoppedEarly ? undefined : run);
+
 interface Entry {
-  /** By seed. Undefined for a run that stopped early. */
-  readonly runs: readonly (MitigationRun | undefined)[];
+  /** The position of the variant in the plan. */
+  readonly index: number;
+  readonly runs: Runs;
+  readonly longer: Runs | undefined;
   readonly outcome: MitigationOutcome;
   /** The availability of the baseline, if the gain over it may not last. */
   readonly lasting?: number;
@@ -227,18 +305,33 @@ function summarize(
   };
 }
 
+function gainOf(entry: Entry, baseline: Entry): number {
+  return availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
+}
+
 function markPostponed(entry: Entry, baseline: Entry): Entry {
-  const afterEndOf = ({ runs }: Entry): number => mean(runs.map((run) => run?.afterEnd ?? 0));
-  const gain = availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
-  const fading = entry.runs.filter((run, seed) => {
-    const [final = 1, other = 1] = [run, baseline.runs[seed]].map((one) => one?.finalAvailability);
-    return run?.isPilingUp === true || (final < HEALTHY_AVAILABILITY && final - other < gain / 4);
-  });
+  const gain = gainOf(entry, baseline);
+  const isTested = [entry, baseline].every(({ longer }) => longer?.includes(undefined) === false);
   const isPostponed =
     gain > MAX_LOSS &&
-    (afterEndOf(entry) - afterEndOf(baseline) > gain / 2 || 2 * fading.length >= entry.runs.length);
+    (isTested ? fades(entry.longer!, baseline.longer!, gain) : fades(entry.runs, baseline.runs, gain));
   const lasting = availabilityOf(baseline.outcome);
   return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed }, lasting } : entry;
+}
+
+/** Returns whether little is left of a `gain` in availability at the end of some runs, or soon after it. */
+function fades(runs: Runs, baseline: Runs, gain: number): boolean {
+  const differenceIn = (key: "afterEnd" | "availability"): number =>
+    mean(runs.map((run, seed) => (run?.[key] ?? 0) - (baseline[seed]?.[key] ?? 0)));
+  const isDeferred = differenceIn("afterEnd") > Math.max(0, differenceIn("availability") / 2);
+  const fading = runs.filter((run, seed) => {
+    const [final, other = 1] = [run, baseline[seed]].map((one) => one?.finalAvailability);
+    if (run?.isPilingUp === true) return true;
+    return final === undefined
+      ? isDeferred
+      : final < HEALTHY_AVAILABILITY && (isDeferred || final - other < gain / 4);
+  });
+  return 2 * fading.length >= runs.length;
 }
 
 /** Returns whether a mitigation discards noticeably more acknowledged messages than the baseline. */

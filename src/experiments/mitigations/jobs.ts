@@ -1,5 +1,13 @@
 /** The jobs of a comparison of mitigations: one that plans it, and one for each run. */
-import { formatTime, formatVariantName, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  formatDuration,
+  formatTime,
+  formatVariantName,
+  groupBy,
+  ok,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
 import {
   clientGroupsOf,
   createRun,
@@ -14,12 +22,20 @@ import {
 import { parseCombination, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
 import { Reconfigurations } from "./reconfigured.ts";
-import { describeBaseline, standardMitigations } from "./standard.ts";
+import { describeBaseline, furtherCapacity, MORE_CAPACITY, standardMitigations } from "./standard.ts";
 
 export type MitigationJob =
   /** Diagnoses one run, by default with the scenario's seed, and derives the mitigations from it. */
   | { readonly kind: "plan"; readonly seed?: string | undefined }
-  | { readonly kind: "run"; readonly set: SweepSet; readonly seed: string };
+  | {
+      readonly kind: "run";
+      readonly set: SweepSet;
+      readonly seed: string;
+      /** See `MitigationRanking.offeredAt`. */
+      readonly offeredAt?: string | undefined;
+      /** Multiplies the duration of the run. */
+      readonly stretch?: number;
+    };
 
 export type MitigationOutput = MitigationPlan | MitigationRun;
 
@@ -51,7 +67,12 @@ export function runMitigationJob(
   job: MitigationJob,
 ): Result<MitigationOutput, readonly InputError[]> {
   if (job.kind === "plan") return planMitigations(source, job.seed);
-  const scenario = parseCombination(source, [...job.set, ...MEASURED, ["checks", "[]"]]);
+  const set: SweepSet = [...job.set, ...MEASURED, ["checks", "[]"]];
+  let scenario = parseCombination(source, set);
+  if (scenario.ok && job.stretch !== undefined) {
+    const until = formatDuration(job.stretch * scenario.value.untilUs);
+    scenario = parseCombination(source, [...set, ["run.until", until]]);
+  }
   if (!scenario.ok) return scenario;
   const run = runToEnd(scenario.value, job.seed);
   const { recovery, exceededLimit } = run.result({ acceptsOutage: true });
@@ -59,7 +80,7 @@ export function runMitigationJob(
     kind: "run",
     recovery,
     hasStoppedEarly: exceededLimit !== undefined,
-    ...loadOverTime(run.cluster, scenario.value.limits),
+    ...loadOverTime(run.cluster, scenario.value.limits, job.offeredAt),
   });
 }
 
@@ -91,7 +112,9 @@ function planMitigations(
   const diagnose = (one: Scenario): Diagnosis | undefined =>
     runToEnd(one, seed ?? scenario.seed).result({ diagnoses: true, acceptsOutage: true }).diagnosis;
   const diagnosis = diagnose(measured.value);
-  const variants: Mitigation[] = [{ name: "Baseline", change: describeBaseline(scenario), set: [] }];
+  const variants: Mitigation[] = [
+    { name: "Baseline", change: describeBaseline(scenario, diagnosis), set: [] },
+  ];
   const skipped: SkippedMitigation[] = [];
   const texts = new Set([scenario.text]);
   const changes = new Reconfigurations(scenario, seed ?? scenario.seed, diagnosis?.toUs ?? scenario.untilUs);
@@ -99,8 +122,13 @@ function planMitigations(
   const { disabled } = changes;
   const earlier = disabled.length === 0 ? undefined : parseCombination(source, [...measuring, ...disabled]);
   const sized = withLowerCapacity(diagnosis, earlier?.ok === true ? diagnose(earlier.value) : undefined);
+  const nextStep = (applied: Mitigation): Mitigation | undefined => {
+    const changed = parseCombination(source, [...changes.redirect(applied).set, ...measuring]);
+    const settings = parseCombination(source, [...changes.inForce, ...applied.set]);
+    return changed.ok && settings.ok ? furtherCapacity(settings.value, diagnose(changed.value)) : undefined;
+  };
   const standard = standardMitigations(current.ok ? current.value : scenario, sized).map((one) =>
-    "reason" in one ? one : changes.redirect(one),
+    "reason" in one ? one : changes.redirect(one.name === MORE_CAPACITY ? repeated(one, nextStep) : one),
   );
   for (const one of [...standard, ...claimedMitigations(source, scenario)]) {
     if ("reason" in one) {
@@ -115,6 +143,26 @@ function planMitigations(
     variants.push(namesakes === 0 ? one : { ...one, name: `${one.name} (${namesakes + 1})` });
   }
   return ok({ ...plan, diagnosis, variants, skipped });
+}
+
+/** The number of times that a mitigation doubles a limit, at the same or at different systems. */
+const MAX_STEPS = 4;
+
+/** Extends a mitigation for as long as `nextStep` finds that the result needs another change. */
+function repeated(first: Mitigation, nextStep: (applied: Mitigation) => Mitigation | undefined): Mitigation {
+  let applied = first;
+  const changes = [first.change];
+  while (changes.length < MAX_STEPS) {
+    const step = nextStep(applied);
+    if (step === undefined) break;
+    changes.push(step.change);
+    applied = { ...first, set: Array.from(new Map([...applied.set, ...step.set])) };
+  }
+  const factors = Array.from(
+    groupBy(changes, (change) => change),
+    ([change, { length }]) => change.replaceAll("2×", `${1 << length}×`),
+  );
+  return { ...applied, change: factors.join(", then ") };
 }
 
 /**

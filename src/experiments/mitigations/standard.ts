@@ -23,7 +23,7 @@ type Call = Edge & { readonly policy: CallPolicy };
 interface Options {
   readonly concurrency?: number;
   readonly cores?: number;
-  readonly contention?: unknown;
+  readonly contention?: { readonly halfSpeedAt: number };
   readonly queueDiscipline?: string;
   readonly queueTimeout?: Distribution;
   readonly loadShedding?: { readonly adaptiveLifo?: boolean };
@@ -32,7 +32,8 @@ interface Options {
   readonly maxLength?: number;
   readonly overflow?: string;
   readonly algorithm?: string;
-  readonly healthCheck?: unknown;
+  readonly healthCheck?: { readonly timeout: number };
+  readonly passiveHealthCheck?: { readonly maxFailures?: number };
   readonly singleFlight?: boolean;
   readonly leases?: boolean;
   readonly pools?: Readonly<Record<string, { readonly size: number }>>;
@@ -80,6 +81,10 @@ const NO_OPTION = "the system with the queue has no such setting";
 const DEFAULT_TIMEOUT_US = 1_000_000;
 /** The fraction of the measured throughput that a limit admits, which leaves room to drain a backlog. */
 const TARGET_UTILIZATION = 0.9;
+/** The number of requests in flight per core that keeps the cores busy despite random arrivals. */
+const REQUESTS_PER_CORE = 8;
+
+export const MORE_CAPACITY = "More capacity";
 
 const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "Retry budget": retryBudget,
@@ -100,7 +105,7 @@ const STANDARD: Readonly<Record<string, (site: Site) => Proposal>> = {
   "No hedging": noHedging,
   "Health checks": healthChecks,
   "Least connections": leastConnections,
-  "More capacity": moreCapacity,
+  [MORE_CAPACITY]: moreCapacity,
 };
 
 /** Tried in addition if requests queue upstream. The bottleneck may have a queue of its own, in which they expire. */
@@ -137,6 +142,10 @@ export function standardMitigations(
       typeof healthChecks(site) !== "string" && {
         "Health checks and more capacity": healthChecksWithHeadroom,
       }),
+    ...(typeof tolerantHealthChecks(site) !== "string" && { "Tolerant health checks": tolerantHealthChecks }),
+    ...(site.path.some((one) => optionsOf(one).contention !== undefined) && {
+      "Concurrency limit": limitConcurrency,
+    }),
     ...((isUnprovoked || canSlowDown) && { "Longer timeouts": longerTimeouts }),
   };
   return Object.entries(proposers).map(([name, propose]) => {
@@ -145,6 +154,19 @@ export function standardMitigations(
       ? { name, reason: proposal }
       : { name, ...proposal, set: withNodeOptions(site, proposal.set) };
   });
+}
+
+/** Returns the next increase in capacity if a run ends overloaded, and no feedback loop is known to cause that. */
+export function furtherCapacity(
+  scenario: Scenario,
+  diagnosis: Diagnosis | undefined,
+): Mitigation | undefined {
+  const { offered = 0, firstAttempts = offered, capacity = 0 } = diagnosis?.bottleneck ?? {};
+  const isOverload = ["none", "abandoned-work", "unknown"].includes(diagnosis?.loop ?? "");
+  if (diagnosis?.isOngoing !== true || !isOverload || firstAttempts < TARGET_UTILIZATION * capacity)
+    return undefined;
+  const step = standardMitigations(scenario, diagnosis).find(({ name }) => name === MORE_CAPACITY)!;
+  return "reason" in step ? undefined : step;
 }
 
 /** Extends a mitigation to another bottleneck, unless that adds nothing or needs a different value for a setting. */
@@ -157,14 +179,20 @@ function extend(first: Proposal, other: Proposal): Proposal {
   return conflicts || set.length === 0 ? first : combine([first, { ...other, set }]);
 }
 
-/** Describes the clients' timeouts and retries, such as "Timeout 1 s, 3 attempts at clients". */
-export function describeBaseline(scenario: Scenario): string {
-  const policies = siteOf(scenario, undefined).clientCalls.map(({ policy }) => {
+/** Describes the policy of the callers that retry, or else of the clients, such as "Timeout 1 s, 3 attempts at clients". */
+export function describeBaseline(scenario: Scenario, diagnosis: Diagnosis | undefined): string {
+  const retrying = siteOf(scenario, diagnosis).retrying.filter(({ from }) =>
+    diagnosis?.retrying.includes(from.name ?? ""),
+  );
+  const isInternal = retrying.some(({ from }) => isSystem(from));
+  const calls = isInternal ? retrying : siteOf(scenario, undefined).clientCalls;
+  const policies = calls.map(({ policy }) => {
     const timeoutUs = timeoutOf(policy);
     const attempts = attemptsOf(policy);
     return `${timeoutUs === Infinity ? "No timeout" : `Timeout ${formatTime(timeoutUs)}`}, ${attempts >= Number.MAX_SAFE_INTEGER ? "unlimited attempts" : pluralize(attempts, "attempt")}`;
   });
-  return new Set(policies).size === 1 ? `${policies[0]!} at clients` : "The current settings";
+  const callers = isInternal ? at(calls.map(({ from }) => from)) : " at clients";
+  return new Set(policies).size === 1 ? policies[0]! + callers : "The current settings";
 }
 
 function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
@@ -536,6 +564,25 @@ function rateLimit(site: Site): Proposal {
   return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));
 }
 
+/** Limits the requests in flight at services with contention to the number at which their throughput peaks. */
+function limitConcurrency({ path }: Site): Proposal {
+  return combine(
+    path.map((service) => {
+      const { contention, concurrency = 1, cores = Infinity, maxInFlight } = optionsOf(service);
+      if (contention === undefined) return NO_OPTION;
+      // With the default exponent, the throughput peaks at `halfSpeedAt`, unless the cores are all busy before that.
+      const limit = Math.max(1, Math.min(Math.floor(contention.halfSpeedAt), REQUESTS_PER_CORE * cores));
+      if (limit >= concurrency || (typeof maxInFlight === "number" && maxInFlight <= limit)) return PRESENT;
+      return changeOption(
+        service,
+        "maxInFlight",
+        limit,
+        `At most ${limit} requests in flight${perReplica(service)}`,
+      );
+    }),
+  );
+}
+
 function coalescing({ calls, edges, path }: Site): Proposal {
   const caches = Array.from(
     new Set(calls.flatMap(({ from }) => (isSystem(from) && kindOf(from) === "cache" ? from : []))),
@@ -604,6 +651,36 @@ function healthChecks(site: Site): Proposal {
       changeOption(one, "healthCheck", check, `Health checks every ${formatTime(intervalUs)}`),
     ),
   ]);
+}
+
+/** An overloaded replica fails its health checks, and ejecting it adds to the overload of the others. */
+function tolerantHealthChecks({ edges, path }: Site): Proposal {
+  return combine(
+    edges.flatMap(({ from, to }) => {
+      if (!isSystem(from) || !path.includes(to)) return [];
+      const { healthCheck, passiveHealthCheck } = optionsOf(from);
+      const [timeoutUs, failures] = [
+        4 * (healthCheck?.timeout ?? 0),
+        10 * (passiveHealthCheck?.maxFailures ?? 1),
+      ];
+      return [
+        healthCheck &&
+          changeOption(
+            from,
+            "healthCheck.timeout",
+            formatDuration(timeoutUs),
+            `Health check timeout ${formatTime(timeoutUs)}`,
+          ),
+        passiveHealthCheck &&
+          changeOption(
+            from,
+            "passiveHealthCheck.maxFailures",
+            failures,
+            `Ejection after ${failures} failures`,
+          ),
+      ].filter((one) => one !== undefined);
+    }),
+  );
 }
 
 /** Health checks move the load of a failed replica to the others, which may not have room for it. */

@@ -502,11 +502,10 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     // 3. `improvement` itself.
     const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
-      improvement.isHint === true
+      inState("growing")[0] ??
+      (improvement.isHint === true
         ? symptom!
-        : (inState("growing")[0] ??
-          abnormal.find(({ owner }) => isOfSystem && owner === improvement.owner) ??
-          improvement);
+        : (abnormal.find(({ owner }) => isOfSystem && owner === improvement.owner) ?? improvement));
     const isContrast =
       !main.description!.includes(", but ") &&
       (improvement.isHint === true || main.state !== improvement.state);

@@ -192,7 +192,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
       timely: { kind: "counter", description: "successful responses received in time", canChange: hasOutbox },
       late: {
         kind: "counter",
-        description: "successful responses received after the request was abandoned",
+        description: "successful responses received after their timeout",
         canChange: hasOutbox,
       },
     },

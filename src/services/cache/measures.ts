@@ -17,7 +17,7 @@ export const cacheMeasures = {
     (state) => state.rpc.edges[0]!.readsSent,
   ),
   timely: counter("successful responses received in time", (state) => state.rpc.timely),
-  late: counter("successful responses received after the request was abandoned", (state) => state.rpc.late),
+  late: counter("successful responses received after their timeout", (state) => state.rpc.late),
   evicted: counter("entries evicted", ({ evicted }) => evicted),
   writes: counter("write requests", ({ writes }) => writes),
   entries: { ...gauge("entries", ({ entries }) => entries.size), role: "warmth" },

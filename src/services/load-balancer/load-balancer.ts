@@ -130,7 +130,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       failed: counter("requests that no backend served"),
       responses: counter("requests that received a response"),
       timely: counter("successful responses received in time"),
-      late: counter("successful responses received after the request was abandoned"),
+      late: counter("successful responses received after their timeout"),
       ejections: counter("backends ejected by an active or a passive health check"),
       "queue-length": {
         kind: "gauge",

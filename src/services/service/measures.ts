@@ -86,7 +86,7 @@ export const serviceMeasures = {
     rpc.edges.reduce((sum, { layers }) => sum + layers.counts.attempts, 0),
   ),
   timely: counter("successful responses received in time", ({ rpc }) => rpc.timely),
-  late: counter("successful responses received after the request was abandoned", ({ rpc }) => rpc.late),
+  late: counter("successful responses received after their timeout", ({ rpc }) => rpc.late),
   "acquire-queue-length": {
     ...gauge("steps waiting for a pool or lock", ({ resourceWaiters }) => resourceWaiters),
     role: "backlog",

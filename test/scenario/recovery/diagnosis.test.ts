@@ -399,7 +399,7 @@ it("does not call it a plain overload if the capacity has fallen since the fault
     "db: { concurrency: 40, serviceTime: constant(20ms), contention: { halfSpeedAt: 5, exponent: 2 } }";
   expect(diagnosisOf(db, "calls: db, rate: 60/s, policy: {}", PAUSE, 40)).toMatchObject({
     detail: expect.stringContaining("Contention slows it down"),
-    loop: "unknown",
+    loop: "contention",
   });
 });
 
@@ -1138,4 +1138,76 @@ it("does not take new, uncacheable traffic for a cache that cannot refill", () =
     detail: expect.stringContaining("The miss ratio of cache rose") as string,
     loop: "unknown",
   });
+});
+
+const OVERLOAD = "calls: db, rate: 150/s, policy: { timeout: 500ms }";
+
+it.each(["load: c, to: 155/s", "reconfigure: db, to: { queueSize: 100000 }"])(
+  "reports an overload that outlasts a change just before the end (%s)",
+  (change) => {
+    expect(diagnosisOf(DB, OVERLOAD, `{ at: 19.8s, ${change} }`)).toMatchObject({
+      headline: "The load exceeded the capacity of db before the last fault",
+      isOngoing: true,
+      bottleneck: { capacity: near(100), offered: near(150) },
+    });
+  },
+);
+
+it("says so if the time after the last change is too short to measure", () => {
+  const fault = "{ at: 19.8s, load: c, to: 5000/s }";
+  expect(diagnosisOf(DB, "calls: db, rate: 50/s", fault).headline).toBe("Bottleneck unknown");
+});
+
+it("reports the overload before a final crash or pause", () => {
+  expect(diagnosisOf(DB, OVERLOAD, "{ at: 15s, crash: db }").headline).toMatch(
+    /^The load exceeded the capacity of db before the last fault; db is unavailable/,
+  );
+  expect(diagnosisOf(DB, OVERLOAD, "{ at: 15s, pause: db }")).toMatchObject({
+    headline: "Requests wait for db, which is unavailable",
+    detail: expect.stringContaining("The load exceeded the capacity of db before the last fault.") as string,
+  });
+});
+
+it("describes the load in the past tense once the clients have stopped", () => {
+  expect(diagnosisOf(DB, "calls: db, rate: 150/s, until: 10s, policy: {}", "", 12)).toMatchObject({
+    headline: "The load exceeded the capacity of db",
+    isOngoing: true,
+  });
+});
+
+it("names the fault during which requests fail without a queue, and the change that lowered a capacity", () => {
+  const services = `api: { concurrency: 50, calls: db, policy: { timeout: 500ms } }, ${DB}`;
+  const clients = "calls: api, rate: 70/s, policy: { timeout: 1s }";
+  expect(diagnosisOf(services, clients, "{ at: 5s, isolate: db }").headline).toBe(
+    "No bottleneck, but requests fail during a fault: isolate db",
+  );
+  expect(
+    diagnosisOf(services, clients, "{ at: 5s, reconfigure: db, to: { serviceTime: 50ms } }").detail,
+  ).toContain("reconfigure db: serviceTime 50 ms");
+});
+
+it("does not take the duplicate responses to a service for timeouts", () => {
+  const services = `api: { concurrency: 50, errorRate: 20%, calls: db, policy: { timeout: 500ms } }, ${DB}`;
+  const fault = "{ at: 5s, duplicate: all, probability: 100% }";
+  expect(diagnosisOf(services, "calls: api, rate: 30/s, policy: {}", fault).headline).toContain(
+    "the error rate of api",
+  );
+});
+
+it.each([1, 2, 3])("counts the load that fails while every backend is ejected (seed %i)", (seed) => {
+  const { headline, detail, bottleneck } = diagnose(`lightcone: 2
+title: T
+seed: ${seed}
+services:
+  lb: { program: load-balancer, calls: web, healthCheck: { interval: 500ms } }
+  web: { replicas: 4, concurrency: 3, serviceTime: 50ms, calls: db }
+  db: { concurrency: 20, serviceTime: 10ms }
+clients:
+  users: { calls: lb, rate: 150/s, policy: { timeout: 1s, retry: { maxAttempts: 2 } } }
+faults: [{ at: 8s, crash: [web1, web2] }]
+run: { until: 25s }`)!;
+  expect(headline).not.toContain("backlog");
+  expect(detail).toContain("Its load balancer ejects replicas.");
+  // With seed 2, no request reaches a backend, so the load cannot be measured.
+  expect(bottleneck!.offered).toEqual(seed === 2 ? undefined : near(300));
 });

@@ -57,8 +57,12 @@ const MIN_PILE_UP = 0.01;
 /** The simulated time between two checks for requests in flight. */
 const CHECK_INTERVAL_US = 250_000;
 
-/** Requires a run that samples its clients' counters. */
-export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime {
+/**
+ * Requires a run that samples its clients' counters.
+ *
+ * @param offeredAt - The service whose arrivals are reported as the offered load. Default: the attempts of the clients.
+ */
+export function loadOverTime(cluster: Cluster, limits: RunLimits, offeredAt?: string): LoadOverTime {
   const { nodes, samples, spec } = cluster;
   const all = valuesOf(samples.taken);
   const stepUs = spec.untilUs / MAX_POINTS;
@@ -66,14 +70,17 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
     ({ timeUs }, at) =>
       at === all.length - 1 || Math.floor(timeUs / stepUs) > Math.floor((all[at - 1]?.timeUs ?? 0) / stepUs),
   );
-  const totalsAt = (measure: string, rows: typeof points): number[] => {
+  const totalsAt = (measure: string, rows: typeof points, service?: string): number[] => {
     const columns = samples.columns.flatMap(({ node, name }, at) =>
-      name === measure && !nodes[node]!.isReplica ? at : [],
+      name === measure &&
+      (service === undefined ? !nodes[node]!.isReplica : nodes[node]!.spec.group === service)
+        ? at
+        : [],
     );
     return rows.map(({ values }) => sum(columns.map((at) => values[at]!)));
   };
-  const rates = (measure: string): number[] => {
-    const totals = totalsAt(measure, points);
+  const rates = (measure: string, service?: string): number[] => {
+    const totals = totalsAt(measure, points, service);
     return points.map(
       ({ timeUs }, at) =>
         ((totals[at]! - (totals[at - 1] ?? 0)) * 1e6) / (timeUs - (points[at - 1]?.timeUs ?? 0)),
@@ -121,7 +128,7 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits): LoadOverTime 
       faultsUs.size > 1 ? undefined : successRatioBefore(cluster, spec.untilUs, spec.untilUs * FINAL_PART),
     timesUs: points.map(({ timeUs }) => timeUs),
     goodput: rates("ok"),
-    offered: rates("attempts"),
+    offered: rates(offeredAt === undefined ? "attempts" : "offered", offeredAt),
     ...outcomes,
     degraded: degraded === 0 ? undefined : degraded / ok,
     backlog: backlogs.length === 0 ? undefined : atEnd(backlogs),

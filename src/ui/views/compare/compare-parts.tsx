@@ -28,19 +28,21 @@ interface OverlayProps {
   readonly timesUs: readonly number[];
   readonly goodput: readonly Series[];
   readonly offered: readonly Series[];
+  /** Where `offered` is measured. Default: at the clients. */
+  readonly offeredAt?: string | undefined;
 }
 
 const CHART_HEIGHT = 232;
 
 /** Plots the goodput and the offered load of several variants, with the faults of the open run. */
-export function Overlay({ timesUs, goodput, offered }: OverlayProps): ReactNode {
+export function Overlay({ timesUs, goodput, offered, offeredAt = "clients" }: OverlayProps): ReactNode {
   const run = useRunSoFar();
   const faults = run === undefined ? [] : faultMarksOf(run);
   const common = { unit: "req/s", timesUs, faults, height: CHART_HEIGHT };
   return (
     <div className="compare-overlay">
       <TimeSeriesChart title="Goodput at clients" series={goodput} {...common} />
-      <TimeSeriesChart title="Offered load at clients" series={offered} {...common} />
+      <TimeSeriesChart title={`Offered load at ${offeredAt}`} series={offered} {...common} />
     </div>
   );
 }

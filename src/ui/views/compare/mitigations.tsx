@@ -70,7 +70,12 @@ export function Mitigations({ info }: { readonly info: RunInfo }): ReactNode {
       </CompareHead>
       {ranking !== undefined && baseline !== undefined && (
         <>
-          <Overlay timesUs={ranking.timesUs} goodput={seriesOf("goodput")} offered={seriesOf("offered")} />
+          <Overlay
+            timesUs={ranking.timesUs}
+            goodput={seriesOf("goodput")}
+            offered={seriesOf("offered")}
+            offeredAt={ranking.offeredAt}
+          />
           <Ranking {...{ ranking, baseline, shown }} onToggle={toggle} />
           <p className="compare-notes quiet">
             {formatMitigationNotes(ranking).join(" ")} <Seeds info={info} />

@@ -60,6 +60,8 @@ export interface Evidence {
   readonly active: readonly Disturbance[];
   /** Whether the window ends with the run, so that the nodes' final states describe it. */
   readonly isFinal: boolean;
+  /** Whether the clients stop sending requests before the run ends. */
+  readonly hasLoadEnded: boolean;
   readonly hasDeadlock: boolean;
 }
 
@@ -244,11 +246,7 @@ function ownLimit(
   { window, active }: Evidence,
   minUtilization: number,
 ): Omit<Limit, "path"> | undefined {
-  const outages = active.filter(
-    ({ kind, fromUs, toUs, isLasting }) =>
-      (kind === "pause" || kind === "crash") && fromUs <= window.fromUs && (isLasting || toUs >= window.toUs),
-  );
-  const running = nodes.filter(({ id }) => !outages.some((outage) => outage.nodes.includes(id)));
+  const running = nodes.filter(({ id }) => !isStoppedThroughout(id, window, active));
   const stopped = nodes.filter((node) => !running.includes(node));
   if (
     running.length === 0 ||
@@ -280,6 +278,17 @@ function ownLimit(
     nodes: saturated,
     utilization: utilizationOf(saturated),
   };
+}
+
+/** Returns whether one fault keeps a node paused or down for a whole window. */
+export function isStoppedThroughout(id: number, window: LoadWindow, active: readonly Disturbance[]): boolean {
+  return active.some(
+    ({ kind, nodes, fromUs, toUs, isLasting }) =>
+      (kind === "pause" || kind === "crash") &&
+      fromUs <= window.fromUs &&
+      (isLasting || toUs >= window.toUs) &&
+      nodes.includes(id),
+  );
 }
 
 /** Returns the mean fraction of a window for which some nodes are paused. */

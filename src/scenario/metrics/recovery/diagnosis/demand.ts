@@ -78,6 +78,24 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   };
 }
 
+/**
+ * Returns whether the load on a bottleneck per client request has fallen to less than half of what it was in a healthy
+ * time. Something upstream then withholds load in a way that the counters do not show.
+ */
+export function isWithheld(
+  { path, nodes }: Limit,
+  offered: number,
+  now: LoadWindow,
+  before: LoadWindow,
+): boolean {
+  const upstream = Array.from(reachable(path.slice(-1), ({ callers }) => callers));
+  const groups = upstream.filter(({ kind }) => kind === "clients");
+  const growth = Math.min(
+    ...groups.map((one) => ratio(now.rate(one.nodes, "started"), before.rate(one.nodes, "started"))),
+  );
+  return offered < (Math.min(1, growth) * before.rate(nodes, "offered")) / 2;
+}
+
 /** Returns the relative error of a Poisson count: two standard errors, and at least `MARGIN`. */
 export function marginOf(count: number): number {
   return Math.max(MARGIN, 2 / Math.sqrt(count));
@@ -312,7 +330,7 @@ class Routes {
     if (!window.has(nodes, "arrived")) return system === this.#path[0] ? undefined : 1;
     const { offered, admitted } = flowThrough(system, window);
     // A load balancer fails requests while it has ejected every backend. Only the backends count the others.
-    if (window.rate(nodes, "ejections") > 0 && window.levels(nodes, ["healthy"]).includes(0)) {
+    if (system.kind === "load-balancer" && window.levels(nodes, ["healthy"]).includes(0)) {
       const backend = system.callees[0]!;
       const forwarded = window.rate(backend.nodes, "offered") - window.rate(nodes, "retried");
       return backend.callers.length === 1 && forwarded > 0 ? offered / forwarded : undefined;

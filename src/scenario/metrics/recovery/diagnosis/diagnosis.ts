@@ -27,6 +27,7 @@ import {
   findQueues,
   inFlightBehind,
   isSlotLimited,
+  isStoppedThroughout,
   ownUtilization,
   pausedFraction,
   requiredByFailingClients,
@@ -38,7 +39,7 @@ import {
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
 import { ControlRuns, idsOf, successRatio, type Counterfactual } from "./counterfactual.ts";
-import { MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
+import { isWithheld, MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
 import {
   findEjections,
   findFeedback,
@@ -66,7 +67,7 @@ export interface Diagnosis {
   /** The time span of the measurements. */
   readonly fromUs: number;
   readonly toUs: number;
-  /** Whether the congestion lasts until the run ends. If not, the diagnosis describes an earlier time. */
+  /** Whether the congestion lasts until the run ends. */
   readonly isOngoing: boolean;
   /** Absent if nothing is saturated, or if the measurements do not identify the cause. */
   readonly bottleneck?: Bottleneck;
@@ -170,9 +171,9 @@ export function diagnose(
   const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
   const settled = secondHalf(Math.max(firstStartUs, lastChangeUs, recoveredUs), endUs);
   const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
-  const afterLoad =
-    endUs < untilUs - MIN_FINAL_US ? system.window(untilUs - MIN_FINAL_US, untilUs) : undefined;
-  const endsIdle = afterLoad !== undefined && findQueues(system.components, afterLoad).length === 0;
+  const ending = system.window(untilUs - MIN_FINAL_US, untilUs);
+  const finalQueues = ending && findQueues(system.components, ending).map(({ name }) => name);
+  const endsIdle = endUs < untilUs - MIN_FINAL_US && finalQueues?.length === 0;
   const services = system.components.filter(({ kind }) => kind === "service");
   const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
   const evidenceOf = (window: LoadWindow): Evidence => ({
@@ -180,6 +181,7 @@ export function diagnose(
     faults,
     active: faults.filter((one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs)),
     isFinal: window.toUs === final?.toUs && !endsIdle,
+    hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
   });
   const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
@@ -193,13 +195,17 @@ export function diagnose(
     const one = examine(window);
     return one?.bottleneck === undefined ? one : { ...one, headline: `${one.headline} before ${event}` };
   };
-  // If the run ends during or just after a fault, a feedback loop that was already running explains more.
+  // The end of a run says little if it comes during or just after a fault.
   const beforeLastFault = (): Diagnosis | undefined => {
-    const [previous, last] = [faults.at(-2), faults.at(-1)];
-    if (previous === undefined || last === undefined || previous.toUs >= last.fromUs) return undefined;
-    const one = examineBefore("the last fault", secondHalf(previous.toUs, last.fromUs - 1));
-    if (one === undefined || affects(last, one, system.components)) return one;
-    return examine(system.window(one.fromUs, endUs));
+    const last = faults.at(-1);
+    if (last === undefined) return undefined;
+    const startUs = Math.max(firstStartUs, ...changesUs.filter((us) => us < last.fromUs));
+    const one = examineBefore("the last fault", secondHalf(startUs, last.fromUs - 1));
+    if (one === undefined) return undefined;
+    if (!affects(last, one, system.components)) return examine(system.window(one.fromUs, endUs));
+    return finalQueues?.includes(one.path[0]!) === true
+      ? { ...one, isOngoing: true, detail: `${one.detail} The congestion lasts until the run ends.` }
+      : one;
   };
   const isFailing = (window: LoadWindow): boolean => (successRatio(groups, window) ?? 1) < 1 - 2 * MARGIN;
   const atEnd =
@@ -214,7 +220,7 @@ export function diagnose(
   const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
-    (earlier !== undefined && earlier.loop !== "none" && earlier.loop !== "unknown" ? earlier : atEnd) ??
+    withEarlier(atEnd, earlier) ??
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
@@ -235,20 +241,34 @@ export function diagnose(
           // A backlog can finish draining within the final span.
           final && isFailing(final) ? examine(final.slice(0, final.samples.length >> 1)) : undefined,
         ]));
-  if (found !== undefined || final === undefined || !hasServices(cluster.nodes))
+  if (found !== undefined || !hasServices(cluster.nodes))
     return found && final ? withOtherCauses(found, system, evidenceOf(final), controls) : found;
+  if (final === undefined)
+    return {
+      headline: "Bottleneck unknown",
+      detail: "The time under load after the last change is too short to measure. Make the run longer.",
+      fromUs: lastChangeUs,
+      toUs: endUs,
+      isOngoing: false,
+      path: [],
+      loop: "unknown",
+      retrying: [],
+    };
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
+  const [blocking] = labelsOf(groups.flatMap((group) => blockingFaults(group, lasting)));
   const cause =
     describeStopped(system.components) ??
     describeLocalRejections(system.components, final) ??
     (failed < MARGIN
       ? undefined
-      : (describeLateResponses(system.components, final) ?? describeInjected(system.components, final)));
+      : (describeLateResponses(system.components, final) ??
+        describeInjected(system.components, final) ??
+        (blocking === undefined ? undefined : `requests fail during a fault: ${blocking}`)));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, untilUs)!)
@@ -272,6 +292,16 @@ export function diagnose(
     retrying: [],
     ...(callerLimit ? explainCallerLimit(callerLimit) : burst && explainBurst(burst)),
   };
+}
+
+/** Combines the diagnoses of the end of a run and of the time before its last fault. A feedback loop explains more. */
+function withEarlier(atEnd: Diagnosis | undefined, earlier: Diagnosis | undefined): Diagnosis | undefined {
+  if (atEnd === undefined || earlier?.bottleneck === undefined)
+    return atEnd ?? (earlier?.bottleneck && earlier);
+  if (earlier.loop !== "none" && earlier.loop !== "unknown") return earlier;
+  return atEnd.bottleneck?.kind === earlier.bottleneck.kind && atEnd.path.at(-1) === earlier.path.at(-1)
+    ? atEnd
+    : { ...atEnd, detail: `${atEnd.detail} ${earlier.headline}.` };
 }
 
 /**
@@ -530,11 +560,12 @@ function withOtherCauses(
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
   const limit = next && (next.kind === "work" ? `the capacity of ${nameOf(next)}` : nameOf(next));
   const busy = control.components.filter(({ nodes }) => utilizationOf(nodes, window) >= 0.5);
+  const faults = describeFaults(evidence.active);
   const rest =
     limit !== undefined
       ? ` The bottleneck there is ${limit}.`
       : cause === undefined
-        ? describeBusiest(busy, window, "service there") + describeFaults(evidence.active)
+        ? describeBusiest(busy, window, "service there") + (found.detail.includes(faults) ? "" : faults)
         : "";
   const addition =
     cause !== undefined
@@ -632,9 +663,10 @@ function explain(
   // With periodic arrivals, every sample can catch a request that waits only briefly.
   const keepsUp = window.rate(queue.nodes, "served") > (1 - MARGIN) * window.rate(queue.nodes, "offered");
   if (found === undefined && keepsUp && congestionOf(queue.nodes, window) < 2) return undefined;
-  const load = found && measureLoad(found, evidence, controls);
+  const load = found && measureLoad(found, evidence, before, controls);
   const { limit, demand, repeaters = [] } = load ?? {};
-  const tense = tenseOf(isOngoing);
+  const isStopped = load !== undefined && STOPPED.includes(load.limit.kind);
+  const tense = tenseOf(isOngoing && (isStopped || load === undefined || !evidence.hasLoadEnded));
   const common = {
     fromUs: window.fromUs,
     toUs: window.toUs,
@@ -658,7 +690,6 @@ function explain(
     };
   }
   if (load === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
-  const isStopped = STOPPED.includes(load.limit.kind);
   const feedback: Feedback = isStopped ? { loop: "none" } : findFeedback(load, evidence, before);
   const sentences = [
     load.limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
@@ -669,10 +700,11 @@ function explain(
     !isStopped && lateFraction(load.limit.nodes, window) >= 0.5
       ? `Most responses to its own calls ${tense("arrive", "arrived")} after their timeout.`
       : "",
-    !isStopped && target.callers.some(({ nodes }) => window.rate(nodes, "ejections") > 0)
+    !isStopped && target.callers.some((one) => ejects(one, target, evidence))
       ? `Its load balancer ${tense("ejects", "ejected")} replicas.`
       : "",
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
+    isOngoing ? tense("", "The clients have stopped, but requests still wait when the run ends.") : "",
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   return {
@@ -681,6 +713,15 @@ function explain(
     ...common,
     loop: feedback.loop,
   };
+}
+
+/** Returns whether a load balancer ejects replicas of its backend in a time span, or keeps running ones ejected. */
+function ejects({ kind, nodes }: Component, backend: Component, { window, active }: Evidence): boolean {
+  const running = backend.nodes.filter(
+    ({ id, status }) => status === "up" && !active.some((one) => one.nodes.includes(id)),
+  );
+  const isShort = window.mean(nodes, "healthy") < 0.5 * running.length * nodes.length;
+  return kind === "load-balancer" && (window.rate(nodes, "ejections") > 0 || isShort);
 }
 
 /** The bottlenecks that complete nothing, however low their load is. */
@@ -692,9 +733,16 @@ type MeasuredLoad = Load & {
 };
 
 /** Measures the load on a bottleneck and, if some of it is repeated, what the load is without the repeats. */
-function measureLoad(found: Limit, evidence: Evidence, controls: ControlRuns): MeasuredLoad {
+function measureLoad(
+  found: Limit,
+  evidence: Evidence,
+  before: LoadWindow | undefined,
+  controls: ControlRuns,
+): MeasuredLoad {
   const { window } = evidence;
-  const demand = measureDemand(found, window);
+  const measured = measureDemand(found, window);
+  const demand =
+    measured && before && isWithheld(found, measured.offered, window, before) ? undefined : measured;
   const isStopped = STOPPED.includes(found.kind);
   const around = isStopped ? [] : repeatersAround(found, window);
   const upstream = reachable(found.path.at(-1)!.callers, ({ callers }) => callers);
@@ -742,9 +790,10 @@ function admittedAt(
   if (demand === undefined || (limit.kind !== "cpu" && limit.nodes.length < queue.nodes.length))
     return admittedWhenBusy(queue, window);
   // Requests that share cores complete in waves, so the throughput can be on either side of the capacity.
-  return demand.capacity === undefined && healthy > 0 && contention === undefined
-    ? healthy
-    : demand.throughput;
+  if (contention === undefined)
+    return demand.capacity === undefined && healthy > 0 ? healthy : demand.throughput;
+  // Contention lowers the throughput in an outage, but the service has handled the load before the fault.
+  return Math.max(demand.throughput, healthy > 0 ? before!.rate(queue.nodes, "served") : 0);
 }
 
 type Tense = (present: string, past: string) => string;
@@ -804,8 +853,11 @@ function describeCircumstances(
   const paused = pausedFraction(nodes, window, active);
   const { pauses, contention, warmUp } = nodes[0]!.spec.options as Readonly<Record<string, unknown>>;
   const faults = describeFaults(
-    active.filter((one) => one.kind !== "load" && one.kind !== "reconfigure"),
+    active.filter((one) =>
+      one.kind === "reconfigure" ? nodes.some(({ id }) => one.nodes.includes(id)) : one.kind !== "load",
+    ),
   ).trim();
+  const isIntermittent = down.some(({ id }) => !isStoppedThroughout(id, window, active));
   const checks = ratio(window.rate(nodes, "health-check-time"), window.rate(nodes, "available-slot-time"));
   const rejecting = describeLocalRejections(Array.from(reachable(path, ({ callers }) => callers)), window);
   const caller = path.at(-2);
@@ -823,7 +875,7 @@ function describeCircumstances(
       `${formatPercent(expired, 0)} of its requests ${tense("expire or are", "expired or were")} canceled.`,
     down.length > 0 &&
       all.length > 1 &&
-      `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused.`,
+      `${down.length} of the ${all.length} replicas of ${name} ${down.length === 1 ? tense("is", "was") : tense("are", "were")} down or paused${isIntermittent ? " for part of the time" : ""}.`,
     others.length > 0 &&
       share > nodes.length / all.length + 2 * MARGIN &&
       `${formatPercent(share, 0)} of the requests to ${name} ${tense("go", "went")} to ${nodes.length} of its ${all.length} replicas.`,
@@ -999,6 +1051,7 @@ function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackL
     (kinds.length > 1 || hasSeveralSources || (loop === "service-retries" && kinds[0] === "hedges"));
   const subject =
     LOOP_SUBJECTS[loop] && (isMixed ? capitalize(formatList(kinds, " and ")) : LOOP_SUBJECTS[loop]);
+  if (loop === "contention") return `Contention ${tense("keeps", "kept")} ${name} saturated`;
   if (subject !== undefined)
     return `${subject} ${tense("keep", "kept")} ${name} ${control?.outcome === "serves" ? "overloaded" : "saturated"}`;
   if (loop === "abandoned-work")
@@ -1058,6 +1111,7 @@ function describeFeedback(
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
     control?.outcome === "fails" &&
       `${capitalize(describeLateResponses(callers, control.window)?.concat(" even then") ?? "it may keep up there only because requests fail")}.`,
+    loop === "contention" && "It served about the same load before the fault.",
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
     .filter((sentence) => sentence !== false)

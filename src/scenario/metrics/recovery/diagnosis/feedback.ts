@@ -6,14 +6,21 @@ import { reachable } from "../../../../base/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Evidence, Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
-import { MARGIN, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
+import { MARGIN, marginOf, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
 import { isAsync, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /**
  * What sustains the saturation. `abandoned-work` is an overload in which most responses arrive after their caller has
  * timed out. `none` is a plain overload, a backlog that drains, a deadlock or an unavailable dependency.
  */
-export type FeedbackLoop = RepeatKind | "cache-misses" | "ejections" | "abandoned-work" | "none" | "unknown";
+export type FeedbackLoop =
+  | RepeatKind
+  | "cache-misses"
+  | "contention"
+  | "ejections"
+  | "abandoned-work"
+  | "none"
+  | "unknown";
 
 /** A feedback loop, with a sentence that states the evidence for it if the load figures do not. */
 export interface Feedback {
@@ -56,6 +63,7 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   if (control?.outcome === "fits" || (control?.outcome === "serves" && isOutage))
     return { loop: repeaters[0]!.loop, ...misses };
   if (hasRepeats && control?.outcome !== "overloaded") return { loop: "unknown", ...misses };
+  if (misses === undefined && isContended(load, evidence, before)) return { loop: "contention" };
   if (capacity === undefined) {
     const isPlain = ["work", "cores"].includes(limit.kind) && !hasOtherFeedback(limit);
     return { loop: isPlain && (mayDrain || before === undefined) ? "none" : "unknown" };
@@ -87,6 +95,24 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
   return { loop: hasRepeats ? "abandoned-work" : "none", isMostlyLate: true };
+}
+
+/** Returns whether a service with `contention` cannot serve a load that it served before a fault that is over. */
+function isContended(
+  { limit, demand, control }: Load,
+  { window, active }: Evidence,
+  before: LoadWindow | undefined,
+): boolean {
+  const { contention, warmUp } = limit.nodes[0]!.spec.options as { contention?: unknown; warmUp?: unknown };
+  if (contention === undefined || warmUp !== undefined || active.length > 0 || demand === undefined)
+    return false;
+  const served = before?.rate(limit.nodes, "served") ?? 0;
+  const margin = marginOf(before === undefined ? 1 : served / before.perSecond(1));
+  return (
+    ["work", "cores"].includes(limit.kind) &&
+    (control?.offered ?? demand.offered) < (1 + margin) * served &&
+    window.rate(limit.nodes, "served") < (1 - 2 * margin) * served
+  );
 }
 
 /**
@@ -160,9 +186,7 @@ function firstAttempts({ nodes }: Component, window: LoadWindow): number {
 
 /** Returns the fraction of the responses to some callers that arrive after their timeout. */
 export function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
-  // The counter `late` includes the responses to duplicates and hedges. Only clients count their timeouts.
-  const hasTimeouts = nodes.some(({ isReplica }) => isReplica) || window.rate(nodes, "timeouts") > 0;
-  return hasTimeouts ? ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely")) : 0;
+  return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
 }
 
 /** Returns the factor by which the requests that a cache sends to its `callee` have grown, per request that it handles. */
