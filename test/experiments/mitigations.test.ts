@@ -924,6 +924,9 @@ test("adds capacity until the load fits", () => {
     "services.a.concurrency": "4",
     "services.b.concurrency": "2",
   });
+  expect(plan.variants.find(({ name }) => name === "More capacity")!.change).toBe(
+    "4× concurrency at a; 2× concurrency at b",
+  );
   const { variants } = planOf(
     system("db: { serviceTime: constant(100ms) }", "calls: db, rate: 30/s, policy: {}"),
   );

@@ -151,5 +151,5 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
 }
 
 function measurementsOf(outcome: MitigationOutcome): string {
-  return JSON.stringify({ ...outcome, name: undefined, change: undefined, set: undefined });
+  return JSON.stringify(formatMitigationCells(outcome));
 }

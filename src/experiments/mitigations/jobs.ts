@@ -158,11 +158,25 @@ function repeated(first: Mitigation, nextStep: (applied: Mitigation) => Mitigati
     changes.push(step.change);
     applied = { ...first, set: Array.from(new Map([...applied.set, ...step.set])) };
   }
-  const factors = Array.from(
-    groupBy(changes, (change) => change),
-    ([change, { length }]) => change.replaceAll("2×", `${1 << length}×`),
+  return changes.length === 1 ? first : { ...applied, change: describeDoublings(changes) };
+}
+
+/** Multiplies changes such as "2× concurrency at api, db" and "2× concurrency at db" for each setting and system. */
+function describeDoublings(changes: readonly string[]): string {
+  const doublings = changes
+    .flatMap((change) => change.split("; "))
+    .flatMap((change) => {
+      const [setting, systems = ""] = change.replace("2× ", "").split(" at ");
+      return systems.split(", ").map((system) => ({ setting, system }));
+    });
+  const totals = Array.from(
+    groupBy(doublings, ({ setting, system }) => `${setting} ${system}`).values(),
+    (same) => ({ change: `${1 << same.length}× ${same[0]!.setting}`, system: same[0]!.system }),
   );
-  return { ...applied, change: factors.join(", then ") };
+  return Array.from(
+    groupBy(totals, ({ change }) => change),
+    ([change, group]) => [change, group.map(({ system }) => system).join(", ")].filter(Boolean).join(" at "),
+  ).join("; ");
 }
 
 /**

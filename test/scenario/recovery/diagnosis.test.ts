@@ -1211,3 +1211,9 @@ run: { until: 25s }`)!;
   // With seed 2, no request reaches a backend, so the load cannot be measured.
   expect(bottleneck!.offered).toEqual(seed === 2 ? undefined : near(300));
 });
+
+it("does not say that retries add load if they replace the new requests of closed-loop clients", () => {
+  const closed = "calls: db, count: 200, thinkTime: 0, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
+  const { detail } = diagnosisOf(DB, `calls: db, rate: 20/s, policy: {} }, batch: { ${closed}`);
+  expect(detail).toContain("Retries from batch are part of its load.");
+});

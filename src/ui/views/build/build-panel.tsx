@@ -3,7 +3,7 @@ import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { addComponent, connect } from "./wiring.ts";
-import { applyBuilderEdit, EditError } from "./edits.tsx";
+import { applyBuilderEdit, EditError, usePendingAdditions } from "./edits.tsx";
 import { ICONS } from "../topology/graph/group-mark.tsx";
 import { BaseLoad, Trial } from "./trial.tsx";
 import { setPreview } from "../topology/editing/edit-store.ts";
@@ -70,7 +70,9 @@ export async function addAndSelect(kind: Kind): Promise<void> {
     name = added.name;
     return added.data;
   };
-  if (await applyBuilderEdit("add", change, `${title} added`)) select({ kind: "group", name });
+  usePendingAdditions.setState((count) => count + 1);
+  const done = (): void => usePendingAdditions.setState((count) => count - 1);
+  if (await applyBuilderEdit("add", change, `${title} added`).finally(done)) select({ kind: "group", name });
 }
 
 function add(data: Data, kind: Kind, warn?: Warn): ReturnType<typeof addComponent> {

@@ -4,7 +4,7 @@ import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
-import { applyBuilderEdit, EditError } from "./edits.tsx";
+import { applyBuilderEdit, EditError, usePendingAdditions } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
 import { SettingsTree } from "./settings-tree.tsx";
 import {
@@ -36,6 +36,7 @@ export function ComponentPanel(): ReactNode {
   const all = useMemo(() => componentsOf(data), [data]);
   const component =
     all.find(({ name }) => name === selected) ?? all.find(({ kind }) => kind === "service") ?? all[0];
+  if (usePendingAdditions() > 0) return <p>Adding the component…</p>;
   if (component === undefined) return null;
   const caller = callerOf(component, all);
   return (

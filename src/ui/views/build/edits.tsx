@@ -20,6 +20,9 @@ const useRejectedEdit = create<{ readonly at: BuilderSection; readonly why: stri
   why: "",
 }));
 
+/** The number of components that are being added. Each becomes the selected one. */
+export const usePendingAdditions = create(() => 0);
+
 /** Applies a builder edit, reruns the simulation, and shows any side effects. Resolves to false if it is rejected. */
 export async function applyBuilderEdit(
   at: BuilderSection,
@@ -44,11 +47,7 @@ export async function applyBuilderEdit(
   return true;
 }
 
-/**
- * Resumes playback to show the effect of an edit, unless the user prefers reduced motion. After a topology change,
- * playback restarts from the beginning. After a policy change, it continues from the playhead, which makes the effect
- * easier to compare.
- */
+/** Shows the effect of an edit: from the start after a topology change, and from the playhead after a policy change. */
 function resumePlayback(shouldRestart: boolean): void {
   if (prefersReducedMotion()) return;
   if (shouldRestart) seek(0);

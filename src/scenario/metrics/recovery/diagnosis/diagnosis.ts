@@ -496,9 +496,11 @@ function explainFlapping(
     if (demand?.capacity === undefined || demand.offered * (1 - demand.margin) <= demand.capacity) continue;
     const load = { limit, demand, repeaters: demand.repeaters, control: undefined };
     const loop = demand.repeaters.length === 0 ? "none" : "unknown";
+    const retries =
+      loop === "none" ? "" : ` That includes ${formatList(repeatKindsOf(demand.repeaters), " and ")}.`;
     return {
       headline: headlineOf(load, loop, tense),
-      detail: `${describeDemand(limit, demand, tense)} Its queue does not last, because ${name} keeps ejecting its replicas.${describeFaults(active)}`,
+      detail: `${describeDemand(limit, demand, tense)}${retries} Its queue does not last, because ${name} keeps ejecting its replicas.${describeFaults(active)}`,
       fromUs: window.fromUs,
       toUs: window.toUs,
       isOngoing: true,
@@ -1085,7 +1087,7 @@ function describeDemand(
 
 function describeFeedback(
   { loop, through, missRatios, callRates, isMostlyLate }: Feedback,
-  { limit, repeaters, control, stopReason }: MeasuredLoad,
+  { limit, demand, repeaters, control, stopReason }: MeasuredLoad,
   tense: Tense,
 ): string {
   const [first, second] = (missRatios ?? []).map((fraction) => formatPercent(fraction, 0));
@@ -1094,10 +1096,22 @@ function describeFeedback(
   const behind = reachable(limit.path.slice(-1), ({ callees }) => callees);
   const callers = Array.from(reachable(limit.path.slice(-1), (one) => one.callers));
   const isOwn = repeaters.every((repeater) => repeater.callers.every((one) => behind.has(one)));
+  // The retries of closed-loop clients can take the place of new requests.
+  const isSameLoad = (control?.offered ?? 0) > (1 - MARGIN) * (demand?.offered ?? Infinity);
+  const effect = isOwn
+    ? `${tense("keep", "kept")} it occupied`
+    : isSameLoad
+      ? `${tense("are", "were")} part of its load`
+      : `${tense("add", "added")} to its load`;
+  const { offered = 0, succeeded = 0 } = control ?? {};
+  const needed =
+    offered * succeeded === 0
+      ? ""
+      : `; serving all of them would take about ${formatNumber(offered / succeeded)} req/s`;
   return [
     repeaters.length > 0 &&
       (names.length > 0 || control === undefined) &&
-      `${capitalize(kinds)}${names.length === 0 ? "" : ` from ${formatList(names)}`} ${isOwn ? `${tense("keep", "kept")} it occupied` : `${tense("add", "added")} to its load`}.`,
+      `${capitalize(kinds)}${names.length === 0 ? "" : ` from ${formatList(names)}`} ${effect}.`,
     control !== undefined && describeControl(kinds, limit, control),
     stopReason !== undefined && `${capitalize(stopReason)}.`,
     isMostlyLate === true &&
@@ -1110,7 +1124,7 @@ function describeFeedback(
         ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
     control?.outcome === "fails" &&
-      `${capitalize(describeLateResponses(callers, control.window)?.concat(" even then") ?? "it may keep up there only because requests fail")}.`,
+      `${capitalize(describeLateResponses(callers, control.window)?.concat(" even then") ?? `it may keep up there only because requests fail${needed}`)}.`,
     loop === "contention" && "It served about the same load before the fault.",
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
