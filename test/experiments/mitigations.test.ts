@@ -642,7 +642,10 @@ test("changes the retries that hold a service's slots, and enlarges a service th
   });
 });
 
-const EMPTY_RUN = {
+type PartialRun = Partial<MitigationRun & MitigationRun["groups"][number]>;
+
+/** Returns a run with one client group. */
+const runWith = (fields: PartialRun): MitigationRun => ({
   kind: "run",
   recovery: undefined,
   hasStoppedEarly: false,
@@ -650,20 +653,22 @@ const EMPTY_RUN = {
   goodput: [],
   offered: [],
   availability: 1,
-} as const;
+  groups: [{ requests: 100, availability: 1, ...fields }],
+  ...fields,
+});
 
-function rankRuns(runs: Record<string, readonly Partial<MitigationRun>[]>) {
+function rankRuns(runs: Record<string, readonly PartialRun[]>) {
   const seeds = Object.values(runs)[0]!.length;
   const comparison = new MitigationComparison({ seeds });
   const variants = Object.keys(runs).map((name) => ({ name, change: "", set: [] }));
   comparison.take([{ kind: "plan", title: "T", diagnosis: undefined, variants, skipped: [] }]);
   for (let seed = 0; seed < seeds; seed++)
-    comparison.take(Object.values(runs).map((all) => ({ ...EMPTY_RUN, ...all[seed] })));
+    comparison.take(Object.values(runs).map((all) => runWith(all[seed]!)));
   return comparison.result();
 }
 
 const runsOf = (...values: number[]) => values.map((availability) => ({ availability }));
-const thrice = (run: Partial<MitigationRun>) => [run, run, run];
+const thrice = (run: PartialRun) => [run, run, run];
 
 test("does not name a variant for successes after the end", () => {
   const runs = {
@@ -673,7 +678,7 @@ test("does not name a variant for successes after the end", () => {
   expect(rankRuns({ ...runs, Real: thrice({ availability: 0.6 }) }).headline).toBe(
     "Real has the highest availability",
   );
-  expect(formatMitigationNotes(rankRuns(runs)).join(" ")).toContain("may show no gain: Late.");
+  expect(formatMitigationNotes(rankRuns(runs)).join(" ")).toContain("whether their gain lasts: Late.");
 });
 
 test("decides by latency only among the variants that keep the availability", () => {
@@ -835,9 +840,9 @@ test("continues a run to see that a capacity just below the load does not last",
     );
     const set = [["services.db.concurrency", "2"]] as const;
     const run = runMitigationJob({ file: "test.yaml", text, set: [] }, { kind: "run", set, seed: "1" });
-    return run.ok && (run.value as MitigationRun).isPilingUp;
+    return run.ok && (run.value as MitigationRun).groups[0]!.isPilingUp;
   };
-  expect([isPilingUpAt(41), isPilingUpAt(39)]).toEqual([true, undefined]);
+  expect([isPilingUpAt(41), isPilingUpAt(39)]).toEqual([true, false]);
 });
 
 test("ignores a gain that has faded by the end of the run", () => {
@@ -940,7 +945,7 @@ test("lets longer runs decide whether a gain lasts", () => {
   comparison.take([{ kind: "plan", title: "T", diagnosis: undefined, variants, skipped: [] }]);
   const take = (...runs: (readonly [number, number])[]) =>
     comparison.take(
-      runs.map(([availability, finalAvailability]) => ({ ...EMPTY_RUN, availability, finalAvailability })),
+      runs.map(([availability, finalAvailability]) => runWith({ availability, finalAvailability })),
     );
   const pending = () =>
     comparison.next().map((job) => job.kind === "run" && `${job.set[0]![1]} ${job.stretch}`);
@@ -951,6 +956,7 @@ test("lets longer runs decide whether a gain lasts", () => {
   expect(pending()).toEqual(["Modest 4"]);
   take([0.6, 0.6]);
   expect(pending()).toEqual([]);
+  expect(formatMitigationNotes(comparison.result()).join(" ")).toContain("fades in longer runs: Short.");
   expect(comparison.progress).toEqual({ runs: 10, expected: 10 });
   expect(comparison.result().mitigations.map(({ name, isPostponed }) => [name, isPostponed])).toEqual([
     ["Modest", undefined],
@@ -993,4 +999,15 @@ test("describes and charts a retry storm between services where it happens", asy
   const { baseline, offeredAt } = await mitigate(text, { seeds: 1 });
   expect([baseline!.change, offeredAt]).toEqual(["Timeout 500 ms, 3 attempts at api", "db"]);
   expect(baseline!.offered.values.slice(-20).reduce((a, b) => a + b) / 20).toBeCloseTo(45, -0.5);
+});
+
+test("judges a gain by the clients that have it, and not by an unrelated overload", async () => {
+  const services = `api: { concurrency: 50, serviceTime: 1ms, calls: db, policy: { timeout: 400ms, retry: { maxAttempts: 3 } } },
+    db: { serviceTime: constant(50ms) }, report: { serviceTime: 200ms }`;
+  const clients =
+    "calls: api, rate: 10/s, policy: { timeout: 2s } }, batch: { calls: report, rate: 25/s, policy: { timeout: 60s }";
+  const text = system(services, clients, "{ at: 4s, pause: db, for: 2s }").replace("40s", "20s");
+  const { diagnosis, mitigations } = await mitigate(text, { seeds: 1 });
+  expect(diagnosis!.headline).toBe("Retries between services keep db saturated");
+  expect(mitigations.find(({ name }) => name === "Fewer attempts")).not.toHaveProperty("isPostponed");
 });

@@ -1,5 +1,5 @@
 /** Runs a scenario with each mitigation and the same seeds (common random numbers), and ranks the results. */
-import { formatAvailability, formatList, formatNumber, formatTime, mean } from "../../base/index.ts";
+import { formatAvailability, formatList, formatNumber, formatTime, mean, sum } from "../../base/index.ts";
 import { HEALTHY_AVAILABILITY, type Diagnosis } from "../../scenario/index.ts";
 import { CONFIDENCE, type Experiment, type ExperimentProgress } from "../experiment.ts";
 import { proportionDifferenceInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
@@ -46,6 +46,8 @@ export interface MitigationOutcome extends Mitigation {
    * requests are still piling up, or the run ends about as degraded as the baseline. Longer runs decide this if there are any. The headline ignores the gain.
    */
   readonly isPostponed?: true;
+  /** Set with `isPostponed` if no longer runs have tested it, because they have yet to finish or exceeded `run.limits`. */
+  readonly isUntested?: true;
   /** The mean latency of the requests that succeeded, in microseconds. */
   readonly latencyUs?: SampleMean;
   /** The fraction of the successes whose response was degraded. Absent if none was. */
@@ -309,21 +311,39 @@ function gainOf(entry: Entry, baseline: Entry): number {
   return availabilityOf(entry.outcome) - availabilityOf(baseline.outcome);
 }
 
+/** Examines each client group on its own, because the outage of one says nothing about the gain of another. */
 function markPostponed(entry: Entry, baseline: Entry): Entry {
-  const gain = gainOf(entry, baseline);
   const isTested = [entry, baseline].every(({ longer }) => longer?.includes(undefined) === false);
+  const gains = (entry.runs.find((run) => run !== undefined)?.groups ?? []).map(({ requests }, at) => {
+    const of = (runs: Runs): GroupRuns => runs.map((run) => run?.groups[at]);
+    const gain = differenceIn("availability", of(entry.runs), of(baseline.runs));
+    const [own, other] = [entry, baseline].map(({ runs, longer }) => of(isTested ? longer! : runs));
+    return { successes: Math.max(0, gain * requests), isFading: fades(own!, other!, gain) };
+  });
   const isPostponed =
-    gain > MAX_LOSS &&
-    (isTested ? fades(entry.longer!, baseline.longer!, gain) : fades(entry.runs, baseline.runs, gain));
+    gainOf(entry, baseline) > MAX_LOSS &&
+    sum(gains.map(({ successes, isFading }) => (isFading ? successes : -successes))) > 0;
   const lasting = availabilityOf(baseline.outcome);
-  return isPostponed ? { ...entry, outcome: { ...entry.outcome, isPostponed }, lasting } : entry;
+  return isPostponed
+    ? {
+        ...entry,
+        outcome: { ...entry.outcome, isPostponed, ...(!isTested && { isUntested: true }) },
+        lasting,
+      }
+    : entry;
+}
+
+/** The outcomes of one client group, by seed. */
+type GroupRuns = readonly (MitigationRun["groups"][number] | undefined)[];
+
+function differenceIn(key: "afterEnd" | "availability", runs: GroupRuns, baseline: GroupRuns): number {
+  return mean(runs.map((run, seed) => (run?.[key] ?? 0) - (baseline[seed]?.[key] ?? 0)));
 }
 
 /** Returns whether little is left of a `gain` in availability at the end of some runs, or soon after it. */
-function fades(runs: Runs, baseline: Runs, gain: number): boolean {
-  const differenceIn = (key: "afterEnd" | "availability"): number =>
-    mean(runs.map((run, seed) => (run?.[key] ?? 0) - (baseline[seed]?.[key] ?? 0)));
-  const isDeferred = differenceIn("afterEnd") > Math.max(0, differenceIn("availability") / 2);
+function fades(runs: GroupRuns, baseline: GroupRuns, gain: number): boolean {
+  const isDeferred =
+    differenceIn("afterEnd", runs, baseline) > Math.max(0, differenceIn("availability", runs, baseline) / 2);
   const fading = runs.filter((run, seed) => {
     const [final, other = 1] = [run, baseline[seed]].map((one) => one?.finalAvailability);
     if (run?.isPilingUp === true) return true;
@@ -450,23 +470,11 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
   const leaders = leadersOf(eligible.filter(isLasting), baseline, availabilityOf, isMoreAvailable);
-  const { notWithinUs } = baseline.outcome;
-  if (fraction === 0 && recoveredFraction(baseline) === 0 && notWithinUs !== undefined) {
-    const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
-      ? "No mitigation is shown to recover"
-      : `No mitigation recovers within ${formatTime(notWithinUs)}`;
-    if (leaders.length === 0) return verdict;
-    const [from, to] = [baseline, leaders[0]!].map(({ outcome }) =>
-      formatAvailability(outcome.availability!.value),
-    );
-    return `${verdict}; ${nameOf(leaders[0]!)} raises availability from ${from!} to ${to!}`;
-  }
-  if (leaders.length > 0) return say(leaders, "has the highest availability");
-  // Rejecting requests lowers these measures too, which does not count as better.
+  // Rejecting requests lowers the secondary measures too, which does not count as better.
   const lossless = eligible.filter(
     ({ outcome }) => availabilityOf(outcome) >= availabilityOf(baseline.outcome) - MAX_LOSS,
   );
-  for (const [key, predicate] of SECONDARY) {
+  const [secondary] = SECONDARY.flatMap(([key, predicate]) => {
     const valueOf = (outcome: MitigationOutcome): number => outcome[key]?.value ?? 0;
     const winners = leadersOf(
       lossless.filter(({ outcome }) => valueOf(outcome) < (1 - MIN_GAIN) * valueOf(baseline.outcome)),
@@ -474,9 +482,24 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       (outcome) => -valueOf(outcome),
       (one, other) => isLower(one, other, (run) => run[key] ?? 0, ofMeans),
     );
-    if (winners.length > 0) return say(winners, `${predicate} without losing availability`);
+    return winners.length === 0 ? [] : say(winners, `${predicate} without losing availability`);
+  });
+  const { notWithinUs } = baseline.outcome;
+  if (fraction === 0 && recoveredFraction(baseline) === 0 && notWithinUs !== undefined) {
+    const verdict = ranked.some(({ outcome }) => outcome.recovered?.inconclusive !== 0)
+      ? "No mitigation is shown to recover"
+      : `No mitigation recovers within ${formatTime(notWithinUs)}`;
+    if (leaders.length === 0)
+      return secondary === undefined || secondary === undecided ? verdict : `${verdict}; ${secondary}`;
+    const [from, to] = [baseline, leaders[0]!].map(({ outcome }) =>
+      formatAvailability(outcome.availability!.value),
+    );
+    return `${verdict}; ${nameOf(leaders[0]!)} raises availability from ${from!} to ${to!}`;
   }
-  return seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline";
+  if (leaders.length > 0) return say(leaders, "has the highest availability");
+  return (
+    secondary ?? (seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline")
+  );
 }
 
 /**

@@ -138,11 +138,11 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
       : [
           `More acknowledged messages lost or dead-lettered than in the baseline: ${lossy.map(({ name }) => name).join(", ")}.`,
         ]),
-    ...(postponed.length === 0
-      ? []
-      : [
-          `Ranked lower because they may only postpone failures, so a longer run may show no gain: ${postponed.map(({ name }) => name).join(", ")}.`,
-        ]),
+    ...Array.from(
+      groupBy(postponed, ({ isUntested }) => isUntested === true),
+      ([isUntested, group]) =>
+        `${isUntested ? "Ranked lower until longer runs show whether their gain lasts" : "Ranked lower because they may only postpone failures; their gain fades in longer runs"}: ${group.map(({ name }) => name).join(", ")}.`,
+    ),
     ...(idle.length === 0
       ? []
       : [`Same results as the baseline: ${idle.map(({ name }) => name).join(", ")}.`]),

@@ -351,8 +351,9 @@ it("does not blame retries that carry the load of a crashed replica", () => {
     "lb: { program: load-balancer, calls: db, policy: {} }, db: { replicas: 3, concurrency: 1, serviceTime: constant(20ms) }";
   expect(diagnosisOf(services, `calls: lb, rate: 120/s, ${RETRIES}`, "{ at: 4s, crash: db1 }")).toMatchObject(
     {
-      detail: expect.stringContaining("only because requests fail"),
-      loop: "unknown",
+      headline: "The load exceeds the capacity of part of db (2 of 3 replicas)",
+      detail: expect.stringContaining("serving all of them would take about 120 req/s"),
+      loop: "none",
     },
   );
 });

@@ -123,10 +123,7 @@ interface Wire {
 /** Minimum drag distance in pixels. Shorter movements count as a click. */
 const MIN_DRAG_DISTANCE = 8;
 
-/**
- * Lets the user connect components in the topology view by dragging with the mouse. The inspector has equivalent
- * buttons.
- */
+/** Lets the user connect components in the topology view by dragging. The inspector has equivalent buttons. */
 function DragWire(): ReactNode {
   const [wire, setWire] = useState<Wire>();
   useEffect(() => followDrags(setWire), []);

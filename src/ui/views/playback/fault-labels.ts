@@ -8,10 +8,8 @@ export type FaultLabels = ReadonlyMap<FaultMark, { readonly text: string; readon
 const GAP = 8;
 
 /**
- * Lays out fault labels in one row.
- *
- * Every label starts as just the kind of its fault. Labels are then expanded to their full text while space remains. Network
- * partitions go first because they give context for the other faults. The rest follow, longest duration first.
+ * Lays out fault labels in one row. Each starts as the kind of its fault, and gets its full text if space remains.
+ * Partitions go first, because they give context for the other faults. The rest follow, longest duration first.
  */
 export function faultLabels(
   marks: readonly FaultMark[],

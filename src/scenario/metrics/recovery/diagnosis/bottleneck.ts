@@ -98,23 +98,33 @@ const KEEPS_CALLS_FLOWING: readonly Disturbance["kind"][] = [
 const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
 
 /**
- * Returns the congested systems. Those that failing clients depend on come first, and then those with the most waiting
- * and rejected requests.
+ * Returns the congested systems. Those that failing clients depend on come first, then those whose clients are still
+ * waiting, and then those with the most waiting and rejected requests.
  */
 export function findQueues(components: readonly Component[], window: LoadWindow): Component[] {
   const required = requiredByFailingClients(components, window);
+  const failing = components.filter(
+    ({ kind, nodes }) =>
+      kind === "clients" &&
+      window.rate(nodes, "failed", "unknown") > MIN_REJECTED * window.rate(nodes, "started"),
+  );
+  const urgent = reachable(failing, requiredCallees);
   // A queue that accepts every message does not fail its producers.
   const isCritical = (one: Component): boolean =>
     required.has(one) &&
     (!isAsync(one) || window.rate(one.nodes, "rejected") + window.mean(one.nodes, "blocked") > 0);
   return components
     .filter((one) => one.kind !== "clients" && isCongested(one, window))
-    .map((one) => ({ one, rank: Number(isCritical(one)), size: congestionOf(one.nodes, window) }))
+    .map((one) => ({
+      one,
+      rank: isCritical(one) ? 1 + Number(urgent.has(one)) : 0,
+      size: congestionOf(one.nodes, window),
+    }))
     .sort((a, b) => b.rank - a.rank || b.size - a.size)
     .map(({ one }) => one);
 }
 
-/** Returns the client groups whose requests fail, and the systems without which these cannot succeed. */
+/** Returns the client groups whose requests fail or pile up, and the systems without which these cannot succeed. */
 export function requiredByFailingClients(
   components: readonly Component[],
   window: LoadWindow,

@@ -260,7 +260,6 @@ export function diagnose(
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
-  const [blocking] = labelsOf(groups.flatMap((group) => blockingFaults(group, lasting)));
   const cause =
     describeStopped(system.components) ??
     describeLocalRejections(system.components, final) ??
@@ -268,7 +267,7 @@ export function diagnose(
       ? undefined
       : (describeLateResponses(system.components, final) ??
         describeInjected(system.components, final) ??
-        (blocking === undefined ? undefined : `requests fail during a fault: ${blocking}`)));
+        describeBlocking(groups, lasting)));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, untilUs)!)
@@ -310,9 +309,9 @@ function withEarlier(atEnd: Diagnosis | undefined, earlier: Diagnosis | undefine
  */
 function loadDropsOf(cluster: Cluster, groups: readonly Component[]): Pick<Disturbance, "fromUs" | "toUs">[] {
   const log = requestLog(cluster);
-  const drops = groups.flatMap(({ name, nodes }) => {
+  const drops = groups.flatMap(({ nodes }) => {
     const { rate = [], untilUs = Infinity } = loadOf(nodes[0]!) ?? {};
-    const series = Array.from(log.get(name)?.values() ?? [], ({ byStart }) => byStart);
+    const series = Array.from(log.get(nodes[0]!.spec.group ?? "")?.values() ?? [], ({ byStart }) => byStart);
     const limit = sum(nodes.map(({ spec }) => (spec.options as ClientOptions).limit));
     const isExhausted = sum(series.map(({ requests }) => sum(requests))) >= limit;
     const stopUs = isExhausted ? Math.max(0, ...series.map(({ timesUs }) => timesUs.at(-1) ?? 0)) : untilUs;
@@ -395,6 +394,15 @@ function describeLocalRejections(components: readonly Component[], window: LoadW
     ({ nodes }) => ratio(window.rate(nodes, "rejected-locally"), window.rate(nodes, "started")) >= MARGIN,
   );
   return group && `the policy of ${group.name} rejects requests`;
+}
+
+/** Names a fault that can make the calls of some components fail. */
+function describeBlocking(
+  components: readonly Component[],
+  faults: readonly Disturbance[],
+): string | undefined {
+  const [label] = labelsOf(components.flatMap((one) => blockingFaults(one, faults)));
+  return label && `requests fail during a fault: ${label}`;
 }
 
 /** Names the innermost caller that receives most of its responses after its timeout. */
@@ -556,7 +564,8 @@ function withOtherCauses(
     describeInjected(Array.from(required), window) ??
     (next === undefined
       ? (describeLocalRejections(control.components, window) ??
-        describeLateResponses(control.components, window))
+        describeLateResponses(control.components, window) ??
+        describeBlocking(components, evidence.active))
       : undefined);
   const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
@@ -641,11 +650,11 @@ function describeSpareCapacity(services: readonly Component[], window: LoadWindo
 function describeBusiest(components: readonly Component[], window: LoadWindow, noun = "service"): string {
   const [busiest] = components
     .filter(({ kind }) => kind === "service")
-    .map(({ name, nodes }) => ({ name, utilization: utilizationOf(nodes, window) }))
+    .map(({ name, nodes }) => ({ name, nodes, utilization: utilizationOf(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
-  return busiest === undefined
-    ? ""
-    : ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization.`;
+  if (busiest === undefined) return "";
+  const isBlocked = busiest.utilization > ownUtilization(busiest.nodes, window) + 2 * MARGIN;
+  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${isBlocked ? ", including blocked slots" : ""}.`;
 }
 
 /** Like the metric `utilization`, counts the slots that wait for a call. */

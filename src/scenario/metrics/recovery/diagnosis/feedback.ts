@@ -62,6 +62,12 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   const isOutage = (successRatio(involved, window) ?? 1) < 0.5;
   if (control?.outcome === "fits" || (control?.outcome === "serves" && isOutage))
     return { loop: repeaters[0]!.loop, ...misses };
+  if (
+    control?.outcome === "fails" &&
+    demand !== undefined &&
+    loadWithFailover(limit, control) * (1 - demand.margin) > capacity!
+  )
+    return { loop: "none" };
   if (hasRepeats && control?.outcome !== "overloaded") return { loop: "unknown", ...misses };
   if (misses === undefined && isContended(load, evidence, before)) return { loop: "contention" };
   if (capacity === undefined) {
@@ -95,6 +101,11 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
   return { loop: hasRepeats ? "abandoned-work" : "none", isMostlyLate: true };
+}
+
+/** Returns the load on the running replicas if they also serve the requests that fail at the others in a control run. */
+function loadWithFailover({ path, nodes }: Limit, { offered = 0, succeeded = 1 }: Counterfactual): number {
+  return offered / Math.max(succeeded, nodes.length / path.at(-1)!.nodes.length);
 }
 
 /** Returns whether a service with `contention` cannot serve a load that it served before a fault that is over. */

@@ -1,8 +1,9 @@
 import { formatInteger } from "../../../shared/format/time.ts";
 
-/** Formats a value with three significant digits, or as an integer from 100: `0.025`, `8.4`, `1,050`. */
+/** Formats a value with three significant digits, two below 0.1, or as an integer from 100: `0.025`, `8.4`, `1,050`. */
 export function formatValue(value: number): string {
-  return Math.abs(value) >= 100 ? formatInteger(value) : String(Number(value.toPrecision(3)));
+  const size = Math.abs(value);
+  return size >= 100 ? formatInteger(value) : String(Number(value.toPrecision(size < 0.1 ? 2 : 3)));
 }
 
 /** A label's preferred center and its extent along one axis. */

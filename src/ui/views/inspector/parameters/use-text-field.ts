@@ -1,4 +1,4 @@
-import { useState, type ComponentProps } from "react";
+import { useEffect, useState, type ComponentProps } from "react";
 import type { TextInput } from "../../../shared/components/controls.tsx";
 
 /** A longer value gets a line of its own. */
@@ -24,6 +24,12 @@ export function useTextField(value: string, commit: (text: string) => void): Tex
     commit(next.trim());
   };
   const flush = (): void => (isSent ? undefined : send(text));
+  // An edit takes too long to finish while the page unloads, so the browser asks first.
+  useEffect(() => {
+    const warn = (event: Event): void => (isSent ? undefined : event.preventDefault());
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [isSent]);
   const input: TextField["input"] = {
     value: text,
     onChange: setText,
