@@ -490,15 +490,11 @@ function rank(
           seconds === undefined
             ? { ...common, kind: "not-recovered" as const, withinUs: (9 + seed) * 1e6, reason: "" }
             : { ...common, kind: "recovered" as const, recoveryTimeUs: seconds * 1e6 };
-        return {
-          kind: "run",
+        return runWith({
           recovery,
           hasStoppedEarly: seconds === -1,
-          timesUs: [],
-          goodput: [],
-          offered: [],
           availability: availability[name] ?? 0.5,
-        };
+        });
       }),
     );
   return comparison.result();
@@ -582,15 +578,7 @@ test("lists the runs of an unfinished first seed, but names no winner", () => {
   const comparison = new MitigationComparison({ seeds: 3 });
   const variants = ["Baseline", "A", "B"].map((name) => ({ name, change: "", set: [] }));
   comparison.take([{ kind: "plan", title: "", diagnosis: undefined, variants, skipped: [] }]);
-  const run = {
-    kind: "run",
-    recovery: undefined,
-    hasStoppedEarly: false,
-    timesUs: [],
-    goodput: [],
-    offered: [],
-  } as const;
-  expect(comparison.result([0.2, 0.9].map((availability) => ({ ...run, availability })))).toMatchObject({
+  expect(comparison.result([0.2, 0.9].map((availability) => runWith({ availability })))).toMatchObject({
     headline: "No seed has finished yet",
     seeds: 0,
     baseline: { availability: { value: 0.2 } },

@@ -901,17 +901,17 @@ it("names the service whose errors fail requests if nothing is congested", () =>
 it.each([
   [
     "600ms",
-    "; in addition, most responses to c arrive after its timeout",
+    "Most responses to c arrive after its timeout; in addition, the",
     /without this limit, 0% of the requests succeed, as in this run/,
   ],
-  ["100ms", "", /^(?!.*without this limit)/],
+  ["100ms", "The", /^(?!.*without this limit)/],
 ])(
   "does not blame failures on an optional dependency, with a required one of %s",
-  (time, caveat, sentence) => {
+  (time, start, sentence) => {
     const services = `api: { concurrency: 200, endpoints: { page: [{ call: recs, optional: true, policy: { timeout: 50ms } }, { call: pay, policy: {} }] } },
     recs: { concurrency: 1, serviceTime: 50ms }, pay: { concurrency: 50, serviceTime: constant(${time}) }`;
     const { headline, detail } = diagnosisOf(services, "calls: api, rate: 30/s, policy: { timeout: 500ms }");
-    expect(headline).toBe(`The load exceeds the capacity of recs${caveat}`);
+    expect(headline).toBe(`${start} load exceeds the capacity of recs`);
     expect(detail).toMatch(sentence);
   },
 );
@@ -1217,4 +1217,24 @@ it("does not say that retries add load if they replace the new requests of close
   const closed = "calls: db, count: 200, thinkTime: 0, policy: { timeout: 1s, retry: { maxAttempts: 3 } }";
   const { detail } = diagnosisOf(DB, `calls: db, rate: 20/s, policy: {} }, batch: { ${closed}`);
   expect(detail).toContain("Retries from batch are part of its load.");
+});
+
+/** Serves 4 / 59.9 ms = 66.8 requests per second. */
+const HEAVY_TAIL = 'db: { concurrency: 4, serviceTime: "mix(99% 10ms, 1% 5s)" }';
+
+it("does not take a few slow requests for a lack of capacity", () => {
+  for (let seed = 1; seed <= 8; seed++) {
+    const text = `lightcone: 2\ntitle: T\nseed: ${seed}\nservices: { ${HEAVY_TAIL} }\nclients: { c: { calls: db, rate: 50/s, ${RETRIES} } }\nrun: { until: 40s }`;
+    expect(diagnose(text)!.headline, `seed ${seed}`).not.toContain("exceed");
+  }
+  expect(diagnosisOf(HEAVY_TAIL, "calls: db, rate: 400/s, policy: {}").headline).toBe(
+    "The load exceeds the capacity of db",
+  );
+});
+
+it("names a queue that comes and goes if it causes the failures", () => {
+  expect(diagnosisOf(HEAVY_TAIL, "calls: db, rate: 50/s, policy: { timeout: 1s }", "", 300)).toMatchObject({
+    headline: "Requests queue intermittently at db",
+    bottleneck: { system: "db", kind: "work" },
+  });
 });

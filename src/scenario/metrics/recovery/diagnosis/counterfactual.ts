@@ -170,7 +170,7 @@ function examine(
     const isClose = utilization * (1 + margin) >= 1;
     return { ...common, offered, outcome: isClose ? "unclear" : "fits" };
   }
-  const demand = measureDemand(found, window);
+  const demand = measureDemand(found, evidence);
   const capacity = demand?.capacity ?? demand?.throughput;
   const nodes = limit.nodes.filter(({ id }) => found.nodes.some((node) => node.id === id));
   const isComparable = nodes.length === found.nodes.length;

@@ -5,7 +5,7 @@
 import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import { flowThrough, slotUtilization, type Limit } from "./bottleneck.ts";
+import { flowThrough, slotUtilization, type Evidence, type Limit } from "./bottleneck.ts";
 import { isAsync, policiesOf, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
@@ -16,8 +16,10 @@ export interface Demand {
   readonly arrivals: number;
   /** The arrivals, plus those that the tiers in front hold back or reject. */
   readonly offered: number;
-  /** A load within this fraction of the capacity can be on either side of it, because arrivals are random. */
+  /** A load within this fraction of the capacity can be on either side of it, because arrivals and service times are random. */
   readonly margin: number;
+  /** The relative standard error of `capacity` and `throughput`. */
+  readonly error: number;
   /** The measured throughput. */
   readonly throughput: number;
   /** The throughput at full utilization. Undefined if it cannot be measured. */
@@ -36,11 +38,17 @@ export interface Repeater {
 
 /** The smallest relative difference between two measurements that counts. */
 export const MARGIN = 0.05;
+/** A load of five times the measured capacity is an overload however much the service times vary. */
+const MAX_MARGIN = 0.8;
+const BATCHES = 6;
 /** The fewest completions from which a capacity is estimated. */
 const MIN_COMPLETIONS = 20;
 
 /** Returns the load on a bottleneck, or undefined if it cannot be measured. */
-export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefined {
+export function measureDemand(
+  limit: Limit,
+  { window, active }: Pick<Evidence, "window" | "active">,
+): Demand | undefined {
   const { path, nodes, kind, utilization } = limit;
   const bottleneck = path.at(-1)!;
   const own = kind === "cpu" ? cpuFlow(limit, window) : serviceFlow(limit, window);
@@ -68,10 +76,14 @@ export function measureDemand(limit: Limit, window: LoadWindow): Demand | undefi
   const started = sum(clients.map((one) => window.rate(one.nodes, "started")));
   const requests = Math.min(offered, clients.length === 0 ? Infinity : started) / window.perSecond(1);
   if (requests === 0 && repeaters.length > 0) return undefined;
+  // The variation that a repeating fault causes is not random, and the window covers whole cycles of it.
+  const isCyclic = active.some(({ fromUs }) => fromUs >= window.fromUs);
+  const error = isCyclic ? 0 : throughputError(nodes, window);
   return {
     arrivals: own.offered,
     offered,
-    margin: marginOf(requests),
+    margin: Math.min(MAX_MARGIN, marginOf(requests, error)),
+    error,
     throughput: own.throughput,
     capacity: isOwnWork && isMeasurable ? own.throughput / used : undefined,
     repeaters,
@@ -96,9 +108,32 @@ export function isWithheld(
   return offered < (Math.min(1, growth) * before.rate(nodes, "offered")) / 2;
 }
 
-/** Returns the relative error of a Poisson count: two standard errors, and at least `MARGIN`. */
-export function marginOf(count: number): number {
-  return Math.max(MARGIN, 2 / Math.sqrt(count));
+/**
+ * Returns the relative error of a Poisson count: two standard errors, and at least `MARGIN`.
+ *
+ * @param error - The relative standard error of the value that the count is compared with.
+ */
+export function marginOf(count: number, error = 0): number {
+  return Math.max(MARGIN, 2 * Math.sqrt(1 / count + error * error));
+}
+
+/**
+ * Returns the relative standard error of a service's completions per unit of slot time, by the method of batch means. It
+ * is large if a few slow requests can hold most of the slots.
+ */
+function throughputError(nodes: Limit["nodes"], window: LoadWindow): number {
+  const steps = window.samples.length - 1;
+  const count = Math.min(BATCHES, steps);
+  const completions = window.rate(nodes, "served", "failed");
+  const perSlotTime = ratio(completions, window.rate(nodes, "busy-slot-time"));
+  if (perSlotTime === 0) return 0;
+  const squares = Array.from({ length: count }, (_, at) => {
+    const batch = window.slice(Math.round((at * steps) / count), Math.round(((at + 1) * steps) / count));
+    const residual =
+      batch.rate(nodes, "served", "failed") - perSlotTime * batch.rate(nodes, "busy-slot-time");
+    return residual * residual;
+  });
+  return Math.sqrt(mean(squares) / (count - 1)) / completions;
 }
 
 /**

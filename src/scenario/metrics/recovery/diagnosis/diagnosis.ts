@@ -254,6 +254,8 @@ export function diagnose(
       loop: "unknown",
       retrying: [],
     };
+  const intermittent = isSampled ? explainIntermittent(system, evidenceOf(final), controls) : undefined;
+  if (intermittent !== undefined) return intermittent;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
   const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
@@ -428,9 +430,7 @@ function combine(
   const [first, ...others] = found;
   if (first === undefined) return undefined;
   if (others.length === 0) return first;
-  const sentences = others.map(
-    ({ headline }) => `Elsewhere, ${headline.charAt(0).toLowerCase()}${headline.slice(1)}.`,
-  );
+  const sentences = others.map(({ headline }) => `Elsewhere, ${uncapitalize(headline)}.`);
   return { ...first, detail: [first.detail, ...sentences].join(" "), others };
 }
 
@@ -462,7 +462,8 @@ function explainHiddenOverload(
   const tense = tenseOf(evidence.isFinal);
   for (const queue of findQueues(control.components, window).slice(0, MAX_QUEUES)) {
     const limit = findLimit(queue, { ...evidence, window, hasDeadlock: false });
-    const demand = limit && !STOPPED.includes(limit.kind) ? measureDemand(limit, window) : undefined;
+    const demand =
+      limit && !STOPPED.includes(limit.kind) ? measureDemand(limit, { ...evidence, window }) : undefined;
     if (
       demand === undefined ||
       demand.offered * (1 - demand.margin) <= (demand.capacity ?? demand.throughput)
@@ -472,7 +473,7 @@ function explainHiddenOverload(
     const measured = describeDemand(limit!, demand, tense);
     return {
       headline: headlineOf(load, "none", tense),
-      detail: `Its queue ${tense("does", "did")} not last, because callers ${tense("reject", "rejected")} requests before sending them. In a control run without circuit breakers, adaptive throttling and retries, ${measured.charAt(0).toLowerCase()}${measured.slice(1)}`,
+      detail: `Its queue ${tense("does", "did")} not last, because callers ${tense("reject", "rejected")} requests before sending them. In a control run without circuit breakers, adaptive throttling and retries, ${uncapitalize(measured)}`,
       fromUs,
       toUs,
       isOngoing: evidence.isFinal,
@@ -500,7 +501,7 @@ function explainFlapping(
     const utilization = ownUtilization(nodes, window);
     if (utilization <= slotUtilization(nodes, window) / 2) continue;
     const limit: Limit = { kind: "work", path: [service], nodes, utilization };
-    const demand = measureDemand(limit, window);
+    const demand = measureDemand(limit, { window, active });
     if (demand?.capacity === undefined || demand.offered * (1 - demand.margin) <= demand.capacity) continue;
     const load = { limit, demand, repeaters: demand.repeaters, control: undefined };
     const loop = demand.repeaters.length === 0 ? "none" : "unknown";
@@ -520,6 +521,42 @@ function explainFlapping(
     };
   }
   return undefined;
+}
+
+/**
+ * Finds a service whose queue comes and goes, but causes most of the failures: they do not occur in a control run without
+ * its limit.
+ */
+function explainIntermittent(
+  { components }: MeasuredSystem,
+  { window, isFinal }: Evidence,
+  controls: ControlRuns,
+): Diagnosis | undefined {
+  const succeeded = successRatio(components, window) ?? 1;
+  const [service] = Array.from(requiredByFailingClients(components, window))
+    .filter(({ kind, nodes }) => kind === "service" && window.mean(nodes, "queue-length") >= 1)
+    .sort((a, b) => ownUtilization(b.nodes, window) - ownUtilization(a.nodes, window));
+  if (service === undefined) return undefined;
+  const { name, nodes } = service;
+  const utilization = utilizationOf(nodes, window);
+  const kind = ownUtilization(nodes, window) > utilization / 2 ? "work" : "concurrency";
+  const control = controls.measureUnlimited([{ system: service, kind }], window.toUs);
+  if (control === undefined || "reason" in control) return undefined;
+  const relieved = successRatio(control.components, control.window(window.fromUs, window.toUs)!) ?? 0;
+  if (1 - relieved > (1 - succeeded) / 2) return undefined;
+  const tense = tenseOf(isFinal);
+  return {
+    headline: `Requests ${tense("queue", "queued")} intermittently at ${name}`,
+    detail: `${describeBacklog(service, window, tense)} Its utilization ${tense("is", "was")} ${formatPercent(utilization, 0)} on average. In a control run without its limit, ${formatPercent(relieved, 0)} of the requests succeed instead of ${formatPercent(succeeded, 0)}.`,
+    fromUs: window.fromUs,
+    toUs: window.toUs,
+    isOngoing: isFinal,
+    bottleneck: { system: name, nodes: nodes.map((node) => node.name), kind },
+    path: [name],
+    admitted: ratio(window.rate(nodes, "served", "failed"), utilization),
+    loop: "unknown",
+    retrying: [],
+  };
 }
 
 /**
@@ -586,11 +623,19 @@ function withOtherCauses(
         : found.path.slice(0, -1).includes(next!.path.at(-1)!.name)
           ? `in addition, ${limit} is too low`
           : `the next limit is ${limit}`;
+  // If the requests are too slow even without a queue, the saturation is only a symptom.
+  const isSymptom =
+    relieved < succeeded + MARGIN &&
+    cause?.startsWith("most responses") === true &&
+    !(found.loop in LOOP_SUBJECTS);
+  const headline = isSymptom
+    ? `${capitalize(cause)}; in addition, ${uncapitalize(found.headline)}`
+    : `${found.headline}; ${addition}`;
   // A feedback loop explains the outage at whichever limit it reaches.
   const isExplained = cause === undefined && limit !== undefined && found.loop in LOOP_SUBJECTS;
   return {
     ...found,
-    headline: isExplained ? found.headline : `${found.headline}; ${addition}`,
+    headline: isExplained ? found.headline : headline,
     detail: `${found.detail} In a control run without ${resources.length === 1 ? "this limit" : "these limits"}, ${outcome}.${rest}`,
   };
 }
@@ -751,7 +796,7 @@ function measureLoad(
   controls: ControlRuns,
 ): MeasuredLoad {
   const { window } = evidence;
-  const measured = measureDemand(found, window);
+  const measured = measureDemand(found, evidence);
   const demand =
     measured && before && isWithheld(found, measured.offered, window, before) ? undefined : measured;
   const isStopped = STOPPED.includes(found.kind);
@@ -778,7 +823,7 @@ function measureLoad(
     return { ...load, control };
   // Retries only spread the overload of a slow or hot replica to the others.
   const limit = { ...found, nodes: control.nodes, utilization: ownUtilization(control.nodes, window) };
-  return { limit, demand: measureDemand(limit, window), repeaters, control };
+  return { limit, demand: measureDemand(limit, evidence), repeaters, control };
 }
 
 /** Returns `Diagnosis.admitted`. */
@@ -1078,13 +1123,13 @@ function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackL
 
 function describeDemand(
   limit: Limit,
-  { arrivals, offered, capacity, throughput }: Demand,
+  { arrivals, offered, capacity, throughput, error }: Demand,
   tense: Tense,
 ): string {
   const supply =
     capacity === undefined
       ? `${tense("serves", "served")} ${formatNumber(throughput)} req/s${["work", "cores"].includes(limit.kind) ? ", which can differ from its capacity" : ""}`
-      : `${tense("can", "could")} serve ${formatNumber(capacity)} req/s`;
+      : `${tense("can", "could")} serve ${formatNumber(capacity)} req/s${error > 2 * MARGIN ? " on average in this time, but that varies widely" : ""}`;
   const name = labelOf(limit.path.at(-1)!, limit.nodes);
   // In charts, the offered load is the arrival rate. The estimate that includes held-back requests is the demand.
   if (arrivals > (1 + 2 * MARGIN) * offered)
@@ -1170,6 +1215,10 @@ function namesOf(repeaters: readonly Repeater[]): string[] {
 
 function repeatKindsOf(repeaters: readonly Repeater[]): string[] {
   return Array.from(new Set(repeaters.flatMap(({ kinds }) => kinds)));
+}
+
+function uncapitalize(sentence: string): string {
+  return sentence.charAt(0).toLowerCase() + sentence.slice(1);
 }
 
 function formatSpan({ fromUs, toUs }: LoadWindow): string {
