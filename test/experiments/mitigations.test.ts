@@ -666,7 +666,7 @@ test("does not name a variant for successes after the end", () => {
   expect(rankRuns({ ...runs, Real: thrice({ availability: 0.6 }) }).headline).toBe(
     "Real has the highest availability",
   );
-  expect(formatMitigationNotes(rankRuns(runs)).join(" ")).toContain("whether their gain lasts: Late.");
+  expect(formatMitigationNotes(rankRuns(runs)).join(" ")).toContain("that it lasts: Late.");
 });
 
 test("decides by latency only among the variants that keep the availability", () => {
@@ -880,7 +880,7 @@ test("counts the runs that have collapsed together with those that are about to"
   const { mitigations } = rankRuns({
     Baseline: thrice({ availability: 0.36, finalAvailability: 0 }),
     Short: [{ finalAvailability: 0 }, { isPilingUp: true }, {}].map((run) => ({ availability: 0.7, ...run })),
-  } as Parameters<typeof rankRuns>[0]);
+  });
   expect(mitigations[0]!.isPostponed).toBe(true);
 });
 
@@ -998,4 +998,11 @@ test("judges a gain by the clients that have it, and not by an unrelated overloa
   const { diagnosis, mitigations } = await mitigate(text, { seeds: 1 });
   expect(diagnosis!.headline).toBe("Retries between services keep db saturated");
   expect(mitigations.find(({ name }) => name === "Fewer attempts")).not.toHaveProperty("isPostponed");
+});
+
+test("raises a visibility timeout that is shorter than the service time", () => {
+  const services = `jobs: { program: queue, consumer: worker, prefetch: 4, visibilityTimeout: 100ms },
+    worker: { concurrency: 2, serviceTime: constant(150ms) }`;
+  const plan = planOf(system(services, "calls: jobs, rate: 8/s, mix: { write: 100 }"));
+  expect(settingsOf(plan)["Longer visibility timeout"]).toEqual({ "services.jobs.visibilityTimeout": "1s" });
 });

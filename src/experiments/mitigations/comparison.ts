@@ -415,7 +415,8 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     discardsMore(outcome, baseline.outcome)
       ? `${outcome.name} (which discards ${formatNumber(outcome.discarded!.value)} messages per run)`
       : outcome.name;
-  const isAhead = compareEntries(best, baseline) < 0;
+  const isAhead =
+    compareEntries(best, baseline) < 0 && (best.lasting === undefined || recoveredFraction(best) > 0);
   const hasNotRecovered = best.outcome.recovered?.count === 0;
   const standing = isAhead ? `${nameOf(best)} leads` : "no mitigation beats the baseline";
   const undecided = `Too few seeds to decide; ${hasNotRecovered ? "no mitigation has recovered" : standing} so far`;

@@ -141,7 +141,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...Array.from(
       groupBy(postponed, ({ isUntested }) => isUntested === true),
       ([isUntested, group]) =>
-        `${isUntested ? "Ranked lower until longer runs show whether their gain lasts" : "Ranked lower because they may only postpone failures; their gain fades in longer runs"}: ${group.map(({ name }) => name).join(", ")}.`,
+        `${isUntested ? "Gain not counted until longer runs show that it lasts" : "Gain not counted, because it fades in longer runs"}: ${group.map(({ name }) => name).join(", ")}.`,
     ),
     ...(idle.length === 0
       ? []

@@ -2,6 +2,7 @@
 import { formatDuration, formatList, formatTime, pluralize, reachable } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
 import {
+  clientGroupsOf,
   DEFAULT_POLICY,
   formatFlowYaml,
   formatPath,
@@ -31,6 +32,7 @@ interface Options {
   readonly maxInFlight?: unknown;
   readonly maxLength?: number;
   readonly overflow?: string;
+  readonly visibilityTimeout?: number;
   readonly algorithm?: string;
   readonly healthCheck?: { readonly timeout: number };
   readonly passiveHealthCheck?: { readonly maxFailures?: number };
@@ -142,6 +144,7 @@ export function standardMitigations(
       typeof healthChecks(site) !== "string" && {
         "Health checks and more capacity": healthChecksWithHeadroom,
       }),
+    ...(typeof longerVisibility(site) !== "string" && { "Longer visibility timeout": longerVisibility }),
     ...(typeof tolerantHealthChecks(site) !== "string" && { "Tolerant health checks": tolerantHealthChecks }),
     ...(site.path.some((one) => optionsOf(one).contention !== undefined) && {
       "Concurrency limit": limitConcurrency,
@@ -162,6 +165,13 @@ export function furtherCapacity(
   diagnosis: Diagnosis | undefined,
 ): Mitigation | undefined {
   const { offered = 0, firstAttempts = offered, capacity = 0 } = diagnosis?.bottleneck ?? {};
+  // Closed-loop clients without think time saturate any capacity.
+  if (
+    clientGroupsOf(scenario.document).every(
+      ({ workload }) => !("rate" in workload && workload.rate !== undefined),
+    )
+  )
+    return undefined;
   const isOverload = ["none", "abandoned-work", "unknown"].includes(diagnosis?.loop ?? "");
   if (diagnosis?.isOngoing !== true || !isOverload || firstAttempts < TARGET_UTILIZATION * capacity)
     return undefined;
@@ -711,6 +721,26 @@ function leastConnections({ path, edges, diagnosis }: Site): Proposal {
         ? PRESENT
         : changeOption(one, "algorithm", "least-connections", "Least busy replica first"),
     ),
+  );
+}
+
+/** A queue redelivers the messages that its consumer has not finished within the visibility timeout. */
+function longerVisibility({ edges, diagnosis }: Site): Proposal {
+  const queues = new Set(
+    edges.flatMap(({ from }) => (isSystem(from) && redelivers(from, diagnosis) ? from : [])),
+  );
+  return combine(
+    Array.from(queues, (queue) => {
+      const timeoutUs = 10 * (optionsOf(queue).visibilityTimeout ?? 0);
+      return timeoutUs === 0
+        ? NO_OPTION
+        : changeOption(
+            queue,
+            "visibilityTimeout",
+            formatDuration(timeoutUs),
+            `Visibility timeout ${formatTime(timeoutUs)}`,
+          );
+    }),
   );
 }
 

@@ -399,7 +399,7 @@ it("does not call it a plain overload if the capacity has fallen since the fault
   const db =
     "db: { concurrency: 40, serviceTime: constant(20ms), contention: { halfSpeedAt: 5, exponent: 2 } }";
   expect(diagnosisOf(db, "calls: db, rate: 60/s, policy: {}", PAUSE, 40)).toMatchObject({
-    detail: expect.stringContaining("Contention slows it down"),
+    detail: expect.stringContaining("Contention lowers its throughput"),
     loop: "contention",
   });
 });
@@ -1236,5 +1236,31 @@ it("names a queue that comes and goes if it causes the failures", () => {
   expect(diagnosisOf(HEAVY_TAIL, "calls: db, rate: 50/s, policy: { timeout: 1s }", "", 300)).toMatchObject({
     headline: "Requests queue intermittently at db",
     bottleneck: { system: "db", kind: "work" },
+  });
+});
+
+it("leads with the one of two bottlenecks that causes the failures", () => {
+  const services = `api: { concurrency: 500, policy: { timeout: 30s }, endpoints: { page: [{ parallel: [a, b] }] } },
+    a: { serviceTime: constant(30ms) }, b: { serviceTime: constant(100ms), queueSize: 2 }`;
+  const { bottleneck, others } = diagnosisOf(services, "calls: api, rate: 40/s, policy: { timeout: 60s }");
+  expect([bottleneck!.system, others![0]!.bottleneck!.system]).toEqual(["b", "a"]);
+});
+
+it.each([
+  ["contention: { halfSpeedAt: 1000 }", "contention: { halfSpeedAt: 4 }"],
+  ["warmUp: { duration: 1s }", "warmUp: { duration: 60s }"],
+  ["pauses: { interval: 1s, duration: 1ms }", "pauses: { interval: 1s, duration: 300ms }"],
+])("names a slowdown only if it has an effect: %s", (...options) => {
+  const details = options.map(
+    (option) => diagnosisOf(DB.replace(" }", `, ${option} }`), "calls: db, rate: 150/s, policy: {}").detail,
+  );
+  expect(details.map((detail) => detail.includes("lowers its throughput"))).toEqual([false, true]);
+});
+
+it("mentions a retry storm that began before a late rise in the load", () => {
+  const faults = `${PAUSE}, { at: 16s, load: c, to: 150/s }`;
+  expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults)).toMatchObject({
+    headline: "The load exceeds the capacity of db even without retries",
+    detail: expect.stringContaining("Retries kept db saturated before the last fault.") as string,
   });
 });

@@ -4,6 +4,7 @@
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
 import { mean, reachable, sum } from "../../../../base/index.ts";
+import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
@@ -78,6 +79,7 @@ const MIN_BLOCKED = 0.25;
 const MIN_SUSTAINED = 0.25;
 /** A component is congested if it rejects this fraction of its requests. */
 const MIN_REJECTED = 0.05;
+const MIN_SLOWDOWN = 0.05;
 /** Disks and links serve their queued work in batches, so a shorter wait does not show saturation. */
 const MIN_DEVICE_WAIT_US = 100_000;
 /** A system without a persistent queue at any one node is congested if this many requests wait per slot. */
@@ -103,11 +105,7 @@ const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
  */
 export function findQueues(components: readonly Component[], window: LoadWindow): Component[] {
   const required = requiredByFailingClients(components, window);
-  const failing = components.filter(
-    ({ kind, nodes }) =>
-      kind === "clients" &&
-      window.rate(nodes, "failed", "unknown") > MIN_REJECTED * window.rate(nodes, "started"),
-  );
+  const failing = components.filter((one) => failureRatio([one], window) > MIN_REJECTED);
   const urgent = reachable(failing, requiredCallees);
   // A queue that accepts every message does not fail its producers.
   const isCritical = (one: Component): boolean =>
@@ -134,6 +132,12 @@ export function requiredByFailingClients(
       kind === "clients" && window.rate(nodes, "ok") < (1 - MIN_REJECTED) * window.rate(nodes, "started"),
   );
   return reachable(failing, requiredCallees);
+}
+
+/** Returns the failures of some client groups per request that they start. Requests that only wait do not count. */
+export function failureRatio(groups: readonly Component[], window: LoadWindow): number {
+  const clients = groups.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
+  return ratio(window.rate(clients, "failed", "unknown"), window.rate(clients, "started"));
 }
 
 function requiredCallees(caller: Component): readonly Component[] {
@@ -288,6 +292,30 @@ function ownLimit(
     nodes: saturated,
     utilization: utilizationOf(saturated),
   };
+}
+
+/** The options that lower the speed of a service. */
+interface SlowdownOptions {
+  readonly pauses?: Readonly<Record<"interval" | "duration", Distribution>>;
+  readonly contention?: Readonly<Record<"halfSpeedAt" | "exponent", number>>;
+  readonly warmUp?: { readonly duration: number };
+}
+
+/** Names the options that slow down a service noticeably in a time span. */
+export function slowdownsOf(nodes: readonly Node[], { window, faults }: Evidence): string[] {
+  const { pauses, contention, warmUp } = nodes[0]!.spec.options as SlowdownOptions;
+  const running = (window.mean(nodes, "active") - blockedSlots(nodes, window)) / nodes.length;
+  const factors = Array.from({ length: contention?.exponent ?? 0 }, () => running / contention!.halfSpeedAt);
+  const startsUs = faults.flatMap((one) =>
+    one.kind === "crash" && nodes.some(({ id }) => one.nodes.includes(id)) ? one.toUs : [],
+  );
+  return [
+    pauses && meanUs(pauses.duration) >= MIN_SLOWDOWN * meanUs(pauses.interval) && "Pausing periodically",
+    warmUp &&
+      [0, ...startsUs].some((us) => us < window.toUs && us + warmUp.duration > window.fromUs) &&
+      "The warm-up after a start",
+    contention && factors.reduce((a, b) => a * b) >= MIN_SLOWDOWN && "Contention",
+  ].filter((cause) => typeof cause === "string");
 }
 
 /** Returns whether one fault keeps a node paused or down for a whole window. */

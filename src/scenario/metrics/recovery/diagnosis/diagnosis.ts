@@ -22,6 +22,7 @@ import {
   blockedSlots,
   blockingFaults,
   congestionOf,
+  failureRatio,
   findCallerLimit,
   findLimit,
   findQueues,
@@ -32,6 +33,7 @@ import {
   pausedFraction,
   requiredByFailingClients,
   slotUtilization,
+  slowdownsOf,
   type BottleneckKind,
   type CallerLimit,
   type Evidence,
@@ -57,6 +59,7 @@ import {
   type Component,
   type LoadWindow,
 } from "./load-window.ts";
+import type { Resource } from "./relief.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {
@@ -189,7 +192,8 @@ export function diagnose(
     const evidence = evidenceOf(window);
     const before = baselineOf(system, faults, window);
     const queues = findQueues(system.components, window).slice(0, MAX_QUEUES);
-    return combine(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
+    const all = bottlenecksAt(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
+    return combine(withCauseFirst(all, system, window, controls));
   };
   const examineBefore = (event: string, window: LoadWindow | undefined): Diagnosis | undefined => {
     const one = examine(window);
@@ -217,10 +221,11 @@ export function diagnose(
   const endsDown = atEnd === undefined && system.components.some(isDown);
   const endsInFault =
     atEnd?.bottleneck?.kind === "unavailable" || endsDown || endUs - lastChangeUs <= MIN_FINAL_US;
-  const earlier = endsInFault && cycles === undefined ? beforeLastFault() : undefined;
+  const earlier =
+    (endsInFault || atEnd !== undefined) && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
-    withEarlier(atEnd, earlier) ??
+    withEarlier(atEnd, earlier, endsInFault) ??
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
@@ -295,14 +300,23 @@ export function diagnose(
   };
 }
 
-/** Combines the diagnoses of the end of a run and of the time before its last fault. A feedback loop explains more. */
-function withEarlier(atEnd: Diagnosis | undefined, earlier: Diagnosis | undefined): Diagnosis | undefined {
-  if (atEnd === undefined || earlier?.bottleneck === undefined)
-    return atEnd ?? (earlier?.bottleneck && earlier);
-  if (earlier.loop !== "none" && earlier.loop !== "unknown") return earlier;
-  return atEnd.bottleneck?.kind === earlier.bottleneck.kind && atEnd.path.at(-1) === earlier.path.at(-1)
-    ? atEnd
-    : { ...atEnd, detail: `${atEnd.detail} ${earlier.headline}.` };
+/**
+ * Combines the diagnoses of the end of a run and of the time before its last fault.
+ *
+ * @param endsInFault - Whether the end shows little but that fault. An earlier feedback loop then explains more.
+ */
+function withEarlier(
+  atEnd: Diagnosis | undefined,
+  earlier: Diagnosis | undefined,
+  endsInFault: boolean,
+): Diagnosis | undefined {
+  if (earlier?.bottleneck === undefined) return atEnd;
+  const hasLoop = earlier.loop !== "none" && earlier.loop !== "unknown";
+  if (atEnd === undefined || (hasLoop && endsInFault)) return earlier;
+  const isSame =
+    atEnd.bottleneck?.kind === earlier.bottleneck.kind && atEnd.path.at(-1) === earlier.path.at(-1);
+  const isNews = hasLoop ? !isSame || atEnd.loop !== earlier.loop : !isSame;
+  return isNews ? { ...atEnd, detail: `${atEnd.detail} ${earlier.headline}.` } : atEnd;
 }
 
 /**
@@ -414,11 +428,11 @@ function describeLateResponses(components: readonly Component[], window: LoadWin
   return caller && `most responses to ${caller.name} arrive after its timeout`;
 }
 
-/** Returns the first diagnosis, with the different bottlenecks that the others have found. */
-function combine(
+/** Returns the diagnosis of the first queue, followed by those that find different bottlenecks. */
+function bottlenecksAt(
   queues: readonly Component[],
   diagnoseAt: (queue: Component) => Diagnosis | undefined,
-): Diagnosis | undefined {
+): Diagnosis[] {
   const found: Diagnosis[] = [];
   for (const queue of queues) {
     // Each diagnosis can need a control run.
@@ -427,7 +441,33 @@ function combine(
     const isNew = one?.bottleneck !== undefined && found.every(({ path }) => path.at(-1) !== one.path.at(-1));
     if (one !== undefined && (isNew || found.length === 0)) found.push(one);
   }
-  const [first, ...others] = found;
+  return found;
+}
+
+/** Moves another bottleneck to the front if control runs show that it causes failures, and the first does not. */
+function withCauseFirst(
+  all: readonly Diagnosis[],
+  { components }: MeasuredSystem,
+  window: LoadWindow,
+  controls: ControlRuns,
+): readonly Diagnosis[] {
+  const failed = failureRatio(components, window);
+  if (all.length < 2 || failed < 2 * MARGIN) return all;
+  const gainOf = (one: Diagnosis): number | undefined => {
+    const control = one.bottleneck && controls.measureUnlimited([resourceOf(one, components)], window.toUs);
+    if (control === undefined || "reason" in control) return undefined;
+    return failed - failureRatio(control.components, control.window(window.fromUs, window.toUs)!);
+  };
+  const cause =
+    (gainOf(all[0]!) ?? 1) < MARGIN ? all.slice(1).find((one) => (gainOf(one) ?? 0) > 2 * MARGIN) : undefined;
+  return cause === undefined ? all : [cause, ...all.filter((one) => one !== cause)];
+}
+
+function resourceOf({ bottleneck }: Diagnosis, components: readonly Component[]): Resource {
+  return { ...bottleneck!, system: components.find(({ name }) => name === bottleneck!.system)! };
+}
+
+function combine([first, ...others]: readonly Diagnosis[]): Diagnosis | undefined {
   if (first === undefined) return undefined;
   if (others.length === 0) return first;
   const sentences = others.map(({ headline }) => `Elsewhere, ${uncapitalize(headline)}.`);
@@ -571,10 +611,7 @@ function withOtherCauses(
 ): Diagnosis {
   const succeeded = successRatio(components, evidence.window) ?? 1;
   if (succeeded > 1 - 2 * MARGIN || found.bottleneck === undefined) return found;
-  const resources = [found, ...(found.others ?? [])].map(({ bottleneck }) => ({
-    ...bottleneck!,
-    system: components.find(({ name }) => name === bottleneck!.system)!,
-  }));
+  const resources = [found, ...(found.others ?? [])].map((one) => resourceOf(one, components));
   const control =
     found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, found.toUs) : undefined;
   if (control === undefined || "reason" in control) {
@@ -747,9 +784,13 @@ function explain(
   }
   if (load === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
   const feedback: Feedback = isStopped ? { loop: "none" } : findFeedback(load, evidence, before);
+  const rejected = rejectedRatio(load.limit.nodes, window);
   const sentences = [
     load.limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
     isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
+    !isStopped && demand === undefined && rejected >= MARGIN
+      ? `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests.`
+      : "",
     isStopped ? "" : describeFeedback(feedback, load, tense),
     ...describeCircumstances(load.limit, evidence, tense),
     isStopped ? "" : describeErrors(load.limit, evidence, tense),
@@ -859,11 +900,8 @@ function tenseOf(isOngoing: boolean): Tense {
 }
 
 /** Returns the sentences that tell why the bottleneck is saturated while other capacity is not. */
-function describeCircumstances(
-  { kind, path, nodes }: Limit,
-  { window, active }: Evidence,
-  tense: Tense,
-): string[] {
+function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence, tense: Tense): string[] {
+  const { window, active } = evidence;
   if (kind === "lost-calls")
     return [
       "It completes no request. Its slots still wait for earlier calls that no dependency is working on, and no timeout frees them.",
@@ -907,7 +945,6 @@ function describeCircumstances(
   const share = ratio(window.rate(nodes, "offered"), offered);
   const expired = Math.min(1, ratio(window.rate(nodes, "expired"), window.rate(nodes, "offered")));
   const paused = pausedFraction(nodes, window, active);
-  const { pauses, contention, warmUp } = nodes[0]!.spec.options as Readonly<Record<string, unknown>>;
   const faults = describeFaults(
     active.filter((one) =>
       one.kind === "reconfigure" ? nodes.some(({ id }) => one.nodes.includes(id)) : one.kind !== "load",
@@ -923,9 +960,7 @@ function describeCircumstances(
       `The concurrency of ${caller.name} ${tense("is", "was")} a limit too, so more capacity at ${name} alone would gain little.`,
     checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
     rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
-    pauses !== undefined && `Its periodic pauses ${tense("lower", "lowered")} its throughput.`,
-    warmUp !== undefined && "It is slower during the warm-up after each start.",
-    contention !== undefined && `Contention ${tense("slows", "slowed")} it down as its concurrency rises.`,
+    ...slowdownsOf(nodes, evidence).map((cause) => `${cause} ${tense("lowers", "lowered")} its throughput.`),
     paused >= MARGIN && `It ${tense("is", "was")} paused ${formatPercent(paused, 0)} of the time.`,
     expired >= 2 * MARGIN &&
       `${formatPercent(expired, 0)} of its requests ${tense("expire or are", "expired or were")} canceled.`,
@@ -939,6 +974,10 @@ function describeCircumstances(
       `The other replicas of ${name} ${tense("are", "were")} at ${formatPercent(utilizationOf(others, window), 0)} utilization.`,
     faults !== "" && faults,
   ].filter((sentence) => sentence !== false);
+}
+
+function rejectedRatio(nodes: Limit["nodes"], window: LoadWindow): number {
+  return Math.min(1, ratio(window.rate(nodes, "rejected", "shed"), window.rate(nodes, "offered")));
 }
 
 /** Returns the fraction of a service's responses that are errors, without rejections. */
@@ -995,7 +1034,7 @@ function explainQueue(
       detail: `${backlog} ${formatPercent(Math.min(1, redelivered), 0)} of its deliveries ${tense("are", "were")} redeliveries.`,
       loop: "redeliveries",
     };
-  const rejected = ratio(window.rate(queue.nodes, "rejected", "shed"), window.rate(queue.nodes, "offered"));
+  const rejected = rejectedRatio(queue.nodes, window);
   if (rejected >= MARGIN)
     return {
       headline: `Requests ${tense("are", "were")} rejected at ${labelOf(queue, queue.nodes)}`,

@@ -4,7 +4,7 @@
  */
 import { reachable } from "../../../../base/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import type { Evidence, Limit } from "./bottleneck.ts";
+import { slowdownsOf, type Evidence, type Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, marginOf, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
 import { isAsync, ratio, type Component, type LoadWindow } from "./load-window.ts";
@@ -111,11 +111,11 @@ function loadWithFailover({ path, nodes }: Limit, { offered = 0, succeeded = 1 }
 /** Returns whether a service with `contention` cannot serve a load that it served before a fault that is over. */
 function isContended(
   { limit, demand, control }: Load,
-  { window, active }: Evidence,
+  evidence: Evidence,
   before: LoadWindow | undefined,
 ): boolean {
-  const { contention, warmUp } = limit.nodes[0]!.spec.options as { contention?: unknown; warmUp?: unknown };
-  if (contention === undefined || warmUp !== undefined || active.length > 0 || demand === undefined)
+  const { window, active } = evidence;
+  if (slowdownsOf(limit.nodes, evidence).join() !== "Contention" || active.length > 0 || demand === undefined)
     return false;
   const served = before?.rate(limit.nodes, "served") ?? 0;
   const margin = marginOf(before === undefined ? 1 : served / before.perSecond(1));
