@@ -129,6 +129,13 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
           "Inconclusive runs rank as not recovered, so compare those mitigations by availability. The verdict of a single run explains why it is inconclusive.",
         ]
       : []),
+    ...(mitigations.some(
+      ({ recovered, availability }) => recovered?.count === 0 && (availability?.value ?? 0) > 0.99,
+    )
+      ? [
+          "Recovery also needs latency and queues to return to their earlier levels, so a variant can lack it although its requests succeed.",
+        ]
+      : []),
     ...(stopped === 0 ? [] : [`Left out: ${pluralize(stopped, "run")} that exceeded run.limits.`]),
     ...(harmful.length === 0
       ? []

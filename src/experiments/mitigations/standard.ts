@@ -667,7 +667,7 @@ function healthChecks(site: Site): Proposal {
 function tolerantHealthChecks({ edges, path }: Site): Proposal {
   return combine(
     edges.flatMap(({ from, to }) => {
-      if (!isSystem(from) || !path.includes(to)) return [];
+      if (!isSystem(from) || (path.length > 0 && !path.includes(to))) return [];
       const { healthCheck, passiveHealthCheck } = optionsOf(from);
       const [timeoutUs, failures] = [
         4 * (healthCheck?.timeout ?? 0),

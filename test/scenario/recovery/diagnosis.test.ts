@@ -1264,3 +1264,31 @@ it("mentions a retry storm that began before a late rise in the load", () => {
     detail: expect.stringContaining("Retries kept db saturated before the last fault.") as string,
   });
 });
+
+it.each(["interval: 20ms, timeout: 5s", "interval: 1s, timeout: 10ms"])(
+  "names the health checks that eject every backend (%s)",
+  (check) => {
+    const services = `lb: { program: load-balancer, calls: api, healthCheck: { ${check} } },
+      api: { replicas: 2, concurrency: 2, serviceTime: constant(50ms) }`;
+    const { headline, detail } = diagnosisOf(
+      services,
+      "calls: lb, rate: 50/s, policy: { timeout: 1s }",
+      "",
+      30,
+    );
+    expect(`${headline} ${detail}`).toMatch(/health checks of lb eject|load balancer ejects/);
+    expect(headline).not.toContain("intermittently");
+  },
+);
+
+it("does not blame the retries that a rate limit rejects for a backlog that drains", () => {
+  const db = "db: { concurrency: 4, serviceTime: constant(50ms), rateLimit: 60/s }";
+  const { loop, headline } = diagnosisOf(
+    db,
+    `calls: db, rate: 50/s, ${RETRIES}`,
+    "{ at: 8s, pause: db, for: 10s }",
+    30,
+  );
+  expect(loop).toBe("none");
+  expect(headline).toBe("A backlog kept db saturated before the recovery");
+});

@@ -259,7 +259,9 @@ export function diagnose(
       loop: "unknown",
       retrying: [],
     };
-  const intermittent = isSampled ? explainIntermittent(system, evidenceOf(final), controls) : undefined;
+  const ejected = describeEjected(system.components, evidenceOf(final));
+  const intermittent =
+    isSampled && ejected === undefined ? explainIntermittent(system, evidenceOf(final), controls) : undefined;
   if (intermittent !== undefined) return intermittent;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
@@ -272,7 +274,8 @@ export function diagnose(
     describeLocalRejections(system.components, final) ??
     (failed < MARGIN
       ? undefined
-      : (describeLateResponses(system.components, final) ??
+      : (ejected ??
+        describeLateResponses(system.components, final) ??
         describeInjected(system.components, final) ??
         describeBlocking(groups, lasting)));
   const burst =
@@ -412,6 +415,15 @@ function describeLocalRejections(components: readonly Component[], window: LoadW
   return group && `the policy of ${group.name} rejects requests`;
 }
 
+/** Names a load balancer that keeps most of its running backends out of rotation. */
+function describeEjected(components: readonly Component[], evidence: Evidence): string | undefined {
+  const balancer = components.find((one) => keepsEjected(one, evidence));
+  return (
+    balancer &&
+    `the health checks of ${balancer.name} eject the running replicas of ${balancer.callees[0]!.name}`
+  );
+}
+
 /** Names a fault that can make the calls of some components fail. */
 function describeBlocking(
   components: readonly Component[],
@@ -444,7 +456,7 @@ function bottlenecksAt(
   return found;
 }
 
-/** Moves another bottleneck to the front if control runs show that it causes failures, and the first does not. */
+/** Moves another bottleneck to the front if control runs show that it causes clearly more failures than the first. */
 function withCauseFirst(
   all: readonly Diagnosis[],
   { components }: MeasuredSystem,
@@ -458,8 +470,9 @@ function withCauseFirst(
     if (control === undefined || "reason" in control) return undefined;
     return failed - failureRatio(control.components, control.window(window.fromUs, window.toUs)!);
   };
+  const first = gainOf(all[0]!) ?? failed;
   const cause =
-    (gainOf(all[0]!) ?? 1) < MARGIN ? all.slice(1).find((one) => (gainOf(one) ?? 0) > 2 * MARGIN) : undefined;
+    first > failed / 2 ? undefined : all.slice(1).find((one) => (gainOf(one) ?? 0) > first + 2 * MARGIN);
   return cause === undefined ? all : [cause, ...all.filter((one) => one !== cause)];
 }
 
@@ -573,8 +586,13 @@ function explainIntermittent(
   controls: ControlRuns,
 ): Diagnosis | undefined {
   const succeeded = successRatio(components, window) ?? 1;
+  const middle = window.samples.length >> 1;
+  const halves = [window.slice(0, middle), window.slice(middle, Infinity)];
   const [service] = Array.from(requiredByFailingClients(components, window))
-    .filter(({ kind, nodes }) => kind === "service" && window.mean(nodes, "queue-length") >= 1)
+    .filter(
+      ({ kind, nodes }) =>
+        kind === "service" && halves.every((half) => half.mean(nodes, "queue-length") >= 1),
+    )
     .sort((a, b) => ownUtilization(b.nodes, window) - ownUtilization(a.nodes, window));
   if (service === undefined) return undefined;
   const { name, nodes } = service;
@@ -736,7 +754,17 @@ function describeBusiest(components: readonly Component[], window: LoadWindow, n
     .sort((a, b) => b.utilization - a.utilization);
   if (busiest === undefined) return "";
   const isBlocked = busiest.utilization > ownUtilization(busiest.nodes, window) + 2 * MARGIN;
-  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${isBlocked ? ", including blocked slots" : ""}.`;
+  const checks = healthCheckShare(busiest.nodes, window);
+  const part = isBlocked
+    ? ", including blocked slots"
+    : checks >= MARGIN
+      ? `; health checks use ${formatPercent(checks, 0)} of its slots`
+      : "";
+  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${part}.`;
+}
+
+function healthCheckShare(nodes: Limit["nodes"], window: LoadWindow): number {
+  return ratio(window.rate(nodes, "health-check-time"), window.rate(nodes, "available-slot-time"));
 }
 
 /** Like the metric `utilization`, counts the slots that wait for a call. */
@@ -797,7 +825,8 @@ function explain(
     !isStopped && lateFraction(load.limit.nodes, window) >= 0.5
       ? `Most responses to its own calls ${tense("arrive", "arrived")} after their timeout.`
       : "",
-    !isStopped && target.callers.some((one) => ejects(one, target, evidence))
+    !isStopped &&
+    target.callers.some((one) => window.rate(one.nodes, "ejections") > 0 || keepsEjected(one, evidence))
       ? `Its load balancer ${tense("ejects", "ejected")} replicas.`
       : "",
     queue === target ? "" : `Requests ${tense("queue", "queued")} upstream, at ${queue.name}.`,
@@ -812,13 +841,13 @@ function explain(
   };
 }
 
-/** Returns whether a load balancer ejects replicas of its backend in a time span, or keeps running ones ejected. */
-function ejects({ kind, nodes }: Component, backend: Component, { window, active }: Evidence): boolean {
-  const running = backend.nodes.filter(
+/** Returns whether a component is a load balancer that uses fewer than half of its running backends on average. */
+function keepsEjected({ kind, nodes, callees }: Component, { window, active }: Evidence): boolean {
+  if (kind !== "load-balancer" || nodes.some(({ status }) => status !== "up")) return false;
+  const running = callees[0]!.nodes.filter(
     ({ id, status }) => status === "up" && !active.some((one) => one.nodes.includes(id)),
   );
-  const isShort = window.mean(nodes, "healthy") < 0.5 * running.length * nodes.length;
-  return kind === "load-balancer" && (window.rate(nodes, "ejections") > 0 || isShort);
+  return window.mean(nodes, "healthy") < 0.5 * running.length * nodes.length;
 }
 
 /** The bottlenecks that complete nothing, however low their load is. */
@@ -951,13 +980,16 @@ function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence,
     ),
   ).trim();
   const isIntermittent = down.some(({ id }) => !isStoppedThroughout(id, window, active));
-  const checks = ratio(window.rate(nodes, "health-check-time"), window.rate(nodes, "available-slot-time"));
+  const checks = healthCheckShare(nodes, window);
+  const throttled = ratio(window.rate(nodes, "throttled"), window.rate(nodes, "offered"));
   const rejecting = describeLocalRejections(Array.from(reachable(path, ({ callers }) => callers)), window);
   const caller = path.at(-2);
   return [
     caller !== undefined &&
       isSlotLimited(caller, nodes, window) &&
       `The concurrency of ${caller.name} ${tense("is", "was")} a limit too, so more capacity at ${name} alone would gain little.`,
+    throttled >= MARGIN &&
+      `Its rate limit ${tense("rejects", "rejected")} ${formatPercent(throttled, 0)} of the requests.`,
     checks >= MARGIN && `Health checks ${tense("use", "used")} ${formatPercent(checks, 0)} of its slots.`,
     rejecting !== undefined && `In addition, ${rejecting} before it sends them.`,
     ...slowdownsOf(nodes, evidence).map((cause) => `${cause} ${tense("lowers", "lowered")} its throughput.`),
@@ -1152,10 +1184,10 @@ function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackL
   if (loop === "abandoned-work")
     return `The load ${tense("exceeds", "exceeded")} the capacity of ${system} even without ${formatList(kinds, " and ") || "retries"}`;
   if (loop === "none" && demand?.capacity !== undefined) {
+    if (control?.outcome === "fits" || demand.offered * (1 + demand.margin) < demand.capacity)
+      return `${tense("A backlog keeps", "A backlog kept")} ${name} saturated`;
     if (demand.offered * (1 - demand.margin) > demand.capacity)
       return `The load ${tense("exceeds", "exceeded")} the capacity of ${system}`;
-    if (demand.offered * (1 + demand.margin) < demand.capacity)
-      return `${tense("A backlog keeps", "A backlog kept")} ${name} saturated`;
   }
   return `The bottleneck ${is} ${name}`;
 }

@@ -2,7 +2,7 @@
  * Finds the feedback loop that keeps a bottleneck saturated. An effect counts as the loop only if the load fits the
  * capacity without it. Retries on top of a load that is too high anyway are not the cause.
  */
-import { reachable } from "../../../../base/index.ts";
+import { mean, reachable, sum } from "../../../../base/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { slowdownsOf, type Evidence, type Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
@@ -58,6 +58,7 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   const mayDrain =
     demand === undefined ? isDraining(involved, window) : demand.offered * (1 - demand.margin) < capacity!;
   if (mayDrain && hasRepeats) return { loop: "unknown" };
+  if (control?.outcome === "fits" && isUnchanged(involved, window, control)) return { loop: "none" };
   const misses = before && findMisses(bottleneck, before, window);
   const isOutage = (successRatio(involved, window) ?? 1) < 0.5;
   if (control?.outcome === "fits" || (control?.outcome === "serves" && isOutage))
@@ -101,6 +102,15 @@ export function findFeedback(load: Load, evidence: Evidence, before: LoadWindow 
   if (late < 0.5) return { loop: "none" };
   // If no caller repeats a late request, late responses are only a symptom of the overload.
   return { loop: hasRepeats ? "abandoned-work" : "none", isMostlyLate: true };
+}
+
+/** Returns whether the backlog and the successes in a control run are about those of the diagnosed run. */
+function isUnchanged(involved: readonly Component[], window: LoadWindow, control: Counterfactual): boolean {
+  const [own, other] = [window, control.window].map((one) =>
+    sum(involved.map(({ nodes }) => mean(one.backlog(nodes)))),
+  );
+  const gain = (control.succeeded ?? 1) - (successRatio(involved, window) ?? 0);
+  return other! > 0.75 * own! && gain < 4 * MARGIN;
 }
 
 /** Returns the load on the running replicas if they also serve the requests that fail at the others in a control run. */
