@@ -1006,3 +1006,15 @@ test("raises a visibility timeout that is shorter than the service time", () => 
   const plan = planOf(system(services, "calls: jobs, rate: 8/s, mix: { write: 100 }"));
   expect(settingsOf(plan)["Longer visibility timeout"]).toEqual({ "services.jobs.visibilityTimeout": "1s" });
 });
+
+test("is not distracted by a saturated service that closed-loop clients use without failures", async () => {
+  const services = "api: { concurrency: 4, serviceTime: 20ms }, other: { serviceTime: 100ms }";
+  const clients =
+    "calls: api, rate: 50/s, policy: { timeout: 500ms } }, v: { calls: other, count: 5, thinkTime: 1ms, policy: { timeout: 5s }";
+  const text = system(services, clients, "{ at: 5s, slow-link: [u, api], add: 600ms }").replace("40s", "20s");
+  const { diagnosis, baseline, mitigations } = await mitigate(text, { seeds: 1 });
+  expect(diagnosis!.headline).toBe("No bottleneck for u, but most responses to u arrive after its timeout");
+  const availabilityOf = (name: string) => mitigations.find((one) => one.name === name)!.availability!.value;
+  expect(availabilityOf("Longer timeouts")).toBe(1);
+  expect(availabilityOf("More capacity")).toBeCloseTo(baseline!.availability!.value, 2);
+});

@@ -143,7 +143,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
   #entries(rounds: readonly (readonly MitigationRun[])[]): Entry[] {
     const { confidence = CONFIDENCE } = this.#options;
     const entries = (this.#plan?.variants ?? []).slice(0, rounds[0]!.length).map((variant, index): Entry => {
-      const runs = rounds.map((round) => finished(round[index]!));
+      const runs = rounds.map((round) => finished(weighted(round[index]!, round[0]!)));
       const outcome = {
         ...variant,
         ...summarize(
@@ -240,6 +240,17 @@ const MIN_TRADE_OFF = 0.03;
 type Runs = readonly (MitigationRun | undefined)[];
 
 const finished = (run: MitigationRun): MitigationRun | undefined => (run.hasStoppedEarly ? undefined : run);
+
+/**
+ * Weights the client groups as in the baseline. Closed-loop clients that send more requests would otherwise raise the
+ * availability without preventing a failure.
+ */
+function weighted(run: MitigationRun, { groups }: MitigationRun): MitigationRun {
+  const requests = sum(groups.map((one) => one.requests));
+  if (groups.length < 2 || requests === 0) return run;
+  const successes = groups.map((one, at) => one.requests * (run.groups[at]?.availability ?? 0));
+  return { ...run, availability: sum(successes) / requests };
+}
 
 interface Entry {
   /** The position of the variant in the plan. */

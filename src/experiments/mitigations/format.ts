@@ -74,7 +74,9 @@ export function formatMitigationCells(outcome: MitigationOutcome): Cells {
     availability:
       availability === undefined
         ? [runs === 0 ? "Exceeds the limits of a run" : "–", ""]
-        : toCell(availability, "%", (fraction) => Number.parseFloat(formatAvailability(fraction)).toFixed(1)),
+        : toCell(availability, outcome.isPostponed ? "%*" : "%", (fraction) =>
+            Number.parseFloat(formatAvailability(fraction)).toFixed(1),
+          ),
     backlog: backlog === undefined ? ["–", ""] : toCell(backlog, "", formatCount),
     discarded: backlog === undefined ? ["–", ""] : toCell(discarded ?? { value: 0 }, "", formatCount),
     degraded: [latencyUs === undefined ? "–" : formatPercent(degraded?.value ?? 0, 1), ""],
@@ -148,7 +150,7 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...Array.from(
       groupBy(postponed, ({ isUntested }) => isUntested === true),
       ([isUntested, group]) =>
-        `${isUntested ? "Gain not counted until longer runs show that it lasts" : "Gain not counted, because it fades in longer runs"}: ${group.map(({ name }) => name).join(", ")}.`,
+        `* ${isUntested ? "Gain not counted until longer runs show that it lasts" : "Gain not counted, because it fades in longer runs"}: ${group.map(({ name }) => name).join(", ")}.`,
     ),
     ...(idle.length === 0
       ? []

@@ -991,9 +991,9 @@ it("names a crashed service as well as an unrelated bottleneck", () => {
     "calls: a, rate: 150/s, policy: { timeout: 1s }",
     "calls: db, rate: 150/s, policy: {}",
   ];
-  expect(withTwoClients("a: { serviceTime: 1ms }", first, second, "{ at: 4s, crash: a }").headline).toBe(
-    "The load exceeds the capacity of db; in addition, a is unavailable",
-  );
+  expect(
+    withTwoClients("a: { serviceTime: 1ms, calls: db }", first, second, "{ at: 4s, crash: a }").headline,
+  ).toBe("The load exceeds the capacity of db; in addition, a is unavailable");
 });
 
 it("names the next limit if lifting the bottleneck's does not end the overload", () => {
@@ -1025,7 +1025,7 @@ it("lifts a limit that a reconfiguration has set", () => {
 });
 
 it("only names a system that is down if the bottleneck's limit cannot be lifted", () => {
-  const services = `a: { serviceTime: 1ms },
+  const services = `a: { serviceTime: 1ms, calls: api },
     api: { concurrency: 500, locks: { row: {} }, endpoints: { get: { lock: row, steps: [{ serviceTime: constant(10ms) }] } } }`;
   const clients = "calls: a, rate: 50/s, policy: { timeout: 1s } }, d: { calls: api, rate: 150/s, policy: {}";
   expect(diagnosisOf(services, clients, "{ at: 4s, crash: a }").headline).toMatch(
@@ -1119,7 +1119,7 @@ it("does not take the responses to duplicates for timeouts", () => {
   const text = `lightcone: 2\ntitle: T\nservices: { ${DB} }\nclients: { c: { calls: db, rate: 80/s, policy: { timeout: 60s } } }\nnetwork: { duplicate: 50% }\nrun: { until: 20s }`;
   expect(diagnose(text)).toMatchObject({
     headline: "The load exceeds the capacity of db",
-    detail: expect.not.stringContaining("Most responses") as string,
+    detail: expect.stringMatching(/^(?!.*Most responses).*the network duplicates/) as string,
   });
 });
 

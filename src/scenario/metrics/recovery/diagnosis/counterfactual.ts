@@ -48,9 +48,12 @@ export interface Counterfactual {
 export class ControlRuns {
   readonly #cluster: Cluster;
   readonly #options: ExtraRunOptions | undefined;
+  readonly #part: ReadonlySet<NodeId> | undefined;
   readonly #runs = new Map<string, Cluster>();
 
-  constructor(cluster: Cluster, options: ExtraRunOptions | undefined) {
+  /** @param part - The IDs of the nodes that the measurements cover. Default: all. */
+  constructor(cluster: Cluster, options: ExtraRunOptions | undefined, part?: ReadonlySet<NodeId>) {
+    this.#part = part;
     this.#cluster = cluster;
     this.#options = options;
   }
@@ -73,7 +76,8 @@ export class ControlRuns {
     const control = this.#runs.get(key) ?? createControl(this.#cluster, { ...spec, sampling: "all" });
     this.#runs.set(key, control);
     return (
-      runExtra(`control run without ${omitted}`, control, this.#options, toUs) ?? new MeasuredSystem(control)
+      runExtra(`control run without ${omitted}`, control, this.#options, toUs) ??
+      new MeasuredSystem(control, this.#part)
     );
   }
 
@@ -203,6 +207,23 @@ export function successRatio(groups: readonly Component[], window: LoadWindow): 
   const clients = groups.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
   const started = window.rate(clients, "started");
   return started === 0 ? undefined : Math.min(1, ratio(window.rate(clients, "ok"), started));
+}
+
+/**
+ * Returns the `successRatio` of a control run, with the client groups weighted as in `window`. Closed-loop clients that
+ * send more requests in the control run would otherwise dilute the failures of the others.
+ */
+export function weightedSuccessRatio(
+  components: readonly Component[],
+  window: LoadWindow,
+  control: LoadWindow,
+): number {
+  const groups = components.filter(({ kind }) => kind === "clients");
+  const weights = groups.map(({ nodes }) => window.rate(nodes, "started"));
+  return ratio(
+    sum(groups.map((one, at) => weights[at]! * (successRatio([one], control) ?? 1))),
+    sum(weights),
+  );
 }
 
 /** Returns whether the total backlog of some components falls by a tenth. */

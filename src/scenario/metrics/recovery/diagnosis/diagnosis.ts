@@ -10,8 +10,8 @@ import {
   reachable,
   sum,
 } from "../../../../base/index.ts";
-import { sumBins, type Recovery } from "../../../../metrics/index.ts";
-import { describeFault, hasServices, UNNAMED, type Cluster } from "../../../../runtime/index.ts";
+import { sumBins, type Recovery, type RequestSeries } from "../../../../metrics/index.ts";
+import { describeFault, hasServices, UNNAMED, type Cluster, type NodeId } from "../../../../runtime/index.ts";
 import { requestLog } from "../../request-log.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
@@ -40,7 +40,13 @@ import {
   type Limit,
 } from "./bottleneck.ts";
 import { explainBurst, findBurst } from "./burst.ts";
-import { ControlRuns, idsOf, successRatio, type Counterfactual } from "./counterfactual.ts";
+import {
+  ControlRuns,
+  idsOf,
+  successRatio,
+  weightedSuccessRatio,
+  type Counterfactual,
+} from "./counterfactual.ts";
 import { isWithheld, MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
 import {
   findEjections,
@@ -138,7 +144,57 @@ export function diagnose(
   deadlock: string | undefined,
   options: ExtraRunOptions | undefined,
 ): Diagnosis | undefined {
-  const series = Array.from(requestLog(cluster).values()).flatMap((group) => Array.from(group.values()));
+  const all = partsOf(cluster)
+    .slice(0, MAX_BOTTLENECKS)
+    .flatMap((part) => diagnosePart(cluster, recovery, deadlock, options, part) ?? []);
+  const [first, ...rest] = all;
+  const found =
+    first === undefined
+      ? diagnosePart(cluster, recovery, deadlock, options)
+      : combine([first, ...rest.filter(({ loop, path }) => loop !== "none" || path.length > 0)]);
+  const hasDuplicates =
+    cluster.spec.network.defaults.duplicate > 0 && found?.bottleneck?.offered !== undefined;
+  return hasDuplicates
+    ? { ...found, detail: `${found.detail} The load includes the requests that the network duplicates.` }
+    : found;
+}
+
+/**
+ * Returns the nodes of each group of connected systems and clients, those with the most failures at the end first. Returns
+ * nothing if there is only one group or no request fails then, because the run can be diagnosed as a whole.
+ */
+function partsOf(cluster: Cluster): ReadonlySet<NodeId>[] {
+  const system = new MeasuredSystem(cluster);
+  const window = system.window(0.75 * cluster.spec.untilUs, cluster.spec.untilUs);
+  const seen = new Set<Component>();
+  const parts = system.components.flatMap((group) => {
+    if (group.kind !== "clients" || window === undefined || seen.has(group)) return [];
+    const members = Array.from(reachable([group], ({ callers, callees }) => [...callers, ...callees]));
+    for (const one of members) seen.add(one);
+    const failing = members
+      .filter((one) => failureRatio([one], window) >= MARGIN)
+      .flatMap(({ nodes }) => nodes);
+    return {
+      ids: idsOf(members),
+      failures: window.rate(failing, "failed", "unknown"),
+      queues: findQueues(members, window).length,
+    };
+  });
+  parts.sort((a, b) => b.failures - a.failures || b.queues - a.queues);
+  return parts.length > 1 && parts[0]!.failures > 0 ? parts.map(({ ids }) => ids) : [];
+}
+
+/** @param part - The IDs of the nodes to diagnose. Default: all. */
+function diagnosePart(
+  cluster: Cluster,
+  recovery: Recovery | undefined,
+  deadlock: string | undefined,
+  options: ExtraRunOptions | undefined,
+  part?: ReadonlySet<NodeId>,
+): Diagnosis | undefined {
+  const system = new MeasuredSystem(cluster, part);
+  const groups = system.components.filter(({ kind }) => kind === "clients");
+  const series = groups.flatMap((group) => seriesOf(cluster, group));
   if (sum(series.map(({ byStart }) => sum(byStart.requests))) < MIN_REQUESTS) return undefined;
   const { untilUs } = cluster.spec;
   const lastStartUs = Math.max(...series.map(({ byStart }) => byStart.timesUs.at(-1) ?? 0));
@@ -150,8 +206,6 @@ export function diagnose(
   const lastEndUs = Math.max(...series.map(({ byEnd }) => byEnd.timesUs.at(-1) ?? 0));
   // If all requests start at nearly the same time, the load consists of their backlog and their retries.
   const isBurst = lastStartUs - firstStartUs < MIN_FINAL_US;
-  const system = new MeasuredSystem(cluster);
-  const groups = system.components.filter(({ kind }) => kind === "clients");
   const stopUs = Math.max(...groups.map(({ nodes }) => loadOf(nodes[0]!)?.untilUs ?? untilUs));
   const endUs = !hasPending
     ? isBurst
@@ -160,9 +214,10 @@ export function diagnose(
     : isBurst
       ? untilUs
       : Math.min(stopUs, untilUs);
-  const controls = new ControlRuns(cluster, options);
+  const controls = new ControlRuns(cluster, options, part);
   const faults = disturbancesOf(cluster, untilUs).filter(
-    ({ hadEffect, fromUs }) => hadEffect && fromUs < endUs,
+    ({ hadEffect, fromUs, nodes }) =>
+      hadEffect && fromUs < endUs && (nodes.length === 0 || nodes.some((id) => part?.has(id) !== false)),
   );
   const drops = loadDropsOf(cluster, groups).filter(({ toUs }) => toUs < endUs - MIN_FINAL_US);
   const changesUs = [...faults, ...drops].map(({ fromUs, toUs }) => (toUs < endUs ? toUs : fromUs));
@@ -265,7 +320,16 @@ export function diagnose(
   if (intermittent !== undefined) return intermittent;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
-  const isHealthy = failed < 0.01 && (recovery === undefined || recovery.kind === "recovered");
+  // The recovery verdict covers the whole run, so it says nothing about one part.
+  const isHealthy =
+    failed < 0.01 && (recovery === undefined || recovery.kind === "recovered" || part !== undefined);
+  const scope =
+    part === undefined
+      ? ""
+      : ` for ${formatList(
+          groups.map(({ name }) => name),
+          " and ",
+        )}`;
   const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
@@ -288,10 +352,10 @@ export function diagnose(
       : isHealthy
         ? "No bottleneck at this load"
         : cause === undefined
-          ? "No bottleneck found"
-          : `No bottleneck, but ${cause}`,
+          ? `No bottleneck found${scope}`
+          : `No bottleneck${scope}, but ${cause}`,
     detail: isSampled
-      ? describeSpareCapacity(services, final, failed) + describeFaults(isHealthy ? [] : lasting)
+      ? describeSpareCapacity(services, final, failed, scope) + describeFaults(isHealthy ? [] : lasting)
       : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
     fromUs: final.fromUs,
     toUs: final.toUs,
@@ -319,7 +383,17 @@ function withEarlier(
   const isSame =
     atEnd.bottleneck?.kind === earlier.bottleneck.kind && atEnd.path.at(-1) === earlier.path.at(-1);
   const isNews = hasLoop ? !isSame || atEnd.loop !== earlier.loop : !isSame;
-  return isNews ? { ...atEnd, detail: `${atEnd.detail} ${earlier.headline}.` } : atEnd;
+  return isNews && earlier.toUs <= atEnd.fromUs
+    ? { ...atEnd, detail: `${atEnd.detail} ${earlier.headline}.` }
+    : atEnd;
+}
+
+function seriesOf(cluster: Cluster, { nodes }: Component): RequestSeries[] {
+  return Array.from(
+    requestLog(cluster)
+      .get(nodes[0]!.spec.group ?? "")
+      ?.values() ?? [],
+  );
 }
 
 /**
@@ -327,10 +401,10 @@ function withEarlier(
  * averaged across it either.
  */
 function loadDropsOf(cluster: Cluster, groups: readonly Component[]): Pick<Disturbance, "fromUs" | "toUs">[] {
-  const log = requestLog(cluster);
-  const drops = groups.flatMap(({ nodes }) => {
+  const drops = groups.flatMap((group) => {
+    const { nodes } = group;
     const { rate = [], untilUs = Infinity } = loadOf(nodes[0]!) ?? {};
-    const series = Array.from(log.get(nodes[0]!.spec.group ?? "")?.values() ?? [], ({ byStart }) => byStart);
+    const series = seriesOf(cluster, group).map(({ byStart }) => byStart);
     const limit = sum(nodes.map(({ spec }) => (spec.options as ClientOptions).limit));
     const isExhausted = sum(series.map(({ requests }) => sum(requests))) >= limit;
     const stopUs = isExhausted ? Math.max(0, ...series.map(({ timesUs }) => timesUs.at(-1) ?? 0)) : untilUs;
@@ -484,7 +558,10 @@ function combine([first, ...others]: readonly Diagnosis[]): Diagnosis | undefine
   if (first === undefined) return undefined;
   if (others.length === 0) return first;
   const sentences = others.map(({ headline }) => `Elsewhere, ${uncapitalize(headline)}.`);
-  return { ...first, detail: [first.detail, ...sentences].join(" "), others };
+  const all = [...(first.others ?? []), ...others.flatMap((one) => [one, ...(one.others ?? [])])].filter(
+    ({ bottleneck }) => bottleneck !== undefined,
+  );
+  return { ...first, detail: [first.detail, ...sentences].join(" "), ...(all.length > 0 && { others: all }) };
 }
 
 /**
@@ -600,7 +677,7 @@ function explainIntermittent(
   const kind = ownUtilization(nodes, window) > utilization / 2 ? "work" : "concurrency";
   const control = controls.measureUnlimited([{ system: service, kind }], window.toUs);
   if (control === undefined || "reason" in control) return undefined;
-  const relieved = successRatio(control.components, control.window(window.fromUs, window.toUs)!) ?? 0;
+  const relieved = weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
   if (1 - relieved > (1 - succeeded) / 2) return undefined;
   const tense = tenseOf(isFinal);
   return {
@@ -644,7 +721,7 @@ function withOtherCauses(
       : { ...found, headline: `${found.headline}; ${suspect}, which may be why requests fail` };
   }
   const window = control.window(evidence.window.fromUs, evidence.window.toUs)!;
-  const relieved = successRatio(control.components, window) ?? 1;
+  const relieved = weightedSuccessRatio(components, evidence.window, window);
   if (relieved > 1 - 2 * MARGIN) return found;
   const required = requiredByFailingClients(control.components, window);
   const next = findQueues(Array.from(required), window)
@@ -742,8 +819,13 @@ function baselineOf(
     .findLast((before) => before !== undefined && findQueues(system.components, before).length === 0);
 }
 
-function describeSpareCapacity(services: readonly Component[], window: LoadWindow, failed: number): string {
-  return `No component has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the completed requests fail`}.${describeBusiest(services, window)}`;
+function describeSpareCapacity(
+  services: readonly Component[],
+  window: LoadWindow,
+  failed: number,
+  scope: string,
+): string {
+  return `No component${scope} has a lasting queue ${formatSpan(window)}${failed < 0.01 ? "" : `, yet ${formatPercent(failed, 0)} of the completed requests fail`}.${describeBusiest(services, window)}`;
 }
 
 /** Returns a sentence with a leading space, or nothing if there is no service. */

@@ -1,7 +1,7 @@
 /** Reads the sampled series of a run's systems over one time span. */
 import { addToGroup, groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
-import { UNNAMED, type Cluster, type Node, type Sample } from "../../../../runtime/index.ts";
+import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 
 /** A system or a client group. */
@@ -19,8 +19,10 @@ export class MeasuredSystem {
   readonly #samples: readonly Sample[];
   readonly #columns = new Map<string, number[]>();
 
-  constructor({ nodes, samples }: Cluster) {
-    const groups = groupBy(nodes, ({ spec }) => spec.group ?? UNNAMED[spec.kind]);
+  /** @param part - The IDs of the nodes to cover. Default: all. */
+  constructor({ nodes, samples }: Cluster, part?: ReadonlySet<NodeId>) {
+    const covered = nodes.filter(({ id }) => part?.has(id) !== false);
+    const groups = groupBy(covered, ({ spec }) => spec.group ?? UNNAMED[spec.kind]);
     this.components = Array.from(groups, ([name, members]) => ({
       name,
       kind: members[0]!.isReplica ? (members[0]!.program.display.kind ?? "store") : "clients",
