@@ -1292,3 +1292,14 @@ it("does not blame the retries that a rate limit rejects for a backlog that drai
   expect(loop).toBe("none");
   expect(headline).toBe("A backlog kept db saturated before the recovery");
 });
+
+it("does not blame a few redeliveries on a side route for a storm of client retries", () => {
+  const policy = "policy: { timeout: 300ms, retry: { maxAttempts: 3 } }";
+  const services = `q: { program: queue, consumer: worker }, worker: { concurrency: 4, serviceTime: 1ms, calls: db, ${policy} }, ${DB}`;
+  const clients = `calls: db, rate: 40/s, ${policy} }, p: { calls: q, rate: 25/s, mix: { write: 100 }`;
+  expect(diagnosisOf(services, clients, "{ at: 5s, pause: db, for: 3s }", 30)).toMatchObject({
+    headline: "Retries keep db saturated",
+    loop: "client-retries",
+    retrying: ["c"],
+  });
+});

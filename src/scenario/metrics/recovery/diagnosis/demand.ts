@@ -480,11 +480,19 @@ export function calleesAround({ path, kind }: Limit): Component[] {
 
 /** Returns the callers that repeat requests to `calleesAround`, the one with the most repeats first. */
 export function repeatersAround(limit: Limit, window: LoadWindow): Repeater[] {
-  return calleesAround(limit)
+  const all = calleesAround(limit)
     .filter((one) => one === limit.path.at(-1) || one.kind !== "load-balancer")
-    .flatMap((one) => repeatsInto(one, window, retriedAt(one, window) ?? 0))
-    .filter(({ fraction }) => fraction >= MARGIN)
-    .sort((a, b) => b.fraction - a.fraction);
+    .flatMap((callee) =>
+      repeatsInto(callee, window, retriedAt(callee, window) ?? 0)
+        .filter(({ fraction }) => fraction >= MARGIN)
+        .map((one) => ({ one, callee, rate: one.fraction * (arrivalsAt(callee, window) ?? 0) })),
+    )
+    .sort((a, b) => b.rate - a.rate);
+  // A few repeats on a side route do not matter, but those upstream of the main source are multiplied by it.
+  const upstream = reachable(all[0]?.one.callers ?? [], ({ callers }) => callers);
+  return all.flatMap(({ one, callee, rate }) =>
+    rate >= MARGIN * all[0]!.rate || upstream.has(callee) ? one : [],
+  );
 }
 
 /**

@@ -1265,10 +1265,11 @@ function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackL
     return `${subject} ${tense("keep", "kept")} ${name} ${control?.outcome === "serves" ? "overloaded" : "saturated"}`;
   if (loop === "abandoned-work")
     return `The load ${tense("exceeds", "exceeded")} the capacity of ${system} even without ${formatList(kinds, " and ") || "retries"}`;
-  if (loop === "none" && demand?.capacity !== undefined) {
-    if (control?.outcome === "fits" || demand.offered * (1 + demand.margin) < demand.capacity)
+  if (loop === "none" && demand !== undefined) {
+    const { offered, margin, capacity, throughput } = demand;
+    if (control?.outcome === "fits" || offered * (1 + margin) < (capacity ?? throughput))
       return `${tense("A backlog keeps", "A backlog kept")} ${name} saturated`;
-    if (demand.offered * (1 - demand.margin) > demand.capacity)
+    if (offered * (1 - margin) > (capacity ?? Infinity))
       return `The load ${tense("exceeds", "exceeded")} the capacity of ${system}`;
   }
   return `The bottleneck ${is} ${name}`;
