@@ -1303,3 +1303,12 @@ it("does not blame a few redeliveries on a side route for a storm of client retr
     retrying: ["c"],
   });
 });
+
+it("does not count the requests that a partition drops as load", () => {
+  const clients = `calls: db, rate: 40/s, ${RETRIES} }, v: { calls: db, rate: 20/s, ${RETRIES}`;
+  expect(diagnosisOf(DB, clients, `${PAUSE}, { at: 4s, partition: [[v], [db]] }`, 30)).toMatchObject({
+    bottleneck: { offered: near(120), firstAttempts: near(40) },
+    loop: "client-retries",
+    retrying: ["c"],
+  });
+});

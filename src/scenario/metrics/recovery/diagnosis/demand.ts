@@ -503,8 +503,16 @@ export function repeatersAround(limit: Limit, window: LoadWindow): Repeater[] {
  */
 function repeatsInto(callee: Component, window: LoadWindow, fraction: number): Repeater[] {
   const isBalancer = ({ kind }: Component): boolean => kind === "load-balancer";
-  const entries = Array.from(reachable([callee], ({ callers }) => callers.filter(isBalancer)));
-  const origins = Array.from(new Set(entries.flatMap(({ callers }) => callers)));
+  const entries = Array.from(reachable([callee], (one) => one.callers.filter(isBalancer)));
+  const callers = Array.from(new Set(entries.flatMap((one) => one.callers)));
+  const isAnswered = ({ nodes }: Component): boolean => window.rate(nodes, "timely", "late") > 0;
+  // If more requests are sent than arrive, a caller that receives no response is cut off.
+  const sent = sum(callee.callers.map(({ nodes }) => window.rate(nodes, "attempts", "sent")));
+  const hasLosses = sent > (1 + 2 * MARGIN) * (arrivalsAt(callee, window) ?? Infinity);
+  const origins =
+    hasLosses && callee.callers.some(isAnswered)
+      ? callers.filter((one) => isAnswered(one) || isAsync(one))
+      : callers;
   const clients = origins.filter(
     ({ kind, nodes }) =>
       kind === "clients" && (!window.has(nodes, "resent") || window.rate(nodes, "resent") > 0),

@@ -751,7 +751,7 @@ function withOtherCauses(
     cause !== undefined
       ? `in addition, ${cause}`
       : limit === undefined
-        ? "requests fail even without this limit"
+        ? "requests fail even with unlimited capacity there"
         : found.path.slice(0, -1).includes(next!.path.at(-1)!.name)
           ? `in addition, ${limit} is too low`
           : `the next limit is ${limit}`;

@@ -20,9 +20,9 @@ export class MeasuredSystem {
   readonly #columns = new Map<string, number[]>();
 
   /** @param part - The IDs of the nodes to cover. Default: all. */
-  constructor({ nodes, samples }: Cluster, part?: ReadonlySet<NodeId>) {
+  constructor({ nodes, samples, spec }: Cluster, part?: ReadonlySet<NodeId>) {
     const covered = nodes.filter(({ id }) => part?.has(id) !== false);
-    const groups = groupBy(covered, ({ spec }) => spec.group ?? UNNAMED[spec.kind]);
+    const groups = groupBy(covered, (node) => node.spec.group ?? UNNAMED[node.spec.kind]);
     this.components = Array.from(groups, ([name, members]) => ({
       name,
       kind: members[0]!.isReplica ? (members[0]!.program.display.kind ?? "store") : "clients",
@@ -43,6 +43,12 @@ export class MeasuredSystem {
     }
     this.#samples = valuesOf(samples.taken);
     samples.columns.forEach(({ node, name }, at) => addToGroup(this.#columns, `${node} ${name}`, at));
+    // The offered load includes the requests that the network loses, but those put no load on their receiver.
+    for (const { id } of canLoseMessages(spec) ? covered : [])
+      for (const suffix of ["", "-retries"]) {
+        const arrived = this.#columns.get(`${id} arrived${suffix}`);
+        if (arrived !== undefined) this.#columns.set(`${id} offered${suffix}`, arrived);
+      }
   }
 
   /** Returns the samples of a time span, or undefined if there are too few to average. */
@@ -53,6 +59,13 @@ export class MeasuredSystem {
 }
 
 const MIN_SAMPLES = 5;
+
+function canLoseMessages({ network: { defaults, overrides }, faults }: Cluster["spec"]): boolean {
+  return (
+    [defaults, ...overrides.map(({ link }) => link)].some(({ loss = 0 }) => loss > 0) ||
+    faults.some(({ fault }) => ["partition", "isolate", "cut", "packet-loss"].includes(fault.do))
+  );
+}
 
 /** Returns whether a system responds before it calls its dependencies, as a queue does. */
 export function isAsync({ nodes }: Component): boolean {
