@@ -1312,3 +1312,11 @@ it("does not count the requests that a partition drops as load", () => {
     retrying: ["c"],
   });
 });
+
+it("leads with a timeout that is shorter than the service time, and not with the next limit", () => {
+  const services = `api: { concurrency: 15, serviceTime: 1ms, calls: db, policy: { timeout: 100ms, retry: { maxAttempts: 3 } } },
+    db: { concurrency: 12, serviceTime: constant(150ms) }`;
+  expect(diagnosisOf(services, "calls: api, rate: 50/s, policy: { timeout: 2s }").headline).toBe(
+    "Most responses to api arrive after its timeout; in addition, the bottleneck is db",
+  );
+});

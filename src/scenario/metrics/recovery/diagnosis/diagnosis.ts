@@ -728,6 +728,9 @@ function withOtherCauses(
     .slice(0, MAX_QUEUES)
     .map((queue) => findLimit(queue, { ...evidence, window, hasDeadlock: false }))
     .find((limit) => limit !== undefined && !STOPPED.includes(limit.kind));
+  // If no dependency has a queue, more capacity would not make their responses arrive in time.
+  const hasNoQueueBehind = ({ callees }: Component): boolean =>
+    findQueues(Array.from(reachable(callees, (one) => one.callees)), window).length === 0;
   const cause =
     describeStopped(components.filter(({ name }) => Array.from(required).some((one) => one.name === name))) ??
     describeInjected(Array.from(required), window) ??
@@ -735,7 +738,7 @@ function withOtherCauses(
       ? (describeLocalRejections(control.components, window) ??
         describeLateResponses(control.components, window) ??
         describeBlocking(components, evidence.active))
-      : undefined);
+      : describeLateResponses(Array.from(required).filter(hasNoQueueBehind), window));
   const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
   const limit = next && (next.kind === "work" ? `the capacity of ${nameOf(next)}` : nameOf(next));
