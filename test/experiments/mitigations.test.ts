@@ -1018,3 +1018,16 @@ test("is not distracted by a saturated service that closed-loop clients use with
   expect(availabilityOf("Longer timeouts")).toBe(1);
   expect(availabilityOf("More capacity")).toBeCloseTo(baseline!.availability!.value, 2);
 });
+
+test("names no trade-off if one of the fastest is tied for the highest availability", () => {
+  const runs = (seconds: number, availability: number, noise = 0): PartialRun[] =>
+    [1, -1, 1, -1, 0].map((sign) => ({
+      availability: availability + sign * noise,
+      recovery: { kind: "recovered", faultEndUs: 0, faults: 1, recoveryTimeUs: seconds * 1e6 },
+    }));
+  const common = { Baseline: runs(30, 0.5), Bounded: runs(2, 0.9), LIFO: runs(20, 0.951, 0.01) };
+  expect(rankRuns({ ...common, Shedding: runs(2, 0.95) }).headline).toMatch(/recovers fastest$/);
+  expect(rankRuns({ ...common, Shedding: runs(9, 0.95) }).headline).toBe(
+    "Bounded recovers fastest; LIFO (statistically tied with Shedding) has the highest availability",
+  );
+});

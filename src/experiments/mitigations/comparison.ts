@@ -443,13 +443,13 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       (run) => Number(recoveryTimeOf(run) !== undefined),
       (pairs) => proportionDifferenceInterval(pairs, confidence),
     );
-  const say = (winners: readonly Entry[], predicate: string): string => {
+  const nameWithTies = (winners: readonly Entry[]): string => {
     const [first, ...tied] = winners.map(nameOf);
-    if (tied.length === 0) return `${first!} ${predicate}`;
-    if (seeds < MIN_TIE_SEEDS) return undecided;
     const rivals = tied.length > 2 ? `${tied.length} others` : formatList(tied, " and ");
-    return `${first!} (statistically tied with ${rivals}) ${predicate}`;
+    return tied.length === 0 ? first! : `${first!} (statistically tied with ${rivals})`;
   };
+  const say = (winners: readonly Entry[], predicate: string): string =>
+    winners.length > 1 && seeds < MIN_TIE_SEEDS ? undecided : `${nameWithTies(winners)} ${predicate}`;
   const isLasting = ({ outcome }: Entry): boolean => outcome.isPostponed !== true;
   const fraction = recoveredFraction(best);
   const isBetter = fraction > recoveredFraction(baseline);
@@ -467,17 +467,13 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       ({ outcome }) => (outcome.recoveryTimeUs?.value ?? Infinity) < best.outcome.recoveryTimeUs!.value,
     );
     const caveat = hasFasterRival || open.length > 0 ? " of those that recovered in every run" : "";
-    const [leader] = leadersOf(
-      [baseline, ...ranked].filter(isLasting),
-      best,
-      availabilityOf,
-      isMoreAvailable,
-    );
+    const leaders = leadersOf([baseline, ...ranked].filter(isLasting), best, availabilityOf, isMoreAvailable);
+    // There is no trade-off if one of the fastest is tied for the highest availability.
     const isTradeOff =
-      leader !== undefined &&
-      !winners.includes(leader) &&
-      availabilityOf(leader.outcome) > availabilityOf(best.outcome) + MIN_TRADE_OFF;
-    const rest = `fastest${caveat}${isTradeOff ? `; ${nameOf(leader)} has the highest availability` : ""}`;
+      leaders.length > 0 &&
+      !leaders.some((one) => winners.includes(one)) &&
+      availabilityOf(leaders[0]!.outcome) > availabilityOf(best.outcome) + MIN_TRADE_OFF;
+    const rest = `fastest${caveat}${isTradeOff ? `; ${nameWithTies(leaders)} has the highest availability` : ""}`;
     return say(winners, `recovers ${rest}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
