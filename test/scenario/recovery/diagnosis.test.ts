@@ -1320,3 +1320,11 @@ it("leads with a timeout that is shorter than the service time, and not with the
     "Most responses to api arrive after its timeout; in addition, the bottleneck is db",
   );
 });
+
+it("leads with a timeout that is too short behind two limits", () => {
+  const services = `api: { concurrency: 10, serviceTime: 1ms, calls: db, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } },
+    db: { concurrency: 50, serviceTime: constant(400ms) }`;
+  expect(diagnosisOf(services, "calls: api, rate: 60/s, policy: { timeout: 1s }").headline).toBe(
+    "Most responses to api arrive after its timeout; in addition, the bottleneck is the concurrency limit of api",
+  );
+});

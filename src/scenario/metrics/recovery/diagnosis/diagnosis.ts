@@ -724,13 +724,7 @@ function withOtherCauses(
   const relieved = weightedSuccessRatio(components, evidence.window, window);
   if (relieved > 1 - 2 * MARGIN) return found;
   const required = requiredByFailingClients(control.components, window);
-  const next = findQueues(Array.from(required), window)
-    .slice(0, MAX_QUEUES)
-    .map((queue) => findLimit(queue, { ...evidence, window, hasDeadlock: false }))
-    .find((limit) => limit !== undefined && !STOPPED.includes(limit.kind));
-  // If no dependency has a queue, more capacity would not make their responses arrive in time.
-  const hasNoQueueBehind = ({ callees }: Component): boolean =>
-    findQueues(Array.from(reachable(callees, (one) => one.callees)), window).length === 0;
+  const next = nextLimit(control, { ...evidence, window });
   const cause =
     describeStopped(components.filter(({ name }) => Array.from(required).some((one) => one.name === name))) ??
     describeInjected(Array.from(required), window) ??
@@ -738,7 +732,7 @@ function withOtherCauses(
       ? (describeLocalRejections(control.components, window) ??
         describeLateResponses(control.components, window) ??
         describeBlocking(components, evidence.active))
-      : describeLateResponses(Array.from(required).filter(hasNoQueueBehind), window));
+      : describeLateWithoutLimits(resources, next, components, evidence, controls));
   const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
   const limit = next && (next.kind === "work" ? `the capacity of ${nameOf(next)}` : nameOf(next));
@@ -773,6 +767,36 @@ function withOtherCauses(
     headline: isExplained ? found.headline : headline,
     detail: `${found.detail} In a control run without ${resources.length === 1 ? "this limit" : "these limits"}, ${outcome}.${rest}`,
   };
+}
+
+/** Returns the first limit that the failing clients of a control run need. */
+function nextLimit({ components }: MeasuredSystem, evidence: Evidence): Limit | undefined {
+  return findQueues(Array.from(requiredByFailingClients(components, evidence.window)), evidence.window)
+    .slice(0, MAX_QUEUES)
+    .map((queue) => findLimit(queue, { ...evidence, hasDeadlock: false }))
+    .find((limit) => limit !== undefined && !STOPPED.includes(limit.kind));
+}
+
+/** Lifts one limit after another, and names a caller whose responses arrive too late even when none is left. */
+function describeLateWithoutLimits(
+  lifted: readonly Resource[],
+  { path, kind, resource }: Limit,
+  components: readonly Component[],
+  evidence: Evidence,
+  controls: ControlRuns,
+): string | undefined {
+  const resources = [
+    ...lifted,
+    { system: components.find(({ name }) => name === path.at(-1)!.name)!, kind, resource },
+  ];
+  const { fromUs, toUs } = evidence.window;
+  const control = resources.length > MAX_BOTTLENECKS ? undefined : controls.measureUnlimited(resources, toUs);
+  if (control === undefined || "reason" in control) return undefined;
+  const window = control.window(fromUs, toUs)!;
+  const next = nextLimit(control, { ...evidence, window });
+  return next === undefined
+    ? describeLateResponses(Array.from(requiredByFailingClients(control.components, window)), window)
+    : describeLateWithoutLimits(resources, next, components, evidence, controls);
 }
 
 /** Describes a policy's limit that rejects calls. It has no queue, so nothing behind or in front of it is congested. */
