@@ -1031,3 +1031,20 @@ test("names no trade-off if one of the fastest is tied for the highest availabil
     "Bounded recovers fastest; LIFO (statistically tied with Shedding) has the highest availability",
   );
 });
+
+test.each([
+  "{ algorithm: aimd, latencyThreshold: 500ms, initialLimit: 4, minLimit: 1, maxLimit: 4 }",
+  "{ algorithm: aimd, latencyThreshold: 20ms, initialLimit: 2, minLimit: 2 }",
+])("raises the bounds of the adaptive limit %s", async (limit) => {
+  const text = `lightcone: 2
+title: An adaptive limit
+services: { api: { concurrency: 64, serviceTime: constant(50ms), maxInFlight: ${limit} } }
+clients: { users: { calls: api, rate: 120/s, arrivals: constant, policy: { timeout: 1s } } }
+run: { until: 8s }
+`;
+  const { set } = planOf(text).variants.find(({ name }) => name === "More capacity")!;
+  const { metrics } = await simulate(text, {
+    set: { ...Object.fromEntries(set), metrics: "[availability]" },
+  });
+  expect(metrics["availability"]).toBeGreaterThan(0.99);
+});

@@ -226,7 +226,8 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
   const retries = ({ policy }: Call): boolean => attemptsOf(policy) > 1;
   const seen = calls.filter((call) => retries(call) && diagnosis?.retrying.includes(call.from.name ?? ""));
   const isBehindQueue =
-    systems.some((one) => redelivers(one, diagnosis)) || diagnosis?.bottleneck?.kind === "deliveries";
+    systems.some((one) => redelivers(one, diagnosis)) ||
+    ["deliveries", "hot-key"].includes(diagnosis?.bottleneck?.kind ?? "");
   // Without a measured load, the diagnosis does not know who retries.
   // If some callers were seen to retry, other services can have done so at another stage of the outage.
   const candidates =
@@ -792,8 +793,23 @@ function doubleResource(site: Site): Proposal {
     set: doubled(scenario, bottleneck, key, value),
   });
   if (kind === "cores") return double("cores", cores, "2× cores");
-  if (kind === "in-flight" && typeof maxInFlight === "number")
-    return double("maxInFlight", maxInFlight, "2× requests in flight");
+  if (kind === "in-flight" && typeof maxInFlight !== "object")
+    return double("maxInFlight", maxInFlight as number | undefined, "2× requests in flight");
+  if (kind === "in-flight") {
+    const written = valueAtPath(scenario.written, [...bottleneck.optionsAt, "maxInFlight"]);
+    const limits = (["initialLimit", "minLimit", "maxLimit"] as const).map(
+      (key) => [key, 2 * (maxInFlight as Record<typeof key, number>)[key]] as const,
+    );
+    const rest = typeof written === "string" ? { algorithm: written } : (written as object);
+    return changeOption(
+      bottleneck,
+      "maxInFlight",
+      { ...rest, ...Object.fromEntries(limits) },
+      "2× bounds of the adaptive limit",
+    );
+  }
+  if (kind === "hot-key")
+    return "one key's messages are delivered in order; use more keys or faster consumers";
   if (kind === "rate-limit") {
     const limited = edges.filter(
       ({ from, policy }) => from === bottleneck && policy?.rateLimit !== undefined,
@@ -818,7 +834,7 @@ function doubleResource(site: Site): Proposal {
       set: [setting([...bottleneck.path, "cpuPerEvent"], formatDuration(Math.round(cpuPerEvent / 2)))],
     };
   if (kind !== "work" && kind !== "concurrency")
-    return "no setting increases the capacity of this bottleneck";
+    return "there is no standard change for this kind of bottleneck";
   // With contention, more concurrency slows every request down.
   if (contention !== undefined)
     return typeof bottleneck.settings.nodes === "number"

@@ -117,6 +117,11 @@ export interface RecoveryCapability<S, O> {
    * the node started.
    */
   saturation?(state: S): readonly (Saturation | undefined)[];
+  /**
+   * For a node that delivers the messages of each key one at a time, returns the waiting messages in order of arrival
+   * per key. Times are in microseconds.
+   */
+  orderedBacklog?(state: S): readonly { readonly key: string; readonly atUs: number }[];
   /** Returns the pool or lock that holds up most of the node's waiting requests, if there is one. */
   contendedResource?(
     state: S,

@@ -213,6 +213,13 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       ),
     isAdaptive: () => true,
     saturation: ({ saturation }) => [saturation],
+    orderedBacklog: ({ waitingByKey, messages }) =>
+      Array.from(waitingByKey).flatMap(([key, { items, head }]) =>
+        items.slice(head).flatMap((handle) => {
+          const { where, storedUs } = messages.items[handle!]!;
+          return where === "done" ? [] : { key, atUs: storedUs };
+        }),
+      ),
     cooldowns: (state, nowUs) => [
       ...policyRecovery.cooldowns(state, nowUs),
       ...overdueCooldowns(state),

@@ -1,6 +1,7 @@
 import { valueAt } from "../../base/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
+import type { LogRecord } from "./partition-log.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
 /**
@@ -125,6 +126,19 @@ export function undeliveredOf(state: StreamState, nowUs: number): { count: numbe
       sinceUs: nowUs - oldestAgeUs(state, group, firstOffsets, nowUs),
     }))
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
+}
+
+/** Returns the unsent messages of the group that has the most, among the groups that poll one record at a time. */
+export function orderedBacklog({ logs, groups }: StreamState): LogRecord[] {
+  const backlogs = groups
+    .filter(({ options }) => options.maxPollRecords === 1)
+    .map(({ next }) =>
+      logs.flatMap(({ messages, first }, partition) => {
+        const from = Math.max(first, next[partition]!);
+        return Array.from({ length: messages.length - from }, (_, at) => valueAt(messages, from + at)!);
+      }),
+    );
+  return backlogs.sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
 /** Returns the age of the oldest message that a group has not processed, or 0 if there is none. */

@@ -28,7 +28,7 @@ import {
 import { policyRecovery } from "../broker.ts";
 import { onPoll, onReply, onRetry, replay, takeResults } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
-import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
+import { measureStream, streamMeasures, undeliveredOf, orderedBacklog } from "./measures.ts";
 import { streamMetrics } from "./metrics.ts";
 import {
   assignPartitions,
@@ -284,6 +284,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     ...policyRecovery,
     isAdaptive: () => true,
     saturation: ({ groups }) => groups.map(({ saturation }) => saturation),
+    orderedBacklog,
   },
   display: {
     kind: "stream",

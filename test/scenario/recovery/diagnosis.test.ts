@@ -205,7 +205,7 @@ it.each([
   ["partitions", "program: stream, partitions: 1, consumerGroups: { g: { consumer: db } }"],
 ])("names the limit on deliveries in flight: %s", (resource, options) => {
   const services = `q: { ${options} }, db: { concurrency: 16, serviceTime: constant(20ms) }`;
-  expect(diagnosisOf(services, "calls: q, rate: 80/s, mix: { write: 1 }", "", 6)).toMatchObject({
+  expect(diagnosisOf(services, "calls: q, rate: 80/s, keys: 10, mix: { write: 1 }", "", 6)).toMatchObject({
     headline: `The bottleneck is the "${resource}" limit of q`,
     bottleneck: { system: "q", kind: "deliveries", resource, offered: near(80) },
     admitted: near(50),
@@ -1327,4 +1327,40 @@ it("leads with a timeout that is too short behind two limits", () => {
   expect(diagnosisOf(services, "calls: api, rate: 60/s, policy: { timeout: 1s }").headline).toBe(
     "Most responses to api arrive after its timeout; in addition, the bottleneck is the concurrency limit of api",
   );
+});
+
+it.each([
+  "program: stream, partitions: 2, consumerGroups: { g: { consumer: w } }",
+  "program: stream, partitions: 64, consumerGroups: { g: { consumer: w } }",
+  "program: queue, consumer: w, orderByKey: true, prefetch: 10",
+])("names a key whose messages arrive faster than they can be delivered in order: %s", (broker) => {
+  // With zipf(2), the first key has 6 / π² = 61% of the load, and one delivery at a time serves 33 per second.
+  const services = `s: { ${broker} }, w: { replicas: 2, concurrency: 8, serviceTime: constant(30ms) }`;
+  const found = diagnosisOf(
+    services,
+    "calls: s, rate: 80/s, keys: 500, keyDistribution: zipf(2), mix: { write: 1 }",
+  );
+  expect(found.bottleneck).toMatchObject({ system: "s", kind: "hot-key" });
+  const [, capacity, offered] = /at ([\d.]+) per second, but ([\d.]+)/.exec(found.detail)!.map(Number);
+  expect([capacity, offered]).toEqual([near(33), near(49)]);
+});
+
+it("names the partitions if no single key exceeds what one of them delivers", () => {
+  const services = `s: { program: stream, partitions: 2, consumerGroups: { g: { consumer: w } } }, w: { replicas: 2, concurrency: 8, serviceTime: constant(30ms) }`;
+  expect(diagnosisOf(services, "calls: s, rate: 90/s, keys: 20, mix: { write: 1 }").bottleneck).toMatchObject(
+    {
+      kind: "deliveries",
+      resource: "partitions",
+    },
+  );
+});
+
+it("names a default timeout that is shorter than the service time", () => {
+  const services = (slots: number): string =>
+    `api: { concurrency: 100, serviceTime: 2ms, calls: db }, db: { concurrency: ${slots}, serviceTime: constant(600ms) }`;
+  const clients = "calls: api, rate: 40/s, policy: { timeout: 3s }";
+  expect(diagnosisOf(services(40), clients).headline).toContain(
+    "Most responses to api arrive after its timeout",
+  );
+  expect(diagnosisOf(services(60), clients).detail).toContain("50% of its requests are repeated attempts");
 });

@@ -3,7 +3,7 @@
  * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
-import { mean, reachable, sum } from "../../../../base/index.ts";
+import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
 import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
@@ -21,6 +21,7 @@ import { isAsync, policiesOf, ratio, type Component, type LoadWindow, type Wait 
  * - `in-flight`: its `maxInFlight` rejects requests while slots are free.
  * - `connections`: a load balancer's `connections` or a bulkhead.
  * - `deliveries`: a queue's or stream's limit on the messages in flight at its consumers, such as `prefetch`.
+ * - `hot-key`: the messages of one key arrive faster than a queue or stream can deliver them in order.
  * - `rate-limit`: its `rateLimit`.
  * - `unavailable`: the nodes at which requests wait are paused or down.
  */
@@ -38,6 +39,7 @@ export type BottleneckKind =
   | "in-flight"
   | "connections"
   | "deliveries"
+  | "hot-key"
   | "rate-limit"
   | "unavailable";
 
@@ -47,7 +49,7 @@ export interface Limit {
   readonly path: readonly Component[];
   /** The saturated nodes of the bottleneck. */
   readonly nodes: readonly Node[];
-  /** The name of the pool or lock, or of the option that sets the limit. */
+  /** The name of the pool, lock or key, or of the option that sets the limit. */
   readonly resource?: string;
   /** The fraction of the resource that is in use. */
   readonly utilization: number;
@@ -80,6 +82,8 @@ const MIN_SUSTAINED = 0.25;
 /** A component is congested if it rejects this fraction of its requests. */
 const MIN_REJECTED = 0.05;
 const MIN_SLOWDOWN = 0.05;
+/** The arrival rate of a key is estimated from at least this many of its messages. */
+const MIN_HOT_MESSAGES = 20;
 /** Disks and links serve their queued work in batches, so a shorter wait does not show saturation. */
 const MIN_DEVICE_WAIT_US = 100_000;
 /** A system without a persistent queue at any one node is congested if this many requests wait per slot. */
@@ -440,6 +444,8 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   }
   if (window.mean(nodes, "bulkhead-queue-length") >= 1) return limit("connections");
   if (kind === "load-balancer") return limit("connections");
+  const hot = evidence.isFinal ? findHotKey(nodes, window) : undefined;
+  if (hot !== undefined) return { ...limit("hot-key"), resource: hot.key };
   const option = kind === "queue" || kind === "stream" ? deliveryLimit(nodes, window) : undefined;
   if (option !== undefined) return { ...limit("deliveries"), resource: option };
   if (kind !== "service") return undefined;
@@ -466,6 +472,31 @@ export function blockingFaults(component: Component, faults: readonly Disturbanc
     ({ kind, nodes }) =>
       !KEEPS_CALLS_FLOWING.includes(kind) && (nodes.length === 0 || nodes.some((id) => ids.has(id))),
   );
+}
+
+/**
+ * Returns the key with the most messages that wait at the end of the run, if they arrived faster than they can be
+ * delivered one at a time. Rates are per second.
+ */
+export function findHotKey(
+  nodes: readonly Node[],
+  window: LoadWindow,
+): { readonly key: string; readonly offered: number; readonly capacity: number } | undefined {
+  const waiting = nodes.flatMap(({ program, state }) =>
+    state === undefined ? [] : (program.recovery?.orderedBacklog?.(state) ?? []),
+  );
+  const [key = "", messages = []] =
+    Array.from(groupBy(waiting, (one) => one.key)).sort((a, b) => b[1].length - a[1].length)[0] ?? [];
+  // A message that keeps failing blocks its key at any load.
+  if (messages.length < MIN_HOT_MESSAGES || window.rate(nodes, "redelivered", "rebalances") > 0)
+    return undefined;
+  const offered = ratio((messages.length - 1) * 1e6, messages.at(-1)!.atUs - messages[0]!.atUs);
+  // By Little's law, this is the inverse of the time that one delivery takes.
+  const capacity = ratio(
+    window.rate(nodes, "finished"),
+    window.mean(nodes, "active", "in-flight-deliveries"),
+  );
+  return capacity > 0 && offered > capacity ? { key, offered, capacity } : undefined;
 }
 
 /** Returns the option whose limit on deliveries in flight held back the most messages of a queue or stream. */

@@ -192,7 +192,7 @@ function serviceFlow({ nodes, kind }: Limit, window: LoadWindow): Flow | undefin
   const offered = window.rate(nodes, "offered");
   const retried = ratio(window.rate(nodes, "offered-retries"), offered);
   // A stream counts the messages of all consumer groups together.
-  if (kind === "deliveries")
+  if (kind === "deliveries" || kind === "hot-key")
     return callsOf(nodes[0]!).length > 1
       ? undefined
       : { offered, throughput: window.rate(nodes, "finished"), retried };
@@ -473,7 +473,15 @@ function fractionsOf(systems: readonly Component[], rate: number, window: LoadWi
  */
 export function calleesAround({ path, kind }: Limit): Component[] {
   const bottleneck = path.slice(-1);
-  const isHeld = ["concurrency", "in-flight", "pool", "lock", "connections", "deliveries"].includes(kind);
+  const isHeld = [
+    "concurrency",
+    "in-flight",
+    "pool",
+    "lock",
+    "connections",
+    "deliveries",
+    "hot-key",
+  ].includes(kind);
   const behind = isHeld ? reachable(bottleneck, ({ callees }) => callees) : [];
   return Array.from(new Set([...reachable(bottleneck, ({ callers }) => callers), ...behind]));
 }

@@ -6,6 +6,7 @@ import {
   formatList,
   formatNumber,
   formatPercent,
+  formatTime,
   mean,
   reachable,
   sum,
@@ -24,6 +25,7 @@ import {
   congestionOf,
   failureRatio,
   findCallerLimit,
+  findHotKey,
   findLimit,
   findQueues,
   inFlightBehind,
@@ -103,7 +105,7 @@ interface Bottleneck {
   /** The names of the saturated nodes. */
   readonly nodes: readonly string[];
   readonly kind: BottleneckKind;
-  /** The name of the pool or lock, or of the option that sets the limit. */
+  /** The name of the pool, lock or key, or of the option that sets the limit. */
   readonly resource?: string;
   /** The throughput at full utilization. Absent if it cannot be measured. */
   readonly capacity?: number;
@@ -764,7 +766,10 @@ function withOtherCauses(
   const isExplained = cause === undefined && limit !== undefined && found.loop in LOOP_SUBJECTS;
   return {
     ...found,
-    headline: isExplained ? found.headline : headline,
+    headline:
+      isExplained || (cause !== undefined && found.headline.startsWith(capitalize(cause)))
+        ? found.headline
+        : headline,
     detail: `${found.detail} In a control run without ${resources.length === 1 ? "this limit" : "these limits"}, ${outcome}.${rest}`,
   };
 }
@@ -869,7 +874,10 @@ function describeBusiest(components: readonly Component[], window: LoadWindow, n
     : checks >= MARGIN
       ? `; health checks use ${formatPercent(checks, 0)} of its slots`
       : "";
-  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${part}.`;
+  const retries = ratio(window.rate(busiest.nodes, "offered-retries"), window.rate(busiest.nodes, "offered"));
+  const repeats =
+    retries < 4 * MARGIN ? "" : ` ${formatPercent(retries, 0)} of its requests are repeated attempts.`;
+  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${part}.${repeats}`;
 }
 
 function healthCheckShare(nodes: Limit["nodes"], window: LoadWindow): number {
@@ -942,12 +950,20 @@ function explain(
     isOngoing ? tense("", "The clients have stopped, but requests still wait when the run ends.") : "",
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
+  const headline = headlineOf(load, feedback.loop, tense);
+  const late = feedback.loop === "unknown" ? describeLateWithoutRepeats(load) : undefined;
   return {
-    headline: headlineOf(load, feedback.loop, tense),
+    headline: late === undefined ? headline : `${capitalize(late)}; in addition, ${uncapitalize(headline)}`,
     detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
     ...common,
     loop: feedback.loop,
   };
+}
+
+/** Names a caller whose responses arrive too late even in the control run in which the bottleneck keeps up. */
+function describeLateWithoutRepeats({ limit, control }: Load): string | undefined {
+  const callers = Array.from(reachable(limit.path.slice(-1), (one) => one.callers));
+  return control?.outcome === "fails" ? describeLateResponses(callers, control.window) : undefined;
 }
 
 /** Returns whether a component is a load balancer that uses fewer than half of its running backends on average. */
@@ -1040,6 +1056,10 @@ function tenseOf(isOngoing: boolean): Tense {
 /** Returns the sentences that tell why the bottleneck is saturated while other capacity is not. */
 function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence, tense: Tense): string[] {
   const { window, active } = evidence;
+  const { maxInFlight, rateLimit } = nodes[0]!.spec.options as {
+    maxInFlight?: number | { minLimit: number; maxLimit: number };
+    rateLimit?: { blockDurationUs: number };
+  };
   if (kind === "lost-calls")
     return [
       "It completes no request. Its slots still wait for earlier calls that no dependency is working on, and no timeout frees them.",
@@ -1065,6 +1085,20 @@ function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence,
         : `, which ${tense("takes", "took")} ${formatNumber(latencyUs / 1e3)} ms per request`;
     return [`${waits}, mostly for ${slowest.name}${latency}.${describeFaults(active)}`];
   }
+  if (kind === "hot-key") {
+    const { offered, capacity } = findHotKey(nodes, window)!;
+    return [
+      `The messages of one key are delivered in order, at ${formatNumber(capacity)} per second, but ${formatNumber(offered)} per second arrived for this key. More partitions or consumers do not change that.`,
+    ];
+  }
+  if (kind === "in-flight" && typeof maxInFlight === "object")
+    return [
+      `The adaptive limit ${tense("averages", "averaged")} ${formatNumber(window.mean(nodes, "limit") / nodes.length)}, and its range is ${maxInFlight.minLimit} to ${maxInFlight.maxLimit}.`,
+    ];
+  if (kind === "rate-limit" && (rateLimit?.blockDurationUs ?? 0) > 0)
+    return [
+      `Whenever the limit is exceeded, it rejects all requests for ${formatTime(rateLimit!.blockDurationUs)}.`,
+    ];
   if (kind === "deliveries") {
     const [used, allowed] = [window.mean(nodes, "active"), window.mean(nodes, "concurrency")];
     const skew = `Only ${formatNumber(used)} of ${formatNumber(allowed)} possible deliveries ${tense("are", "were")} in flight on average, so a higher limit may not help.`;
@@ -1266,7 +1300,7 @@ function nameOf({ kind, resource, path, nodes }: Limit): string {
       ? RESOURCE_NAMES[kind]
       : kind === "deliveries" || kind === "in-flight"
         ? `"${resource.split(".").at(-1)!}" limit`
-        : `${kind} "${resource}"`;
+        : `${kind.replace("-", " ")} "${resource}"`;
   return part === undefined ? system : `the ${part} of ${system}`;
 }
 
@@ -1329,7 +1363,6 @@ function describeFeedback(
   const names = namesOf(repeaters).filter((name) => name !== UNNAMED.client);
   const kinds = formatList(repeatKindsOf(repeaters), " and ") || "retries";
   const behind = reachable(limit.path.slice(-1), ({ callees }) => callees);
-  const callers = Array.from(reachable(limit.path.slice(-1), (one) => one.callers));
   const isOwn = repeaters.every((repeater) => repeater.callers.every((one) => behind.has(one)));
   // The retries of closed-loop clients can take the place of new requests.
   const isSameLoad = (control?.offered ?? 0) > (1 - MARGIN) * (demand?.offered ?? Infinity);
@@ -1359,7 +1392,7 @@ function describeFeedback(
         ? `Most fetches of ${through.name} ${tense("time", "timed")} out, so they ${tense("do", "did")} not refill it.`
         : `The miss ratio of ${through.name} rose from ${first!} to ${second!}.`),
     control?.outcome === "fails" &&
-      `${capitalize(describeLateResponses(callers, control.window)?.concat(" even then") ?? `it may keep up there only because requests fail${needed}`)}.`,
+      `${capitalize(describeLateWithoutRepeats({ limit, demand, repeaters, control })?.concat(" even then") ?? `it may keep up there only because requests fail${needed}`)}.`,
     loop === "contention" && "It served about the same load before the fault.",
     loop === "unknown" && "The measurements do not show whether a feedback loop sustains this.",
   ]
