@@ -1,6 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { formatMitigationNotes, MitigationComparison } from "../../src/experiments/index.ts";
+import {
+  formatMitigationCells,
+  formatMitigationNotes,
+  MitigationComparison,
+} from "../../src/experiments/index.ts";
 import {
   runMitigationJob,
   type MitigationPlan,
@@ -664,7 +668,7 @@ test("does not name a variant for successes after the end", () => {
     Late: thrice({ availability: 0.7, afterEnd: 0.15 }),
   };
   expect(rankRuns({ ...runs, Real: thrice({ availability: 0.6 }) }).headline).toBe(
-    "Real has the highest availability",
+    "Real has the highest availability of those whose gain lasts",
   );
   expect(formatMitigationNotes(rankRuns(runs)).join(" ")).toContain("that it lasts: Late.");
 });
@@ -1047,4 +1051,36 @@ run: { until: 8s }
     set: { ...Object.fromEntries(set), metrics: "[availability]" },
   });
   expect(metrics["availability"]).toBeGreaterThan(0.99);
+});
+
+test("tests a gain with every seed if one longer run collapses by chance", () => {
+  const comparison = new MitigationComparison({ seeds: 5 });
+  const variants = ["Baseline", "Larger", "Shedding"].map((name) => ({
+    name,
+    change: "",
+    set: [["title", name]] as const,
+  }));
+  comparison.take([{ kind: "plan", title: "T", diagnosis: undefined, variants, skipped: [] }]);
+  for (let jobs = comparison.next(); jobs.length > 0; jobs = comparison.next())
+    comparison.take(
+      jobs.map((job) => {
+        if (job.kind !== "run") throw new Error("expected a run");
+        const availability = { Baseline: 0.1, Larger: 1, Shedding: 0.6 }[job.set[0]![1]]!;
+        const collapses = availability === 1 && job.stretch !== undefined && job.seed === "1";
+        return runWith({
+          availability: collapses ? 0.4 : availability,
+          finalAvailability: collapses ? 0 : availability,
+        });
+      }),
+    );
+  expect(comparison.result().headline).toBe("Larger has the highest availability");
+  expect(formatMitigationNotes(comparison.result())).toContain(
+    "The gain does not last in every longer run: Larger (fades in 1 of 5).",
+  );
+});
+
+test("says from when a run with several faults did not recover", () => {
+  const recovery = { kind: "not-recovered", faultEndUs: 30e6, withinUs: 6e6, faults: 2, reason: "" } as const;
+  const { baseline } = rankRuns({ Baseline: thrice({ recovery }) });
+  expect(formatMitigationCells(baseline!).recoveryTime).toEqual(["Not within 6 s", "(from 30 s)"]);
 });

@@ -39,6 +39,8 @@ export interface MitigationOutcome extends Mitigation {
   readonly recoveryTimeUs?: SampleMean;
   /** If some run did not recover, the shortest time for which such a run was observed after its last fault. */
   readonly notWithinUs?: number;
+  /** With several faults, the time from which `notWithinUs` counts. A time to recovery can count from an earlier fault. */
+  readonly lastFaultUs?: number;
   /** The fraction of requests that succeeded. */
   readonly availability?: SampleMean;
   /**
@@ -48,6 +50,8 @@ export interface MitigationOutcome extends Mitigation {
   readonly isPostponed?: true;
   /** Set with `isPostponed` if no longer runs have tested it, because they have yet to finish or exceeded `run.limits`. */
   readonly isUntested?: true;
+  /** The number of longer runs, and of those in which the gain faded. Absent if there were none. */
+  readonly longerRuns?: { readonly count: number; readonly faded: number };
   /** The mean latency of the requests that succeeded, in microseconds. */
   readonly latencyUs?: SampleMean;
   /** The fraction of the successes whose response was degraded. Absent if none was. */
@@ -112,31 +116,39 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
 
   get progress(): ExperimentProgress {
     const variants = this.#plan?.variants.length ?? TYPICAL_VARIANTS;
-    const longer = this.#longer.size * this.#longerSeeds;
+    const longer = sum(Array.from(this.#longer.values(), ({ length }) => length));
     return {
       runs: (this.#plan === undefined ? 0 : 1) + variants * this.#rounds.length + longer,
-      expected: 1 + variants * this.#options.seeds + longer + this.#untested().length * this.#longerSeeds,
+      expected: 1 + variants * this.#options.seeds + longer + this.#pendingLongerRuns().length,
     };
   }
 
-  get #longerSeeds(): number {
-    return Math.min(LONGER_SEEDS, this.#options.seeds);
-  }
-
-  /** Returns the indexes of the variants that need longer runs: those with a doubtful gain, and that with the highest. */
-  #untested(): number[] {
-    if (this.#rounds.length < this.#options.seeds) return [];
+  /**
+   * Returns the longer runs that are still needed: for the variants with a doubtful gain, for that with the highest gain,
+   * and for the baseline. A gain that fades in only some of them, or unexpectedly, is tested with every seed.
+   */
+  #pendingLongerRuns(): { readonly index: number; readonly seed: string }[] {
+    const { seeds } = this.#options;
+    if (this.#rounds.length < seeds) return [];
     const [baseline, ...others] = this.#entries(this.#rounds);
     const gaining = others.filter((one) => gainOf(one, baseline!) > MAX_LOSS);
     const [leader] = gaining
       .filter(({ outcome }) => outcome.isPostponed !== true)
       .sort((a, b) => availabilityOf(b.outcome) - availabilityOf(a.outcome));
-    const doubtful = gaining.filter(
-      (one) => one.outcome.isPostponed === true || (one === leader && recoveredFraction(one) < 1),
+    const wanted = gaining
+      .filter((one) => one.outcome.isPostponed === true || (one === leader && recoveredFraction(one) < 1))
+      .map(({ index, outcome, isSuspected }) => {
+        const { count = 0, faded = 0 } = outcome.longerRuns ?? {};
+        const couldLead = leader === undefined || availabilityOf(outcome) >= availabilityOf(leader.outcome);
+        const isOpen = couldLead && faded > 0 && (faded < count || isSuspected !== true);
+        return { index, count: isOpen ? seeds : Math.min(LONGER_SEEDS, seeds) };
+      });
+    const most = Math.max(0, ...wanted.map(({ count }) => count));
+    return [{ index: baseline!.index, count: most }, ...wanted].flatMap(({ index, count }) =>
+      Array.from({ length: count }, (_, at) => ({ index, seed: String(at + 1) })).slice(
+        this.#longer.get(index)?.length,
+      ),
     );
-    return doubtful.length === 0
-      ? []
-      : [baseline!, ...doubtful].map(({ index }) => index).filter((index) => !this.#longer.has(index));
   }
 
   /** Returns the baseline, followed by the mitigations in the order of the plan. */
@@ -166,14 +178,12 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
         seed: String(this.#rounds.length + 1),
         offeredAt: offeredAtOf(diagnosis),
       }));
-    return this.#untested().flatMap((index) =>
-      Array.from({ length: this.#longerSeeds }, (_, at) => ({
-        kind: "run" as const,
-        set: variants[index]!.set,
-        seed: String(at + 1),
-        stretch: STRETCH,
-      })),
-    );
+    return this.#pendingLongerRuns().map(({ index, seed }) => ({
+      kind: "run",
+      set: variants[index]!.set,
+      seed,
+      stretch: STRETCH,
+    }));
   }
 
   take(results: readonly MitigationOutput[]): void {
@@ -184,8 +194,8 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
     const runs = results as readonly MitigationRun[];
     if (this.#rounds.length < this.#options.seeds) this.#rounds.push(runs);
     else
-      for (const [at, index] of this.#untested().entries())
-        this.#longer.set(index, runs.slice(at * this.#longerSeeds, (at + 1) * this.#longerSeeds));
+      for (const [at, { index }] of this.#pendingLongerRuns().entries())
+        this.#longer.set(index, [...(this.#longer.get(index) ?? []), runs[at]!]);
   }
 
   /** @param partial - The runs so far of the first seed, in job order. They are ranked until that seed has finished. */
@@ -226,7 +236,7 @@ function offeredAtOf(diagnosis: Diagnosis | undefined): string | undefined {
 /** The number of variants that progress estimates assume until the plan is known. */
 const TYPICAL_VARIANTS = 10;
 
-/** The longer runs last this many times as long as the scenario, and use this many seeds. */
+/** The longer runs last this many times as long as the scenario, and use this many seeds unless chance may decide. */
 const STRETCH = 4;
 const LONGER_SEEDS = 2;
 
@@ -258,7 +268,9 @@ interface Entry {
   readonly runs: Runs;
   readonly longer: Runs | undefined;
   readonly outcome: MitigationOutcome;
-  /** The availability of the baseline, if the gain over it may not last. */
+  /** Whether the runs of the scenario's own duration suggest that the gain does not last. */
+  readonly isSuspected?: boolean;
+  /** If the gain may not last, the availability of the baseline plus the gain of the longer runs in which it did. */
   readonly lasting?: number;
 }
 
@@ -279,6 +291,7 @@ function summarize(
   const verdicts = runs.flatMap(({ recovery }) => recovery ?? []);
   const timesUs = runs.flatMap((run) => recoveryTimeOf(run) ?? []);
   const withinUs = verdicts.flatMap((one) => (one.kind === "not-recovered" ? one.withinUs : []));
+  const last = verdicts.find((one) => one.kind === "not-recovered" && one.faults > 1);
   const intervalOf = (count: number) => proportionInterval(count, runs.length, confidence)!;
   const recoveryTimeUs = meanOf(timesUs);
   const availability = meanOf(
@@ -300,6 +313,7 @@ function summarize(
     }),
     ...(recoveryTimeUs !== undefined && { recoveryTimeUs }),
     ...(withinUs.length > 0 && { notWithinUs: Math.min(...withinUs) }),
+    ...(last !== undefined && { lastFaultUs: last.faultEndUs }),
     ...(availability !== undefined && { availability }),
     ...(latencyUs !== undefined && { latencyUs }),
     ...(isDegraded && {
@@ -324,24 +338,36 @@ function gainOf(entry: Entry, baseline: Entry): number {
 
 /** Examines each client group on its own, because the outage of one says nothing about the gain of another. */
 function markPostponed(entry: Entry, baseline: Entry): Entry {
+  const gain = gainOf(entry, baseline);
+  if (gain <= MAX_LOSS) return entry;
+  const examine = (key: "runs" | "longer") => {
+    const count = entry[key]!.length;
+    const groups = (entry.runs.find((run) => run !== undefined)?.groups ?? []).map(({ requests }, at) => {
+      const of = (runs: Runs): GroupRuns => runs.map((run) => run?.groups[at]);
+      const own = differenceIn("availability", of(entry.runs), of(baseline.runs));
+      return {
+        successes: Math.max(0, own * requests),
+        faded: countFading(of(entry[key]!), of(baseline[key]!), own),
+      };
+    });
+    const balance = sum(groups.map(({ successes, faded }) => (2 * faded >= count ? successes : -successes)));
+    const [main] = groups.sort((a, b) => b.successes - a.successes);
+    return { isPostponed: balance > 0, count, faded: main?.faded ?? 0 };
+  };
+  const suspicion = examine("runs");
   const isTested = [entry, baseline].every(({ longer }) => longer?.includes(undefined) === false);
-  const gains = (entry.runs.find((run) => run !== undefined)?.groups ?? []).map(({ requests }, at) => {
-    const of = (runs: Runs): GroupRuns => runs.map((run) => run?.groups[at]);
-    const gain = differenceIn("availability", of(entry.runs), of(baseline.runs));
-    const [own, other] = [entry, baseline].map(({ runs, longer }) => of(isTested ? longer! : runs));
-    return { successes: Math.max(0, gain * requests), isFading: fades(own!, other!, gain) };
-  });
-  const isPostponed =
-    gainOf(entry, baseline) > MAX_LOSS &&
-    sum(gains.map(({ successes, isFading }) => (isFading ? successes : -successes))) > 0;
-  const lasting = availabilityOf(baseline.outcome);
-  return isPostponed
-    ? {
-        ...entry,
-        outcome: { ...entry.outcome, isPostponed, ...(!isTested && { isUntested: true }) },
-        lasting,
-      }
-    : entry;
+  const { isPostponed, ...longerRuns } = isTested ? examine("longer") : suspicion;
+  const kept = isTested ? 1 - longerRuns.faded / longerRuns.count : 0;
+  return {
+    ...entry,
+    isSuspected: suspicion.isPostponed,
+    outcome: {
+      ...entry.outcome,
+      ...(isTested && { longerRuns }),
+      ...(isPostponed && { isPostponed, ...(!isTested && { isUntested: true }) }),
+    },
+    ...(isPostponed && { lasting: availabilityOf(baseline.outcome) + kept * gain }),
+  };
 }
 
 /** The outcomes of one client group, by seed. */
@@ -351,8 +377,8 @@ function differenceIn(key: "afterEnd" | "availability", runs: GroupRuns, baselin
   return mean(runs.map((run, seed) => (run?.[key] ?? 0) - (baseline[seed]?.[key] ?? 0)));
 }
 
-/** Returns whether little is left of a `gain` in availability at the end of some runs, or soon after it. */
-function fades(runs: GroupRuns, baseline: GroupRuns, gain: number): boolean {
+/** Counts the runs at whose end, or soon after it, little is left of a `gain` in availability. */
+function countFading(runs: GroupRuns, baseline: GroupRuns, gain: number): number {
   const isDeferred =
     differenceIn("afterEnd", runs, baseline) > Math.max(0, differenceIn("availability", runs, baseline) / 2);
   const fading = runs.filter((run, seed) => {
@@ -362,7 +388,7 @@ function fades(runs: GroupRuns, baseline: GroupRuns, gain: number): boolean {
       ? isDeferred
       : final < HEALTHY_AVAILABILITY && (isDeferred || final - other < gain / 4);
   });
-  return 2 * fading.length >= runs.length;
+  return fading.length;
 }
 
 /** Returns whether a mitigation discards noticeably more acknowledged messages than the baseline. */
@@ -451,6 +477,10 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
   const say = (winners: readonly Entry[], predicate: string): string =>
     winners.length > 1 && seeds < MIN_TIE_SEEDS ? undecided : `${nameWithTies(winners)} ${predicate}`;
   const isLasting = ({ outcome }: Entry): boolean => outcome.isPostponed !== true;
+  const hasHighest = ([leader]: readonly Entry[]): string =>
+    ranked.some((one) => !isLasting(one) && availabilityOf(one.outcome) > availabilityOf(leader!.outcome))
+      ? "has the highest availability of those whose gain lasts"
+      : "has the highest availability";
   const fraction = recoveredFraction(best);
   const isBetter = fraction > recoveredFraction(baseline);
   if (fraction > 0 && fraction < 1 && isBetter) {
@@ -473,7 +503,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
       leaders.length > 0 &&
       !leaders.some((one) => winners.includes(one)) &&
       availabilityOf(leaders[0]!.outcome) > availabilityOf(best.outcome) + MIN_TRADE_OFF;
-    const rest = `fastest${caveat}${isTradeOff ? `; ${nameWithTies(leaders)} has the highest availability` : ""}`;
+    const rest = `fastest${caveat}${isTradeOff ? `; ${nameWithTies(leaders)} ${hasHighest(leaders)}` : ""}`;
     return say(winners, `recovers ${rest}`);
   }
   const eligible = ranked.filter((one) => one.outcome.runs > 0 && !recoversMore(baseline, one));
@@ -504,7 +534,7 @@ function headlineOf(baseline: Entry, ranked: readonly Entry[], confidence: numbe
     );
     return `${verdict}; ${nameOf(leaders[0]!)} raises availability from ${from!} to ${to!}`;
   }
-  if (leaders.length > 0) return say(leaders, "has the highest availability");
+  if (leaders.length > 0) return say(leaders, hasHighest(leaders));
   return (
     secondary ?? (seeds < MIN_TIE_SEEDS ? undecided : "No mitigation is clearly better than the baseline")
   );

@@ -1,6 +1,7 @@
 /** Formats the results of a comparison of mitigations for the CLI and the web app. */
 import {
   formatAvailability,
+  formatInstant,
   formatNumber,
   formatPercent,
   formatTime,
@@ -49,6 +50,7 @@ export function formatMitigationCells(outcome: MitigationOutcome): Cells {
     recovered,
     recoveryTimeUs,
     notWithinUs,
+    lastFaultUs,
     availability,
     backlog,
     discarded,
@@ -57,6 +59,12 @@ export function formatMitigationCells(outcome: MitigationOutcome): Cells {
   } = outcome;
   const unknown =
     recovered === undefined || recovered.inconclusive === 0 ? "" : `, ${recovered.inconclusive} inconclusive`;
+  const scope = [
+    lastFaultUs !== undefined && `from ${formatInstant(lastFaultUs)}`,
+    unknown !== "" && "decided runs",
+  ]
+    .filter(Boolean)
+    .join(", ");
   return {
     recovered:
       recovered === undefined
@@ -69,7 +77,7 @@ export function formatMitigationCells(outcome: MitigationOutcome): Cells {
       recoveryTimeUs === undefined
         ? notWithinUs === undefined
           ? ["–", ""]
-          : [`Not within ${formatTime(notWithinUs)}`, unknown === "" ? "" : "(decided runs)"]
+          : [`Not within ${formatTime(notWithinUs)}`, scope === "" ? "" : `(${scope})`]
         : toCell(recoveryTimeUs, " s", (us) => formatNumber(Math.round(us / 1e4) / 100)),
     availability:
       availability === undefined
@@ -110,6 +118,9 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
   );
   const idle = mitigations.filter((one) => measurementsOf(one) === measurementsOf(baseline));
   const postponed = mitigations.filter(({ isPostponed }) => isPostponed);
+  const unstable = mitigations.filter(
+    ({ isPostponed, longerRuns }) => !isPostponed && (longerRuns?.faded ?? 0) > 0,
+  );
   // A value that is the same for every seed has no interval.
   const floor = baseline.availability?.low ?? baseline.availability?.value ?? 0;
   const harmful = mitigations.filter(
@@ -126,6 +137,11 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
       ? ["Requests that are still in flight after twice the run's duration count as failed."]
       : []),
     ...(baseline.recovered === undefined ? [] : ["Time to recovery covers only the runs that recovered."]),
+    ...([baseline, ...mitigations].some(({ lastFaultUs }) => lastFaultUs !== undefined)
+      ? [
+          'With several faults, it is the longest recovery from any of them, whereas "Not within" counts from the last one.',
+        ]
+      : []),
     ...([baseline, ...mitigations].some(({ recovered }) => (recovered?.inconclusive ?? 0) > 0)
       ? [
           "Inconclusive runs rank as not recovered, so compare those mitigations by availability. The verdict of a single run explains why it is inconclusive.",
@@ -150,13 +166,24 @@ export function formatMitigationNotes(ranking: MitigationRanking): string[] {
     ...Array.from(
       groupBy(postponed, ({ isUntested }) => isUntested === true),
       ([isUntested, group]) =>
-        `* ${isUntested ? "Gain not counted until longer runs show that it lasts" : "Gain not counted, because it fades in longer runs"}: ${group.map(({ name }) => name).join(", ")}.`,
+        `* ${isUntested ? "Gain not counted until longer runs show that it lasts" : "Gain not counted, because it fades in longer runs"}: ${group.map(withFadedRuns).join(", ")}.`,
     ),
+    ...(unstable.length === 0
+      ? []
+      : [`The gain does not last in every longer run: ${unstable.map(withFadedRuns).join(", ")}.`]),
     ...(idle.length === 0
       ? []
       : [`Same results as the baseline: ${idle.map(({ name }) => name).join(", ")}.`]),
     ...(reasons.length === 0 ? [] : [`Not tried: ${reasons.join("; ")}.`]),
   ];
+}
+
+/** Names a mitigation, with the number of longer runs in which its gain faded unless that is all of them. */
+function withFadedRuns({
+  name,
+  longerRuns: { count, faded } = { count: 0, faded: 0 },
+}: MitigationOutcome): string {
+  return faded === count ? name : `${name} (fades in ${faded} of ${count})`;
 }
 
 function measurementsOf(outcome: MitigationOutcome): string {

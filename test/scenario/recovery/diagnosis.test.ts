@@ -1147,7 +1147,7 @@ it.each(["load: c, to: 155/s", "reconfigure: db, to: { queueSize: 100000 }"])(
   "reports an overload that outlasts a change just before the end (%s)",
   (change) => {
     expect(diagnosisOf(DB, OVERLOAD, `{ at: 19.8s, ${change} }`)).toMatchObject({
-      headline: "The load exceeded the capacity of db before the last fault",
+      headline: `The load exceeded the capacity of db before ${change.startsWith("reconfigure") ? "the change at 19.8 s" : "the last fault"}`,
       isOngoing: true,
       bottleneck: { capacity: near(100), offered: near(150) },
     });
@@ -1363,4 +1363,18 @@ it("names a default timeout that is shorter than the service time", () => {
     "Most responses to api arrive after its timeout",
   );
   expect(diagnosisOf(services(60), clients).detail).toContain("50% of its requests are repeated attempts");
+});
+
+it("diagnoses a long shortage of capacity that ends just before the run does", () => {
+  const change = (at: number, slots: number): string =>
+    `{ at: ${at}s, reconfigure: db, to: { concurrency: ${slots} } }`;
+  const found = diagnosisOf(
+    DB,
+    `calls: db, rate: 70/s, ${RETRIES}`,
+    `${PAUSE}, ${change(8, 1)}, ${change(19, 2)}`,
+  );
+  expect(found).toMatchObject({
+    headline: "The load exceeded the capacity of db even without retries until 19 s",
+    bottleneck: { capacity: near(50), firstAttempts: near(70) },
+  });
 });

@@ -256,20 +256,36 @@ function diagnosePart(
     const one = examine(window);
     return one?.bottleneck === undefined ? one : { ...one, headline: `${one.headline} before ${event}` };
   };
+  const untilEnd = (one: Diagnosis): Diagnosis =>
+    finalQueues?.includes(one.path[0]!) === true
+      ? { ...one, isOngoing: true, detail: `${one.detail} The congestion lasts until the run ends.` }
+      : one;
   // The end of a run says little if it comes during or just after a fault.
   const beforeLastFault = (): Diagnosis | undefined => {
     const last = faults.at(-1);
     if (last === undefined) return undefined;
     const startUs = Math.max(firstStartUs, ...changesUs.filter((us) => us < last.fromUs));
-    const one = examineBefore("the last fault", secondHalf(startUs, last.fromUs - 1));
+    const one = examineBefore(
+      last.kind === "reconfigure" ? `the change at ${formatInstant(last.fromUs)}` : "the last fault",
+      secondHalf(startUs, last.fromUs - 1),
+    );
     if (one === undefined) return undefined;
     if (!affects(last, one, system.components)) return examine(system.window(one.fromUs, endUs));
-    return finalQueues?.includes(one.path[0]!) === true
-      ? { ...one, isOngoing: true, detail: `${one.detail} The congestion lasts until the run ends.` }
-      : one;
+    return untilEnd(one);
+  };
+  // If a long overload ends just before the run does, the time after it is too short to measure.
+  const duringLastFault = (): Diagnosis | undefined => {
+    const { fromUs = 0, toUs = Infinity } = faults.at(-1) ?? {};
+    if (toUs >= endUs || endUs - toUs > MIN_FINAL_US || toUs - fromUs < 2 * MIN_FINAL_US) return undefined;
+    const one = examine(secondHalf(fromUs, toUs - 1));
+    return one?.bottleneck === undefined || STOPPED.includes(one.bottleneck.kind)
+      ? undefined
+      : untilEnd({ ...one, headline: `${one.headline} until ${formatInstant(toUs)}` });
   };
   const isFailing = (window: LoadWindow): boolean => (successRatio(groups, window) ?? 1) < 1 - 2 * MARGIN;
+  const during = cycles === undefined ? duringLastFault() : undefined;
   const atEnd =
+    during ??
     examine(final) ??
     (final && isSampled
       ? (explainHiddenOverload(system, evidenceOf(final), controls) ??
@@ -282,7 +298,7 @@ function diagnosePart(
     (endsInFault || atEnd !== undefined) && cycles === undefined ? beforeLastFault() : undefined;
   // An earlier congestion does not explain an outage that lasts without one.
   const found =
-    withEarlier(atEnd, earlier, endsInFault) ??
+    withEarlier(atEnd, earlier, endsInFault && during === undefined) ??
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
@@ -933,6 +949,9 @@ function explain(
   const sentences = [
     load.limit.kind === "deadlock" ? capitalize(deadlock!).replace(/\.?$/, ".") : "",
     isStopped || demand === undefined ? "" : describeDemand(load.limit, demand, tense),
+    !isStopped && demand !== undefined && window.toUs - window.fromUs < MIN_FINAL_US / 2
+      ? `These figures are rough, because they cover only ${formatTime(window.toUs - window.fromUs)}.`
+      : "",
     !isStopped && demand === undefined && rejected >= MARGIN
       ? `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests.`
       : "",
