@@ -554,7 +554,10 @@ function rateLimit(site: Site): Proposal {
   )
     return "no capacity was measured";
   const isUneven = (diagnosis?.bottleneck?.nodes.length ?? 0) < site.path.at(-1)!.replicas.length;
-  if (isUneven && site.scenario.document.faults.some((fault) => "slow-node" in fault))
+  if (
+    isUneven &&
+    site.scenario.document.faults.some((fault) => "slow-node" in fault || "reconfigure" in fault)
+  )
     return "no single limit fits replicas of different speeds";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {

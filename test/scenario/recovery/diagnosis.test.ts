@@ -1378,3 +1378,16 @@ it("diagnoses a long shortage of capacity that ends just before the run does", (
     bottleneck: { capacity: near(50), firstAttempts: near(70) },
   });
 });
+
+it("blames retries if the requests that time out during periodic pauses are served anyway", () => {
+  // Pauses leave a capacity of 75 to 80 requests per second, which is enough for 60 but not for three attempts of each.
+  const db = DB.replace("{ ", "{ pauses: { interval: 6s, duration: 1500ms }, ");
+  const found = diagnosisOf(
+    db,
+    "calls: db, rate: 60/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } }",
+    "",
+    40,
+  );
+  expect(found.headline).toContain("Retries keep db saturated");
+  expect(found.bottleneck).toMatchObject({ firstAttempts: near(60) });
+});

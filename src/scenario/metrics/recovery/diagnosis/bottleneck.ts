@@ -144,6 +144,11 @@ export function failureRatio(groups: readonly Component[], window: LoadWindow): 
   return ratio(window.rate(clients, "failed", "unknown"), window.rate(clients, "started"));
 }
 
+/** Returns the fraction of the responses to some callers that arrive after their timeout. */
+export function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
+  return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
+}
+
 function requiredCallees(caller: Component): readonly Component[] {
   if (caller.kind === "clients") return caller.callees;
   const calls = isAsync(caller) ? [] : callsOf(caller.nodes[0]!);

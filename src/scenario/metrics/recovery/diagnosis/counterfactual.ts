@@ -7,7 +7,14 @@ import type { Cluster, ClusterSpec, Mechanism, NodeId, Suppression } from "../..
 import { createControl } from "../control-run.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
-import { findLimit, findQueues, ownUtilization, type Evidence, type Limit } from "./bottleneck.ts";
+import {
+  findLimit,
+  findQueues,
+  lateFraction,
+  ownUtilization,
+  type Evidence,
+  type Limit,
+} from "./bottleneck.ts";
 import {
   calleesAround,
   hasDifferentEndpoints,
@@ -137,10 +144,13 @@ function fitsByFailing(
   if (capacity !== undefined || succeeded === undefined || offered === undefined) return false;
   // A backlog can also finish draining within the window.
   const end = window.slice(Math.floor(0.75 * (window.samples.length - 1)), window.samples.length - 1);
-  const atEnd = successRatio(Array.from(reachable([bottleneck], ({ callers }) => callers)), end) ?? 0;
+  const involved = Array.from(reachable([bottleneck], ({ callers }) => callers));
+  const atEnd = successRatio(involved, end) ?? 0;
   if (Math.max(succeeded, atEnd) >= 1 - MARGIN) return false;
   const utilization = measured === undefined ? ownUtilization(nodes, window) : offered / measured;
-  return utilization * (1 + MARGIN) >= succeeded;
+  // A request that times out during a pause is still served. If most are late, however, retries are bound to occur.
+  const late = Math.max(0, ...involved.slice(1).map((one) => lateFraction(one.nodes, window)));
+  return utilization * (1 + MARGIN) >= succeeded + (late < 0.5 ? late : 0);
 }
 
 /** @param path - The components of `limit.path` in the control run, which `evidence` describes. */

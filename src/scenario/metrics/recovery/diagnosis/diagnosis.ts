@@ -31,6 +31,7 @@ import {
   inFlightBehind,
   isSlotLimited,
   isStoppedThroughout,
+  lateFraction,
   ownUtilization,
   pausedFraction,
   requiredByFailingClients,
@@ -54,7 +55,6 @@ import {
   findEjections,
   findFeedback,
   hasOtherFeedback,
-  lateFraction,
   type Feedback,
   type FeedbackLoop,
   type Load,
@@ -1391,8 +1391,12 @@ function describeFeedback(
       ? `${tense("are", "were")} part of its load`
       : `${tense("add", "added")} to its load`;
   const { offered = 0, succeeded = 0 } = control ?? {};
+  // Only requests that miss the bottleneck, or that it answers with an error, would need another attempt there.
+  const needsAttempts =
+    limit.nodes.length < limit.path.at(-1)!.nodes.length ||
+    (control !== undefined && errorRatio(limit.nodes, control.window) > (1 - succeeded) / 2);
   const needed =
-    offered * succeeded === 0
+    offered * succeeded === 0 || !needsAttempts
       ? ""
       : `; serving all of them would take about ${formatNumber(offered / succeeded)} req/s`;
   return [

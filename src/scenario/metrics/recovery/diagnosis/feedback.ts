@@ -4,7 +4,7 @@
  */
 import { mean, reachable, sum } from "../../../../base/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import { slowdownsOf, type Evidence, type Limit } from "./bottleneck.ts";
+import { lateFraction, slowdownsOf, type Evidence, type Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, marginOf, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
 import { isAsync, ratio, type Component, type LoadWindow } from "./load-window.ts";
@@ -203,11 +203,6 @@ function hasMixChanged(components: readonly Component[], before: LoadWindow, now
 
 function firstAttempts({ nodes }: Component, window: LoadWindow): number {
   return window.rate(nodes, "offered") - window.rate(nodes, "offered-retries");
-}
-
-/** Returns the fraction of the responses to some callers that arrive after their timeout. */
-export function lateFraction(nodes: Component["nodes"], window: LoadWindow): number {
-  return ratio(window.rate(nodes, "late"), window.rate(nodes, "late", "timely"));
 }
 
 /** Returns the factor by which the requests that a cache sends to its `callee` have grown, per request that it handles. */
