@@ -236,7 +236,9 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
       : calls.filter(({ from }) => !isSystem(from) || (seen.length > 0 && kindOf(from) === "service"));
   // A service holds its slots, pools and locks during its own retries and those of its dependencies.
   const isBlocking = ({ from }: Call): boolean =>
-    (from === path.at(-1) && diagnosis?.bottleneck?.kind === "concurrency") ||
+    (from === path.at(-1) &&
+      kindOf(from) === "service" &&
+      (diagnosis?.bottleneck?.kind ?? "concurrency") === "concurrency") ||
     (diagnosis?.retrying.includes(from.name ?? "") === true && !calls.some((call) => call.from === from));
   const guarded = guardedOf(path, edges, diagnosis);
   const timeoutUs = Math.min(

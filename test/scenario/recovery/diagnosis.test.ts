@@ -1391,3 +1391,25 @@ it("blames retries if the requests that time out during periodic pauses are serv
   expect(found.headline).toContain("Retries keep db saturated");
   expect(found.bottleneck).toMatchObject({ firstAttempts: near(60) });
 });
+
+it("names a service whose backoff after lost messages holds its slots", () => {
+  // A request holds a slot for 105 ms, and for another second if one of its two messages is lost: 4 slots serve under 15/s.
+  const services = `api: { concurrency: 4, serviceTime: constant(100ms), calls: db, policy: { timeout: 50ms, retry: { maxAttempts: 3, initialBackoff: 1s } } },
+    db: { concurrency: 10, serviceTime: constant(5ms) }`;
+  const loss = "{ at: 4s, packet-loss: [api, db], probability: 12% }";
+  expect(diagnosisOf(services, "calls: api, rate: 25/s, policy: { timeout: 3s }", loss, 30)).toMatchObject({
+    bottleneck: { system: "api", kind: "concurrency" },
+    retrying: ["api"],
+  });
+});
+
+it("names ejections that recur long after a crash", () => {
+  const services = `lb: { program: load-balancer, calls: api, algorithm: round-robin, healthCheck: { interval: 500ms, timeout: 300ms }, policy: { timeout: 1s } },
+    api: { replicas: 3, concurrency: 2, serviceTime: exponential(100ms) }`;
+  const text = `lightcone: 2\ntitle: T\nnetwork: { latency: 500us }\nservices: { ${services} }\nclients: { u: { calls: lb, rate: 45/s, policy: { timeout: 1s } } }\nfaults: [{ at: 8s, crash: api1, for: 5s }]\nrun: { until: 120s }`;
+  expect(diagnose(text)).toMatchObject({
+    loop: "ejections",
+    path: ["api"],
+    toUs: expect.closeTo(120e6, -6) as number,
+  });
+});

@@ -404,12 +404,15 @@ export function inFlightBehind(systems: readonly Component[], window: LoadWindow
   return sum(Array.from(all, ({ nodes }) => window.mean(nodes, "in-flight")));
 }
 
-/** Returns the replicas of a service that complete nothing, because their calls or the responses were lost. */
-function nodesWithLostCalls(service: Component, window: LoadWindow): Node[] {
-  const canHang = policiesOf(service).some(
+function canHang(caller: Component): boolean {
+  return policiesOf(caller).some(
     (policy) => policy?.timeoutUs === Infinity && policy.deadlineUs === Infinity,
   );
-  if (service.kind !== "service" || !canHang) return [];
+}
+
+/** Returns the replicas of a service that complete nothing, because their calls or the responses were lost. */
+function nodesWithLostCalls(service: Component, window: LoadWindow): Node[] {
+  if (service.kind !== "service" || !canHang(service)) return [];
   const stalled = service.nodes.filter(
     (node) =>
       window.rate([node], "served", "failed", "busy-core-time") === 0 && blockedSlots([node], window) > 0,
@@ -436,7 +439,10 @@ function configuredLimit(component: Component, evidence: Evidence): Omit<Limit, 
   if (hasWaiters && hasDeadlock && evidence.isFinal && fractionOf("acquire-timeouts") === 0)
     return limit("deadlock");
   // Under a fault such as a partition, calls hang and use up any limit. The limit is then a symptom.
-  if (blockingFaults(component, active).length > 0) return undefined;
+  // If only some messages are lost, the calls time out and most requests still succeed.
+  const isFlowing = !canHang(component) && window.rate(nodes, "served") > window.rate(nodes, "failed");
+  if (blockingFaults(component, active).some((one) => one.kind !== "packet-loss" || !isFlowing))
+    return undefined;
   const canLoseCalls = blockingFaults(component, evidence.faults).some((one) => one.kind !== "pause");
   const stalled = evidence.isFinal && canLoseCalls ? nodesWithLostCalls(component, window) : [];
   if (stalled.length > 0) return { ...limit("lost-calls"), nodes: stalled };

@@ -8,6 +8,7 @@ import {
   formatPercent,
   formatTime,
   mean,
+  pluralize,
   reachable,
   sum,
 } from "../../../../base/index.ts";
@@ -289,7 +290,8 @@ function diagnosePart(
     examine(final) ??
     (final && isSampled
       ? (explainHiddenOverload(system, evidenceOf(final), controls) ??
-        explainFlapping(system, evidenceOf(final)))
+        explainFlapping(system, evidenceOf(final)) ??
+        explainRecurringEjections(system, evidenceOf(final), controls))
       : undefined);
   const endsDown = atEnd === undefined && system.components.some(isDown);
   const endsInFault =
@@ -671,6 +673,41 @@ function explainFlapping(
   return undefined;
 }
 
+/** Finds a load balancer whose occasional ejections cause most of the failures, according to a control run without them. */
+function explainRecurringEjections(
+  { components }: MeasuredSystem,
+  { window, active, isFinal }: Evidence,
+  controls: ControlRuns,
+): Diagnosis | undefined {
+  const succeeded = successRatio(components, window) ?? 1;
+  const balancer = components.find(({ nodes }) => window.rate(nodes, "ejections") > 0);
+  const service = balancer?.callees[0];
+  if (service === undefined || succeeded > 1 - MARGIN || blockingFaults(service, active).length > 0)
+    return undefined;
+  // A balancer that ejects its backends for good is described as such.
+  if (keepsEjected(balancer!, { window, active })) return undefined;
+  const control = controls.measure(
+    { mechanisms: ["ejections"], callees: idsOf([service]), fromUs: 0 },
+    window.toUs,
+  );
+  if ("reason" in control) return undefined;
+  const relieved = weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
+  if (1 - relieved > (1 - succeeded) / 2) return undefined;
+  const tense = tenseOf(isFinal);
+  const ejections = Math.round(window.rate(balancer!.nodes, "ejections") / window.perSecond(1));
+  return {
+    headline: `Health check ejections intermittently ${tense("overload", "overloaded")} ${service.name}`,
+    detail: `${balancer!.name} ejected a running replica ${pluralize(ejections, "time")}. In a control run without ejections, ${formatPercent(relieved, 0)} of the requests succeed instead of ${formatPercent(succeeded, 0)}.${describeFaults(active)}`,
+    fromUs: window.fromUs,
+    toUs: window.toUs,
+    isOngoing: isFinal,
+    path: [service.name],
+    admitted: ratio(window.rate(service.nodes, "served", "failed"), utilizationOf(service.nodes, window)),
+    loop: "ejections",
+    retrying: [],
+  };
+}
+
 /**
  * Finds a service whose queue comes and goes, but causes most of the failures: they do not occur in a control run without
  * its limit.
@@ -734,6 +771,18 @@ function withOtherCauses(
     const suspect =
       (found.isOngoing && found.bottleneck.kind === "unavailable" ? undefined : describeStopped(down)) ??
       (found.isOngoing ? undefined : describeLocalRejections(components, evidence.window));
+    const failed = failureRatio(components, evidence.window);
+    if (
+      suspect === undefined &&
+      !found.isOngoing &&
+      found.toUs <= evidence.window.fromUs &&
+      failed >= 2 * MARGIN
+    )
+      return {
+        ...found,
+        headline: `${found.headline}; requests still fail later`,
+        detail: `${found.detail} ${capitalize(formatSpan(evidence.window))}, ${formatPercent(Math.min(1, failed), 0)} of the requests fail without a lasting queue. That can have another cause.`,
+      };
     return suspect === undefined
       ? found
       : { ...found, headline: `${found.headline}; ${suspect}, which may be why requests fail` };
@@ -970,7 +1019,10 @@ function explain(
   ];
   const detail = sentences.filter((sentence) => sentence !== "").join(" ");
   const headline = headlineOf(load, feedback.loop, tense);
-  const late = feedback.loop === "unknown" ? describeLateWithoutRepeats(load) : undefined;
+  const late =
+    feedback.loop === "unknown" && (load.control?.succeeded ?? 1) < 0.5
+      ? describeLateWithoutRepeats(load)
+      : undefined;
   return {
     headline: late === undefined ? headline : `${capitalize(late)}; in addition, ${uncapitalize(headline)}`,
     detail: detail === "" ? describeBacklog(queue, window, tense) : detail,
@@ -986,7 +1038,10 @@ function describeLateWithoutRepeats({ limit, control }: Load): string | undefine
 }
 
 /** Returns whether a component is a load balancer that uses fewer than half of its running backends on average. */
-function keepsEjected({ kind, nodes, callees }: Component, { window, active }: Evidence): boolean {
+function keepsEjected(
+  { kind, nodes, callees }: Component,
+  { window, active }: Pick<Evidence, "window" | "active">,
+): boolean {
   if (kind !== "load-balancer" || nodes.some(({ status }) => status !== "up")) return false;
   const running = callees[0]!.nodes.filter(
     ({ id, status }) => status === "up" && !active.some((one) => one.nodes.includes(id)),
