@@ -1696,7 +1696,8 @@ function checkClientTime(
   // variation.
   if (mean(fractions.slice(BLOCKS / 2)) <= tolerated || lost - (hasLastingFault ? 0 : 2 * error) <= tolerated)
     return { state: "normal" };
-  const description = `the clients${owner} spend ${formatPercent(lost, 1)} of their time ${formatSpan(bounds[0]!, nextBinUs(bounds.at(-1)!))} on requests that fail, hang or are slow`;
+  // Requests are counted from the start of their time bin, so the estimate can slightly exceed the whole time.
+  const description = `the clients${owner} spend ${formatPercent(Math.min(1, lost), 1)} of their time ${formatSpan(bounds[0]!, nextBinUs(bounds.at(-1)!))} on requests that fail, hang or are slow`;
   const isPersistent = lost - 3 * error > tolerated && decline(fractions, 2) <= lost / 10;
   return { state: isPersistent ? "degraded" : "unclear", description };
 }

@@ -1413,3 +1413,20 @@ it("names ejections that recur long after a crash", () => {
     toUs: expect.closeTo(120e6, -6) as number,
   });
 });
+
+it("names a retry storm although closed-loop background clients saturate the service without it", () => {
+  const text = `lightcone: 2
+title: T
+network: { latency: 1ms }
+services: { api: { concurrency: 4, serviceTime: constant(40ms) } }
+clients:
+  web: { calls: api, rate: 50/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } } }
+  batch: { calls: api, count: 8, thinkTime: 0, policy: { timeout: 10s } }
+faults: [{ at: 5s, pause: api, for: 3s }]
+run: { until: 40s }`;
+  const run = createRun(open(text));
+  run.advance();
+  const { diagnosis, recovery } = run.result({ diagnoses: true, acceptsOutage: true });
+  expect(diagnosis).toMatchObject({ loop: "client-retries", retrying: ["web"] });
+  expect(JSON.stringify(recovery)).toContain("spend 100% of their time");
+});

@@ -196,7 +196,7 @@ function examine(
     return { ...common, outcome: "unclear" };
   if (demand !== undefined && demand.offered * (1 - demand.margin) > capacity!)
     return { ...common, ...figures, outcome: "overloaded" };
-  const isClosed = groups.every((one) => loadOf(one.nodes[0]!)?.thinkTime !== undefined);
+  const isClosed = groups.some((one) => loadOf(one.nodes[0]!)?.thinkTime !== undefined);
   return {
     ...common,
     ...figures,
