@@ -1084,3 +1084,14 @@ test("says from when a run with several faults did not recover", () => {
   const { baseline } = rankRuns({ Baseline: thrice({ recovery }) });
   expect(formatMitigationCells(baseline!).recoveryTime).toEqual(["Not within 6 s", "(from 30 s)"]);
 });
+
+test("relieves a service that its health checks saturate", () => {
+  const services = `lb: { program: load-balancer, calls: api, healthCheck: { interval: 100ms, timeout: 200ms } },
+    api: { replicas: 2, concurrency: 1, serviceTime: constant(100ms) }`;
+  const plan = planOf(system(services, "calls: lb, rate: 10/s, policy: { timeout: 500ms }"));
+  expect(plan.diagnosis).toMatchObject({ bottleneck: { system: "api", kind: "work" } });
+  expect(settingsOf(plan)).toMatchObject({
+    "More capacity": { "services.api.concurrency": "2" },
+    "Fewer health checks": { "services.lb.healthCheck.interval": "1s" },
+  });
+});

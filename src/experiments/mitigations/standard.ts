@@ -34,7 +34,8 @@ interface Options {
   readonly overflow?: string;
   readonly visibilityTimeout?: number;
   readonly algorithm?: string;
-  readonly healthCheck?: { readonly timeout: number };
+  readonly serviceTime?: Distribution;
+  readonly healthCheck?: { readonly interval: number; readonly timeout: number };
   readonly passiveHealthCheck?: { readonly maxFailures?: number };
   readonly singleFlight?: boolean;
   readonly leases?: boolean;
@@ -146,6 +147,7 @@ export function standardMitigations(
       }),
     ...(typeof longerVisibility(site) !== "string" && { "Longer visibility timeout": longerVisibility }),
     ...(typeof tolerantHealthChecks(site) !== "string" && { "Tolerant health checks": tolerantHealthChecks }),
+    ...(typeof fewerHealthChecks(site) !== "string" && { "Fewer health checks": fewerHealthChecks }),
     ...(site.path.some((one) => optionsOf(one).contention !== undefined) && {
       "Concurrency limit": limitConcurrency,
     }),
@@ -695,6 +697,27 @@ function tolerantHealthChecks({ edges, path }: Site): Proposal {
             `Ejection after ${failures} failures`,
           ),
       ].filter((one) => one !== undefined);
+    }),
+  );
+}
+
+/** A health check holds a slot for the service time, as a request does. */
+function fewerHealthChecks({ edges, path }: Site): Proposal {
+  return combine(
+    edges.flatMap(({ from, to }) => {
+      if (!isSystem(from) || !path.includes(to)) return [];
+      const [{ healthCheck }, { serviceTime, concurrency = 1 }] = [optionsOf(from), optionsOf(to)];
+      if (healthCheck === undefined || serviceTime === undefined) return [];
+      const share = (from.replicas.length * meanUs(serviceTime)) / (healthCheck.interval * concurrency);
+      const intervalUs = 10 * healthCheck.interval;
+      return share < 1 - TARGET_UTILIZATION
+        ? []
+        : changeOption(
+            from,
+            "healthCheck.interval",
+            formatDuration(intervalUs),
+            `Health checks every ${formatTime(intervalUs)}`,
+          );
     }),
   );
 }

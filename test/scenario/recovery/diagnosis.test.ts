@@ -1276,7 +1276,7 @@ it.each(["interval: 20ms, timeout: 5s", "interval: 1s, timeout: 10ms"])(
       "",
       30,
     );
-    expect(`${headline} ${detail}`).toMatch(/health checks of lb eject|load balancer ejects/);
+    expect(`${headline} ${detail}`).toMatch(/health checks of lb (eject|overload)/);
     expect(headline).not.toContain("intermittently");
   },
 );

@@ -255,7 +255,15 @@ function diagnosePart(
   };
   const examineBefore = (event: string, window: LoadWindow | undefined): Diagnosis | undefined => {
     const one = examine(window);
-    return one?.bottleneck === undefined ? one : { ...one, headline: `${one.headline} before ${event}` };
+    if (one?.bottleneck === undefined) return one;
+    const ended = labelsOf(
+      faults.filter(({ toUs }) => toUs <= one.fromUs && toUs > one.fromUs - MIN_FINAL_US),
+    );
+    const detail =
+      ended.length === 0
+        ? one.detail
+        : `${one.detail} Faults that had just ended: ${formatList(ended, "; ")}.`;
+    return { ...one, headline: `${one.headline} before ${event}`, detail };
   };
   const untilEnd = (one: Diagnosis): Diagnosis =>
     finalQueues?.includes(one.path[0]!) === true
@@ -335,9 +343,9 @@ function diagnosePart(
       retrying: [],
     };
   const ejected = describeEjected(system.components, evidenceOf(final));
-  const intermittent =
-    isSampled && ejected === undefined ? explainIntermittent(system, evidenceOf(final), controls) : undefined;
-  if (intermittent !== undefined) return intermittent;
+  const explainRest = ejected === undefined ? explainIntermittent : explainBusyBackends;
+  const rest = isSampled ? explainRest(system, evidenceOf(final), controls) : undefined;
+  if (rest !== undefined) return rest;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
   // The recovery verdict covers the whole run, so it says nothing about one part.
@@ -655,11 +663,12 @@ function explainFlapping(
     if (demand?.capacity === undefined || demand.offered * (1 - demand.margin) <= demand.capacity) continue;
     const load = { limit, demand, repeaters: demand.repeaters, control: undefined };
     const loop = demand.repeaters.length === 0 ? "none" : "unknown";
+    const checks = healthCheckShare(nodes, window);
     const retries =
       loop === "none" ? "" : ` That includes ${formatList(repeatKindsOf(demand.repeaters), " and ")}.`;
     return {
       headline: headlineOf(load, loop, tense),
-      detail: `${describeDemand(limit, demand, tense)}${retries} Its queue does not last, because ${name} keeps ejecting its replicas.${describeFaults(active)}`,
+      detail: `${describeDemand(limit, demand, tense)}${retries} Its queue does not last, because ${name} keeps ejecting its replicas.${checks < MARGIN ? "" : ` Health checks use ${formatPercent(checks, 0)} of its slots.`}${describeFaults(active)}`,
       fromUs: window.fromUs,
       toUs: window.toUs,
       isOngoing: true,
@@ -704,6 +713,27 @@ function explainRecurringEjections(
     path: [service.name],
     admitted: ratio(window.rate(service.nodes, "served", "failed"), utilizationOf(service.nodes, window)),
     loop: "ejections",
+    retrying: [],
+  };
+}
+
+/** Finds the backends that a load balancer keeps ejected if its health checks alone keep them busy. */
+function explainBusyBackends({ components }: MeasuredSystem, evidence: Evidence): Diagnosis | undefined {
+  const { window, isFinal } = evidence;
+  const balancer = components.find((one) => keepsEjected(one, evidence))!;
+  const { name, nodes } = balancer.callees[0]!;
+  const share = healthCheckShare(nodes, window);
+  if (share < 0.5) return undefined;
+  const tense = tenseOf(isFinal);
+  return {
+    headline: `The health checks of ${balancer.name} ${tense("overload", "overloaded")} ${name}`,
+    detail: `They ${tense("use", "used")} ${formatPercent(Math.min(1, share), 0)} of its slots, and ${balancer.name} ${tense("ejects", "ejected")} its running replicas.`,
+    fromUs: window.fromUs,
+    toUs: window.toUs,
+    isOngoing: isFinal,
+    bottleneck: { system: name, nodes: nodes.map((node) => node.name), kind: "work" },
+    path: [name],
+    loop: "unknown",
     retrying: [],
   };
 }
@@ -819,10 +849,11 @@ function withOtherCauses(
         : found.path.slice(0, -1).includes(next!.path.at(-1)!.name)
           ? `in addition, ${limit} is too low`
           : `the next limit is ${limit}`;
-  // If the requests are too slow even without a queue, the saturation is only a symptom.
+  // If the requests are too slow or get lost even without a queue, the saturation is only a symptom.
   const isSymptom =
     relieved < succeeded + MARGIN &&
-    cause?.startsWith("most responses") === true &&
+    cause !== undefined &&
+    /^(most responses|requests fail during)/.test(cause) &&
     !(found.loop in LOOP_SUBJECTS);
   const headline = isSymptom
     ? `${capitalize(cause)}; in addition, ${uncapitalize(found.headline)}`
