@@ -96,6 +96,7 @@ export class Backends implements Caller, Selector {
     this.#endWait(call, this.state.tickets.get(call.slot)![0]!);
     if (!hasTimedOut) return;
     this.state.triggered["connections.queueTimeout"] = true;
+    if (call.edge === EDGES.requests) this.state.queueTimeouts = (this.state.queueTimeouts ?? 0) + 1;
     // The queue timeout defaults to the policy's timeout, which has then had an effect too.
     const { options, layers } = this.rpc.edges[call.edge]!;
     if (this.queueTimeoutUs === options.policy.timeoutUs) layers.triggered.timeout = true;

@@ -131,6 +131,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       responses: counter("requests that received a response"),
       timely: counter("successful responses received in time"),
       late: counter("successful responses received after their timeout"),
+      "queue-timeouts": counter("attempts that timed out while they waited for a backend connection"),
       ejections: counter("backends ejected by an active or a passive health check"),
       "queue-length": {
         kind: "gauge",
@@ -159,6 +160,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.responded,
       state.rpc.timely,
       state.rpc.late,
+      state.queueTimeouts ?? 0,
       state.ejections,
       state.waitingLoad,
       Math.max(0, requestEdge(state).inFlight - state.waitingLoad - requestEdge(state).layers.waiting),

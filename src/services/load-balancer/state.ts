@@ -74,6 +74,8 @@ export interface BalancerState {
   hadFailure: boolean;
   failed: number;
   responded: number;
+  /** The number of attempts that timed out while they waited for a connection. Absent until the first. */
+  queueTimeouts?: number;
   /** The number of times that an active or passive health check took a backend out of rotation. */
   ejections: number;
 }

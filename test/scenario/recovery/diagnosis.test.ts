@@ -902,7 +902,7 @@ it.each([
   [
     "600ms",
     "Most responses to c arrive after its timeout; in addition, the",
-    /without this limit, 0% of the requests succeed, as in this run/,
+    /without this limit of recs, 0% of the requests succeed, as in this run/,
   ],
   ["100ms", "The", /^(?!.*without this limit)/],
 ])(
@@ -1003,7 +1003,7 @@ it("names the next limit if lifting the bottleneck's does not end the overload",
   const { headline, detail } = diagnosisOf(services, `${clients} 150/s`);
   expect(headline).toMatch(/ of api; the next limit is the capacity of db$/);
   expect(detail).toContain(
-    "In a control run without this limit, 0% of the requests succeed, as in this run.",
+    "In a control run without this limit of api, 0% of the requests succeed, as in this run.",
   );
   expect(diagnosisOf(services, `${clients} 80/s`).headline).not.toContain(";");
 });
@@ -1429,4 +1429,27 @@ run: { until: 40s }`;
   const { diagnosis, recovery } = run.result({ diagnoses: true, acceptsOutage: true });
   expect(diagnosis).toMatchObject({ loop: "client-retries", retrying: ["web"] });
   expect(JSON.stringify(recovery)).toContain("spend 100% of their time");
+});
+
+it.each(["5s", "1s", "300ms"])(
+  "counts the requests that wait %s for a connection in vain as demand",
+  (timeout) => {
+    const services = `lb: { program: load-balancer, calls: db, connections: 2, policy: { timeout: ${timeout} } }, ${DB}`;
+    expect(diagnosisOf(services, "calls: lb, rate: 400/s, policy: { timeout: 1s }", "", 15)).toMatchObject({
+      bottleneck: { system: "db", offered: near(400), capacity: near(100) },
+      admitted: near(100),
+    });
+  },
+);
+
+it("does not blame the concurrency of a service whose slots wait for its pool", () => {
+  const services = `api: { concurrency: 20, pools: { conn: 2 }, endpoints: { get: { pool: conn, call: db, policy: { timeout: 5s } } } }, ${DB}`;
+  const { headline, detail } = diagnosisOf(
+    services,
+    "calls: api.get, rate: 150/s, policy: { timeout: 1s }",
+    "",
+    15,
+  );
+  expect(headline).toContain('pool "conn"');
+  expect(detail).not.toContain("The concurrency of api");
 });

@@ -101,7 +101,7 @@ const KEEPS_CALLS_FLOWING: readonly Disturbance["kind"][] = [
   "clock-step",
 ];
 
-const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped"];
+const REJECTIONS = ["rejected", "shed", "expired", "throttled", "dropped", "queue-timeouts"];
 
 /**
  * Returns the congested systems. Those that failing clients depend on come first, then those whose clients are still
@@ -181,7 +181,9 @@ export function flowThrough({ nodes }: Component, window: LoadWindow): { offered
   const offered = window.rate(nodes, "offered");
   const backlog = window.backlog(nodes);
   const growth = window.perSecond(backlog.at(-1)! - backlog[0]!);
-  return { offered, admitted: Math.max(0, offered - growth - window.rate(nodes, ...REJECTIONS)) };
+  // A load balancer can retry a request that timed out in its queue, so several timeouts can concern one request.
+  const least = window.rate(nodes, "queue-timeouts") > 0 ? window.rate(nodes, "responses") : 0;
+  return { offered, admitted: Math.max(least, offered - growth - window.rate(nodes, ...REJECTIONS)) };
 }
 
 /** Returns the requests per second that a system would admit if all of its replicas were like the congested ones. */
@@ -193,13 +195,14 @@ export function admittedWhenBusy(system: Component, window: LoadWindow): number 
 
 /**
  * Returns whether a service's slots limit it even if a dependency on `nodes` had more capacity. They are all in use, and
- * fewer than a tenth of them wait in that dependency's queue.
+ * fewer than a tenth of them wait in that dependency's queue or for a pool, lock or bulkhead.
  */
 export function isSlotLimited(caller: Component, nodes: readonly Node[], window: LoadWindow): boolean {
   return (
     caller.kind === "service" &&
     slotUtilization(caller.nodes, window) >= SATURATED &&
-    congestionOf(nodes, window) < 0.1 * window.mean(caller.nodes, "concurrency")
+    congestionOf(nodes, window) + window.mean(caller.nodes, "acquire-queue-length", "bulkhead-queue-length") <
+      0.1 * window.mean(caller.nodes, "concurrency")
   );
 }
 

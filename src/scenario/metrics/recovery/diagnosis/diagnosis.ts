@@ -846,7 +846,7 @@ function withOtherCauses(
       ? `in addition, ${cause}`
       : limit === undefined
         ? "requests fail even with unlimited capacity there"
-        : found.path.slice(0, -1).includes(next!.path.at(-1)!.name)
+        : next!.kind !== "lock" && found.path.slice(0, -1).includes(next!.path.at(-1)!.name)
           ? `in addition, ${limit} is too low`
           : `the next limit is ${limit}`;
   // If the requests are too slow or get lost even without a queue, the saturation is only a symptom.
@@ -866,7 +866,7 @@ function withOtherCauses(
       isExplained || (cause !== undefined && found.headline.startsWith(capitalize(cause)))
         ? found.headline
         : headline,
-    detail: `${found.detail} In a control run without ${resources.length === 1 ? "this limit" : "these limits"}, ${outcome}.${rest}`,
+    detail: `${found.detail} In a control run without ${resources.length === 1 ? `this limit of ${found.bottleneck.system}` : "these limits"}, ${outcome}.${rest}`,
   };
 }
 
