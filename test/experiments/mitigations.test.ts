@@ -1095,3 +1095,22 @@ test("relieves a service that its health checks saturate", () => {
     "Fewer health checks": { "services.lb.healthCheck.interval": "1s" },
   });
 });
+
+test("guards a bottleneck with two routes although its capacity cannot be measured", () => {
+  const plan = planOf(`lightcone: 2
+title: Two routes
+services:
+  api: { concurrency: 20, serviceTime: 1ms, calls: db, policy: { timeout: 5s } }
+  db: { concurrency: 2, serviceTime: constant(40ms) }
+  rep: { concurrency: 20, serviceTime: 1ms, calls: db, policy: { timeout: 300ms, retry: { maxAttempts: 5 } } }
+clients:
+  u: { calls: api, rate: 25/s, policy: { timeout: 1s } }
+  r: { calls: rep, rate: 12/s, policy: { timeout: 10s } }
+faults: [{ at: 8s, pause: db, for: 2s }]
+run: { until: 30s }`);
+  // The database serves 2 / 40 ms = 50 requests per second.
+  expect(settingsOf(plan)).toMatchObject({
+    "LIFO queue": { "services.db.queueDiscipline": "lifo" },
+    "Rate limit": { "services.db.rateLimit": "45/s" },
+  });
+});

@@ -298,7 +298,7 @@ function guardedOf(
   const sources = reachable<Edge["from"]>([bottleneck], (one) =>
     one === queue ? [] : callersOf(one, edges),
   );
-  const { capacity: saturated, nodes = [] } = diagnosis?.bottleneck ?? {};
+  const { throughput, capacity: saturated = throughput, nodes = [] } = diagnosis?.bottleneck ?? {};
   // Limits apply to each replica, so idle replicas must not lower those of the saturated ones.
   const isUneven = kindOf(bottleneck) === "service" && nodes.length < bottleneck.replicas.length;
   const capacity =

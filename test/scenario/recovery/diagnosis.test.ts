@@ -1147,7 +1147,7 @@ it.each(["load: c, to: 155/s", "reconfigure: db, to: { queueSize: 100000 }"])(
   "reports an overload that outlasts a change just before the end (%s)",
   (change) => {
     expect(diagnosisOf(DB, OVERLOAD, `{ at: 19.8s, ${change} }`)).toMatchObject({
-      headline: `The load exceeded the capacity of db before ${change.startsWith("reconfigure") ? "the change at 19.8 s" : "the last fault"}`,
+      headline: `The load exceeded the capacity of db before ${/^(reconfigure|load)/.test(change) ? "the change at 19.8 s" : "the last fault"}`,
       isOngoing: true,
       bottleneck: { capacity: near(100), offered: near(150) },
     });
@@ -1261,7 +1261,7 @@ it("mentions a retry storm that began before a late rise in the load", () => {
   const faults = `${PAUSE}, { at: 16s, load: c, to: 150/s }`;
   expect(diagnosisOf(DB, `calls: db, rate: 60/s, ${RETRIES}`, faults)).toMatchObject({
     headline: "The load exceeds the capacity of db even without retries",
-    detail: expect.stringContaining("Retries kept db saturated before the last fault.") as string,
+    detail: expect.stringContaining("Retries kept db saturated before the change at 16 s.") as string,
   });
 });
 
@@ -1452,4 +1452,25 @@ it("does not blame the concurrency of a service whose slots wait for its pool", 
   );
   expect(headline).toContain('pool "conn"');
   expect(detail).not.toContain("The concurrency of api");
+});
+
+it.each([28, 30, 31, 32, 34])(
+  "attributes the failures to a backlog that drains around the end, at %d s",
+  (seconds) => {
+    const db = "db: { concurrency: 4, serviceTime: constant(40ms) }";
+    const found = diagnosisOf(
+      db,
+      `calls: db, rate: 30/s, ${RETRIES}`,
+      "{ at: 8s, pause: db, for: 3s }",
+      seconds,
+    );
+    expect(found.headline).not.toContain("still fail");
+    expect(found.bottleneck).toMatchObject({ system: "db", kind: "work" });
+  },
+);
+
+it("states no capacity for a service whose health checks need all of it", () => {
+  const services = `lb: { program: load-balancer, calls: api, healthCheck: { interval: 50ms, timeout: 20s } }, api: { serviceTime: constant(60ms) }`;
+  const { headline, bottleneck } = diagnosisOf(services, "calls: lb, rate: 5/s, policy: { timeout: 1s }");
+  expect([headline, bottleneck!.capacity]).toEqual(["The health checks of lb overload api", undefined]);
 });

@@ -110,6 +110,8 @@ interface Bottleneck {
   readonly resource?: string;
   /** The throughput at full utilization. Absent if it cannot be measured. */
   readonly capacity?: number;
+  /** The measured throughput of a service whose `capacity` is absent. */
+  readonly throughput?: number;
   /** The load that the bottleneck would receive if no tier in front of it queued or rejected requests. */
   readonly offered?: number;
   /** `offered` in a control run without retries, hedges and redeliveries. */
@@ -275,7 +277,9 @@ function diagnosePart(
     if (last === undefined) return undefined;
     const startUs = Math.max(firstStartUs, ...changesUs.filter((us) => us < last.fromUs));
     const one = examineBefore(
-      last.kind === "reconfigure" ? `the change at ${formatInstant(last.fromUs)}` : "the last fault",
+      last.kind === "reconfigure" || last.kind === "load"
+        ? `the change at ${formatInstant(last.fromUs)}`
+        : "the last fault",
       secondHalf(startUs, last.fromUs - 1),
     );
     if (one === undefined) return undefined;
@@ -312,6 +316,8 @@ function diagnosePart(
     (recovery?.kind === "not-recovered"
       ? undefined
       : mostInformative([
+          // A backlog can finish draining within the final span.
+          final && isFailing(final) ? examine(final.slice(0, final.samples.length >> 1)) : undefined,
           examineBefore(
             "the recovery",
             drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
@@ -326,8 +332,6 @@ function diagnosePart(
             .map(({ fromUs }) =>
               examine(secondHalf(Math.max(firstStartUs, ...changesUs.filter((us) => us < fromUs)), fromUs)),
             ),
-          // A backlog can finish draining within the final span.
-          final && isFailing(final) ? examine(final.slice(0, final.samples.length >> 1)) : undefined,
         ]));
   if (found !== undefined || !hasServices(cluster.nodes))
     return found && final ? withOtherCauses(found, system, evidenceOf(final), controls) : found;
@@ -343,8 +347,12 @@ function diagnosePart(
       retrying: [],
     };
   const ejected = describeEjected(system.components, evidenceOf(final));
-  const explainRest = ejected === undefined ? explainIntermittent : explainBusyBackends;
-  const rest = isSampled ? explainRest(system, evidenceOf(final), controls) : undefined;
+  const ejecting = system.components.find((one) => keepsEjected(one, evidenceOf(final)));
+  const rest = !isSampled
+    ? undefined
+    : ejecting === undefined
+      ? explainIntermittent(system, evidenceOf(final), controls)
+      : explainHealthCheckLoad(ejecting, evidenceOf(final));
   if (rest !== undefined) return rest;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
   const failed = ratio(sum(completed.map((one) => one.failed)), sum(completed.map((one) => one.requests)));
@@ -635,7 +643,7 @@ function explainHiddenOverload(
       fromUs,
       toUs,
       isOngoing: evidence.isFinal,
-      bottleneck: toBottleneck(load),
+      bottleneck: toBottleneck(load, window),
       path: limit!.path.map(({ name }) => name),
       admitted: admittedWhenBusy(queue, window),
       loop: "none",
@@ -672,7 +680,7 @@ function explainFlapping(
       fromUs: window.fromUs,
       toUs: window.toUs,
       isOngoing: true,
-      bottleneck: toBottleneck(load),
+      bottleneck: toBottleneck(load, window),
       path: [service.name],
       admitted: (demand.capacity * service.nodes.length) / nodes.length,
       loop,
@@ -717,17 +725,17 @@ function explainRecurringEjections(
   };
 }
 
-/** Finds the backends that a load balancer keeps ejected if its health checks alone keep them busy. */
-function explainBusyBackends({ components }: MeasuredSystem, evidence: Evidence): Diagnosis | undefined {
+/** Describes the backends of a load balancer if most of their slots are busy with health checks. */
+function explainHealthCheckLoad(balancer: Component, evidence: Evidence): Diagnosis | undefined {
   const { window, isFinal } = evidence;
-  const balancer = components.find((one) => keepsEjected(one, evidence))!;
   const { name, nodes } = balancer.callees[0]!;
   const share = healthCheckShare(nodes, window);
   if (share < 0.5) return undefined;
+  const ejects = keepsEjected(balancer, evidence) || window.rate(balancer.nodes, "ejections") > 0;
   const tense = tenseOf(isFinal);
   return {
     headline: `The health checks of ${balancer.name} ${tense("overload", "overloaded")} ${name}`,
-    detail: `They ${tense("use", "used")} ${formatPercent(Math.min(1, share), 0)} of its slots, and ${balancer.name} ${tense("ejects", "ejected")} its running replicas.`,
+    detail: `They ${tense("use", "used")} ${formatPercent(Math.min(1, share), 0)} of its slots${ejects ? `, and ${balancer.name} ${tense("ejects", "ejected")} its replicas` : ""}. Requests ${tense("arrive", "arrived")} at ${formatNumber(window.rate(nodes, "offered"))} req/s.${describeFaults(evidence.active)}`,
     fromUs: window.fromUs,
     toUs: window.toUs,
     isOngoing: isFinal,
@@ -801,7 +809,13 @@ function withOtherCauses(
     const suspect =
       (found.isOngoing && found.bottleneck.kind === "unavailable" ? undefined : describeStopped(down)) ??
       (found.isOngoing ? undefined : describeLocalRejections(components, evidence.window));
-    const failed = failureRatio(components, evidence.window);
+    // The failures in the first half of the window can be due to a backlog that drains within it.
+    const end = evidence.window.slice(evidence.window.samples.length >> 1, Infinity);
+    const isQueued = components.some(
+      ({ kind, nodes }) => kind !== "clients" && mean(evidence.window.backlog(nodes)) >= nodes.length,
+    );
+    const failed =
+      isQueued || failureRatio(components, end) < 2 * MARGIN ? 0 : failureRatio(components, evidence.window);
     if (
       suspect === undefined &&
       !found.isOngoing &&
@@ -1008,7 +1022,7 @@ function explain(
     path: (limit?.path ?? [queue]).map(({ name }) => name),
     admitted: admittedAt(queue, load, evidence, before),
     retrying: namesOf(repeaters),
-    ...(load !== undefined && { bottleneck: toBottleneck(load) }),
+    ...(load !== undefined && { bottleneck: toBottleneck(load, window) }),
   };
   const target = limit?.path.at(-1) ?? queue;
   const balancer = findEjections(target, evidence);
@@ -1024,6 +1038,9 @@ function explain(
     };
   }
   if (load === undefined) return { ...explainQueue(queue, evidence, tense), ...common };
+  const checker = target.callers.find(({ kind }) => kind === "load-balancer");
+  const checked = checker && explainHealthCheckLoad(checker, evidence);
+  if (checked !== undefined) return checked;
   const feedback: Feedback = isStopped ? { loop: "none" } : findFeedback(load, evidence, before);
   const rejected = rejectedRatio(load.limit.nodes, window);
   const sentences = [
@@ -1357,9 +1374,10 @@ function describeBacklog(queue: Component, window: LoadWindow, tense: Tense): st
   return `The queue length at ${labelOf(queue, queue.nodes)} ${tense("averages", "averaged")} ${formatNumber(mean(window.backlog(queue.nodes)))}.`;
 }
 
-function toBottleneck({ limit, demand, repeaters, control }: Load): Bottleneck {
+function toBottleneck({ limit, demand, repeaters, control }: Load, window: LoadWindow): Bottleneck {
   const { path, nodes, kind, resource } = limit;
   const isComparable = control?.nodes.length === nodes.length;
+  const throughput = demand?.capacity === undefined ? window.rate(nodes, "served") : 0;
   const firstAttempts = repeaters.length === 0 ? demand?.offered : isComparable ? control.offered : undefined;
   return {
     system: path.at(-1)!.name,
@@ -1367,6 +1385,7 @@ function toBottleneck({ limit, demand, repeaters, control }: Load): Bottleneck {
     kind,
     ...(resource !== undefined && { resource }),
     ...(demand?.capacity !== undefined && { capacity: demand.capacity }),
+    ...(throughput > 0 && { throughput }),
     ...(demand !== undefined && { offered: demand.offered }),
     ...(firstAttempts !== undefined && { firstAttempts }),
   };
