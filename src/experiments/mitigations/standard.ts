@@ -168,15 +168,13 @@ export function furtherCapacity(
 ): Mitigation | undefined {
   const { offered = 0, firstAttempts = offered, capacity = 0 } = diagnosis?.bottleneck ?? {};
   // Closed-loop clients without think time saturate any capacity.
-  if (
-    clientGroupsOf(scenario.document).every(
-      ({ workload }) => !("rate" in workload && workload.rate !== undefined),
-    )
-  )
-    return undefined;
+  const isOpen = clientGroupsOf(scenario.document).map(
+    ({ workload }) => "rate" in workload && workload.rate !== undefined,
+  );
+  if (!isOpen.includes(true)) return undefined;
+  const maxLoad = isOpen.includes(false) ? capacity / TARGET_UTILIZATION : TARGET_UTILIZATION * capacity;
   const isOverload = ["none", "abandoned-work", "unknown"].includes(diagnosis?.loop ?? "");
-  if (diagnosis?.isOngoing !== true || !isOverload || firstAttempts < TARGET_UTILIZATION * capacity)
-    return undefined;
+  if (diagnosis?.isOngoing !== true || !isOverload || firstAttempts < maxLoad) return undefined;
   const step = standardMitigations(scenario, diagnosis).find(({ name }) => name === MORE_CAPACITY)!;
   return "reason" in step ? undefined : step;
 }

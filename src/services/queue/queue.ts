@@ -216,7 +216,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     orderedBacklog: ({ waitingByKey, messages }) =>
       Array.from(waitingByKey).flatMap(([key, { items, head }]) =>
         items.slice(head).flatMap((handle) => {
-          const { where, storedUs } = messages.items[handle!]!;
+          const { where, storedUs } = messages.items[handle]!;
           return where === "done" ? [] : { key, atUs: storedUs };
         }),
       ),

@@ -285,7 +285,9 @@ it.each([
   const services = `lb: { program: load-balancer, calls: db }, db: { replicas: 3, concurrency: 2, serviceTime: constant(80ms) }`;
   const slow = "{ at: 4s, slow-node: db1, factor: 6.25 }";
   expect(diagnosisOf(services, `calls: lb, rate: ${rate}/s, ${RETRIES}`, slow, 40)).toMatchObject({
-    headline: "The load exceeds the capacity of db1 even without retries",
+    // The slow replica needs the whole timeout of 500 ms even without a queue.
+    headline:
+      "The load exceeds the capacity of db1 even without retries; requests fail even with unlimited capacity there",
     bottleneck: { nodes: ["db1"], capacity: near(4) },
   });
 });
@@ -1147,7 +1149,7 @@ it.each(["load: c, to: 155/s", "reconfigure: db, to: { queueSize: 100000 }"])(
   "reports an overload that outlasts a change just before the end (%s)",
   (change) => {
     expect(diagnosisOf(DB, OVERLOAD, `{ at: 19.8s, ${change} }`)).toMatchObject({
-      headline: `The load exceeded the capacity of db before ${/^(reconfigure|load)/.test(change) ? "the change at 19.8 s" : "the last fault"}`,
+      headline: "The load exceeded the capacity of db before the change at 19.8 s",
       isOngoing: true,
       bottleneck: { capacity: near(100), offered: near(150) },
     });
@@ -1473,4 +1475,15 @@ it("states no capacity for a service whose health checks need all of it", () => 
   const services = `lb: { program: load-balancer, calls: api, healthCheck: { interval: 50ms, timeout: 20s } }, api: { serviceTime: constant(60ms) }`;
   const { headline, bottleneck } = diagnosisOf(services, "calls: lb, rate: 5/s, policy: { timeout: 1s }");
   expect([headline, bottleneck!.capacity]).toEqual(["The health checks of lb overload api", undefined]);
+});
+
+it.each([60, 155])("names message loss that causes the failures at %d requests per second", (rate) => {
+  // All three attempts fail for (1 − 0.75²)³ = 8.4% of the requests, whatever the capacity.
+  const text = `lightcone: 2
+title: T
+network: { loss: 25% }
+services: { api: { concurrency: 4, serviceTime: constant(20ms) } }
+clients: { u: { calls: api, rate: ${rate}/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } } } }
+run: { until: 30s }`;
+  expect(diagnose(text)!.headline).toMatch(/^(No bottleneck, but t|T)he network loses 25% of the messages/);
 });

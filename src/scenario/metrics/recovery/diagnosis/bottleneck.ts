@@ -66,6 +66,8 @@ export interface Evidence {
   /** Whether the clients stop sending requests before the run ends. */
   readonly hasLoadEnded: boolean;
   readonly hasDeadlock: boolean;
+  /** The probability that the network loses a message without a fault. */
+  readonly loss: number;
 }
 
 /** A resource is saturated if it is in use, or has a queue, for this fraction of the time. */

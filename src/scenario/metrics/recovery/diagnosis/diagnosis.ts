@@ -120,6 +120,8 @@ interface Bottleneck {
 
 /** Runs with fewer requests, such as scripted ones, have no meaningful rates. */
 const MIN_REQUESTS = 50;
+/** From this fraction of failed requests, a control run tests whether the bottleneck causes them. */
+const MIN_FAILURES = 0.02;
 /** The length of the healthy time before a fault that is compared with the congestion. */
 const BASELINE_US = 5_000_000;
 /** The number of latest faults during which congestion is looked for. */
@@ -246,6 +248,7 @@ function diagnosePart(
     isFinal: window.toUs === final?.toUs && !endsIdle,
     hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
+    loss: cluster.spec.network.defaults.loss,
   });
   const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
     if (window === undefined || !isSampled) return undefined;
@@ -377,7 +380,8 @@ function diagnosePart(
       : (ejected ??
         describeLateResponses(system.components, final) ??
         describeInjected(system.components, final) ??
-        describeBlocking(groups, lasting)));
+        describeBlocking(groups, lasting) ??
+        describeLoss(evidenceOf(final))));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, untilUs)!)
@@ -541,6 +545,10 @@ function describeBlocking(
 ): string | undefined {
   const [label] = labelsOf(components.flatMap((one) => blockingFaults(one, faults)));
   return label && `requests fail during a fault: ${label}`;
+}
+
+function describeLoss({ loss }: Evidence): string | undefined {
+  return loss > 0 ? `the network loses ${formatPercent(loss)} of the messages` : undefined;
 }
 
 /** Names the innermost caller that receives most of its responses after its timeout. */
@@ -798,11 +806,14 @@ function withOtherCauses(
   controls: ControlRuns,
 ): Diagnosis {
   const succeeded = successRatio(components, evidence.window) ?? 1;
-  if (succeeded > 1 - 2 * MARGIN || found.bottleneck === undefined) return found;
+  const failures = failureRatio(components, evidence.window);
+  const isMild = succeeded > 1 - 2 * MARGIN;
+  if ((isMild && failures < MIN_FAILURES) || found.bottleneck === undefined) return found;
   const resources = [found, ...(found.others ?? [])].map((one) => resourceOf(one, components));
   const control =
     found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, found.toUs) : undefined;
   if (control === undefined || "reason" in control) {
+    if (isMild) return found;
     // A diagnosis that says "unavailable" has named its own systems already.
     const named = found.bottleneck.kind === "unavailable" ? found.path : [];
     const down = components.filter((one) => isDown(one) && !named.includes(one.name));
@@ -833,7 +844,8 @@ function withOtherCauses(
   }
   const window = control.window(evidence.window.fromUs, evidence.window.toUs)!;
   const relieved = weightedSuccessRatio(components, evidence.window, window);
-  if (relieved > 1 - 2 * MARGIN) return found;
+  if (isMild ? failureRatio(control.components, window) < failures / 2 : relieved > 1 - 2 * MARGIN)
+    return found;
   const required = requiredByFailingClients(control.components, window);
   const next = nextLimit(control, { ...evidence, window });
   const cause =
@@ -842,7 +854,8 @@ function withOtherCauses(
     (next === undefined
       ? (describeLocalRejections(control.components, window) ??
         describeLateResponses(control.components, window) ??
-        describeBlocking(components, evidence.active))
+        describeBlocking(components, evidence.active) ??
+        describeLoss(evidence))
       : describeLateWithoutLimits(resources, next, components, evidence, controls));
   const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
@@ -867,7 +880,7 @@ function withOtherCauses(
   const isSymptom =
     relieved < succeeded + MARGIN &&
     cause !== undefined &&
-    /^(most responses|requests fail during)/.test(cause) &&
+    /^(most responses|requests fail during|the network)/.test(cause) &&
     !(found.loop in LOOP_SUBJECTS);
   const headline = isSymptom
     ? `${capitalize(cause)}; in addition, ${uncapitalize(found.headline)}`
