@@ -709,7 +709,7 @@ function explainRecurringEjections(
   const service = balancer?.callees[0];
   if (service === undefined || succeeded > 1 - MARGIN || blockingFaults(service, active).length > 0)
     return undefined;
-  // A balancer that ejects its backends for good is described as such.
+  // A balancer that ejects its backends permanently is described as such.
   if (keepsEjected(balancer!, { window, active })) return undefined;
   const control = controls.measure(
     { mechanisms: ["ejections"], callees: idsOf([service]), fromUs: 0 },
