@@ -214,6 +214,29 @@ export class Samples {
     return this.#taken;
   }
 
+  /** The estimated memory use of the samples so far, in bytes. */
+  get sizeBytes(): number {
+    return this.#taken.length * this.#sampleBytes;
+  }
+
+  /** Returns the time of the first sample that does not fit into `bytes`, in microseconds, or Infinity if sampling is off. */
+  timeToExceed(bytes: number): number {
+    if (this.nextUs === Infinity) return Infinity;
+    let [timeUs, left] = [0, Math.floor(bytes / this.#sampleBytes) + 1];
+    for (let spanUs = FIRST_SPAN_US; left > 0; spanUs *= 10) {
+      const stepUs = stepAt(timeUs);
+      const count = Math.min(left, (spanUs - timeUs) / stepUs);
+      timeUs += count * stepUs;
+      left -= count;
+      if (timeUs > Number.MAX_SAFE_INTEGER) return Infinity;
+    }
+    return timeUs;
+  }
+
+  get #sampleBytes(): number {
+    return SAMPLE_BYTES + (this.columns.length + this.offGridColumns.length) * Float64Array.BYTES_PER_ELEMENT;
+  }
+
   /**
    * The next time at which the nodes' counters or gauges must be read, in microseconds. The simulation may run all
    * events up to and including this time. It must then call `takeOffGrid`, `takeBefore` or `take`, whichever is due.
@@ -600,6 +623,8 @@ const NONE: readonly number[] = [];
 const NO_PAGE = new ArrayBuffer(0);
 const GOLDEN_RATIO = 1.618033988749895;
 const ROWS_PER_PAGE = 32;
+/** The size of a sample without its values. */
+const SAMPLE_BYTES = 400;
 const FIRST_STEP_US = 100_000;
 const FIRST_SPAN_US = 600_000_000;
 

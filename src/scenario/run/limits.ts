@@ -52,10 +52,10 @@ export function findExceededLimit(
   return undefined;
 }
 
-/** Estimates a run's memory use: trace, history, notes, spans, pending events and node state. */
+/** Estimates a run's memory use: trace, history, notes, spans, samples, pending events and node state. */
 function estimateBytes(cluster: Cluster): number {
   const { kernel, history, notes, recorder } = cluster;
   const recordedBytes =
     kernel.trace.sizeBytes() + history.length * 200 + notes.length * 150 + (recorder.spans?.count ?? 0) * 500;
-  return recordedBytes + kernel.queue.count * 150 + stateBytes(cluster);
+  return recordedBytes + cluster.samples.sizeBytes + kernel.queue.count * 150 + stateBytes(cluster);
 }

@@ -315,13 +315,15 @@ class ScenarioRun implements Run {
     if (this.#exceededLimit !== undefined) return "budget";
     const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
     const { cluster } = this;
+    // A large idle fleet fills the memory with samples between two of the checks below, which count events.
+    const fullUs = cluster.samples.timeToExceed(this.scenario.limits.memoryBytes);
     while (cluster.events < maxEvents) {
       const nextCheckAt = Math.min(nextLimitCheck(cluster.events), this.scenario.limits.events);
-      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, nextCheckAt));
-      if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
+      const isAtTime = this.#execute(Math.min(untilUs, fullUs), Math.min(maxEvents, nextCheckAt));
+      if (isAtTime && Math.min(untilUs, fullUs) >= cluster.spec.untilUs) return "done";
       // Check the scenario's resource limits only at predetermined event counts (`nextCheckAt`), not whenever this call
       // returns. That way, a run stops at the same event whether the caller advances it in one step or in many.
-      if (!isAtTime && cluster.events >= nextCheckAt)
+      if (isAtTime ? fullUs <= untilUs : cluster.events >= nextCheckAt)
         this.#exceededLimit = findExceededLimit(this.scenario, cluster);
       if (shouldStop?.() === true) this.#exceededLimit ??= WALL_TIME;
       if (this.#exceededLimit !== undefined) return "budget";

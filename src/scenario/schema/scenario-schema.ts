@@ -293,7 +293,11 @@ const run = z.strictObject({
   limits: z
     .strictObject({
       events: wholeNumber(1).prefault(DEFAULT_EVENTS).describe("Maximum number of events."),
-      memory: bytes.prefault("1GB").describe("Approximate memory limit."),
+      memory: bytes
+        .prefault("1GB")
+        .describe(
+          "Approximate memory limit. It covers node state, pending events, the history, the trace and the sampled time series.",
+        ),
       pendingEventsPerOperation: wholeNumber(0)
         .prefault(50)
         .describe(
