@@ -9,7 +9,8 @@ import {
   runJobs,
   type SweepRow,
 } from "../../src/experiments/index.ts";
-import { parseScenario } from "../../src/scenario/index.ts";
+import type { Result } from "../../src/base/index.ts";
+import { parseScenario, varyScenario } from "../../src/scenario/index.ts";
 
 const text = `
 lightcone: 2
@@ -95,4 +96,53 @@ it("omits the simulator's self-checks from the CSV columns", () => {
   const columns = sweepColumns([], scenario.ok ? [scenario.value] : []);
   expect(columns.results).toContainEqual({ kind: "check", name: "service/littles-law" });
   expect(csvHeader(columns)).not.toContain("littles-law");
+});
+
+function unwrap<T>(result: Result<T, unknown>): T {
+  if (!result.ok) throw new Error(JSON.stringify(result.error));
+  return result.value;
+}
+
+describe("a variant that is made from parsed data", () => {
+  const shop = `lightcone: 2
+title: A shop
+params: { load: { path: clients.users.rate } }
+services: { api: { concurrency: 2 } }
+clients: { users: { calls: api, rate: 50/s } }
+faults:
+  - { at: 200ms, pause: api, for: 100ms }
+run: { until: 1s }
+`;
+
+  it.each<[string, string]>([
+    ["load", "80/s"],
+    ["services.api.serviceTime", "constant(5ms)"],
+    ["clients.users.policy", "{ timeout: 50ms }"],
+    ["clients.users.timeout", "50ms"],
+    ["faults[0].for", "300ms"],
+    ["services.api", "{ concurrency: 3 }"],
+  ])("equals the one from edited text: %s=%s", (...setting) => {
+    const [base, edited] = [[], [setting]].map((set) => unwrap(parseScenario(shop, "shop.yaml", { set })));
+    const variant = varyScenario(base!, [setting])!;
+    expect([variant.written, variant.document, variant.params, variant.set]).toEqual([
+      edited!.written,
+      edited!.document,
+      edited!.params,
+      edited!.set,
+    ]);
+    expect(variant.written).not.toEqual(base!.written);
+  });
+
+  it("changes the aliases of an anchored value too", () => {
+    const shared = shop.replace(
+      "{ api: { concurrency: 2 } }",
+      "{ a: &same { concurrency: 2 }, b: *same, api: { calls: [a, b] } }",
+    );
+    const fingerprintOf = (yaml: string, set: readonly (readonly [string, string])[]): string =>
+      unwrap(runJobs({ file: "shop.yaml", text: yaml, set: [] }, [{ index: 0, seed: "1", set }]))[0]!
+        .fingerprint;
+    expect(fingerprintOf(shared, [["services.a.concurrency", "1"]])).toBe(
+      fingerprintOf(shared.replace("concurrency: 2", "concurrency: 1"), []),
+    );
+  });
 });

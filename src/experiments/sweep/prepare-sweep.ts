@@ -18,6 +18,7 @@ import {
   countCombinations,
   findVariedConflicts,
   parseCombination,
+  parseVariant,
   type SweepSet,
   type SweepSource,
   type Variations,
@@ -101,7 +102,7 @@ export function prepareSweep(
   const validExamples: SweepSet[] = [];
   const failures: (readonly InputError[])[] = [];
   for (const set of combinationsToValidate(vary, maxCombinations)) {
-    const read = parseCombination(source, set);
+    const read = parseVariant(source, set);
     if (read.ok) scenarios.push(read.value);
     else failures.push(read.error);
     if (read.ok && validExamples.length < MAX_VALID_EXAMPLES) validExamples.push(set);

@@ -12,6 +12,7 @@ import {
   knownMetric,
   limitsCount,
   parseScenario,
+  varyScenario,
   withoutOverridden,
   type SkippedFaultEntry,
   type Param,
@@ -271,6 +272,19 @@ export function parseCombination(
   return err(parsed.error.map((error) => ({ ...error, problem: `${error.problem} (with ${values})` })));
 }
 
+/** The scenario that `parseVariant` last read. Jobs arrive with copies of their source, so it is compared by value. */
+let latest:
+  | { readonly source: SweepSource; readonly parsed: ReturnType<typeof parseCombination> }
+  | undefined;
+
+/** Like `parseCombination`, but parses the text only once for many combinations. See `varyScenario`. */
+export function parseVariant(source: SweepSource, set: SweepSet): Result<Scenario, readonly InputError[]> {
+  if (latest === undefined || !isSameSource(latest.source, source))
+    latest = { source, parsed: parseCombination(source, []) };
+  const variant = latest.parsed.ok ? varyScenario(latest.parsed.value, set) : undefined;
+  return variant === undefined ? parseCombination(source, set) : ok(variant);
+}
+
 /** Runs jobs in order, parsing the scenario once per combination of values. */
 export function runJobs(
   source: SweepSource,
@@ -391,7 +405,7 @@ export class JobRunner {
    */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
-    const longer = parseCombination(source, [...job.set, ["run.until", extendedTo]]);
+    const longer = parseVariant(source, [...job.set, ["run.until", extendedTo]]);
     if (!longer.ok) return undefined;
     const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
     const result = this.#execute({ ...longer.value, claims }, job);
@@ -458,7 +472,7 @@ export class JobRunner {
   #read(source: SweepSource, set: SweepSet): Result<Scenario, readonly InputError[]> {
     if (this.#scenario !== undefined && isSameSource(this.#source!, source) && isSameSet(this.#set, set))
       return ok(this.#scenario);
-    const parsed = parseCombination(source, set);
+    const parsed = parseVariant(source, set);
     if (!parsed.ok) return parsed;
     this.#source = source;
     this.#set = set;

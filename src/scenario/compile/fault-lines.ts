@@ -14,6 +14,14 @@ export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
   );
 }
 
+/** Gives a variant of a scenario the same lines. Its `faults` must have the same entries in the same order. */
+export function copyFaultLines(from: Scenario, { document }: Scenario): void {
+  lines.set(
+    document,
+    document.faults.map((_, entry) => lineOf(from, entry)),
+  );
+}
+
 /** Returns the line of an entry of `faults`, or 0 if it is unknown. */
 export function lineOf(scenario: Scenario, entry: number): number {
   if (!lines.has(scenario.document)) {

@@ -23,7 +23,7 @@ import {
   type Entry,
   type Splice,
 } from "../edit/yaml-edit.ts";
-import { readYaml, type YamlText } from "../parse/yaml-text.ts";
+import { readYaml, type ScenarioData, type YamlText } from "../parse/yaml-text.ts";
 import { formatFlowYaml } from "../edit/flow-text.ts";
 
 /**
@@ -40,13 +40,31 @@ export function applySettings(
   yaml: YamlText,
   texts: readonly SettingText[],
 ): Result<{ readonly edited: YamlText; readonly settings: readonly Setting[] }, readonly InputError[]> {
+  const { data, settings, errors } = applyToData(yaml, texts, (path, value) =>
+    setValue(yaml.document, path, value),
+  );
+  if (errors.length > 0 && !hasOwnErrors(data, settings)) return err(errors.slice(0, MAX_REPORTED_ERRORS));
+  const edited = settings.length === 0 ? ok(yaml) : reparse(yaml, settings);
+  return edited.ok ? ok({ edited: edited.value, settings }) : edited;
+}
+
+/**
+ * Returns a copy of a scenario's data with the valid overrides applied, and an error for each of the others.
+ *
+ * @param onSet - Called for each resolved override. It can reject the override by returning an error.
+ */
+export function applyToData(
+  yaml: ScenarioData,
+  texts: readonly SettingText[],
+  onSet?: (path: Path, value: string) => SettingError | undefined,
+): { readonly data: unknown; readonly settings: readonly Setting[]; readonly errors: readonly InputError[] } {
   const settings: Setting[] = [];
   const errors: InputError[] = [];
   let { data } = yaml;
   for (const text of texts) {
     for (const [name, value] of [migrateSetting(text, data), ...impliedSettings(text, data)]) {
       const path = findSetting({ ...yaml, data }, name);
-      const problem = "problem" in path ? path : setValue(yaml.document, path, value);
+      const problem = "problem" in path ? path : onSet?.(path, value);
       if (problem !== undefined) {
         errors.push({ file: `--set ${text.join("=")}`, line: 0, column: 0, ...problem });
         break;
@@ -56,9 +74,7 @@ export function applySettings(
       data = withValueAt(data, path, parseSettingValue(value));
     }
   }
-  if (errors.length > 0 && !hasOwnErrors(data, settings)) return err(errors.slice(0, MAX_REPORTED_ERRORS));
-  const edited = settings.length === 0 ? ok(yaml) : reparse(yaml, settings);
-  return edited.ok ? ok({ edited: edited.value, settings }) : edited;
+  return { data, settings, errors };
 }
 
 /**
