@@ -164,3 +164,4 @@ export {
   SERIES,
   type SeriesName,
 } from "./figure/series.ts";
+export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";

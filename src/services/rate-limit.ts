@@ -7,7 +7,13 @@ import {
   type RateLimitState,
   type RateLimit,
 } from "../rpc/index.ts";
-import type { ClientRequest, NodeId } from "../runtime/index.ts";
+import {
+  holding,
+  type ClientRequest,
+  type Demand,
+  type DemandContext,
+  type NodeId,
+} from "../runtime/index.ts";
 
 /** Rate limit state by tenant. A global limit uses the empty string as its key. */
 export type RateLimiter = Map<string, RateLimitState>;
@@ -35,4 +41,10 @@ export function burstInUse(limiter: RateLimiter, limit: RateLimit | undefined, n
   if (limit !== undefined)
     for (const limitState of limiter.values()) sum += borrowedRequests(limitState, limit, nowUs);
   return sum;
+}
+
+/** Adds a rate limit to a demand. A limit of n requests per interval is like n slots that are each held for the interval. */
+export function withRateLimit(body: Demand, limit: RateLimit | undefined, context: DemandContext): Demand {
+  context.omit({ rateLimit: limit?.per === "tenant" });
+  return limit?.per === "all" ? holding(body, "rateLimit", limit.calls, limit.perUs) : body;
 }

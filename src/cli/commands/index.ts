@@ -44,6 +44,12 @@ export const COMMAND_GROUPS: readonly {
         load: async () => (await import("./compare.ts")).defineCompare,
       },
       {
+        name: "capacity",
+        summary: "Estimate utilization and the bottleneck without a run",
+        examples: ["capacity overload/metastable-failure"],
+        load: async () => (await import("./capacity.ts")).defineCapacity,
+      },
+      {
         name: "serve",
         summary: "Serve the web app and reload a scenario when it changes",
         examples: ["serve orders.yaml --port 8080"],

@@ -1,4 +1,5 @@
 import type * as z from "zod";
+import type { Demand, DemandContext, RequestClass } from "./demand.ts";
 import type { Message, Program } from "./program.ts";
 import type { ProgramMetric } from "./program-metric.ts";
 
@@ -21,6 +22,8 @@ export interface ProgramEntry {
   readonly warnings?: (options: unknown, replicas: number) => readonly OptionWarning[];
   /** Returns the other systems that the program calls, as named in its options. */
   readonly calls: (options: unknown) => readonly SystemCall[];
+  /** Returns the mean cost of a request, for `lightcone capacity`. If omitted, the program's capacity is not estimated. */
+  readonly demand?: (options: unknown, request: RequestClass, context: DemandContext) => Demand;
   /** The named metrics that the program adds to those of every scenario. */
   readonly metrics?: readonly ProgramMetric[];
   /**
@@ -213,12 +216,13 @@ export interface OptionProblem {
 
 /** Creates a registry entry. The compiler checks that the program, the schema and the functions agree on the type of the options. */
 export function createProgramEntry<S, M extends Message, O>(
-  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "warnings" | "calls" | "link"> & {
+  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "warnings" | "calls" | "demand" | "link"> & {
     readonly program: Program<S, M, O>;
     readonly options: z.ZodType<O>;
     readonly problems?: (options: O, replicas: readonly string[]) => readonly OptionProblem[];
     readonly warnings?: (options: O, replicas: number) => readonly OptionWarning[];
     readonly calls?: (options: O) => readonly SystemCall[];
+    readonly demand?: (options: O, request: RequestClass, context: DemandContext) => Demand;
     readonly link?: (options: O, linked: Linked, written: readonly string[]) => O;
   },
 ): ProgramEntry {

@@ -38,6 +38,7 @@ import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from 
 import { cacheMetrics } from "./metrics.ts";
 import {
   cacheCalls,
+  cacheDemand,
   cacheOptions,
   cacheProblems,
   ineffectiveCacheOptions,
@@ -191,6 +192,7 @@ export const entry = createProgramEntry({
   options: cacheOptions,
   problems: cacheProblems,
   calls: cacheCalls,
+  demand: cacheDemand,
   metrics: cacheMetrics,
   isFlat: true,
   link: (options, linked) => ({ ...options, linked }),

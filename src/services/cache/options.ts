@@ -3,14 +3,21 @@ import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
 import {
   distribution,
   duration,
+  inBackground,
+  inSequence,
+  meanUs,
   NEVER_APPLIES,
+  NO_DEMAND,
   positiveDuration,
   probability,
   wholeNumber,
+  type Demand,
+  type DemandContext,
   type Distribution,
   type Ineffective,
   type Linked,
   type OptionProblem,
+  type RequestClass,
   type SystemCall,
   type Usage,
 } from "../../runtime/index.ts";
@@ -164,4 +171,17 @@ export function ineffectiveCacheOptions(
     flushInterval:
       (writePolicy !== "write-behind" && "it applies only to `writePolicy: write-behind`") || noWrites,
   };
+}
+
+export function cacheDemand(
+  { calls, serviceTime, writePolicy }: CacheOptions,
+  request: RequestClass,
+  context: DemandContext,
+): Demand {
+  const own = { ...NO_DEMAND, latencyUs: serviceTime === undefined ? 0 : meanUs(serviceTime) };
+  // A write-behind cache can merge writes to the same key.
+  const isDeferred = request.f === "write" && writePolicy === "write-behind";
+  if ((request.f === "read" || isDeferred) && context.isHit()) return own;
+  const call = context.call(calls, request);
+  return inSequence([own, isDeferred ? inBackground(call) : call]);
 }

@@ -32,6 +32,7 @@ import { burstInUse } from "../rate-limit.ts";
 import { drain, healthCountdowns, onEjectionEnd, type Server } from "./servers.ts";
 import {
   balancerCalls,
+  balancerDemand,
   balancerOptions,
   balancerProblems,
   ineffectiveBalancerOptions,
@@ -212,6 +213,7 @@ export const entry = createProgramEntry({
   options: balancerOptions,
   problems: balancerProblems,
   calls: balancerCalls,
+  demand: balancerDemand,
   metrics: [
     {
       name: "ejections",

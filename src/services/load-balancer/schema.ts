@@ -1,3 +1,4 @@
+import { withRateLimit } from "../rate-limit.ts";
 import * as z from "zod";
 import { pluralize } from "../../base/index.ts";
 import {
@@ -11,10 +12,17 @@ import {
 } from "../../rpc/index.ts";
 import {
   distribution,
+  holding,
+  inSequence,
+  meanUs,
   NEVER_APPLIES,
+  NO_DEMAND,
   wholeNumber,
+  type Demand,
+  type DemandContext,
   type Ineffective,
   type OptionProblem,
+  type RequestClass,
   type SystemCall,
   type Usage,
 } from "../../runtime/index.ts";
@@ -335,4 +343,26 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     "rateLimit.burst":
       rateLimit?.algorithm !== "token-bucket" && "it applies only to `algorithm: token-bucket`",
   };
+}
+
+export function balancerDemand(
+  config: BalancerConfig,
+  request: RequestClass,
+  context: DemandContext,
+): Demand {
+  const { calls, connections, serviceTime, rateLimit, healthCheck, weights, algorithm, shuffleShardSize } =
+    resolveBalancerOptions(config);
+  context.omit({
+    healthCheck,
+    shuffleShardSize,
+    weights: Object.keys(weights).length > 0,
+    algorithm: algorithm.endsWith("hash"),
+  });
+  const own = { ...NO_DEMAND, latencyUs: serviceTime === undefined ? 0 : meanUs(serviceTime) };
+  const call = holding(
+    context.call(calls, request),
+    "connections",
+    connections && connections.max * context.replicasOf(calls),
+  );
+  return withRateLimit(inSequence([own, call]), rateLimit, context);
 }

@@ -3,11 +3,17 @@ import { formatDuration } from "../../base/index.ts";
 import { callPolicy, override } from "../../rpc/index.ts";
 import {
   duration,
+  holding,
+  inBackground,
+  NO_DEMAND,
   positiveDuration,
   target,
   wholeNumber,
+  type Demand,
+  type DemandContext,
   type Linked,
   type OptionProblem,
+  type RequestClass,
   type SystemCall,
 } from "../../runtime/index.ts";
 import {
@@ -215,4 +221,18 @@ export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
       accepted: ["fifo"],
     });
   return problems;
+}
+
+export function queueDemand(config: QueueConfig, request: RequestClass, context: DemandContext): Demand {
+  if (request.f === "read") return NO_DEMAND;
+  const {
+    consumer,
+    endpoint = request.endpoint,
+    prefetch,
+    orderByKey,
+    delivery,
+  } = resolveQueueOptions(config);
+  context.omit({ orderByKey });
+  const units = delivery === "at-most-once" ? undefined : prefetch * context.replicasOf(consumer);
+  return inBackground(holding(context.call(consumer, { ...request, endpoint }), "prefetch", units));
 }

@@ -45,7 +45,7 @@ import {
   overdueCooldowns,
 } from "./deliveries.ts";
 import { drop, onDue, restore, store } from "./messages.ts";
-import { queueCalls, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
+import { queueCalls, queueDemand, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState, type Sender } from "./state.ts";
 import {
   addIdempotencyKey,
@@ -250,6 +250,7 @@ export const entry = createProgramEntry({
   options: queueOptions,
   problems: queueProblems,
   calls: queueCalls,
+  demand: queueDemand,
   link: (options, linked) => ({ ...options, linked }),
   metrics: queueMetrics,
   isFlat: true,

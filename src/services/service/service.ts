@@ -61,6 +61,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
+import { serviceDemand } from "./demand.ts";
 import { serviceMetrics } from "./metrics.ts";
 import {
   ineffectiveServiceOptions,
@@ -311,6 +312,7 @@ export const entry = createProgramEntry({
   problems: serviceProblems,
   warnings: serviceWarnings,
   calls: serviceCalls,
+  demand: serviceDemand,
   link: linkService,
   metrics: serviceMetrics,
   isFlat: true,

@@ -2,11 +2,18 @@ import * as z from "zod";
 import { pluralize, formatDuration } from "../../base/index.ts";
 import {
   duration,
+  holding,
+  inBackground,
+  inSequence,
+  NO_DEMAND,
   positiveDuration,
   target,
   wholeNumber,
+  type Demand,
+  type DemandContext,
   type Linked,
   type OptionProblem,
+  type RequestClass,
   type SystemCall,
 } from "../../runtime/index.ts";
 import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
@@ -206,4 +213,21 @@ export function streamProblems(
       accepted: [`${MAX_CONSUMER_GROUPS} or fewer`],
     });
   return problems;
+}
+
+export function streamDemand(
+  { consumerGroups, partitions, linked }: StreamOptions,
+  request: RequestClass,
+  context: DemandContext,
+): Demand {
+  if (request.f === "read") return NO_DEMAND;
+  const deliveries = Object.entries(consumerGroups).map(([name, own]) => {
+    const { consumer, endpoint = request.endpoint } = resolveConsumer(own.consumer, undefined, linked);
+    return holding(
+      context.call(consumer, { ...request, endpoint }),
+      `partitions of ${name}`,
+      partitions * own.maxPollRecords,
+    );
+  });
+  return inBackground(inSequence(deliveries));
 }

@@ -42,6 +42,7 @@ import {
 import {
   MAX_CONSUMER_GROUPS,
   streamCalls,
+  streamDemand,
   streamOptions,
   streamProblems,
   type StreamOptions,
@@ -319,6 +320,7 @@ export const entry = createProgramEntry({
   options: streamOptions,
   problems: streamProblems,
   calls: streamCalls,
+  demand: streamDemand,
   link: (options, linked) => ({ ...options, linked }),
   metrics: streamMetrics,
   isFlat: true,

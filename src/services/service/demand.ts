@@ -1,0 +1,111 @@
+/** Computes the mean cost of a request to a service from its compiled steps. */
+import { sum } from "../../base/index.ts";
+import {
+  holding,
+  inSequence,
+  meanUs,
+  NO_DEMAND,
+  scaleDemand,
+  type Demand,
+  type DemandContext,
+  type RequestClass,
+} from "../../runtime/index.ts";
+import { withRateLimit } from "../rate-limit.ts";
+import type { ServiceOptions } from "./options.ts";
+import { planOf } from "./steps/compile.ts";
+import { DEFAULT_ENDPOINT, type Step } from "./steps/step.ts";
+
+/** The name under which the steps report their own work. */
+const CORES = "cores";
+
+export function serviceDemand(
+  options: ServiceOptions,
+  request: RequestClass,
+  context: DemandContext,
+): Demand {
+  const { endpoints, concurrency, blocking, maxInFlight, contention, pauses, warmUp, coldStart } = options;
+  const isAdaptive = typeof maxInFlight === "object";
+  context.omit({ contention, pauses, warmUp, coldStart, maxInFlight: isAdaptive });
+  const root = planOf(options).endpoints.get(
+    endpoints === undefined ? DEFAULT_ENDPOINT : (request.endpoint ?? ""),
+  );
+  const body = root === undefined ? NO_DEMAND : demandOfStep(root, options, request, context);
+  const workUs = sum(body.uses.map(({ resource, timeUs }) => (resource === CORES ? timeUs : 0)));
+  const slots = holding(body, "concurrency", concurrency, blocking ? body.latencyUs : workUs);
+  return withRateLimit(
+    holding(slots, "maxInFlight", isAdaptive ? undefined : maxInFlight),
+    options.rateLimit,
+    context,
+  );
+}
+
+function demandOfStep(
+  index: number,
+  options: ServiceOptions,
+  request: RequestClass,
+  context: DemandContext,
+): Demand {
+  const { steps, edges } = planOf(options);
+  const step: Step = steps[index]!;
+  const inner = (body: number | undefined, own = request): Demand =>
+    body === undefined ? NO_DEMAND : demandOfStep(body, options, own, context);
+  switch (step.kind) {
+    case "work": {
+      const { serviceTime, errorRate } = step.isCommon ? options : step;
+      context.omit({ errorRate });
+      const perItemUs = step.serviceTimePerItem === undefined ? 0 : meanUs(step.serviceTimePerItem);
+      const latencyUs =
+        (serviceTime === undefined ? 0 : meanUs(serviceTime)) + perItemUs * (request.batchSize ?? 1);
+      return holding({ ...NO_DEMAND, latencyUs }, CORES, options.cores ?? Infinity);
+    }
+    case "call": {
+      const isUnchanged = step.relays && step.endpoint === undefined && step.f === undefined;
+      const sent = { f: step.f ?? request.f, endpoint: step.endpoint, batchSize: request.batchSize };
+      return context.call(edges[step.edge]!.to, isUnchanged ? request : sent);
+    }
+    case "update": {
+      const { to } = edges[step.edge]!;
+      return inSequence([
+        context.call(to, { f: "read" }),
+        inner(step.body),
+        context.call(to, { f: "write" }),
+      ]);
+    }
+    case "sequence":
+      return inSequence(step.steps.map((one) => inner(one)));
+    case "saga":
+      return inSequence(step.steps.map(({ action }) => inner(action)));
+    case "parallel": {
+      const branches = step.branches.map((one) => inner(one));
+      return { ...inSequence(branches), latencyUs: Math.max(...branches.map(({ latencyUs }) => latencyUs)) };
+    }
+    case "repeat": {
+      const { items, batch, concurrency, body } = step;
+      const runs = Math.ceil(items / batch);
+      const [full, last] = [batch, items - (runs - 1) * batch].map((batchSize) =>
+        inner(body, { ...request, batchSize }),
+      );
+      const all = inSequence([scaleDemand(full!, runs - 1), last!]);
+      return { ...all, latencyUs: (all.latencyUs / runs) * Math.ceil(runs / concurrency) };
+    }
+    case "chance":
+      return step.only === undefined || step.only === `${request.f}s`
+        ? scaleDemand(inner(step.body), step.probability)
+        : NO_DEMAND;
+    case "cache":
+      return context.isHit() ? NO_DEMAND : inner(step.body);
+    case "hold": {
+      const isPerKey = step.resource === "lock" && options.locks[step.name]!.perKey;
+      context.omit({ [`locks.${step.name}`]: isPerKey });
+      const units = step.resource === "pool" ? options.pools[step.name]!.size : 1;
+      return holding(inner(step.body), `${step.resource} ${step.name}`, isPerKey ? undefined : units);
+    }
+    case "lease":
+      context.omit({ [`locks.${step.name}`]: true });
+      return inner(step.body);
+    case "renew":
+      return NO_DEMAND;
+    default:
+      return inner(step.body);
+  }
+}

@@ -1,0 +1,23 @@
+import { expect, it } from "vitest";
+import { createCliSandbox } from "./command.ts";
+
+const { run, write } = createCliSandbox();
+
+const text = `lightcone: 2
+title: A small shop
+services: { shop: { concurrency: 2, serviceTime: 20ms } }
+clients: { people: { calls: shop, rate: 60/s } }
+run: { until: 12s }
+`;
+
+it("prints the estimated bottleneck with its headroom", async () => {
+  const { code, out } = await run("capacity", write("shop.yaml", text), "--set", "clients.people.rate=80/s");
+  expect(code).toBe(0);
+  expect(out).toContain("Estimated bottleneck: shop (concurrency), at 80% utilization");
+  expect(out).toMatch(/shop +concurrency +80 +20 +80% +25%/);
+});
+
+it("exits with 2 if the scenario has no load", async () => {
+  const { code, out } = await run("capacity", "consensus/first-election");
+  expect([code, out]).toEqual([2, expect.stringContaining("No estimate")]);
+});

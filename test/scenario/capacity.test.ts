@@ -1,0 +1,121 @@
+import { expect, it } from "vitest";
+import { estimateCapacity, type CapacityEstimate } from "../../src/scenario/index.ts";
+import { open, resultOf } from "./open.ts";
+
+const textOf = (services: string, clients: string, rest = ""): string =>
+  `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { ${clients} }\nnetwork: { latency: 1ms }\nrun: { until: 20s }\n${rest}`;
+
+const estimateOf = (services: string, clients: string): CapacityEstimate =>
+  estimateCapacity(open(textOf(services, clients)));
+
+/** Returns the utilization bounds by system and resource, in percent. */
+const percentsOf = ({ resources }: CapacityEstimate): Record<string, string | undefined> =>
+  Object.fromEntries(
+    resources.map(({ system, resource = "", utilization }) => [
+      `${system} ${resource}`.trim(),
+      utilization && Array.from(new Set(utilization.map((one) => Math.round(one * 1000) / 10))).join(".."),
+    ]),
+  );
+
+const DB = "db: { replicas: 2, concurrency: 2, serviceTime: constant(20ms) }";
+
+it("counts the time that slots and connections are held during calls", () => {
+  const estimate = estimateOf(
+    `lb: { program: load-balancer, calls: api, connections: 10, rateLimit: 500/s }, api: { concurrency: 10, cores: 1, serviceTime: 3ms, calls: [db, { to: db, probability: 50% }] }, ${DB}`,
+    "u: { calls: lb, rate: 100/s }",
+  );
+  // A request holds a slot of api for 3 ms + 1.5 × 22 ms, and a connection for 2 ms more.
+  expect(percentsOf(estimate)).toEqual({
+    "lb connections": "38",
+    "lb rateLimit": "20",
+    "api cores": "30",
+    "api concurrency": "36",
+    "db concurrency": "75",
+  });
+  expect(estimate.bottleneck).toMatchObject({
+    system: "db",
+    load: [expect.closeTo(150), expect.closeTo(150)],
+  });
+});
+
+it("follows endpoints, batches, pools and parallel branches", () => {
+  const api = `api: { concurrency: 10, pools: { conn: 2 }, endpoints: {
+    list: { call: db.get, repeat: 10, batch: 4, pool: conn }, buy: { parallel: [{ serviceTime: 5ms }, { serviceTime: 30ms }] } } }`;
+  const db = "db: { concurrency: 1, endpoints: { get: { serviceTime: 1ms, serviceTimePerItem: 2ms } } }";
+  // Three batches take 3 × 1 ms + 10 × 2 ms at db, and 6 ms in the network.
+  expect(
+    percentsOf(estimateOf(`${api}, ${db}`, "u: { calls: api, rate: 40/s, mix: { list: 1, buy: 3 } }")),
+  ).toEqual({
+    "api pool conn": "14.5",
+    "api concurrency": "11.9",
+    "db concurrency": "23",
+  });
+});
+
+it("gives a range behind a cache, and names no bottleneck if that depends on the hit ratio", () => {
+  const estimate = estimateOf(
+    `api: { blocking: false, serviceTime: 4ms, calls: cache }, cache: { program: cache, calls: db }, ${DB}`,
+    "u: { calls: api, rate: 100/s, mix: { read: 9, write: 1 } }",
+  );
+  expect(percentsOf(estimate)).toEqual({
+    "api concurrency": "40",
+    cache: undefined,
+    "db concurrency": "5..50",
+  });
+  expect(estimate.bottleneck).toBeUndefined();
+});
+
+it.each([
+  ["program: queue, consumer: db, prefetch: 1", "q prefetch", "110"],
+  ["program: stream, partitions: 4, consumerGroups: { g: { consumer: db } }", "q partitions of g", "55"],
+])("limits deliveries in flight, for which producers do not wait: %s", (broker, resource, percent) => {
+  const services = `api: { concurrency: 1, serviceTime: 1ms, calls: q }, q: { ${broker} }, ${DB}`;
+  expect(percentsOf(estimateOf(services, "u: { calls: api, rate: 100/s, mix: { write: 1 } }"))).toEqual({
+    "api concurrency": "30",
+    [resource]: percent,
+    "db concurrency": "50",
+  });
+});
+
+it.each([
+  [5, "25"],
+  [500, "100"],
+])("bounds the load of %d closed-loop clients by their think time and by the capacity", (count, percent) => {
+  expect(percentsOf(estimateOf(DB, `u: { calls: db, count: ${count}, thinkTime: 78ms }`))).toEqual({
+    "db concurrency": percent,
+  });
+});
+
+it("lists the settings that it does not account for", () => {
+  const services =
+    "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: raft, nodes: 3 }";
+  expect(estimateOf(services, "u: { calls: api, rate: 10/s }").omitted).toEqual([
+    "services.api.contention",
+    "the latency and capacity of store",
+  ]);
+});
+
+it("agrees with a run in which no request waits", () => {
+  const services = `api: { concurrency: 20, serviceTime: constant(3ms), calls: [db, [db, db]] }, db: { concurrency: 20, serviceTime: constant(20ms) }`;
+  const text = textOf(
+    services,
+    "u: { calls: api, rate: 100/s, arrivals: constant }",
+    "metrics: [utilization of api, utilization of db]",
+  );
+  const { metrics } = resultOf(open(text));
+  for (const { system, utilization } of estimateCapacity(open(text)).resources)
+    expect(metrics[`utilization of ${system}`]).toBeCloseTo(utilization![0], 2);
+});
+
+it("names the only resource behind a cache, with the demand of the requests that reach it", () => {
+  expect(
+    estimateOf(
+      `cache: { program: cache, calls: db }, ${DB}`,
+      "u: { calls: cache, rate: 100/s, mix: { read: 1 } }",
+    ).bottleneck,
+  ).toMatchObject({
+    system: "db",
+    demandUs: [expect.closeTo(20_000), expect.closeTo(20_000)],
+    utilization: [0, expect.closeTo(0.5)],
+  });
+});
