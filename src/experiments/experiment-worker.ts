@@ -27,6 +27,7 @@ import {
 } from "./rare-event/rare-job.ts";
 import { BatchRunner, type JobBatch } from "./runner/jobs.ts";
 import type { BatchResult } from "./runner/run-experiment.ts";
+import { planThresholdScales } from "./scale/scaled-threshold.ts";
 import {
   prepareSweep,
   readSweepFormInfo,
@@ -54,6 +55,8 @@ export interface ExperimentWorker {
   ): HistorySearchResult;
   /** Prepares a search for the recovery threshold. See `planLoadSearch`. */
   planLoadSearch(source: SweepSource, range?: string): Result<LoadSearchPlan, string>;
+  /** Chooses the scales of a threshold search, or says what does not scale. */
+  readonly planThresholdScales: typeof planThresholdScales;
   readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, readonly InputError[]>;
   /** Prepares a sweep that measures `metrics` in addition to the scenario's own. */
   prepareSweep(
@@ -105,6 +108,7 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
   const runner = new BatchRunner(now);
   return {
     planLoadSearch,
+    planThresholdScales,
     readSweepFormInfo,
     resolveFactors,
     prepareSweep(source, vary, metrics) {

@@ -73,3 +73,6 @@ export * from "./model-check/format-model-check.ts";
 export type { CounterexampleStep } from "./model-check/counterexample.ts";
 export { labelOfCheck } from "../scenario/index.ts";
 export { paretoFront, type TradeOffPoint } from "./statistics/pareto-front.ts";
+export * from "./scale/scales.ts";
+export * from "./scale/scaled-run.ts";
+export * from "./scale/scaled-threshold.ts";

@@ -3,12 +3,19 @@ import { err } from "../base/index.ts";
 import * as z from "zod";
 import {
   asThresholdErrors,
-  ThresholdSearch,
+  createThresholdSearch,
+  parseScale,
+  planScaledRun,
+  SCALE_FORMS,
+  ScaledRun,
+  type ScaledRunResult,
+  type ScaledThresholdResult,
   Optimizer,
   conditionSettings,
   CONFIDENCE,
   createInlineExecutor,
   DEFAULT_MITIGATION_SEEDS,
+  DEFAULT_SCALED_SEEDS,
   MAX_EXPERIMENT_RUNS,
   MitigationComparison,
   mitigationJobs,
@@ -111,10 +118,24 @@ export interface ThresholdOptions extends ExperimentOptions {
   readonly precision?: number;
   /** Default: 2,000. */
   readonly maxRuns?: number;
+  /** Searches with scaled runs, as `--scale` does: `"auto"`, or a fraction such as `"1/100"`. Default: full size. */
+  readonly scale?: string;
+  /** With `scale`, whether to test the result at full size. Default: false. */
+  readonly confirm?: boolean;
 }
 
+export interface ScaledRunOptions extends BatchOptions, Pick<ThresholdOptions, "confirm"> {
+  /** `"auto"`, or a fraction such as `"1/100"`. Default: `"auto"`. */
+  readonly scale?: string;
+  /** The number of runs at each of the two scales, at least 2. Default: 5. */
+  readonly seeds?: number;
+}
+
+export interface ScaledResult extends ExperimentResult, ScaledRunResult {}
+
 /** The result of `findThreshold`. Parameter values are in the same unit as the range given in `vary`. */
-export interface ThresholdResult extends ExperimentResult, ThresholdSearchResult {}
+export interface ThresholdResult
+  extends ExperimentResult, ThresholdSearchResult, Partial<Pick<ScaledThresholdResult, "scaled">> {}
 
 export interface OptimizeOptions extends ExperimentOptions {
   readonly vary: VariedValues;
@@ -197,6 +218,40 @@ export async function sweep(scenario: ScenarioInput, options: SweepOptions = {})
   });
 }
 
+const scaleSchema = z
+  .string()
+  .refine(
+    (text) => parseScale(text) !== undefined,
+    `expected auto or a fraction between 0 and 1: ${SCALE_FORMS.join(", ")}`,
+  );
+
+/**
+ * Estimates the metrics of a large fleet from scaled runs, like `lightcone run --scale`.
+ *
+ * @throws InvalidInputError naming each part of the scenario that does not scale.
+ */
+export async function runScaled(
+  scenario: ScenarioInput,
+  options: ScaledRunOptions = {},
+): Promise<ScaledResult> {
+  const parsed = parseOptions(
+    {
+      ...batchShape,
+      scale: scaleSchema.default("auto"),
+      seeds: runCountSchema.min(2).default(DEFAULT_SCALED_SEEDS),
+      confirm: z.boolean().default(false),
+    },
+    options,
+  );
+  return withScenario(scenario, parsed, function* (source) {
+    checkSettings(source, { reserved: RESERVED_SEED });
+    const plan = unwrap(planScaledRun(source, parseScale(parsed.scale)!));
+    const experiment = new ScaledRun(plan, { seeds: parsed.seeds, confirms: parsed.confirm });
+    const warnings = yield* runScenarioJobs(experiment, plan.source, parsed);
+    return { ...provenanceOf(source), ...experiment.result(), warnings };
+  });
+}
+
 /** Finds the parameter value at which a condition stops holding, like `lightcone threshold`. */
 export async function findThreshold(
   scenario: ScenarioInput,
@@ -210,9 +265,13 @@ export async function findThreshold(
       probability: probabilitySchema.default(DEFAULT_THRESHOLD_PROBABILITY),
       precision: z.number().min(0.0001).max(0.5).default(DEFAULT_THRESHOLD_PRECISION),
       maxRuns: runCountSchema.default(DEFAULT_THRESHOLD_RUNS),
+      scale: scaleSchema.optional(),
+      confirm: z.boolean().default(false),
     },
     options,
   );
+  if (parsed.confirm && parsed.scale === undefined)
+    throw invalid("confirm", "only a scaled result is confirmed; set scale");
   const [varied, ...others] = Object.entries(parsed.vary);
   if (varied === undefined || others.length > 0)
     throw invalid("vary", 'expected one parameter and its range, such as { rate: "50/s..200/s" }');
@@ -228,7 +287,7 @@ export async function findThreshold(
     const { plan } = unwrap(
       planned.ok ? planned : err(asThresholdErrors(planned.error, searchOptions, condition)),
     );
-    const search = new ThresholdSearch(plan);
+    const search = unwrap(createThresholdSearch(measured, plan, parsed));
     const warnings = yield* runScenarioJobs(search, measured, parsed);
     return { ...provenanceOf(source), ...search.result(), warnings };
   });

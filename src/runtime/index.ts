@@ -28,6 +28,7 @@ export type { LinkSpec, NetworkSpec } from "./network/network.ts";
 export { untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";
 export * from "./program/program.ts";
 export * from "./program/demand.ts";
+export * from "./program/scaling.ts";
 export * from "./program/program-entry.ts";
 export type * from "./program/program-metric.ts";
 export * from "./program/capabilities.ts";

@@ -99,7 +99,7 @@ export {
 } from "../metrics/index.ts";
 export { HEALTHY_AVAILABILITY, loadOverTime, type LoadOverTime } from "./metrics/recovery/load-over-time.ts";
 export { isSystem, Topology } from "./warnings/topology.ts";
-export { type Param, type Scenario, type Verdict } from "./scenario.ts";
+export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
 export {
   declaredAt,
   dereference,
@@ -165,3 +165,6 @@ export {
   type SeriesName,
 } from "./figure/series.ts";
 export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";
+export type { Fleet } from "./scale/fleets.ts";
+export { fleetsOf, scaledSize, scaleScenario, type RunScale } from "./scale/scale-scenario.ts";
+export { isProportionalMetric, whyClaimDoesNotScale, whyMetricDoesNotScale } from "./scale/scaled-metrics.ts";

@@ -37,6 +37,7 @@ export interface RecordedInput {
 export const RECORDED_SWITCHES: readonly string[] = [
   "--compare",
   "--count-interleavings",
+  "--confirm",
   "--explain",
   "--independent",
   "--keep-going",
@@ -72,6 +73,7 @@ export const RECORDED_FLAGS: readonly string[] = [
   "--record",
   "--sample",
   "--samples",
+  "--scale",
   "--seed",
   "--seeds",
   "--separator",

@@ -12,6 +12,7 @@ import {
   knownMetric,
   limitsCount,
   parseScenario,
+  scaleScenario,
   varyScenario,
   withoutOverridden,
   type SkippedFaultEntry,
@@ -19,6 +20,7 @@ import {
   type ParseOptions,
   type Run,
   type RunResult,
+  type RunScale,
   type Scenario,
 } from "../../scenario/index.ts";
 
@@ -41,6 +43,8 @@ export interface SweepSource {
   readonly text: string;
   /** Settings for every run, applied before the varied ones. */
   readonly set: SweepSet;
+  /** The scale of the current job. See `SweepJob.scale`. */
+  readonly scale?: RunScale | undefined;
 }
 
 /**
@@ -74,6 +78,8 @@ export interface SweepJob {
    * condition cannot be evaluated over the longer duration.
    */
   readonly isLong?: true;
+  /** Requests a scaled run. The values in `set` are full-size figures. See `scaleScenario`. */
+  readonly scale?: RunScale;
 }
 
 /** The outcome of one run, as plain data. */
@@ -279,6 +285,11 @@ let latest:
 
 /** Like `parseCombination`, but parses the text only once for many combinations. See `varyScenario`. */
 export function parseVariant(source: SweepSource, set: SweepSet): Result<Scenario, readonly InputError[]> {
+  const { scale } = source;
+  if (scale !== undefined) {
+    const full = parseVariant({ ...source, scale: undefined }, set);
+    return full.ok ? scaleScenario(full.value, scale) : full;
+  }
   if (latest === undefined || !isSameSource(latest.source, source))
     latest = { source, parsed: parseCombination(source, []) };
   const variant = latest.parsed.ok ? varyScenario(latest.parsed.value, set) : undefined;
@@ -309,7 +320,8 @@ export class JobRunner {
   /** The previous run, whose memory is reused. */
   #run: Run | undefined;
 
-  run(source: SweepSource, job: SweepJob): Result<SweepRow, readonly InputError[]> {
+  run(unscaled: SweepSource, job: SweepJob): Result<SweepRow, readonly InputError[]> {
+    const source = job.scale === undefined ? unscaled : { ...unscaled, scale: job.scale };
     const scenario = this.#read(source, job.set);
     if (!scenario.ok) return scenario;
     return ok(
@@ -504,7 +516,14 @@ function evidenceOf({ exceededLimit, claims: [claim], metrics, recovery }: RunRe
 }
 
 function isSameSource(a: SweepSource, b: SweepSource): boolean {
-  return a === b || (a.text === b.text && a.file === b.file && isSameSet(a.set, b.set));
+  return (
+    a === b ||
+    (a.text === b.text &&
+      a.file === b.file &&
+      isSameSet(a.set, b.set) &&
+      a.scale?.size === b.scale?.size &&
+      a.scale?.load === b.scale?.load)
+  );
 }
 
 function isSameSet(a: SweepSet, b: SweepSet): boolean {

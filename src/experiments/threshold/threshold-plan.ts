@@ -22,6 +22,8 @@ export interface ThresholdPlan {
    */
   readonly precision: number;
   readonly maxRuns: number;
+  /** Whether to stop once the threshold is located, without a safe value or longer runs. */
+  readonly isMedianOnly?: true;
 }
 
 /**
@@ -96,6 +98,10 @@ export interface ThresholdArguments {
   readonly confidence?: number;
   /** Maximum number of runs. */
   readonly maxRuns: number;
+  /** The value of `--scale`, as text. Default: full size. */
+  readonly scale?: string | undefined;
+  /** Whether to test a scaled result at full size. */
+  readonly confirm?: boolean | undefined;
 }
 
 export const DEFAULT_THRESHOLD_PROBABILITY = 0.5;
@@ -116,6 +122,8 @@ export function formatThresholdCommand(
     precision,
     confidence,
     maxRuns,
+    scale,
+    confirm,
   }: ThresholdArguments,
 ): string {
   const ends = `${rangeValue(range, range.low)}..${rangeValue(range, range.high)}`;
@@ -129,5 +137,7 @@ export function formatThresholdCommand(
     ...(precision === DEFAULT_THRESHOLD_PRECISION ? [] : [`--precision ${toPercent(precision)}%`]),
     ...(confidence === undefined ? [] : [`--confidence ${toPercent(confidence)}%`]),
     ...(maxRuns === DEFAULT_THRESHOLD_RUNS ? [] : [`--max-runs ${maxRuns}`]),
+    ...(scale === undefined ? [] : [`--scale ${shellQuote(scale)}`]),
+    ...(confirm === true ? ["--confirm"] : []),
   ].join(" ");
 }

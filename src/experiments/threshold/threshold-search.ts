@@ -330,7 +330,7 @@ export class ThresholdSearch implements Experiment {
    * is left. The recommended (safe) value comes first, then a value on each side of the threshold.
    */
   #nextProbe(): Probe | undefined {
-    const estimate = this.#estimate;
+    const estimate = this.#plan.isMedianOnly ? undefined : this.#estimate;
     // Skip the extra-long runs if the condition is a boolean metric, such as `recovered`. Extra-long runs are for
     // conditions such as `metric(latency p99) < 50`, whose verdict can depend on how long the metric is measured.
     if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
@@ -387,7 +387,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   #hasSafeSide(estimate: ThresholdEstimate): boolean {
-    return pool(estimate.trials).passed > 0 && this.#kindOf(estimate) !== "nowhere";
+    return (
+      !this.#plan.isMedianOnly && pool(estimate.trials).passed > 0 && this.#kindOf(estimate) !== "nowhere"
+    );
   }
 
   #safeResult(): Pick<ThresholdResult, "safe" | "requestsAtSafe" | "noSafeValue"> {
@@ -493,7 +495,8 @@ export class ThresholdSearch implements Experiment {
    * such value, all runs go to the threshold.
    */
   #thresholdBudget(): number {
-    const { maxRuns, probability } = this.#plan;
+    const { maxRuns, probability, isMedianOnly } = this.#plan;
+    if (isMedianOnly) return maxRuns;
     const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(probability)));
     return maxRuns / 2 < reserve / 3 ? maxRuns : maxRuns - Math.min(reserve, Math.floor(maxRuns / 2));
   }

@@ -2,6 +2,7 @@ import type * as z from "zod";
 import type { Demand, DemandContext, RequestClass } from "./demand.ts";
 import type { Message, Program } from "./program.ts";
 import type { ProgramMetric } from "./program-metric.ts";
+import type { Scaling } from "./scaling.ts";
 
 /**
  * Programs by name. An entry is either loaded or a function that imports the module that exports it. A registry is
@@ -38,6 +39,11 @@ export interface ProgramEntry {
    * then be a strict object.
    */
   readonly isFlat?: boolean;
+  /**
+   * Returns how the program behaves with `--scale`. A program that never scales can give a `reason` instead, as a clause
+   * without a final period. Default: it does not scale.
+   */
+  readonly scaling?: ((options: unknown) => Scaling) | { readonly reason: string };
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;
 }
@@ -216,13 +222,17 @@ export interface OptionProblem {
 
 /** Creates a registry entry. The compiler checks that the program, the schema and the functions agree on the type of the options. */
 export function createProgramEntry<S, M extends Message, O>(
-  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "warnings" | "calls" | "demand" | "link"> & {
+  entry: Omit<
+    ProgramEntry,
+    "program" | "options" | "problems" | "warnings" | "calls" | "demand" | "link" | "scaling"
+  > & {
     readonly program: Program<S, M, O>;
     readonly options: z.ZodType<O>;
     readonly problems?: (options: O, replicas: readonly string[]) => readonly OptionProblem[];
     readonly warnings?: (options: O, replicas: number) => readonly OptionWarning[];
     readonly calls?: (options: O) => readonly SystemCall[];
     readonly demand?: (options: O, request: RequestClass, context: DemandContext) => Demand;
+    readonly scaling?: ((options: O) => Scaling) | { readonly reason: string };
     readonly link?: (options: O, linked: Linked, written: readonly string[]) => O;
   },
 ): ProgramEntry {

@@ -195,6 +195,7 @@ export const entry = createProgramEntry({
   demand: cacheDemand,
   metrics: cacheMetrics,
   isFlat: true,
+  scaling: { reason: "its hit ratio and its concurrent misses depend on the request rate of each key" },
   link: (options, linked) => ({ ...options, linked }),
 });
 

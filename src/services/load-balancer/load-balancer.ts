@@ -39,6 +39,7 @@ import {
   resolveBalancerOptions,
   type BalancerConfig,
 } from "./schema.ts";
+import { balancerScaling } from "./scaling.ts";
 import { createBalancer, EDGES, EVIDENCE, type BalancerState } from "./state.ts";
 
 /** A load balancer. It distributes requests across the nodes of one system and relays their responses. */
@@ -224,6 +225,7 @@ export const entry = createProgramEntry({
     },
   ],
   isFlat: true,
+  scaling: balancerScaling,
 });
 
 function requestEdge({ rpc }: BalancerState): Edge {

@@ -254,6 +254,7 @@ export const entry = createProgramEntry({
   link: (options, linked) => ({ ...options, linked }),
   metrics: queueMetrics,
   isFlat: true,
+  scaling: { reason: "its length limit and its delivery window apply to the total load" },
 });
 
 /**

@@ -62,6 +62,7 @@ import {
 } from "../../runtime/index.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { serviceDemand } from "./demand.ts";
+import { serviceScaling } from "./scaling.ts";
 import { serviceMetrics } from "./metrics.ts";
 import {
   ineffectiveServiceOptions,
@@ -316,6 +317,7 @@ export const entry = createProgramEntry({
   link: linkService,
   metrics: serviceMetrics,
   isFlat: true,
+  scaling: serviceScaling,
 });
 
 function recordResources(options: ServiceOptions, ctx: Context): void {

@@ -324,6 +324,7 @@ export const entry = createProgramEntry({
   link: (options, linked) => ({ ...options, linked }),
   metrics: streamMetrics,
   isFlat: true,
+  scaling: { reason: "its partitions and rebalances depend on the number of consumers" },
   hintFor: (key) => KAFKA_HINTS.get(key),
 });
 

@@ -168,6 +168,7 @@ function formatPrecisionStatus(
   return `${target} not reached${stopped}${unattainable}`;
 }
 
-function section(heading: string, rows: readonly (readonly string[])[]): string[] {
+/** Formats a table under a heading. Returns no lines if it has no rows. */
+export function section(heading: string, rows: readonly (readonly string[])[]): string[] {
   return rows.length === 0 ? [] : ["", heading, ...formatTable(rows).map((line) => `  ${line}`)];
 }

@@ -55,6 +55,8 @@ import { Progress, RunProgress } from "../../output/progress.ts";
 import { describeSteadyState } from "./steady-state.ts";
 import { confidenceOption, parsePrecision, integerParser } from "../../options/precision-options.ts";
 import { repeatRun } from "./repeat.ts";
+import { runScaled } from "./scaled.ts";
+import { addScaleOptions, checkScaleFlags, type ScaleFlags } from "../../options/scale-options.ts";
 import { warnOnFingerprintMismatch } from "../../input/saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../../options/experiment-options.ts";
@@ -62,7 +64,7 @@ import { formatTable, formatField } from "../../output/format-table.ts";
 import { formatMetric, formatWallTime } from "../../../session/index.ts";
 import { digestResult } from "../../results/result-digest.ts";
 
-interface RunOptions extends RunFlags, ExecutorFlags {
+interface RunOptions extends RunFlags, ExecutorFlags, ScaleFlags {
   readonly metric: readonly string[];
   readonly record?: string;
   readonly json?: boolean;
@@ -119,19 +121,24 @@ export function defineRun(command: Command, exit: (code: ExitCode) => void): voi
       10_000,
     )
     .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
+  addScaleOptions(command);
   addExecutorOptions(command);
 }
 
 async function runOrRepeat(name: string, options: RunOptions, command: Command): Promise<ExitCode> {
-  const { seeds, precision, record, set, steadyState } = options;
-  const isRepeated = (seeds ?? precision) !== undefined;
-  const repeatFlag = seeds === undefined ? "--precision" : "--seeds";
+  const { seeds, precision, scale, record, set, steadyState } = options;
+  const isRepeated = (seeds ?? precision ?? scale) !== undefined;
+  const repeatFlag = scale === undefined ? (seeds === undefined ? "--precision" : "--seeds") : "--scale";
   const needsSingleRun = isRepeated && `requires a single run, so it cannot be used with ${repeatFlag}`;
   const unused = unusedFlags(command, {
     confidence:
-      !isRepeated &&
-      steadyState !== true &&
-      "a single run has no confidence interval; use --seeds or --precision, or --steady-state for the mean latency",
+      scale === undefined
+        ? !isRepeated &&
+          steadyState !== true &&
+          "a single run has no confidence interval; use --seeds or --precision, or --steady-state for the mean latency"
+        : "the error of a scaled run has no adjustable confidence level",
+    precision:
+      scale !== undefined && "to reduce the error of a scaled run, use more --seeds or a larger --scale",
     workers: !isRepeated && "a single run uses one thread; use --seeds or --precision for parallel runs",
     redis: !isRepeated && "a single run cannot be distributed; use --seeds or --precision for parallel runs",
     "max-runs":
@@ -142,11 +149,11 @@ async function runOrRepeat(name: string, options: RunOptions, command: Command):
     trace: needsSingleRun,
     "steady-state": needsSingleRun,
     explain: needsSingleRun,
-  });
+  }).concat(checkScaleFlags(command, options));
   if (unused.length > 0) return printInputErrors(unused, options.json === true);
   if (!isRepeated) return withCancellation((cancellation) => run(name, options, cancellation));
   const recorded = record === undefined ? set : [...set, ["run.record", record] as const];
-  return repeatRun(name, { ...options, set: recorded });
+  return (scale === undefined ? repeatRun : runScaled)(name, { ...options, set: recorded });
 }
 
 async function run(name: string, options: RunOptions, cancellation: Cancellation): Promise<ExitCode> {

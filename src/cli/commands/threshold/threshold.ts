@@ -12,6 +12,7 @@ import {
   formatContradiction,
   formatFailedRequests,
   formatPassed,
+  formatScale,
   formatScope,
   formatThresholdCommand,
   formatThresholdCsv,
@@ -24,7 +25,10 @@ import {
   RESERVED_BY_CONDITION,
   resultRecordOf,
   safeProbability,
-  ThresholdSearch,
+  createThresholdSearch,
+  describeScaling,
+  roundStep,
+  type ScaledThresholdResult,
   type ResultRecord,
   type ThresholdArguments,
   type ThresholdResult,
@@ -43,6 +47,7 @@ import {
   parseProbabilityFlag,
 } from "../../options/precision-options.ts";
 import { formatThousands, printInputErrors, printJson, printLine } from "../../output/print.ts";
+import { addScaleOptions, checkScaleFlags } from "../../options/scale-options.ts";
 import { settingsOption } from "../../options/settings.ts";
 import { readSource } from "../../input/open-scenario.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
@@ -100,12 +105,17 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
     .addOption(timeLimitOption())
     .option("--out <file>", "Write the number of passing runs at each value to a .csv file")
     .addOption(jsonOption())
-    .action(async (file: string, options: ThresholdFlags) => exit(await runThreshold(file, options)));
+    .action(async (file: string, options: ThresholdFlags) =>
+      exit(await runThreshold(file, options, command)),
+    );
+  addScaleOptions(command);
   addExecutorOptions(command);
 }
 
-async function runThreshold(name: string, options: ThresholdFlags): Promise<ExitCode> {
+async function runThreshold(name: string, options: ThresholdFlags, invoked: Command): Promise<ExitCode> {
   const { json = false, out, timeLimit, workers } = options;
+  const unused = checkScaleFlags(invoked, options);
+  if (unused.length > 0) return printInputErrors(unused, json);
   const loaded = await startUp(() =>
     readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION }),
   );
@@ -118,12 +128,14 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const outputError = out === undefined ? undefined : checkTable(out);
   if (outputError !== undefined) return printInputErrors([outputError], json);
-  const search = new ThresholdSearch(plan.value.plan);
+  const created = await startUp(() => createThresholdSearch(source, plan.value.plan, options));
+  if (!created.ok) return printInputErrors(created.error, json);
+  const search = created.value;
   const { errors, ended, wallMs, skippedFaultRuns } = await executeRuns(search, source, options, {
     timeLimitMs: timeLimitMs.value,
   });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
-  const result = search.result();
+  const result: ThresholdResult | ScaledThresholdResult = search.result();
   const record = {
     ...resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`),
     digest: digestResult(result, ended === undefined),
@@ -159,8 +171,11 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
       }),
       false,
     );
-  const isConclusive =
-    result.kind === "found" && result.isPrecise && result.safe !== undefined && ended === undefined;
+  const isVerified =
+    "scaled" in result
+      ? options.confirm !== true || result.scaled.confirmation?.isConfirmed === true
+      : result.safe !== undefined;
+  const isConclusive = result.kind === "found" && result.isPrecise && isVerified && ended === undefined;
   return isConclusive ? EXIT.valid : EXIT.unknown;
 }
 
@@ -203,7 +218,7 @@ interface FormatContext {
 
 function describeThresholdResult(
   options: ThresholdFlags,
-  result: ThresholdResult,
+  result: ThresholdResult | ScaledThresholdResult,
   { scenario, isInteger, ended, wallMs, command }: FormatContext,
 ): string {
   const { trials, runs, undecided, undecidedReason, extended } = result;
@@ -211,8 +226,9 @@ function describeThresholdResult(
     scenario.title,
     "",
     ...[
-      ...safeFinding(options, result),
-      ...findings(options, result, isInteger),
+      ...("scaled" in result
+        ? scaledFindings(options, result, isInteger)
+        : [...safeFinding(options, result), ...findings(options, result, isInteger)]),
       ...contradictions(options, result),
       ...backlogWarning(options, result),
       ...(result.longRunsSkipped === undefined
@@ -245,11 +261,43 @@ function describeThresholdResult(
       ? []
       : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`)]),
     "",
-    `${options.vary[0]}: runs in which the condition held`,
+    `${options.vary[0]}: runs in which the condition held${"scaled" in result ? `, at ${formatScale(result.scaled.searches.at(-1)!.scale.size)}` : ""}`,
     ...trialLines(options, trials).map((line) => `  ${line}`),
     "",
     command,
   ].join("\n");
+}
+
+function scaledFindings(
+  options: ThresholdFlags,
+  result: ScaledThresholdResult,
+  isInteger: boolean,
+): string[] {
+  const [parameter, range] = options.vary;
+  const { kind, holds, point, low, high, scaled } = result;
+  const step = Math.max(
+    isInteger ? 1 : 0,
+    roundStep(Math.max(Math.abs(point ?? range.high), (range.high - range.low) / 100) / 500),
+  );
+  const show = (value: number, round = Math.round): string =>
+    rangeValue(range, round(Number((value / step).toPrecision(12))) * step);
+  const interval =
+    low === undefined ? "" : ` (${formatBounds(show(low, Math.floor), show(high!, Math.ceil))})`;
+  const isContradicted = scaled.confirmation?.isConfirmed === false;
+  const headline = isContradicted
+    ? ["No threshold was established: full-size runs contradict the scaled result. Search at full size."]
+    : kind === "found"
+      ? [
+          `Median threshold${formatScope(result)}: as ${parameter} ${holds === "up-to" ? "rises" : "falls"}, the condition starts to fail in more than half of the runs at about ${show(point!)}${interval}.`,
+        ]
+      : kind === "undecided"
+        ? ["The threshold is inconclusive."]
+        : findings(options, result, isInteger);
+  return [
+    ...headline,
+    ...describeScaling(result, show),
+    `A safe value needs full-size runs, because a small fleet is noisier.${options.confirm === true ? "" : " To test this result at full size, add --confirm."}`,
+  ];
 }
 
 function safeFinding(

@@ -1,5 +1,10 @@
+import { formatInputError } from "../../../base/index.ts";
 import {
   CapacitySearch,
+  parseScale,
+  SCALE_FORMS,
+  ScaledThresholdSearch,
+  type ScaledThresholdResult,
   ThresholdSearch,
   RECOVERED_CONDITION,
   conditionSettings,
@@ -15,6 +20,7 @@ import {
   type SweepRow,
   type SweepSource,
 } from "../../../experiments/index.ts";
+import type { ThresholdUrl } from "../../views/experiments/experiment-urls.ts";
 import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** One run of the search. */
@@ -37,7 +43,7 @@ export interface ThresholdSearchState {
    * The estimate of the highest load at which the scenario recovers, computed from all of `runs`. Undefined until the
    * first batch of runs, which spans the whole load range, has finished.
    */
-  readonly result?: ThresholdResult;
+  readonly result?: ThresholdResult | ScaledThresholdResult;
   /** Whether the search has finished. */
   readonly isFinished: boolean;
   /** Present once the search has finished. */
@@ -60,15 +66,18 @@ export const MAX_THRESHOLD_RUNS = 600;
 /**
  * Searches for the highest load at which the scenario recovers from its faults without intervention. Performs the same
  * runs as `lightcone threshold`.
+ *
+ * @returns An error message if the scenario cannot be scaled as requested.
  */
 export async function searchThreshold(
   pool: WorkerPool,
   source: SweepSource,
   plan: LoadSearchPlan,
+  { scale, confirm }: Pick<ThresholdUrl, "scale" | "confirm">,
   onProgress: (soFar: ThresholdSearchState) => void,
-): Promise<void> {
+): Promise<string | undefined> {
   const [parameter, range] = plan.vary;
-  const search = new ThresholdSearch({
+  const searchPlan = {
     parameter,
     range,
     isInteger: false,
@@ -77,8 +86,16 @@ export async function searchThreshold(
     confidence: 0.95,
     precision: PRECISION,
     maxRuns: MAX_THRESHOLD_RUNS,
-  });
+  };
   const withCondition = { ...source, set: [...source.set, ...conditionSettings(RECOVERED_CONDITION)] };
+  let search: ThresholdSearch | ScaledThresholdSearch = new ThresholdSearch(searchPlan);
+  if (scale !== undefined) {
+    const request = parseScale(scale);
+    if (request === undefined) return `"${scale}" is not a scale. Use one of ${SCALE_FORMS.join(", ")}.`;
+    const scales = await pool.call((api) => api.planThresholdScales(withCondition, searchPlan, request));
+    if (!scales.ok) return scales.error.map(formatInputError).join("\n").replace("--scale", "Scale");
+    search = new ScaledThresholdSearch(searchPlan, scales.value, confirm);
+  }
   let state: ThresholdSearchState = { runs: [], expected: search.progress.expected, isFinished: false };
   const update = (patch: Partial<ThresholdSearchState>): void => onProgress((state = { ...state, ...patch }));
   const runWarnings = new RunWarnings();
@@ -96,7 +113,7 @@ export async function searchThreshold(
       });
     },
   });
-  if (signal.aborted) return;
+  if (signal.aborted) return undefined;
   const result = search.result();
   update({
     result,
@@ -106,10 +123,12 @@ export async function searchThreshold(
   });
   const { kind, holds, point = 0 } = result;
   const failsAtHighLoad = (kind === "found" && holds === "up-to") || kind === "nowhere";
-  if (!failsAtHighLoad) return;
+  // Measuring the capacity would take full-size runs.
+  if (!failsAtHighLoad || scale !== undefined) return undefined;
   const capacity = new CapacitySearch(source, plan, point);
   await runExperiment(capacity, pool.executor(scenarioJobs(capacity.source)), { signal });
   if (!signal.aborted) update({ capacity: capacity.result() });
+  return undefined;
 }
 
 function toThresholdRun(row: SweepRow): ThresholdRun {

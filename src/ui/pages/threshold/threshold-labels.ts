@@ -1,9 +1,11 @@
 import { pluralize, formatDuration, formatPercent, formatTime } from "../../../base/index.ts";
 import {
+  describeScaling,
   formatFailedRequests,
   formatPassed,
   formatScope,
   type Capacity,
+  type ScaledThresholdResult,
   type ThresholdResult,
   type LoadSearchPlan,
   type Trials,
@@ -17,7 +19,10 @@ export interface ThresholdSummary {
   readonly more: string;
   /** Limitations of the result. */
   readonly caveat?: string;
-  readonly next?: { readonly text: string; readonly change: Pick<ThresholdUrl, "set" | "range"> };
+  readonly next?: {
+    readonly text: string;
+    readonly change: Pick<ThresholdUrl, "set" | "range" | "scale" | "confirm">;
+  };
 }
 
 /** Formats a rate in requests per second: as an integer from 20 up, and otherwise with two significant digits. */
@@ -50,7 +55,7 @@ export function formatTestedLoad(load: number): string {
  */
 export function summarizeThreshold(
   plan: Pick<LoadSearchPlan, "vary" | "untilUs">,
-  result: ThresholdResult | undefined,
+  result: ThresholdResult | ScaledThresholdResult | undefined,
   isFinished: boolean,
 ): ThresholdSummary {
   const [, { low, high }] = plan.vary;
@@ -59,7 +64,8 @@ export function summarizeThreshold(
       sentence: "No result yet.",
       more: `The first runs are spread from ${formatRequestRate(low)} to ${formatRequestRate(high)} requests per second.`,
     };
-  const threshold = describeThreshold(plan, result);
+  const threshold =
+    "scaled" in result ? describeScaled(plan, result, isFinished) : describeThreshold(plan, result);
   const safe = describeSafeLoad(result, plan.untilUs, isFinished);
   const more = [safe?.more, safe && threshold.sentence, threshold.more].filter(Boolean).join(" ");
   const summary = { ...threshold, sentence: (safe ?? threshold).sentence, more };
@@ -157,6 +163,37 @@ function describeThreshold(
       };
     }
   }
+}
+
+function describeScaled(
+  plan: Pick<LoadSearchPlan, "vary" | "untilUs">,
+  result: ScaledThresholdResult,
+  isFinished: boolean,
+): ThresholdSummary {
+  if (!isFinished) return { sentence: "Searching at two scales…", more: "The result needs both." };
+  const { kind, low, high, scaled } = result;
+  const interval =
+    low === undefined
+      ? []
+      : [
+          `That threshold lies between ${formatRateBound(low, Math.floor)} and ${formatRateBound(high!, Math.ceil)}.`,
+        ];
+  const details = describeScaling(result, (value) => `${formatRequestRate(value)} req/s`);
+  if (scaled.confirmation?.isConfirmed === false)
+    return {
+      sentence: "Full-size runs contradict the scaled result.",
+      more: details.join(" "),
+      next: { text: "Search at full size", change: { scale: undefined, confirm: undefined } },
+    };
+  const { sentence, next } = describeThreshold(plan, result);
+  const confirm = { text: "Confirm at full size", change: { confirm: true } };
+  const followUp =
+    kind === "found" && low !== undefined && scaled.confirmation === undefined ? confirm : next;
+  return {
+    sentence,
+    more: [...interval, ...details, "A safe load needs full-size runs."].join(" "),
+    ...(followUp && { next: followUp }),
+  };
 }
 
 function formatInterval({ low, high, confidence, assumes, undecided }: ThresholdResult): string {

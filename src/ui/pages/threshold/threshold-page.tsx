@@ -12,7 +12,7 @@ import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { withWorkspaceTab } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
+import { OutlineButton, Select, ToolButton } from "../../shared/components/controls.tsx";
 import { useSafeLoad } from "../../views/experiments/experiment-memory.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command, resultFileName, SettingList, Warnings } from "../../views/experiments/experiment-parts.tsx";
@@ -54,6 +54,8 @@ export function ThresholdPage({ of, query }: { readonly of: string; readonly que
   );
 }
 
+const SCALES = ["", "auto", "1/10", "1/100", "1/1000"];
+
 interface SearchProps {
   readonly from: RunSource;
   readonly urlParams: ThresholdUrl;
@@ -67,13 +69,13 @@ interface Found {
 function Search({ from, urlParams }: SearchProps): ReactNode {
   const { source } = from;
   const experiment = useExperiment<Found>(
-    ["threshold", source, urlParams.range],
+    ["threshold", source, urlParams.range, urlParams.scale, urlParams.confirm],
     { searchState: { runs: [], expected: 0, isFinished: false } },
     async (pool, onProgress) => {
       const planned = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
       if (!planned.ok) return planned.error;
       onProgress({ plan: planned.value });
-      return searchThreshold(pool, source, planned.value, (state) => {
+      return searchThreshold(pool, source, planned.value, urlParams, (state) => {
         onProgress({ searchState: state });
         const { safe, holds } = state.result ?? {};
         if (safe !== undefined && holds === "up-to" && source.set.length === 0)
@@ -92,10 +94,22 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
           runs={runs.length}
           expected={result === undefined || isFinished ? undefined : expected}
         />
-        {plan !== undefined && <Details {...{ from, plan, searchState }} />}
+        <label className="threshold-scale">
+          Scale
+          <Select
+            value={urlParams.scale ?? ""}
+            options={[...new Set([...SCALES, urlParams.scale ?? ""])].map(
+              (scale) => [scale, scale || "full size"] as const,
+            )}
+            onChange={(scale) =>
+              goTo(thresholdHash({ ...urlParams, scale: scale || undefined, confirm: false }))
+            }
+          />
+        </label>
+        {plan !== undefined && <Details {...{ from, urlParams, plan, searchState }} />}
       </aside>
       <main>
-        {plan !== undefined && (
+        {plan !== undefined && experiment.phase !== "failed" && (
           <Results {...{ from, urlParams, plan, searchState }} isRunning={experiment.phase === "running"} />
         )}
       </main>
@@ -103,10 +117,11 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
   );
 }
 
-interface DetailsProps extends Pick<SearchProps, "from">, Required<Found> {}
+interface DetailsProps extends SearchProps, Required<Found> {}
 
-function Results(props: SearchProps & DetailsProps & { readonly isRunning: boolean }): ReactNode {
-  const { from, urlParams, plan, searchState, isRunning } = props;
+function Results(props: DetailsProps & { readonly isRunning: boolean }): ReactNode {
+  const { from, urlParams, plan, isRunning } = props;
+  const searchState = atLatestScale(props.searchState);
   const { runs, result, isFinished, capacity, warnings = [] } = searchState;
   const { sentence, more, caveat, next } = summarizeThreshold(plan, result, isFinished);
   // If runs stopped early because they exceeded `run.limits`, a longer duration would not help, so do not suggest one.
@@ -117,7 +132,10 @@ function Results(props: SearchProps & DetailsProps & { readonly isRunning: boole
     void from
       .hashOf([[parameter, rangeValue(range, at)], ...until], seed)
       .then((hash) =>
-        visitRun(hash, `A run of the search, with ${formatTestedLoad(at)} req/s, seed ${seed}.`),
+        visitRun(
+          hash,
+          `${urlParams.scale === undefined ? "A run of the search" : "A full-size run"}, with ${formatTestedLoad(at)} req/s, seed ${seed}.`,
+        ),
       );
   };
   const compare = async (): Promise<void> => goTo(withWorkspaceTab(await from.hashOf([]), "compare"));
@@ -153,6 +171,17 @@ function Results(props: SearchProps & DetailsProps & { readonly isRunning: boole
   );
 }
 
+/** For a scaled search, leaves out the runs at the smaller scale once the larger one has started, and those at full size. */
+function atLatestScale(state: ThresholdSearchState): ThresholdSearchState {
+  const { result, runs } = state;
+  if (result === undefined || !("scaled" in result) || result.scaled.searches.length < 2) return state;
+  const { searches, confirmation } = result.scaled;
+  const fullSize = confirmation?.trials.reduce((sum, one) => sum + one.runs + one.undecided, 0) ?? 0;
+  const last = result.runs - fullSize;
+  const first = last - searches[1]!.runs;
+  return { ...state, runs: runs.filter(({ seed }) => Number(seed) > first && Number(seed) <= last) };
+}
+
 /** Lists every run by seed, as an accessible alternative to the chart. */
 function RunList({ searchState: { runs }, onOpen }: ComponentProps<typeof RunsChart>): ReactNode {
   const [isOpen, setOpen] = useState(false);
@@ -186,7 +215,7 @@ function RunList({ searchState: { runs }, onOpen }: ComponentProps<typeof RunsCh
 }
 
 /** Shows the search configuration, and how to reproduce the result. */
-function Details({ from, plan, searchState }: DetailsProps): ReactNode {
+function Details({ from, urlParams: { scale, confirm }, plan, searchState }: DetailsProps): ReactNode {
   const { title, engine, vary, constants } = plan;
   const [parameter, range] = vary;
   const { file, text, set } = from.source;
@@ -194,7 +223,15 @@ function Details({ from, plan, searchState }: DetailsProps): ReactNode {
   const condition = RECOVERED_CONDITION.text;
   const inputs = { title, engine, file, set, parameter, range, condition };
   const record = { ...inputs, ...result, skippedFaultRuns, capacity, each: runs, text };
-  const options = { vary, condition, set: plan.set, precision: PRECISION, maxRuns: MAX_THRESHOLD_RUNS };
+  const options = {
+    vary,
+    condition,
+    set: plan.set,
+    precision: PRECISION,
+    maxRuns: MAX_THRESHOLD_RUNS,
+    scale,
+    confirm,
+  };
   return (
     <>
       <SettingList

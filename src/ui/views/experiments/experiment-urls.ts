@@ -102,14 +102,24 @@ export function countIn(query: string, name: string): number | undefined {
 export interface ThresholdUrl extends ScenarioRef {
   /** Range of loads to search, such as `100/s..900/s`. */
   readonly range?: string;
+  /** The value of `--scale`. Default: full size. */
+  readonly scale?: string | undefined;
+  /** Whether to test a scaled result at full size. */
+  readonly confirm?: boolean | undefined;
 }
 
 export function thresholdHash(url: ThresholdUrl): string {
-  return formHash("threshold", url, [["range", url.range]]);
+  const confirm = url.confirm === true ? "true" : undefined;
+  return formHash("threshold", url, Object.entries({ range: url.range, scale: url.scale, confirm }));
 }
 
 /** Parses the path after `#/threshold/` and its query string. Inverse of `thresholdHash`. */
 export function parseThresholdUrl(of: string, query: string): ThresholdUrl {
-  const range = new URLSearchParams(query).get("range");
-  return { ...parseScenarioRef(of, query), ...(range === null ? {} : { range }) };
+  const fields = new URLSearchParams(query);
+  const [range, scale] = [fields.get("range"), fields.get("scale")];
+  return {
+    ...parseScenarioRef(of, query),
+    ...(range !== null && { range }),
+    ...(scale !== null && { scale, ...(fields.has("confirm") && { confirm: true }) }),
+  };
 }

@@ -1,0 +1,245 @@
+import { ok, recordOf, type InputError, type Result } from "../../base/index.ts";
+import {
+  columnsOf,
+  fleetsOf,
+  isBooleanMetric,
+  isProportionalMetric,
+  maxOfMetric,
+  whyClaimDoesNotScale,
+  whyMetricDoesNotScale,
+  type RunScale,
+  type Scenario,
+  type Verdict,
+} from "../../scenario/index.ts";
+import { CONFIDENCE, type Experiment } from "../experiment.ts";
+import { meanInterval } from "../statistics/confidence-intervals.ts";
+import { createTally } from "../statistics/sample-mean.ts";
+import { observedBounds, observedValue } from "../sweep/cell.ts";
+import { parseCombination, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
+import { chooseScales, sizeError, type ScalePair, type ScaleRequest } from "./scales.ts";
+
+export interface ScaledRunPlan {
+  /** The source to run. It has only the metrics and claims that scale. */
+  readonly source: SweepSource;
+  readonly title: string;
+  readonly scales: ScalePair;
+  /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
+  readonly loadMargin: number;
+  readonly metrics: readonly { readonly text: string; readonly isProportional: boolean }[];
+  readonly claims: readonly string[];
+  /** The metrics and claims of the scenario that do not scale, each with the reason. */
+  readonly omitted: Readonly<Record<string, string>>;
+}
+
+/** A metric at full size, in the metric's unit. It has either a `value` and an absolute `error`, or `whyUnknown`. */
+export interface ScaledMetric {
+  readonly value?: number;
+  readonly error?: number;
+  readonly whyUnknown?: string;
+  /** The value in the full-size run, if one was requested. Null if that run gave none. */
+  readonly fullSize?: number | null;
+}
+
+export interface ScaledRunResult extends Pick<ScaledRunPlan, "scales" | "omitted"> {
+  readonly runs: number;
+  readonly metrics: Readonly<Record<string, ScaledMetric>>;
+  /** A claim is decided only if all scaled runs agree. */
+  readonly claims: Readonly<Record<string, { readonly verdict: Verdict; readonly fullSize?: Verdict }>>;
+  /** Why no result carries over to full size. Absent if they do. */
+  readonly whyUnknown?: string;
+  /** Whether the full-size run agrees with every known result. Absent without a finished full-size run. */
+  readonly isConfirmed?: boolean;
+}
+
+/** Always measured. `availability` also reveals a collapse. */
+const STANDARD_METRICS = ["goodput", "availability", "latency p50", "latency p99"];
+export const DEFAULT_SCALED_SEEDS = 5;
+const MIN_LOAD_MARGIN = 0.05;
+const MAX_LOAD_MARGIN = 0.25;
+
+/** Plans scaled runs. Returns errors that name each part of the scenario that does not scale. */
+export function planScaledRun(
+  source: SweepSource,
+  request: ScaleRequest,
+): Result<ScaledRunPlan, readonly InputError[]> {
+  const full = parseCombination(source, []);
+  if (!full.ok) return full;
+  const { metrics, claims, title } = full.value;
+  const omitted = recordOf(
+    [
+      ...metrics.map((metric) => [metric.text, whyMetricDoesNotScale(metric, full.value)] as const),
+      ...claims.map((claim) => [claim.description, whyClaimDoesNotScale(claim, full.value)] as const),
+    ].flatMap(([name, reason]) => (reason === undefined ? [] : [[name, reason] as const])),
+  );
+  const keptMetrics = metrics.filter((metric) => whyMetricDoesNotScale(metric, full.value) === undefined);
+  const keptClaims = claims.filter((claim) => whyClaimDoesNotScale(claim, full.value) === undefined);
+  const set = [
+    ["checks", "[]"],
+    ["metrics", JSON.stringify([...new Set([...keptMetrics.map(({ text }) => text), ...STANDARD_METRICS])])],
+    ["claims", JSON.stringify(keptClaims.map(({ description, expect }) => ({ description, expect })))],
+  ] as const;
+  const measured = parseCombination(source, set);
+  if (!measured.ok) return measured;
+  const fleets = fleetsOf(measured.value);
+  if (!fleets.ok) return fleets;
+  const scales = chooseScales(fleets.value, request);
+  if (!scales.ok) return scales;
+  const slots = Math.min(...fleets.value.map(({ size, concurrency = Infinity }) => size * concurrency));
+  // The load that a pool of servers sustains varies with its size by about one over the square root of that size.
+  const loadMargin = Math.min(
+    MAX_LOAD_MARGIN,
+    Math.max(MIN_LOAD_MARGIN, 1 / Math.sqrt(slots * scales.value[1].size)),
+  );
+  return ok({
+    source: { ...source, set: [...source.set, ...set] },
+    title,
+    scales: scales.value,
+    loadMargin,
+    metrics: measured.value.metrics.map(({ name, text }) => ({
+      text,
+      isProportional: isProportionalMetric(name),
+    })),
+    claims: claimNamesOf(measured.value),
+    omitted,
+  });
+}
+
+function claimNamesOf(scenario: Scenario): string[] {
+  return columnsOf(scenario).flatMap(({ kind, name }) => (kind === "claim" ? [name] : []));
+}
+
+/**
+ * Estimates the metrics of a full-size run from `seeds` runs at each of two scales. The error of a metric is the sum of:
+ *
+ * - The 95% prediction interval for a full-size run, from the spread at the larger scale.
+ * - The effect of the size (`sizeError`).
+ * - The effect of rounding the fleet sizes, from two more runs with slightly less and slightly more load.
+ *
+ * Those two runs also detect a nearby threshold, where a small fleet can collapse although a large one does not.
+ */
+export class ScaledRun implements Experiment {
+  readonly #plan: ScaledRunPlan;
+  readonly #seeds: number;
+  readonly #scales: readonly (RunScale | undefined)[];
+  #rows: readonly SweepRow[] | undefined;
+
+  /** @param confirms - Whether to add one full-size run. */
+  constructor(plan: ScaledRunPlan, { seeds = DEFAULT_SCALED_SEEDS, confirms = false }) {
+    const { scales, loadMargin } = plan;
+    const { size } = scales[1];
+    this.#plan = plan;
+    this.#seeds = seeds;
+    this.#scales = [
+      ...scales.flatMap((scale) => Array.from({ length: seeds }, () => ({ size: scale.size }))),
+      ...[1 - loadMargin, 1 + loadMargin].map((factor) => ({ size, load: size * factor })),
+      ...(confirms ? [undefined] : []),
+    ];
+  }
+
+  get progress(): Experiment["progress"] {
+    return { runs: this.#rows?.length ?? 0, expected: this.#scales.length };
+  }
+
+  next(): SweepJob[] {
+    if (this.#rows !== undefined) return [];
+    this.#rows = [];
+    return this.#scales.map((scale, index) => ({
+      index,
+      seed: String(index + 1),
+      set: [],
+      ...(scale && { scale }),
+    }));
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    this.#rows = rows;
+  }
+
+  result(): ScaledRunResult {
+    const { scales, omitted } = this.#plan;
+    const all = this.#rows ?? [];
+    const count = 2 * this.#seeds + 2;
+    const [rows, full] = [
+      all.slice(0, count),
+      all[count]?.exceededLimit === undefined ? all[count] : undefined,
+    ];
+    const whyUnknown = rows.length < count ? "not all scaled runs finished" : this.#whyUnreliable(rows);
+    const metrics = this.#plan.metrics.map((metric) => {
+      const estimate = whyUnknown === undefined ? this.#estimate(metric, rows) : { whyUnknown };
+      const fullSize = full && { fullSize: observedValue(full, { kind: "metric", name: metric.text }) };
+      return [metric.text, { ...estimate, ...fullSize } as ScaledMetric] as const;
+    });
+    const claims = this.#plan.claims.map((name) => {
+      const verdicts = new Set(rows.map((row) => row.claims[name] as Verdict));
+      const verdict = whyUnknown === undefined && verdicts.size === 1 ? [...verdicts][0]! : "unknown";
+      return [name, { verdict, ...(full && { fullSize: full.claims[name] as Verdict }) }] as const;
+    });
+    const isConfirmed =
+      metrics.every(
+        ([, { value, error, fullSize }]) =>
+          value === undefined || (typeof fullSize === "number" && Math.abs(fullSize - value) <= error!),
+      ) && claims.every(([, { verdict, fullSize }]) => verdict === "unknown" || verdict === fullSize);
+    return {
+      scales,
+      runs: all.length,
+      metrics: recordOf(metrics),
+      claims: recordOf(claims),
+      omitted,
+      ...(whyUnknown === undefined ? full && { isConfirmed } : { whyUnknown }),
+    };
+  }
+
+  #whyUnreliable(rows: readonly SweepRow[]): string | undefined {
+    const limit = rows.find(({ exceededLimit }) => exceededLimit !== undefined)?.exceededLimit;
+    if (limit !== undefined) return `a scaled run exceeded the limit of ${limit} (run.limits)`;
+    const availability = rows.flatMap(
+      (row) => observedValue(row, { kind: "metric", name: "availability" }) ?? [],
+    );
+    // Without a collapse, the share of requests that succeed changes by at most as much as the load does.
+    const isNearThreshold = Math.max(...availability) - Math.min(...availability) > 3 * this.#plan.loadMargin;
+    return isNearThreshold ? NEAR_THRESHOLD : undefined;
+  }
+
+  #estimate(
+    { text, isProportional }: ScaledRunPlan["metrics"][number],
+    rows: readonly SweepRow[],
+  ): ScaledMetric {
+    const { scales, loadMargin } = this.#plan;
+    const seeds = this.#seeds;
+    const values = rows.map((row, index) => {
+      const value = observedBounds(row, text) ? null : observedValue(row, { kind: "metric", name: text });
+      return value === null ? Number.NaN : value / (isProportional ? this.#scales[index]!.size : 1);
+    });
+    const missing = values.findIndex((value) => !Number.isFinite(value));
+    if (missing >= 0) {
+      const reason = rows[missing]!.whyUnknown?.[text];
+      return { whyUnknown: `a scaled run gave no exact value${reason === undefined ? "" : `: ${reason}`}` };
+    }
+    if (isBooleanMetric(text))
+      return new Set(values).size === 1 ? { value: values[0]!, error: 0 } : { whyUnknown: NEAR_THRESHOLD };
+    const [smaller, larger] = [0, seeds].map((from) =>
+      meanInterval(createTally(values.slice(from, from + seeds)), CONFIDENCE)!,
+    );
+    const { value, high } = larger!;
+    const { size, rounding } = scales[1];
+    const sensitivity = Math.max(...values.slice(2 * seeds).map((one) => Math.abs(one - value))) / loadMargin;
+    const error =
+      (high - value) * Math.sqrt(1 + seeds * size) +
+      sizeError(scales, value - smaller!.value) +
+      sensitivity * rounding;
+    // If no scaled run saw an event, it may just be rare. By the rule of three, up to 3 such events are plausible.
+    const requests = rows
+      .slice(seeds, 2 * seeds)
+      .reduce((sum, row) => sum + (row.coverage?.["availability"]?.requests ?? 0), 0);
+    const unseen =
+      maxOfMetric(text) === 1
+        ? 3 / Math.max(3, requests)
+        : isProportional && value === 0
+          ? 3 / (seeds * size)
+          : 0;
+    return { value, error: Math.max(error, unseen) };
+  }
+}
+
+const NEAR_THRESHOLD =
+  "the system is close to a threshold, where a small fleet can behave differently than a large one";

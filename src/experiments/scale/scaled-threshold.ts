@@ -1,0 +1,310 @@
+import { err, formatPercent, ok, type InputError, type Result } from "../../base/index.ts";
+import { clientGroupsOf, findParam, fleetsOf, formatPath, type Scenario } from "../../scenario/index.ts";
+import type { Experiment } from "../experiment.ts";
+import { parseCombination, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
+import { isSatisfied } from "../threshold/condition.ts";
+import { rangeValue, roundStep, type ValueRange } from "../threshold/range.ts";
+import {
+  DEFAULT_THRESHOLD_PROBABILITY,
+  type ThresholdArguments,
+  type ThresholdPlan,
+} from "../threshold/threshold-plan.ts";
+import { ThresholdSearch, type ThresholdResult } from "../threshold/threshold-search.ts";
+import { addTrial, type Trials } from "../threshold/trials.ts";
+import {
+  chooseScales,
+  describeScale,
+  formatScale,
+  parseScale,
+  sizeError,
+  type Scale,
+  type ScalePair,
+  type ScaleRequest,
+} from "./scales.ts";
+
+/** A threshold that was found with scaled runs. All values are full-size figures, and `low` and `high` include the error. */
+export interface ScaledThresholdResult extends ThresholdResult {
+  readonly scaled: {
+    /** The search at each scale. `trials` and `point` of the whole result are those of the last one. */
+    readonly searches: readonly (Pick<ThresholdResult, "kind" | "point" | "low" | "high" | "runs"> & {
+      readonly scale: Scale;
+    })[];
+    /** The estimated error of `point`, relative to it. Absent unless both searches found the threshold in the range. */
+    readonly error?: number;
+    /** The full-size runs, if they were requested and there is a result to confirm. */
+    readonly confirmation?: {
+      /** Whether most runs at each value gave the predicted outcome. Undefined if too many were inconclusive. */
+      readonly isConfirmed: boolean | undefined;
+      readonly trials: readonly Trials[];
+    };
+  };
+}
+
+/** If the varied parameter is not the load, the effect of rounding is unknown, so it must be negligible. */
+const NEGLIGIBLE_ROUNDING = 0.002;
+/** The second search starts within this fraction of the first one's result, beyond that result's interval. */
+const MARGIN = 0.1;
+/** The number of full-size runs at each end of the interval. */
+const CONFIRMATION_RUNS = 3;
+
+/**
+ * Creates a threshold search, which is scaled if `scale` is set.
+ *
+ * @returns The errors of `planThresholdScales`.
+ */
+export function createThresholdSearch(
+  source: SweepSource,
+  plan: ThresholdPlan,
+  { scale, confirm }: Pick<ThresholdArguments, "scale" | "confirm">,
+): Result<ThresholdSearch | ScaledThresholdSearch, readonly InputError[]> {
+  if (scale === undefined) return ok(new ThresholdSearch(plan));
+  const scales = planThresholdScales(source, plan, parseScale(scale)!);
+  return scales.ok ? ok(new ScaledThresholdSearch(plan, scales.value, confirm)) : scales;
+}
+
+/** Chooses the scales of a threshold search. Returns errors that name each part of the scenario that does not scale. */
+export function planThresholdScales(
+  source: SweepSource,
+  { parameter, range, probability }: Pick<ThresholdPlan, "parameter" | "range" | "probability">,
+  request: ScaleRequest,
+): Result<ScalePair, readonly InputError[]> {
+  const fail = (file: string, problem: string): Result<never, InputError[]> =>
+    err([{ file, line: 0, column: 0, problem }]);
+  if (probability !== DEFAULT_THRESHOLD_PROBABILITY)
+    return fail(
+      "--probability",
+      "a small fleet is noisier, so a scaled search finds only the median threshold",
+    );
+  const [first, last] = [range.low, range.high].map((value) =>
+    parseCombination(source, [[parameter, rangeValue(range, value)]]),
+  );
+  if (!first!.ok) return first!;
+  if (!last!.ok) return last!;
+  const [fleets, atEnd] = [fleetsOf(first!.value), fleetsOf(last!.value)];
+  if (!fleets.ok) return fleets;
+  if (!atEnd.ok) return atEnd;
+  const varied = fleets.value.find(({ size }, index) => size !== atEnd.value[index]?.size);
+  const constant = fleets.value.filter((fleet) => fleet !== varied);
+  const isLoad = variesWholeLoad(first!.value, parameter);
+  if (varied !== undefined && (varied.concurrency !== undefined || !isLoad))
+    return fail(
+      "--vary",
+      `a scaled search cannot vary the size of ${varied.name}, because rounding would hide the threshold. Vary the load instead`,
+    );
+  const scales = chooseScales(constant, request, isLoad ? undefined : NEGLIGIBLE_ROUNDING);
+  if (!scales.ok || varied === undefined) return scales;
+  const withRounding = (scale: Scale): Scale => ({
+    ...scale,
+    rounding: scale.rounding + 0.5 / (varied.size * scale.size),
+  });
+  return ok([withRounding(scales.value[0]), withRounding(scales.value[1])]);
+}
+
+/** Returns whether the parameter is the rate of the only client group, or its number of closed-loop clients. */
+function variesWholeLoad({ document, params }: Scenario, parameter: string): boolean {
+  const [group, ...others] = clientGroupsOf(document);
+  if (group === undefined || others.length > 0) return false;
+  const path = findParam(params, parameter)?.path ?? parameter;
+  const keys = "rate" in group.workload ? ["rate"] : ["count", "clients"];
+  return keys.some((key) => formatPath([...group.path, key]) === path);
+}
+
+/**
+ * Finds a median threshold at two scales and reports that of the larger one. Its error is the sum of the confidence
+ * interval, the effect of the size (`sizeError`) and the rounding of fleet sizes.
+ *
+ * With `confirms`, full-size runs then test both ends of the resulting interval.
+ */
+export class ScaledThresholdSearch implements Experiment {
+  readonly #plan: ThresholdPlan;
+  readonly #scales: ScalePair;
+  readonly #confirms: boolean;
+  readonly #smaller: ThresholdSearch;
+  #larger: ThresholdSearch | undefined;
+  #isNarrowed = false;
+  #runs = 0;
+  /** The full-size runs: the value of each, and whether the condition is predicted to hold there. */
+  #checks: readonly { readonly at: number; readonly holds: boolean }[] | undefined;
+  #outcomes: readonly (boolean | undefined)[] = [];
+
+  constructor(plan: ThresholdPlan, scales: ScalePair, confirms = false) {
+    this.#plan = plan;
+    this.#scales = scales;
+    this.#confirms = confirms;
+    this.#smaller = this.#search(plan.range, Math.ceil(plan.maxRuns / 2));
+  }
+
+  get progress(): Experiment["progress"] {
+    const { runs, expected } = (this.#larger ?? this.#smaller).progress;
+    const searching =
+      this.#checks === undefined ? expected - runs + (this.#larger === undefined ? expected / 2 : 0) : 0;
+    const confirming = this.#confirms
+      ? (this.#checks?.length ?? 2 * CONFIRMATION_RUNS) - this.#outcomes.length
+      : 0;
+    return { runs: this.#runs, expected: this.#runs + Math.ceil(searching) + confirming };
+  }
+
+  next(): SweepJob[] {
+    if (this.#checks !== undefined) return [];
+    const { size } = this.#scales[this.#larger === undefined ? 0 : 1];
+    const jobs = (this.#larger ?? this.#smaller).next();
+    if (jobs.length > 0)
+      return jobs.map((job) => ({ ...job, seed: this.#seedOf(job.index), scale: { size } }));
+    const range = this.#nextRange();
+    const remaining = this.#plan.maxRuns - this.#runs;
+    if (range !== undefined && remaining > 0) {
+      this.#isNarrowed = range !== this.#plan.range;
+      this.#larger = this.#search(range, remaining);
+      return this.next();
+    }
+    this.#checks = this.#confirms ? predictionsOf(this.result(), this.#plan) : [];
+    return this.#checks.map(({ at }, index) => ({
+      index,
+      seed: this.#seedOf(index),
+      set: [[this.#plan.parameter, rangeValue(this.#plan.range, at)]],
+      isSearch: true,
+    }));
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    this.#runs += rows.length;
+    if (this.#checks === undefined) (this.#larger ?? this.#smaller).take(rows);
+    else this.#outcomes = rows.map((row) => isSatisfied(this.#plan.condition, row));
+  }
+
+  /** Returns the current result. Until both searches agree, its kind is `undecided`. */
+  result(): ScaledThresholdResult {
+    const results = [this.#smaller, this.#larger].flatMap((search) => search?.result() ?? []);
+    const searches = results.map(({ kind, point, low, high, runs }, index) => ({
+      scale: this.#scales[index]!,
+      kind,
+      runs,
+      ...(point !== undefined && { point }),
+      ...(low !== undefined && { low }),
+      ...(high !== undefined && { high }),
+    }));
+    const [first, second] = [results[0]!, results[1]];
+    const { point, low, high, ...common } = { ...results.at(-1)!, runs: this.#runs };
+    const scaled = { searches, ...this.#confirmation() };
+    if (second?.kind !== first.kind || (first.kind === "found" && second.holds !== first.holds))
+      return { ...common, kind: "undecided", isPrecise: false, scaled };
+    if (point === undefined) return { ...common, scaled };
+    if (low === undefined || high === undefined || first.low === undefined || first.high === undefined)
+      return { ...common, point, isPrecise: false, scaled };
+    const error =
+      Math.max(point - low, high - point) +
+      sizeError(this.#scales, point - first.point!) +
+      this.#scales[1].rounding * Math.abs(point);
+    const floor = this.#plan.range.low < 0 ? -Infinity : 0;
+    const interval = { low: Math.max(floor, point - error), high: point + error };
+    return { ...common, point, ...interval, scaled: { ...scaled, error: error / Math.abs(point) } };
+  }
+
+  #search(range: ValueRange, maxRuns: number): ThresholdSearch {
+    return new ThresholdSearch({ ...this.#plan, range, maxRuns, isMedianOnly: true });
+  }
+
+  /** Gives each run its own seed, so that the two searches are independent. */
+  #seedOf(index: number): string {
+    return String(this.#runs + index + 1);
+  }
+
+  /** Returns the range of the next search at the larger scale, or undefined if none is needed. */
+  #nextRange(): ValueRange | undefined {
+    const { range, isInteger } = this.#plan;
+    const { kind, low, high } = (this.#larger ?? this.#smaller).result();
+    const isBounded = kind === "found" && low !== undefined && high !== undefined;
+    if (this.#larger !== undefined) return this.#isNarrowed && !isBounded ? range : undefined;
+    if (!isBounded) return kind === "undecided" ? undefined : range;
+    const margin = MARGIN * Math.max(Math.abs(low), Math.abs(high));
+    const step = Math.max(isInteger ? 1 : 0, roundStep(margin / 5));
+    return {
+      ...range,
+      low: Math.max(range.low, Math.floor((low - margin) / step) * step),
+      high: Math.min(range.high, Math.ceil((high + margin) / step) * step),
+    };
+  }
+
+  #confirmation(): Pick<ScaledThresholdResult["scaled"], "confirmation"> {
+    if (this.#checks === undefined || this.#checks.length === 0) return {};
+    const checks = this.#checks;
+    const groups = Array.from(new Set(checks.map(({ at }) => at)), (at) => {
+      const outcomes = checks.flatMap((check, index) => (check.at === at ? [this.#outcomes[index]] : []));
+      const { holds } = checks.find((check) => check.at === at)!;
+      const isMajority = (value: boolean): boolean =>
+        2 * outcomes.filter((outcome) => outcome === value).length > outcomes.length;
+      const trials = outcomes.reduce<Trials>(addTrial, { at, passed: 0, runs: 0, undecided: 0 });
+      return { trials, agrees: isMajority(holds), disagrees: isMajority(!holds) };
+    });
+    const isConfirmed = groups.some(({ disagrees }) => disagrees)
+      ? false
+      : groups.every(({ agrees }) => agrees) || undefined;
+    return { confirmation: { isConfirmed, trials: groups.map(({ trials }) => trials) } };
+  }
+}
+
+/** Returns the full-size runs that test a result, with the outcome that it predicts for each. */
+function predictionsOf({ kind, holds, low, high }: ThresholdResult, { range, isInteger }: ThresholdPlan) {
+  const repeat = (at: number, isHolding: boolean) =>
+    Array.from({ length: CONFIRMATION_RUNS }, () => ({ at, holds: isHolding }));
+  if (kind === "everywhere" || kind === "nowhere")
+    return [range.low, range.high].flatMap((at) => repeat(at, kind === "everywhere"));
+  if (kind !== "found" || low === undefined || high === undefined) return [];
+  // The scenario is known to be valid only within the range.
+  const step = Math.max(isInteger ? 1 : 0, roundStep((high - low) / 20));
+  const within = (value: number): number =>
+    Math.min(range.high, Math.max(range.low, Number(value.toPrecision(12))));
+  return [
+    ...repeat(within(Math.floor(low / step) * step), holds === "up-to"),
+    ...repeat(within(Math.ceil(high / step) * step), holds !== "up-to"),
+  ];
+}
+
+/**
+ * Describes how a scaled result was obtained and how far it can be trusted, in a few sentences.
+ *
+ * @param show - Formats a value of the varied parameter.
+ */
+export function describeScaling(
+  { kind, scaled: { searches, error, confirmation } }: ScaledThresholdResult,
+  show: (value: number) => string,
+): string[] {
+  const findings = searches.map(
+    (search) =>
+      `${search.point === undefined ? KIND_TEXT[search.kind] : show(search.point)} at ${describeScale(search.scale)}`,
+  );
+  const [first, second] = searches;
+  const disagree =
+    kind === "undecided" && second !== undefined && ![first!.kind, second.kind].includes("undecided");
+  const trials = confirmation?.trials.map(
+    ({ at, passed, runs, undecided }) =>
+      `in ${passed} of ${runs} runs at ${show(at)}${undecided === 0 ? "" : ` (${undecided} more undecided)`}`,
+  );
+  const status = { true: "Confirmed", false: "Contradicted", undefined: "Not confirmed" } as const;
+  return [
+    `Scaled result, in full-size figures: ${findings.join(", and ")}.`,
+    ...(disagree
+      ? [`The two scales disagree. Use a scale above ${formatScale(second.scale.size)}, or full size.`]
+      : []),
+    ...(error === undefined
+      ? kind === "found"
+        ? ["The error is unknown, because the threshold may lie outside the range. Use a wider range."]
+        : []
+      : [
+          `Estimated error: ±${formatPercent(error, 1, Math.ceil)}, from the confidence interval and the difference between the scales.`,
+        ]),
+    ...(confirmation === undefined
+      ? []
+      : [
+          `${status[`${confirmation.isConfirmed}`]} at full size: the condition held ${trials!.join(", and ")}.`,
+        ]),
+  ];
+}
+
+const KIND_TEXT: Readonly<Record<ThresholdResult["kind"], string>> = {
+  found: "a threshold",
+  everywhere: "holds throughout",
+  nowhere: "fails throughout",
+  "not-monotone": "more than one threshold",
+  undecided: "inconclusive",
+};

@@ -1,0 +1,204 @@
+/**
+ * Decides whether a scenario can be scaled down. Scaling must leave the load on each replica, and on each caller that
+ * keeps state about its calls, as it is at full size. See docs/scaling.md.
+ */
+import type { CallPolicy } from "../../rpc/index.ts";
+import { NOT_VALIDATED } from "../../runtime/index.ts";
+import { clientPolicies } from "../../workloads/index.ts";
+import { mapSelectors } from "../compile/fault-plan.ts";
+import type { Diagnostic } from "../parse/diagnostic.ts";
+import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
+import { programs } from "../programs.ts";
+import type { Scenario } from "../scenario.ts";
+import type { FaultEntry } from "../schema/fault-schema.ts";
+import { clientGroupsOf, isStore, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
+
+/** Interchangeable replicas or clients, whose number must stay in proportion to the load. */
+export interface Fleet {
+  readonly name: string;
+  /** The path of the key that sets `size`. */
+  readonly path: Path;
+  readonly size: number;
+  /** The number of requests that one replica serves at a time. Undefined for clients. */
+  readonly concurrency?: number;
+}
+
+interface Findings {
+  readonly fleet?: Fleet | undefined;
+  readonly problems: readonly Diagnostic[];
+}
+
+const NOT_UNIFORM = "the nodes are not uniform";
+const PER_LINK = "it applies to each pair of nodes, whose traffic changes with the size of the fleet";
+
+/** Returns the fleets of a scenario, and an error for each part of it that does not scale. */
+export function findFleets(scenario: Scenario): {
+  readonly fleets: readonly Fleet[];
+  readonly problems: readonly Diagnostic[];
+} {
+  const { document } = scenario;
+  const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
+  const findings = [...systems.map(examineSystem), ...groups.map((group) => examineClients(group, scenario))];
+  const wholes = new Set(["all", ...[...systems, ...groups].flatMap(({ name }) => name ?? [])]);
+  return {
+    fleets: findings.flatMap(({ fleet }) => fleet ?? []),
+    problems: [
+      ...findings.flatMap(({ problems }) => problems),
+      ...networkProblems(scenario, wholes),
+      ...document.faults.flatMap((fault, index) => faultProblems(fault, ["faults", index], wholes)),
+      ...refuseIf(document.nemesis !== undefined, ["nemesis"], "its faults affect single nodes"),
+      ...refuseIf(document.run.scheduling === "manual", ["run", "scheduling"], "it orders single events"),
+    ],
+  };
+}
+
+/** Returns the error for a part of a scenario that does not scale. */
+export function refusal(path: Path, reason: string, subject = formatPath(path)): Diagnostic {
+  return { path, atKey: true, problem: `${subject} does not scale: ${reason}` };
+}
+
+function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] {
+  return condition ? [refusal(path, reason)] : [];
+}
+
+function examineSystem(system: System): Findings {
+  const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
+  const entry = programs[settings.program]!;
+  if (entry.scaling === undefined || "reason" in entry.scaling) {
+    const reason =
+      entry.scaling?.reason ??
+      (isStore(system)
+        ? "the size of a store determines its quorums and replication, and its capacity is not divisible"
+        : "its program does not declare how it scales");
+    return { problems: [refusal(path, reason, `${name} (${settings.program})`)] };
+  }
+  const scaling = entry.scaling(settings.options);
+  const isFleet = scaling.replicas === "divided";
+  const { nodes, nodeOptions, initiallyDown, clocks, cpuPerEvent } = settings;
+  const isSet = (value: number | object): boolean =>
+    value !== 0 && (typeof value === "number" || Object.keys(value).length > 0);
+  const sharedLayers = (isFleet ? [] : entry.calls(settings.options)).flatMap(({ policy, policyAt = [] }) =>
+    statefulLayers(policy as CallPolicy | undefined).map((layer) =>
+      refusal([...optionsAt, ...policyAt, layer], "its counts apply to the total load"),
+    ),
+  );
+  return {
+    fleet: isFleet
+      ? { name, path: nodesAt, size: replicas.length, concurrency: scaling.concurrency ?? 1 }
+      : undefined,
+    problems: [
+      ...scaling.obstacles.map(({ at, reason }) => refusal([...optionsAt, ...at], reason)),
+      ...sharedLayers,
+      ...refuseIf(isFleet && typeof nodes !== "number", nodesAt, "it must be a number, not a list of names"),
+      ...Object.entries({ nodeOptions, initiallyDown, clocks }).flatMap(([key, value]) =>
+        refuseIf(isSet(value), [...path, key], NOT_UNIFORM),
+      ),
+      ...refuseIf(isSet(cpuPerEvent), [...path, "cpuPerEvent"], NOT_VALIDATED),
+    ],
+  };
+}
+
+/** The keys of a client group that scale with any value. */
+const CLIENT_KEYS = new Set([
+  ...["kind", "calls", "rate", "thinkTime", "from", "until", "policy"],
+  ...["tenant", "priority", "slo", "mix", "keys", "keyDistribution"],
+]);
+
+function examineClients(group: ClientGroup, scenario: Scenario): Findings {
+  const { name = "clients", path, kind, workload } = group;
+  const sizeAt = sizePathOf(group);
+  const keys = valueAtPath(scenario.written, path) as Readonly<Record<string, unknown>>;
+  const reasonFor = (key: string, value: unknown): string | false => {
+    if (key === sizeAt.at(-1)) return typeof value !== "number" && "it must be a number, not a list of names";
+    if (key === "target" || key === "readTarget")
+      return (
+        value !== "random" && value !== "leader-hint" && "it does not spread each client's requests evenly"
+      );
+    if (key === "arrivals") return value !== "poisson" && NOT_VALIDATED;
+    if (key === "script" || key === "overrides" || key === "maxOperations")
+      return "it applies to single clients";
+    if (key === "kind") return kind !== "key-value" && NOT_VALIDATED;
+    return !CLIENT_KEYS.has(key) && NOT_VALIDATED;
+  };
+  // The number of open-loop clients matters only if each one counts its own requests.
+  const isFleet = "thinkTime" in keys || statefulLayers(clientPolicies(workload).group).length > 0;
+  return {
+    fleet: isFleet ? { name, path: sizeAt, size: writtenSize(group, scenario) } : undefined,
+    problems: Object.entries(keys).flatMap(([key, value]) => {
+      const reason = reasonFor(key, value);
+      return reason === false ? [] : [refusal([...path, key], reason)];
+    }),
+  };
+}
+
+/** Returns the path of the key that sets the number of clients in a group. */
+export function sizePathOf({ name, path }: ClientGroup): Path {
+  return [...path, name === undefined ? "clients" : "count"];
+}
+
+/** Returns the number of clients in a group. */
+export function writtenSize(group: ClientGroup, { written }: Scenario): number {
+  const size = valueAtPath(written, sizePathOf(group));
+  return typeof size === "number" ? size : group.clients.length;
+}
+
+/** Returns the layers of a policy whose behavior depends on the number of requests that one caller sends. */
+function statefulLayers(policy: CallPolicy | undefined): string[] {
+  return (["retryBudget", "adaptiveThrottling", "circuitBreaker", "rateLimit", "bulkhead"] as const).filter(
+    (layer) => policy?.[layer] !== undefined,
+  );
+}
+
+function networkProblems({ document: { network } }: Scenario, wholes: ReadonlySet<string>): Diagnostic[] {
+  const linkProblems = (link: object | undefined, path: Path): Diagnostic[] =>
+    ["bandwidth", "buffer", "fifo", "connections"].flatMap((key) =>
+      refuseIf(Boolean(valueAtPath(link, [key])), [...path, key], PER_LINK),
+    );
+  const isWhole = (end: unknown): boolean =>
+    end === "replicas" || end === "clients" || wholes.has(end as string);
+  return [
+    ...linkProblems(network, ["network"]),
+    ...linkProblems(network.clients, ["network", "clients"]),
+    ...refuseIf(Object.keys(network.regions).length > 0, ["network", "regions"], NOT_UNIFORM),
+    ...network.links.flatMap((link, index) => {
+      const path = ["network", "links", index];
+      const ends = ["from", "to", "between", "within"].map((key) => valueAtPath(link, [key]) ?? []).flat(2);
+      return [...linkProblems(link, path), ...refuseIf(!ends.every(isWhole), path, NOT_UNIFORM)];
+    }),
+  ];
+}
+
+/** The faults that scale if they affect whole systems or client groups. */
+const FAULT_KINDS = [
+  ...["crash", "restart", "pause", "resume", "slow-node", "slow-link"],
+  ...["packet-loss", "cut", "heal", "load", "reconfigure"],
+];
+const RECONFIGURABLE = [
+  "concurrency",
+  "serviceTime",
+  "errorRate",
+  "maxInFlight",
+  "queueSize",
+  "queueTimeout",
+];
+
+function faultProblems(fault: FaultEntry, path: Path, wholes: ReadonlySet<string>): Diagnostic[] {
+  if (fault.disabled) return [];
+  if (!FAULT_KINDS.some((kind) => kind in fault)) return [refusal(path, NOT_VALIDATED)];
+  const part = selectorsOf(fault).find((name) => !wholes.has(name));
+  if (part !== undefined)
+    return [refusal(path, `it affects only "${part}", which would be a larger share of a smaller fleet`)];
+  if ("slow-node" in fault) return refuseIf(fault.add > 0, [...path, "add"], NOT_VALIDATED);
+  return Object.keys("reconfigure" in fault ? fault.to : {}).flatMap((key) =>
+    refuseIf(!RECONFIGURABLE.includes(key), [...path, "to", key], NOT_VALIDATED),
+  );
+}
+
+function selectorsOf(fault: FaultEntry): string[] {
+  const names: string[] = [];
+  mapSelectors(fault, (selector) => {
+    names.push(...[selector].flat());
+    return selector;
+  });
+  return names;
+}

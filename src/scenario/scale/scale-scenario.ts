@@ -1,0 +1,116 @@
+import { assert, err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { toInputErrors, type Diagnostic } from "../parse/diagnostic.ts";
+import { validateScenarioData } from "../parse/parse-data.ts";
+import { withValueAt, type Path } from "../parse/source-location.ts";
+import { readYaml } from "../parse/yaml-text.ts";
+import { copyFaultLines } from "../compile/fault-lines.ts";
+import type { Scenario } from "../scenario.ts";
+import { parseSettingValue } from "../settings/setting-value.ts";
+import { clientGroupsOf } from "../topology/systems.ts";
+import { findFleets, refusal, sizePathOf, writtenSize, type Fleet } from "./fleets.ts";
+import { atFullSize, whyClaimDoesNotScale, whyMetricDoesNotScale } from "./scaled-metrics.ts";
+
+/** The size of a scaled run. Both numbers are fractions of the scenario's own figures. */
+export interface RunScale {
+  /** The factor for the number of replicas. */
+  readonly size: number;
+  /** The factor for request rates and the number of closed-loop clients. Default: `size`. */
+  readonly load?: number;
+}
+
+/** The sections that determine a run. The others can name nodes that a smaller fleet does not have. */
+const MODEL_SECTIONS = new Set([
+  "lightcone",
+  "title",
+  "cluster",
+  "services",
+  "network",
+  "workload",
+  "clients",
+  "faults",
+  "run",
+  "seed",
+]);
+
+/** Returns the fleets of a scenario, or an error for each component, fault, metric and claim that does not scale. */
+export function fleetsOf(scenario: Scenario): Result<readonly Fleet[], readonly InputError[]> {
+  const { fleets, problems } = findFleets(scenario);
+  const all = [
+    ...problems,
+    ...scenario.metrics.flatMap((metric) => {
+      const reason = whyMetricDoesNotScale(metric, scenario);
+      return reason === undefined ? [] : [refusal(["metrics"], reason, `the metric "${metric.text}"`)];
+    }),
+    ...scenario.claims.flatMap((claim) => {
+      const reason = whyClaimDoesNotScale(claim, scenario);
+      return reason === undefined ? [] : [refusal(["claims"], reason, `the condition "${claim.expect}"`)];
+    }),
+  ];
+  return all.length === 0 ? ok(fleets) : err(locate(all, scenario));
+}
+
+/** Returns the number of members that a fleet of `size` has in a scaled run. */
+export function scaledSize(size: number, factor: number): number {
+  return Math.max(1, Math.round(size * factor));
+}
+
+/**
+ * Returns a smaller version of a scenario, with the same times and the same concurrency per replica. It has no checks.
+ * Its claims are evaluated at full size, but its metrics are not multiplied (see `isProportionalMetric`). Like a result
+ * of `varyScenario`, it keeps the original `text`.
+ *
+ * @returns The errors of `fleetsOf` if the scenario does not scale.
+ */
+export function scaleScenario(
+  scenario: Scenario,
+  { size, load = size }: RunScale,
+): Result<Scenario, readonly InputError[]> {
+  const fleets = fleetsOf(scenario);
+  if (!fleets.ok) return fleets;
+  const { file, text, document, written, set } = scenario;
+  const rate = (perUs: number): string => `${Number((perUs * 1e6 * load).toPrecision(12))}/s`;
+  const changes: (readonly [Path, unknown])[] = [
+    ...fleets.value.map((fleet) => [fleet.path, scaledSize(fleet.size, size)] as const),
+    ...clientGroupsOf(document).flatMap((group): (readonly [Path, unknown])[] => {
+      const { rate: perUs } = group.workload as { rate?: number | [number, number][] };
+      const count = writtenSize(group, scenario);
+      if (perUs === undefined) return [[sizePathOf(group), scaledSize(count, load)]];
+      const scaled = Array.isArray(perUs)
+        ? perUs.map(([us, one]) => [formatDuration(us), rate(one)])
+        : rate(perUs);
+      return [
+        [sizePathOf(group), scaledSize(count, size)],
+        [[...group.path, "rate"], scaled],
+      ];
+    }),
+    ...document.faults.flatMap((fault, index): (readonly [Path, unknown])[] => {
+      // A disabled fault can name a node that the smaller fleet does not have.
+      if (fault.disabled) return [[["faults", index], { at: "0s", heal: "all", disabled: true }]];
+      return "load" in fault ? [[["faults", index, "to"], rate(fault.to)]] : [];
+    }),
+  ];
+  const changed = changes.reduce((data, [path, value]) => withValueAt(data, path, value), written) as object;
+  const data = {
+    ...Object.fromEntries(Object.entries(changed).filter(([key]) => MODEL_SECTIONS.has(key))),
+    checks: [],
+  };
+  const { scenario: small, problems } = validateScenarioData(
+    { file, text, data },
+    { set },
+    parseSettingValue,
+  );
+  if (small === undefined) return err(locate(problems, scenario));
+  copyFaultLines(scenario, small);
+  // Metrics refer to the nodes of the full-size fleets, whose names include those of the smaller ones.
+  const claims = scenario.claims.map((claim) => ({
+    ...claim,
+    expression: atFullSize(claim.expression, 1 / load),
+  }));
+  return ok({ ...small, metrics: scenario.metrics, claims, params: scenario.params });
+}
+
+function locate(problems: readonly Diagnostic[], { text, file }: Scenario): readonly InputError[] {
+  const yaml = readYaml(text, file);
+  assert(yaml.ok, "the text of a parsed scenario is valid YAML");
+  return toInputErrors(problems, yaml.value, []);
+}

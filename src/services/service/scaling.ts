@@ -1,0 +1,65 @@
+import { NOT_VALIDATED, obstaclesIn, type Scaling } from "../../runtime/index.ts";
+import type { ServiceOptions } from "./options.ts";
+import { planOf } from "./steps/compile.ts";
+import type { Step } from "./steps/step.ts";
+
+const PER_TENANT = "the number of tenants changes with the number of clients";
+const SHARED_STATE = "it depends on state that requests share";
+
+const STEP_OBSTACLES: Record<Step["kind"], string | false> = {
+  sequence: false,
+  parallel: false,
+  chance: false,
+  key: false,
+  fallback: false,
+  work: false,
+  call: false,
+  hold: false,
+  repeat: "the calls of a `repeat` step would concentrate on fewer replicas",
+  cache: "the hit ratio of a `cache` step depends on the number of replicas and the request rate",
+  idempotent: "with fewer replicas, more retries would reach the replica that remembers an `idempotent` step",
+  update: `an \`update\` step does not scale, because ${SHARED_STATE}`,
+  lease: SHARED_STATE,
+  renew: SHARED_STATE,
+  saga: `a saga does not scale, because ${SHARED_STATE}`,
+  span: false,
+  announce: `a saga does not scale, because ${SHARED_STATE}`,
+};
+
+/** A service is a fleet. Limits and policies apply to each replica, so they carry over as they are. */
+export function serviceScaling(options: ServiceOptions): Scaling {
+  const { concurrency, cores = Infinity, pools, locks, tenantWeights, rateLimit } = options;
+  const [endpoints = false] = planOf(options).steps.flatMap(({ kind }) => STEP_OBSTACLES[kind] || []);
+  return {
+    replicas: "divided",
+    concurrency: Math.min(concurrency, cores, ...Object.values(pools).map(({ size }) => size)),
+    obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
+      concurrency: false,
+      serviceTime: false,
+      errorRate: false,
+      endpoints,
+      pools: false,
+      locks: Object.keys(locks).length > 0 && SHARED_STATE,
+      idempotencyTtl: false,
+      forwardSession: options.forwardSession && SHARED_STATE,
+      queueDiscipline: options.queueDiscipline === "fair" && PER_TENANT,
+      tenantWeights: Object.keys(tenantWeights).length > 0 && PER_TENANT,
+      maxInFlight: false,
+      queueSize: false,
+      loadShedding: false,
+      rateLimit: rateLimit?.per === "tenant" && PER_TENANT,
+      queueTimeout: false,
+      calls: false,
+      policy: false,
+      policies: false,
+      blocking: false,
+      cancellable: false,
+      cores: false,
+      contention: false,
+      pauses:
+        options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",
+      coldStart: options.coldStart !== undefined && NOT_VALIDATED,
+      warmUp: options.warmUp !== undefined && NOT_VALIDATED,
+    }),
+  };
+}
