@@ -37,10 +37,12 @@ export {
 } from "./library/search.ts";
 export {
   createSimulation,
+  estimateCapacity,
   exportTrace,
   listScenarios,
   loadScenario,
   simulate,
+  type CapacityOptions,
   type ExportOptions,
   type NodeSnapshot,
   type ScenarioInfo,
@@ -49,4 +51,4 @@ export {
   type SimulationResult,
 } from "./library/simulate.ts";
 export type { ClientRequest, Context, Message, NodeId } from "./runtime/index.ts";
-export type { CustomProgram } from "./scenario/index.ts";
+export type { CapacityEstimate, CustomProgram, ResourceEstimate } from "./scenario/index.ts";

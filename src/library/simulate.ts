@@ -4,13 +4,16 @@ import { clone, parseDuration } from "../base/index.ts";
 import type { SweepSource } from "../experiments/index.ts";
 import {
   createRun,
+  estimateCapacity as estimate,
   isDeclaredVariant,
   singleRunRecording,
   untriggeredSettings,
   warningsOf,
   withRegistry,
+  withSimulatedValues,
   type Advance,
   type AdvanceLimits,
+  type CapacityEstimate,
   type Param,
   type Run,
   type RunResult,
@@ -87,6 +90,11 @@ export interface ScenarioInfo {
 
 export interface ExportOptions extends SimulateOptions {
   readonly format: ExportFormat;
+}
+
+export interface CapacityOptions extends SimulateOptions {
+  /** Whether to also run the scenario and add the simulated values. `seed` requires it. Default: false. */
+  readonly simulate?: boolean;
 }
 
 const runShape = { ...scenarioShape, seed: seedSchema.optional() };
@@ -174,6 +182,28 @@ export async function loadScenario(
       metrics: metrics.map((metric) => metric.text),
       warnings: warningsOf(loaded),
     };
+  });
+}
+
+/**
+ * Estimates the load (requests per second), demand (microseconds) and utilization (1 is saturated) of each resource, and
+ * names the bottleneck, like `lightcone capacity`. Each estimate is a pair of the lowest and the highest value.
+ *
+ * @example
+ * const { bottleneck } = await estimateCapacity("overload/retry-storm"); // { system: "cluster", utilization: [0.7, 0.7], … }
+ * @throws InvalidInputError if the scenario or an option is invalid.
+ */
+export async function estimateCapacity(
+  scenario: ScenarioInput,
+  options: CapacityOptions = {},
+): Promise<CapacityEstimate> {
+  const parsed = parseOptions({ ...runShape, simulate: z.boolean().default(false) }, options);
+  if (parsed.seed !== undefined && !parsed.simulate) throw invalid("seed", "this option requires simulate");
+  return withScenario(scenario, parsed, function* (source) {
+    if (!parsed.simulate) return estimate(parseSource(source));
+    const run = startRun(source, parsed.seed);
+    const outcome = yield* runToEnd(run);
+    return withSimulatedValues(estimate(run.scenario), run.cluster, outcome === "done");
   });
 }
 

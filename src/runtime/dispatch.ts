@@ -73,6 +73,7 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
   if (node.status === "paused" || (node.costUs > 0 && (kind & PROCESSED) === 0)) {
     if (deferIfBusy(cluster, node, kind, peer, tag, extra, cause, payload, arrivalUs)) return true;
   }
+  if ((kind & PROCESSED) !== 0) node.cpuUsedUs += eventCpuUs(node);
   handle(cluster, kind, node, peer, tag, extra, cause, payload);
   if (hasWaited) cluster.kernel.trace.recordWait(queue.nowUs - arrivalUs);
   return true;

@@ -165,3 +165,5 @@ export {
   type SeriesName,
 } from "./figure/series.ts";
 export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";
+export { describeCapacity, type CapacityText } from "./topology/capacity-text.ts";
+export { withSimulatedValues } from "./metrics/simulated-capacity.ts";

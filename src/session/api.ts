@@ -1,5 +1,6 @@
 import type { Value } from "../history/index.ts";
 import type {
+  CapacityText,
   ClientLoadPlan,
   Coverage,
   EdgeTotals,
@@ -111,6 +112,11 @@ export interface SessionApi {
   divergence(a: number, b: number): Promise<Divergence | undefined>;
   /** Validates a scenario without opening it. Works even if no scenario is open. */
   check(text: string): Promise<readonly InputError[]>;
+  /**
+   * Estimates the capacity of a scenario without running it, or returns undefined if the text is invalid. With
+   * `addsSimulated`, it adds the values of the active branch so far, if that branch has the same text.
+   */
+  capacity(text: string, addsSimulated: boolean): Promise<CapacityText | undefined>;
   exportRun(format: ExportFormat, branch?: number): Promise<ExportedFile>;
 }
 

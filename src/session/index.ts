@@ -11,7 +11,7 @@ export { pairHeadline, pairOutcome } from "./pair.ts";
 export { scenarioOf } from "./scenario-of.ts";
 export { storyOf } from "./story.ts";
 export { createSession } from "./session.ts";
-export type { Conclusion, Diagnosis, Figure } from "../scenario/index.ts";
+export type { CapacityText, Conclusion, Diagnosis, Figure } from "../scenario/index.ts";
 export {
   EXPORT_FORMATS,
   exportParts,

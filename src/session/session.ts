@@ -142,6 +142,11 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
         const [{ findErrors }] = await Promise.all([import("./open-saved.ts"), loadPrograms()]);
         return findErrors(text, open?.source.file ?? "scenario.yaml");
       }),
+    capacity: (text, addsSimulated) =>
+      enqueueExclusive(async () => {
+        const [{ capacityOf }] = await Promise.all([import("./capacity.ts"), loadPrograms()]);
+        return capacityOf(text, open?.branches.active, addsSimulated);
+      }),
     async exportRun(format, branch) {
       const facts = await enqueueExclusive(() => snapshotForExport(current(), shownBranch(branch)));
       const timeline = open?.branches.get(branch ?? open.branches.active.id)?.timeline;

@@ -353,3 +353,36 @@ describe("the cluster editor", () => {
     expect(await handle(page, "n3").count()).toBe(1);
   });
 });
+
+test("estimates capacity while typing, and adds the simulated values when the run ends", async ({
+  visit,
+}) => {
+  const text = `lightcone: 2
+title: A shop
+services:
+  shop: { concurrency: 2, serviceTime: constant(20ms) }
+clients:
+  people: { calls: shop, rate: 50/s, arrivals: constant }
+run: { until: 10s, record: metrics }
+`;
+  const { page, problems } = await visit(await scenarioUrl("shop.yaml", text));
+  await openEditor(page);
+  const panel = page.getByRole("complementary", { name: "Capacity estimate" });
+  const shows = (...cells: string[]): Promise<unknown> =>
+    until(
+      `it shows ${cells.join()}`,
+      async () => (await panel.getByRole("cell").allTextContents()).join() === cells.join(),
+    );
+  await shows("20", "50%", "100%", "50%");
+  expect(await axeFindings(page)).toEqual([]);
+  // This run is far too long to finish.
+  await placeCursorAfter(page, "until: 10");
+  await page.keyboard.type("00000");
+  await placeCursorAfter(page, "concurrency: 2");
+  await page.keyboard.type("0");
+  await shows("20", "5%", "1900%", "–");
+  expect(await panel.getByRole("heading").textContent()).toBe(
+    "Estimated bottleneck: shop (concurrency), at 5% utilization",
+  );
+  expect(problems).toEqual([]);
+});

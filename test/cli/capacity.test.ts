@@ -21,3 +21,28 @@ it("exits with 2 if the scenario has no load", async () => {
   const { code, out } = await run("capacity", "consensus/first-election");
   expect([code, out]).toEqual([2, expect.stringContaining("No estimate")]);
 });
+
+it("shows the simulated values beside the estimates, and reruns them", async () => {
+  const flags = [
+    "overload/retry-storm",
+    "--simulate",
+    "--until",
+    "2s",
+    "--set",
+    "workload.arrivals=constant",
+  ];
+  // 350 requests per second take 2 ms each.
+  expect((await run("capacity", ...flags)).out).toMatch(
+    /cluster +cpuPerEvent +350 +3[45]\d +2 +70% +70% +43%/,
+  );
+  const saved = write("capacity.json", (await run("capacity", ...flags, "--json")).out);
+  expect(await run("rerun", saved)).toMatchObject({
+    code: 0,
+    err: expect.stringContaining("Reproduced") as string,
+  });
+});
+
+it("rejects the flags of a run without --simulate", async () => {
+  const { code, err } = await run("capacity", "overload/retry-storm", "--seed", "2");
+  expect([code, err]).toEqual([3, expect.stringContaining("requires --simulate")]);
+});

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import {
+  estimateCapacity,
   exportTrace,
   findThreshold,
   fuzz,
@@ -138,4 +139,12 @@ test("modelCheck finds the counterexample that model-check prints", async () => 
 test("exportTrace returns what export prints", async () => {
   const { out } = await run("export", ELECTION, "--format", "shiviz", "--seed", "2");
   expect(await exportTrace(ELECTION, { format: "shiviz", seed: 2 })).toBe(out);
+});
+
+test("estimateCapacity returns what capacity prints", async () => {
+  const name = "overload/retry-storm";
+  const result = await estimateCapacity(name, { simulate: true, seed: 2 });
+  expect(result.simulated).toEqual({ untilUs: 10e6, isComplete: true });
+  expect(await json("capacity", name, "--simulate", "--seed", "2")).toMatchObject(result);
+  await expect(estimateCapacity(name, { seed: 2 })).rejects.toThrow("requires simulate");
 });

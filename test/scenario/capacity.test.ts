@@ -1,5 +1,11 @@
 import { expect, it } from "vitest";
-import { estimateCapacity, type CapacityEstimate } from "../../src/scenario/index.ts";
+import {
+  createRun,
+  describeCapacity,
+  estimateCapacity,
+  withSimulatedValues,
+  type CapacityEstimate,
+} from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 const textOf = (services: string, clients: string, rest = ""): string =>
@@ -88,7 +94,7 @@ it.each([
 
 it("lists the settings that it does not account for", () => {
   const services =
-    "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: raft, nodes: 3 }";
+    "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: quorum, nodes: 3 }";
   expect(estimateOf(services, "u: { calls: api, rate: 10/s }").omitted).toEqual([
     "services.api.contention",
     "the latency and capacity of store",
@@ -117,5 +123,76 @@ it("names the only resource behind a cache, with the demand of the requests that
     system: "db",
     demandUs: [expect.closeTo(20_000), expect.closeTo(20_000)],
     utilization: [0, expect.closeTo(0.5)],
+  });
+});
+
+/** Runs a scenario, and returns its estimates with the simulated values. */
+function simulated(services: string, clients: string): CapacityEstimate {
+  const scenario = open(textOf(services, clients));
+  const run = createRun(scenario, { recordsCalls: true });
+  return withSimulatedValues(estimateCapacity(scenario), run.cluster, run.advance() === "done");
+}
+
+const STEADY = "rate: 20/s, arrivals: constant, keys: 1000";
+const RAFT =
+  "program: raft, nodes: 3, cpuPerEvent: 1ms, options: { initialLeader: s1, heartbeatInterval: 30s, electionTimeout: 60s..90s";
+
+// At 20 requests per second, each event per request adds 2%.
+it.each([
+  ["s: { program: single-node, nodes: 2, cpuPerEvent: 1ms }", "read", "2"],
+  ["s: { program: single-node, nodes: 1, cpuPerEvent: 1ms, disk: { fsyncLatency: 2ms } }", "write", "2..4"],
+  [`s: { ${RAFT} } }`, "write", "6..8"],
+  [`s: { ${RAFT} } }`, "read", "2..6"],
+  [`s: { ${RAFT}, reads: log } }`, "read", "6..8"],
+  [`s: { replicas: 2, cpuPerEvent: 1ms, serviceTime: constant(5ms), calls: [db, db] }, ${DB}`, "read", "4"],
+  [`s: { program: load-balancer, cpuPerEvent: 1ms, calls: db }, ${DB}`, "read", "4"],
+  [`s: { program: cache, cpuPerEvent: 1ms, serviceTime: 1ms, calls: db }, ${DB}`, "write", "6"],
+])("counts the events that cost cpuPerEvent: %s, %s", (services, f, percent) => {
+  const estimate = simulated(services, `u: { calls: s, ${STEADY}, mix: { ${f}: 1 } }`);
+  expect(percentsOf(estimate)["s cpuPerEvent"]).toBe(percent);
+  // At this load, no requests share a batch.
+  const cpu = estimate.resources.find(({ resource }) => resource === "cpuPerEvent")!;
+  expect(cpu.simulated!.utilization).toBeCloseTo(cpu.utilization![1], 2);
+});
+
+it("gives a range from the fastest to the slowest replica", () => {
+  const services = "s: { program: single-node, nodes: 2, cpuPerEvent: { s1: 3ms, s2: 1ms } }";
+  expect(percentsOf(estimateOf(services, `u: { calls: s, ${STEADY}, mix: { read: 1 } }`))).toEqual({
+    "s cpuPerEvent": "2..6",
+  });
+});
+
+it("names no bottleneck if a store with a limited CPU has no estimate", () => {
+  const services = "api: { calls: store }, store: { program: quorum, nodes: 3, cpuPerEvent: 1ms }";
+  const estimate = estimateOf(services, "u: { calls: api, rate: 10/s }");
+  expect(estimate.bottleneck).toBeUndefined();
+  expect(describeCapacity(estimate).rows.map(({ utilization }) => utilization)).toEqual([
+    expect.stringMatching(/^≥ /),
+    "unknown",
+  ]);
+});
+
+it("measures every kind of resource in a run", () => {
+  const { resources } = simulated(
+    `lb: { program: load-balancer, calls: api, connections: 10, rateLimit: 100/s },
+    api: { concurrency: 10, cores: 2, maxInFlight: 20, pools: { conn: 4 }, endpoints: { buy: [{ serviceTime: constant(9ms) }, { call: q.write, pool: conn }, log.write] } },
+    q: { program: queue, consumer: db, prefetch: 2 }, log: { program: stream, partitions: 8, consumerGroups: { g: { consumer: db, maxPollRecords: 1 } } },
+    db: { concurrency: 50, serviceTime: constant(20ms) }`,
+    "u: { calls: lb.buy, rate: 23/s, arrivals: constant, keys: 1000 }",
+  );
+  expect(resources.length).toBe(9);
+  for (const { resource, utilization, simulated: measured } of resources)
+    expect(measured!.utilization! / utilization![0], resource).toBeCloseTo(1, 0.7);
+});
+
+it("follows a chain of 1,000 services", () => {
+  const services = Array.from(
+    { length: 1000 },
+    (_, index) =>
+      `s${index}x: { blocking: false, serviceTime: ${index === 700 ? 2 : 1}ms${index < 999 ? `, calls: s${index + 1}x` : ""} }`,
+  );
+  expect(estimateOf(services.join(", "), "u: { calls: s0x, rate: 100/s }").bottleneck).toMatchObject({
+    system: "s700x",
+    utilization: [expect.closeTo(0.2), expect.closeTo(0.2)],
   });
 });

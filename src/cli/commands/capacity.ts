@@ -1,94 +1,89 @@
 import type { Command } from "commander";
-import { formatList, formatNumber, formatPercent } from "../../base/index.ts";
 import {
+  createRun,
+  describeCapacity,
   estimateCapacity,
-  parseScenario,
-  type CapacityEstimate,
-  type ResourceEstimate,
+  singleRunRecording,
+  withSimulatedValues,
+  type CapacityText,
 } from "../../scenario/index.ts";
-import { startUp } from "../cancellation.ts";
+import { withCancellation, type Cancellation } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import { readSource } from "../input/open-scenario.ts";
-import { jsonOption, scenarioArgument } from "../options/common.ts";
-import { settingsOption, type Settings } from "../options/settings.ts";
+import { addRunFlags, openRun, type RunFlags } from "../input/open-run.ts";
+import { jsonOption } from "../options/common.ts";
 import { formatTable } from "../output/format-table.ts";
 import { printInputErrors, printJson, printLine } from "../output/print.ts";
+import { digestResult } from "../results/result-digest.ts";
+import { complete, formatStopCause } from "./run/run.ts";
 
-interface CapacityOptions {
-  readonly set: Settings;
+interface CapacityOptions extends RunFlags {
+  readonly simulate?: boolean;
   readonly json?: boolean;
 }
 
 export function defineCapacity(command: Command, exit: (code: ExitCode) => void): void {
-  command
-    .description(
-      "Estimate each component's load, utilization and headroom from the operational laws, without running the scenario.",
-    )
-    .addArgument(scenarioArgument())
-    .addOption(settingsOption())
-    .addOption(jsonOption())
-    .action(async (file: string, options: CapacityOptions) => exit(await estimate(file, options)));
-}
-
-async function estimate(name: string, { set, json = false }: CapacityOptions): Promise<ExitCode> {
-  const source = await startUp(() => readSource(name, set));
-  if (!source.ok) return printInputErrors(source.error, json);
-  const scenario = await startUp(() => parseScenario(source.value.text, source.value.file, { set }));
-  if (!scenario.ok) return printInputErrors(scenario.error, json);
-  const { title } = scenario.value;
-  const result = estimateCapacity(scenario.value);
-  if (json) printJson({ title, ...result });
-  else printLine([title, ...formatEstimate(result).map((line) => line && `  ${line}`)].join("\n"), false);
-  return result.bottleneck === undefined ? EXIT.unknown : EXIT.valid;
-}
-
-function formatEstimate(result: CapacityEstimate): string[] {
-  const { resources, hasClosedLoop, omitted } = result;
-  const hasRange = resources.some(
-    ({ load, utilization = load }) => load[0] < load[1] || utilization[0] < utilization[1],
+  command.description(
+    "Estimate each component's load, utilization and headroom from the operational laws, without running the scenario.",
   );
-  return [
-    formatHeadline(result),
-    "",
-    ...formatTable([
-      ["system", "resource", "load (req/s)", "demand (ms)", "utilization", "headroom"],
-      ...resources.map(formatRow),
-    ]),
-    "",
-    "These are estimates at the highest configured load, without faults, retries, queueing or the limits in call policies.",
-    "They assume that requests spread evenly over replicas. Headroom is the growth in load at which a resource saturates.",
-    ...(hasRange ? ["A range extends from caches that always hit to caches that always miss."] : []),
-    ...(hasClosedLoop
-      ? ["The load of closed-loop clients is an upper bound, because queueing slows them down."]
-      : []),
-    ...(omitted.length === 0 ? [] : [`Not included: ${formatList(omitted)}.`]),
-  ];
+  addRunFlags(command, "Wall-clock limit of --simulate; reports the values up to that point")
+    .option("--simulate", "Also run the scenario, and show the simulated values beside the estimates")
+    .addOption(jsonOption())
+    .action(async (file: string, options: CapacityOptions) =>
+      exit(await withCancellation((cancellation) => estimateFile(file, options, cancellation))),
+    );
 }
 
-function formatHeadline({ bottleneck, resources }: CapacityEstimate): string {
-  if (bottleneck !== undefined)
-    return `Estimated bottleneck: ${bottleneck.system} (${bottleneck.resource!}), at ${formatBounds(bottleneck.utilization, percent)} utilization`;
-  if (resources.some(({ utilization }) => (utilization?.[1] ?? 0) > 0))
-    return "The bottleneck depends on the hit ratio of a cache";
-  return resources.some(({ load }) => load[1] > 0)
-    ? "No estimate: the load uses no resource with a known capacity"
-    : "No estimate: no client sends a steady load";
+async function estimateFile(
+  name: string,
+  options: CapacityOptions,
+  cancellation: Cancellation,
+): Promise<ExitCode> {
+  const { simulate = false, json = false, seed, until, timeLimit } = options;
+  const unused = Object.entries({ "--seed": seed, "--until": until, "--time-limit": timeLimit })
+    .filter(([, value]) => !simulate && value !== undefined)
+    .map(([file]) => ({ file, line: 0, column: 0, problem: "this flag requires --simulate" }));
+  if (unused.length > 0) return printInputErrors(unused, json);
+  const opened = await cancellation.startUp(() => openRun(name, options));
+  if (!opened.ok) return printInputErrors(opened.error, json);
+  const { scenario, limits, record } = opened.value;
+  let result = estimateCapacity(scenario);
+  let isComplete = true;
+  if (simulate) {
+    const run = createRun(scenario, { ...limits, ...singleRunRecording(scenario) });
+    isComplete = (await complete(run, limits.shouldStop, cancellation)).outcome === "done";
+    result = withSimulatedValues(result, run.cluster, isComplete);
+    if (run.exceededLimit !== undefined)
+      printLine(`The run is incomplete: ${formatStopCause(run.exceededLimit)}.`, true);
+  }
+  const { title } = scenario;
+  const digest = digestResult(result, isComplete);
+  const lines = formatEstimate(describeCapacity(result)).map((line) => line && `  ${line}`);
+  if (json) printJson({ title, ...result, ...record, digest });
+  else printLine([title, ...lines].join("\n"), false);
+  return result.bottleneck === undefined || !isComplete ? EXIT.unknown : EXIT.valid;
 }
 
-function formatRow({ system, resource = "–", load, demandUs, utilization }: ResourceEstimate): string[] {
-  const headroom = (used: number): string => (used === 0 ? "unlimited" : percent(1 / used - 1));
-  return [
-    system,
-    resource,
-    formatBounds(load, formatNumber),
-    formatBounds(demandUs, (us) => formatNumber(us / 1e3)),
-    formatBounds(utilization, percent),
-    formatBounds(utilization?.toReversed(), headroom),
-  ];
-}
-
-const percent = (fraction: number): string => formatPercent(fraction, 0);
-
-function formatBounds(bounds: readonly number[] | undefined, format: (value: number) => string): string {
-  return bounds === undefined ? "–" : Array.from(new Set(bounds.map(format))).join(" to ");
+function formatEstimate({ headline, rows, notes, simulated }: CapacityText): string[] {
+  const ifSimulated = (text: string): string[] => (simulated === undefined ? [] : [text]);
+  const titles = {
+    system: "system",
+    resource: "resource",
+    load: "load (req/s)",
+    simulatedLoad: "simulated",
+    demand: "demand (ms)",
+    utilization: "utilization",
+    simulatedUtilization: "simulated",
+    headroom: "headroom",
+  };
+  const table = [titles, ...rows].map((row) => [
+    row.system,
+    row.resource,
+    row.load,
+    ...ifSimulated(row.simulatedLoad),
+    row.demand,
+    row.utilization,
+    ...ifSimulated(row.simulatedUtilization),
+    row.headroom,
+  ]);
+  return [headline, "", ...formatTable(table), "", ...notes, ...ifSimulated(simulated ?? "")];
 }

@@ -46,7 +46,10 @@ export const COMMAND_GROUPS: readonly {
       {
         name: "capacity",
         summary: "Estimate utilization and the bottleneck without a run",
-        examples: ["capacity overload/metastable-failure"],
+        examples: [
+          "capacity overload/metastable-failure",
+          "capacity overload/retry-storm --simulate --until 2s",
+        ],
         load: async () => (await import("./capacity.ts")).defineCapacity,
       },
       {

@@ -8,6 +8,7 @@ import { AtomicFile } from "../output/atomic-file.ts";
 
 /** The commands whose records contain their input, which is a scenario. */
 export const SCENARIO_COMMANDS = [
+  "capacity",
   "check-determinism",
   "compare",
   "export",
@@ -40,6 +41,7 @@ export const RECORDED_SWITCHES: readonly string[] = [
   "--explain",
   "--independent",
   "--keep-going",
+  "--simulate",
   "--steady-state",
 ];
 

@@ -33,6 +33,7 @@ import {
   type AppendEntries,
   type AppendEntriesReply,
 } from "./messages.ts";
+import { raftDemand } from "./demand.ts";
 import { raftOptions, raftProblems, type RaftOptions } from "./options.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { formatDisk, restart, start } from "./start.ts";
@@ -130,7 +131,12 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   },
 };
 
-export const entry = createProgramEntry({ program: raft, options: raftOptions, problems: raftProblems });
+export const entry = createProgramEntry({
+  program: raft,
+  options: raftOptions,
+  problems: raftProblems,
+  demand: raftDemand,
+});
 
 function onMessage(state: RaftState, from: NodeId, message: AnyMessage, ctx: Context): void {
   switch (message.kind) {

@@ -1,11 +1,18 @@
 import * as z from "zod";
 import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
 import {
+  holding,
+  inBackground,
+  inSequence,
+  NO_DEMAND,
   positiveDuration,
   splitTarget,
   wholeNumber,
+  type Demand,
+  type DemandContext,
   type Linked,
   type OptionProblem,
+  type RequestClass,
   type SystemCall,
 } from "../../runtime/index.ts";
 
@@ -77,6 +84,22 @@ export function singleNodeCalls({ cdc }: SingleNodeOptions): readonly SystemCall
   if (cdc === undefined) return [];
   const { system, endpoint } = splitTarget(cdc.to);
   return [{ at: ["cdc"], system, endpoint, only: "writes", policy: cdc.policy, policyAt: ["cdc", "policy"] }];
+}
+
+export function singleNodeDemand(
+  { cdc }: SingleNodeOptions,
+  { f }: RequestClass,
+  context: DemandContext,
+): Demand {
+  if (f === "read") return { ...NO_DEMAND, isOnLeader: true };
+  const parts = [context.sync()];
+  if (cdc !== undefined) {
+    if (cdc.pollInterval !== undefined) context.omitEvents("polls");
+    const { system, endpoint } = splitTarget(cdc.to);
+    // Changes are published one at a time.
+    parts.push(inBackground(holding(context.call(system, { f, endpoint }), "cdc", 1)));
+  }
+  return { ...inSequence(parts), isOnLeader: true };
 }
 
 export function singleNodeProblems({

@@ -43,7 +43,13 @@ import {
   type DurableLog,
 } from "../replicated-log/log.ts";
 import { executeOnce, readKey, requestErrorOf, toResponse, type SessionStore } from "../state-machine.ts";
-import { singleNodeCalls, singleNodeOptions, singleNodeProblems, type SingleNodeOptions } from "./options.ts";
+import {
+  singleNodeCalls,
+  singleNodeDemand,
+  singleNodeOptions,
+  singleNodeProblems,
+  type SingleNodeOptions,
+} from "./options.ts";
 import {
   createPublisher,
   publishedOnDisk,
@@ -237,6 +243,7 @@ export const entry = createProgramEntry({
   options: singleNodeOptions,
   problems: singleNodeProblems,
   calls: singleNodeCalls,
+  demand: singleNodeDemand,
   link: (options, linked) => (options.cdc === undefined ? options : { ...options, linked }),
 });
 

@@ -86,6 +86,8 @@ export interface NodeState {
   costUs: number;
   costFactor: number;
   busyUntilUs: number;
+  /** The total CPU time of the events that the node has handled, in microseconds. */
+  cpuUsedUs: number;
   /** The outages caused by active faults. */
   outages: Outage[];
   /**
@@ -173,6 +175,7 @@ export class Node implements NodeState {
   startedUs = 0;
   costFactor = 1;
   busyUntilUs = 0;
+  cpuUsedUs = 0;
   outages: Outage[] = [];
   unreadClockFaults: number[] = [];
   backlog: WaitingEvent[] = [];
@@ -246,6 +249,7 @@ export function saveNode(node: Node): NodeState {
     costUs: node.costUs,
     costFactor: node.costFactor,
     busyUntilUs: node.busyUntilUs,
+    cpuUsedUs: node.cpuUsedUs,
     outages: node.outages.slice(),
     unreadClockFaults: node.unreadClockFaults.slice(),
     backlog: node.backlog.map((event) => ({ ...event })),
@@ -275,6 +279,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.costUs = saved.costUs;
   node.costFactor = saved.costFactor;
   node.busyUntilUs = saved.busyUntilUs;
+  node.cpuUsedUs = saved.cpuUsedUs;
   node.outages = saved.outages.slice();
   node.unreadClockFaults = saved.unreadClockFaults.slice();
   node.backlog = saved.backlog.map((event) => ({ ...event }));

@@ -11,24 +11,45 @@ export interface RequestClass {
 /** The mean cost of a request, or of a part of one, if it never waits in a queue. Times are in microseconds. */
 export interface Demand {
   readonly latencyUs: number;
-  /** The time for which it holds one of the `units` that each replica has of a resource, such as a slot. */
-  readonly uses: readonly { readonly resource: string; readonly units: number; readonly timeUs: number }[];
+  readonly uses: readonly ResourceUse[];
   /** The calls that it causes, with their mean number. */
   readonly calls: readonly {
     readonly system: string;
     readonly request: RequestClass;
     readonly count: number;
   }[];
+  /** Set on the demand of a whole request if one replica, such as a leader, serves all requests. */
+  readonly isOnLeader?: true;
 }
 
+/** The time for which a request holds one of the `units` that each replica has of a resource, such as a slot. */
+export interface ResourceUse {
+  readonly resource: string;
+  readonly units: number;
+  readonly timeUs: number;
+  /** Whether the unit stays held while the request waits for another resource, so that queueing adds to the time. */
+  readonly isLowerBound: boolean;
+}
+
+/** The estimate adds the CPU time for receiving the request. Every other event needs `call`, `event` or `sync`. */
 export interface DemandContext {
-  /** Returns the demand of one call, whose latency includes the network. */
+  /** The number of the system's own replicas that are running. */
+  readonly replicas: number;
+  /** The mean time for a message and its reply to cross the network, in microseconds. */
+  readonly roundTripUs: number;
+  /** Returns the demand of one call, including the network and the CPU time for its response. */
   call(system: string, request: RequestClass): Demand;
+  /** Returns the demand of handling a timer or message that arrives after `delayUs` microseconds. */
+  event(delayUs?: number): Demand;
+  /** Returns the demand of making a write durable with group commit. */
+  sync(): Demand;
   replicasOf(system: string): number;
-  /** Returns whether to assume that a cache absorbs the request. The estimate is made with both answers. */
-  isHit(): boolean;
+  /** Whether to assume that caches hit and that requests share batches. The estimate is made with both values. */
+  readonly isBestCase: boolean;
   /** Reports the options in `options` that are set, but that the estimate does not account for. */
   omit(options: Readonly<Record<string, unknown>>): void;
+  /** Reports events that cost `cpuPerEvent` regardless of the load, such as `heartbeats`. */
+  omitEvents(name: string): void;
 }
 
 export const NO_DEMAND: Demand = { latencyUs: 0, uses: [], calls: [] };
@@ -43,6 +64,7 @@ export function inSequence(parts: readonly Demand[]): Demand {
 
 /** Returns the demand of a part that runs `factor` times on average. */
 export function scaleDemand({ latencyUs, uses, calls }: Demand, factor: number): Demand {
+  if (factor === 0) return NO_DEMAND;
   return {
     latencyUs: factor * latencyUs,
     uses: uses.map((one) => ({ ...one, timeUs: factor * one.timeUs })),
@@ -51,13 +73,14 @@ export function scaleDemand({ latencyUs, uses, calls }: Demand, factor: number):
 }
 
 /** Adds the use of a resource, by default for the whole latency of `body`. A resource without `units` is unlimited. */
-export function holding(
-  body: Demand,
-  resource: string,
-  units: number | undefined,
-  timeUs = body.latencyUs,
-): Demand {
-  return units === undefined ? body : { ...body, uses: [...body.uses, { resource, units, timeUs }] };
+export function holding(body: Demand, resource: string, units: number | undefined, timeUs?: number): Demand {
+  if (units === undefined) return body;
+  const canWait = body.calls.length > 0 || body.uses.some((one) => one.units < Infinity);
+  const isLowerBound = timeUs === undefined && canWait;
+  return {
+    ...body,
+    uses: [...body.uses, { resource, units, timeUs: timeUs ?? body.latencyUs, isLowerBound }],
+  };
 }
 
 /** Returns the demand of work for which the request's caller does not wait. */

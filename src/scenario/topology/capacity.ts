@@ -4,37 +4,55 @@
  */
 import { sum } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
-import { NO_DEMAND, type Demand, type DemandContext, type RequestClass } from "../../runtime/index.ts";
+import {
+  holding,
+  inSequence,
+  NO_DEMAND,
+  type Demand,
+  type DemandContext,
+  type RequestClass,
+} from "../../runtime/index.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import { clientGroupsOf, sparesOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 
-/** The lowest and highest value. They differ only if the value depends on the hit ratio of a cache. */
+/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio or on batching. */
 export type Bounds = readonly [low: number, high: number];
 
 /** The estimate for one resource, over all replicas of its system. */
 export interface ResourceEstimate {
   readonly system: string;
-  /** Such as `concurrency` or `pool db`. Absent if the capacity of the system cannot be estimated. */
+  /** Such as `concurrency` or `pool db`. Absent if the system has no load, or no resource whose capacity is known. */
   readonly resource?: string;
+  /** The number of slots, cores or connections on the replicas that serve requests. */
+  readonly units?: number;
   /** The requests per second that the system receives if no other system holds any back. */
   readonly load: Bounds;
   /** The mean time for which a request holds one unit of the resource, in microseconds. */
   readonly demandUs?: Bounds;
-  /** Above 1, the resource is overloaded. */
+  /** Above 1, the resource is overloaded. Absent, like `demandUs`, if it is unknown. */
   readonly utilization?: Bounds;
+  /** Whether the resource is held while requests wait for another one, so that queueing adds to its utilization. */
+  readonly isLowerBound?: boolean;
+  /** The means over a run, including its faults and retries. Some resources have no measured utilization. */
+  readonly simulated?: { readonly load: number; readonly utilization?: number };
 }
 
 export interface CapacityEstimate {
   /** In the order of the systems in the scenario. */
   readonly resources: readonly ResourceEstimate[];
-  /** The resource with the highest utilization. Absent if there is no load, or if that depends on a hit ratio. */
+  /** The resource with the highest utilization. Absent if there is no load, or if the estimate cannot tell. */
   readonly bottleneck?: ResourceEstimate;
   /** Whether some clients wait for a response before their next request. Their load is an upper bound. */
   readonly hasClosedLoop: boolean;
   /** The settings of the scenario that can change the result, but that the estimate does not account for. */
   readonly omitted: readonly string[];
+  /** The run that the simulated values come from. `isComplete` is false if it was stopped before its end. */
+  readonly simulated?: { readonly untilUs: number; readonly isComplete: boolean };
 }
+
+/** The resource that stands for a node's time for handling events. */
+export const CPU = "cpuPerEvent";
 
 /**
  * Estimates the utilization at the highest configured load of all client groups together. It assumes that requests
@@ -42,31 +60,40 @@ export interface CapacityEstimate {
  */
 export function estimateCapacity(scenario: Scenario): CapacityEstimate {
   const omitted = new Set<string>();
-  const [hits, misses] = [true, false].map((isHit) => new FlowModel(scenario, isHit, omitted).solve());
+  const [best, worst] = [true, false].map((isBest) => new FlowModel(scenario, isBest, omitted).solve());
   const resources = systemsOf(scenario.document).flatMap((system): ResourceEstimate[] => {
-    const cases = [hits!, misses!].map((flows) => flows.get(system));
+    const cases = [best!, worst!].map((flows) => flows.get(system));
     const loaded = cases.filter((flow) => flow !== undefined && flow.load > 0);
     const boundsOf = (valueOf: (flow: Flow) => number | undefined, flows = cases): Bounds => {
       const values = flows.map((flow) => (flow && valueOf(flow)) ?? 0);
       return [Math.min(...values), Math.max(...values)];
     };
-    const common = { system: system.name ?? "cluster", load: boundsOf(({ load }) => load * 1e6) };
-    const names = new Set(cases.flatMap((flow) => Array.from(flow?.resources.keys() ?? [])));
-    return names.size === 0 || loaded.length === 0
+    const common = { system: nameOf(system), load: boundsOf(({ load }) => load * 1e6) };
+    if (loaded.length === 0) return [common];
+    const isUnknown = programs[system.settings.program]!.demand === undefined;
+    if (isUnknown && cpuBoundsUs(system)[1] > 0) return [{ ...common, resource: CPU, units: 1 }];
+    const used = new Map(loaded.flatMap((flow) => Array.from(flow!.resources)));
+    return used.size === 0
       ? [common]
-      : Array.from(names, (resource) => ({
+      : Array.from(used, ([resource, { units, isLowerBound }]) => ({
           ...common,
           resource,
+          units,
+          isLowerBound,
           demandUs: boundsOf(({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load, loaded),
           utilization: boundsOf(({ resources: own }) => own.get(resource)?.utilization),
         }));
   });
-  const worst = busiestOf(misses!);
-  const best = busiestOf(hits!) ?? worst;
+  const busiest = busiestOf(worst!);
+  const atBest = busiestOf(best!) ?? busiest;
+  const hasUnknown = resources.some((one) => one.resource !== undefined && one.utilization === undefined);
   const bottleneck =
-    best === undefined || best.system !== worst?.system || best.resource !== worst.resource
+    hasUnknown ||
+    busiest === undefined ||
+    busiest.system !== atBest?.system ||
+    busiest.resource !== atBest.resource
       ? undefined
-      : resources.find(({ system, resource }) => system === best.system.name && resource === best.resource);
+      : resources.find((one) => one.system === nameOf(busiest.system) && one.resource === busiest.resource);
   return {
     resources,
     ...(bottleneck !== undefined && { bottleneck }),
@@ -77,10 +104,19 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
   };
 }
 
+const nameOf = ({ name = "cluster" }: System): string => name;
+
 /** The load of a system in requests per microsecond, and the mean number of units of each resource in use. */
 interface Flow {
   load: number;
-  readonly resources: Map<string, { readonly busy: number; readonly utilization: number }>;
+  readonly resources: Map<string, Usage>;
+}
+
+interface Usage {
+  readonly busy: number;
+  readonly units: number;
+  readonly utilization: number;
+  readonly isLowerBound: boolean;
 }
 
 type Flows = ReadonlyMap<System, Flow>;
@@ -105,6 +141,9 @@ interface LoadSettings {
     readonly endpoint?: string;
   }[];
   readonly target?: string;
+  readonly readTarget?: string;
+  readonly overrides?: object;
+  readonly script?: readonly unknown[];
   readonly maxOperations?: number;
 }
 
@@ -121,7 +160,7 @@ type Arrivals = readonly (readonly [Visit, number])[];
 
 class FlowModel {
   readonly #scenario: Scenario;
-  readonly #isHit: boolean;
+  readonly #isBestCase: boolean;
   readonly #omitted: Set<string>;
   readonly #systems: ReadonlyMap<string | undefined, System>;
   /** Callees are finished before their callers. The value is undefined until then. */
@@ -129,9 +168,9 @@ class FlowModel {
   readonly #finished: Visit[] = [];
   readonly #callees = new Map<Demand["calls"][number]["request"], Visit>();
 
-  constructor(scenario: Scenario, isHit: boolean, omitted: Set<string>) {
+  constructor(scenario: Scenario, isBestCase: boolean, omitted: Set<string>) {
     this.#scenario = scenario;
-    this.#isHit = isHit;
+    this.#isBestCase = isBestCase;
     this.#omitted = omitted;
     this.#systems = new Map(systemsOf(scenario.document).map((system) => [system.name, system]));
   }
@@ -165,10 +204,9 @@ class FlowModel {
   }
 
   #arrivalsOf(group: ClientGroup): Arrivals {
-    const { rate = 0, thinkTime, mix = {}, endpointMix, target, maxOperations } = settingsOf(group);
+    const { rate = 0, thinkTime, mix = {}, endpointMix, maxOperations } = settingsOf(group);
+    const { target, readTarget, overrides = {}, script = [] } = settingsOf(group);
     const system = this.#systems.get(group.calls)!;
-    const isPinned = system.replicas.length > 1 && target !== "random" && target !== "leader-hint";
-    this.#omit(group.path.join("."), { target: isPinned, maxOperations });
     const operations =
       endpointMix ?? Object.entries(mix).map(([f, weight = 0]) => ({ f, weight, endpoint: undefined }));
     const total = sum(operations.map(({ weight }) => weight));
@@ -178,6 +216,16 @@ class FlowModel {
       return weight === 0
         ? []
         : kinds.map((kind) => [this.#visit(system, { f: kind, endpoint })!, weight / total] as const);
+    });
+    const isOnLeader = shares.some(([{ demand }]) => demand.isOnLeader);
+    const isUneven = (chosen = "leader-hint"): boolean =>
+      system.replicas.length > 1 && chosen !== "leader-hint" && (chosen !== "random" || isOnLeader);
+    this.#omit(group.path.join("."), {
+      target: isUneven(target),
+      readTarget: isUneven(readTarget),
+      overrides: Object.keys(overrides).length > 0,
+      maxOperations,
+      script: script.length > 0,
     });
     const latencyUs = sum(
       shares.map(([{ demand }, share]) => share * (this.#roundTripUs + demand.latencyUs)),
@@ -201,10 +249,22 @@ class FlowModel {
     const key = JSON.stringify([system.name, request.f, request.endpoint, request.batchSize ?? 1]);
     if (this.#visits.has(key)) return this.#visits.get(key);
     this.#visits.set(key, undefined);
-    const { program, options, cpuPerEvent, nodeOptions } = system.settings;
-    const path = system.path.join(".");
-    this.#omit(path, { cpuPerEvent, nodeOptions: Object.keys(nodeOptions).length > 0 });
+    const { program, options, disk, nodeOptions } = system.settings;
+    const optionsPath = system.optionsAt.join(".");
+    this.#omit(system.path.join("."), { nodeOptions: Object.keys(nodeOptions).length > 0 });
+    const cpuUs = cpuBoundsUs(system)[this.#isBestCase ? 0 : 1];
+    const event = (delayUs = 0): Demand =>
+      holding({ ...NO_DEMAND, latencyUs: delayUs + cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);
     const context: DemandContext = {
+      replicas: runningReplicas(system),
+      roundTripUs: this.#roundTripUs,
+      isBestCase: this.#isBestCase,
+      event,
+      sync: () => {
+        // At best, many writes share an fsync. At worst, a write waits for the one in progress and then for its own.
+        const fsyncUs = meanUs(disk.fsyncLatency);
+        return this.#isBestCase ? { ...NO_DEMAND, latencyUs: fsyncUs + cpuUs } : event(2 * fsyncUs);
+      },
       call: (name, sent) => {
         const callee = this.#visit(this.#systems.get(name)!, sent);
         if (callee === undefined) this.#omitted.add(`the cyclic calls from ${system.name!} to ${name}`);
@@ -212,19 +272,23 @@ class FlowModel {
         const own = { ...sent };
         this.#callees.set(own, callee);
         return {
-          latencyUs: this.#roundTripUs + callee.demand.latencyUs,
-          uses: [],
+          ...event(this.#roundTripUs + callee.demand.latencyUs),
           calls: [{ system: name, request: own, count: 1 }],
         };
       },
       replicasOf: (name) => runningReplicas(this.#systems.get(name)!),
-      isHit: () => this.#isHit,
-      omit: (unsupported) => this.#omit(path, unsupported),
+      omit: (unsupported) => this.#omit(optionsPath, unsupported),
+      omitEvents: (name) => {
+        if (cpuUs > 0) this.#omitted.add(`the CPU time for the ${name} of ${system.name ?? "the cluster"}`);
+      },
     };
     const demand = programs[program]!.demand?.(options, request, context);
     if (demand === undefined)
       this.#omitted.add(`the latency and capacity of ${system.name ?? "the cluster"}`);
-    const visit = { system, demand: demand ?? NO_DEMAND };
+    const visit = {
+      system,
+      demand: demand === undefined ? NO_DEMAND : { ...demand, ...inSequence([event(), demand]) },
+    };
     this.#visits.set(key, visit);
     this.#finished.push(visit);
     return visit;
@@ -242,9 +306,12 @@ class FlowModel {
       flows.set(system, flow);
       flow.load += rate;
       for (const { request, count } of demand.calls) add(this.#callees.get(request)!, rate * count);
-      for (const { resource, units, timeUs } of demand.uses.filter((one) => one.units < Infinity)) {
-        const busy = (flow.resources.get(resource)?.busy ?? 0) + rate * timeUs;
-        flow.resources.set(resource, { busy, utilization: busy / (units * runningReplicas(system)) });
+      const replicas = demand.isOnLeader ? 1 : runningReplicas(system);
+      for (const use of demand.uses.filter((one) => one.units < Infinity)) {
+        const before = flow.resources.get(use.resource);
+        const [busy, units] = [(before?.busy ?? 0) + rate * use.timeUs, use.units * replicas];
+        const isLowerBound = use.isLowerBound || before?.isLowerBound === true;
+        flow.resources.set(use.resource, { busy, units, utilization: busy / units, isLowerBound });
       }
     }
     return flows;
@@ -258,4 +325,11 @@ class FlowModel {
 /** Returns at least 1, so that a system whose replicas all start later still has a finite utilization. */
 function runningReplicas(system: System): number {
   return Math.max(1, system.replicas.length - sparesOf(system).length);
+}
+
+/** Returns the CPU time per event of the fastest and the slowest replica. */
+function cpuBoundsUs({ replicas, settings: { cpuPerEvent } }: System): Bounds {
+  if (typeof cpuPerEvent === "number") return [cpuPerEvent, cpuPerEvent];
+  const timesUs = replicas.map((name) => (Object.hasOwn(cpuPerEvent, name) ? cpuPerEvent[name]! : 0));
+  return [Math.min(...timesUs), Math.max(...timesUs)];
 }

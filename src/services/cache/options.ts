@@ -178,10 +178,10 @@ export function cacheDemand(
   request: RequestClass,
   context: DemandContext,
 ): Demand {
-  const own = { ...NO_DEMAND, latencyUs: serviceTime === undefined ? 0 : meanUs(serviceTime) };
+  const own = serviceTime === undefined ? NO_DEMAND : context.event(meanUs(serviceTime));
   // A write-behind cache can merge writes to the same key.
   const isDeferred = request.f === "write" && writePolicy === "write-behind";
-  if ((request.f === "read" || isDeferred) && context.isHit()) return own;
+  if ((request.f === "read" || isDeferred) && context.isBestCase) return own;
   const call = context.call(calls, request);
   return inSequence([own, isDeferred ? inBackground(call) : call]);
 }

@@ -358,7 +358,7 @@ export function balancerDemand(
     weights: Object.keys(weights).length > 0,
     algorithm: algorithm.endsWith("hash"),
   });
-  const own = { ...NO_DEMAND, latencyUs: serviceTime === undefined ? 0 : meanUs(serviceTime) };
+  const own = serviceTime === undefined ? NO_DEMAND : context.event(meanUs(serviceTime));
   const call = holding(
     context.call(calls, request),
     "connections",

@@ -233,6 +233,7 @@ export function queueDemand(config: QueueConfig, request: RequestClass, context:
     delivery,
   } = resolveQueueOptions(config);
   context.omit({ orderByKey });
+  context.omitEvents("heartbeats and flushes");
   const units = delivery === "at-most-once" ? undefined : prefetch * context.replicasOf(consumer);
   return inBackground(holding(context.call(consumer, { ...request, endpoint }), "prefetch", units));
 }

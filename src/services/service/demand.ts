@@ -31,7 +31,7 @@ export function serviceDemand(
   );
   const body = root === undefined ? NO_DEMAND : demandOfStep(root, options, request, context);
   const workUs = sum(body.uses.map(({ resource, timeUs }) => (resource === CORES ? timeUs : 0)));
-  const slots = holding(body, "concurrency", concurrency, blocking ? body.latencyUs : workUs);
+  const slots = holding(body, "concurrency", concurrency, blocking ? undefined : workUs);
   return withRateLimit(
     holding(slots, "maxInFlight", isAdaptive ? undefined : maxInFlight),
     options.rateLimit,
@@ -54,9 +54,10 @@ function demandOfStep(
       const { serviceTime, errorRate } = step.isCommon ? options : step;
       context.omit({ errorRate });
       const perItemUs = step.serviceTimePerItem === undefined ? 0 : meanUs(step.serviceTimePerItem);
-      const latencyUs =
+      const workUs =
         (serviceTime === undefined ? 0 : meanUs(serviceTime)) + perItemUs * (request.batchSize ?? 1);
-      return holding({ ...NO_DEMAND, latencyUs }, CORES, options.cores ?? Infinity);
+      const work = context.event(workUs);
+      return holding(work, CORES, options.cores ?? Infinity, work.latencyUs);
     }
     case "call": {
       const isUnchanged = step.relays && step.endpoint === undefined && step.f === undefined;
@@ -93,7 +94,7 @@ function demandOfStep(
         ? scaleDemand(inner(step.body), step.probability)
         : NO_DEMAND;
     case "cache":
-      return context.isHit() ? NO_DEMAND : inner(step.body);
+      return context.isBestCase ? NO_DEMAND : inner(step.body);
     case "hold": {
       const isPerKey = step.resource === "lock" && options.locks[step.name]!.perKey;
       context.omit({ [`locks.${step.name}`]: isPerKey });

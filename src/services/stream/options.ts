@@ -221,6 +221,7 @@ export function streamDemand(
   context: DemandContext,
 ): Demand {
   if (request.f === "read") return NO_DEMAND;
+  context.omitEvents("heartbeats and commits");
   const deliveries = Object.entries(consumerGroups).map(([name, own]) => {
     const { consumer, endpoint = request.endpoint } = resolveConsumer(own.consumer, undefined, linked);
     return holding(

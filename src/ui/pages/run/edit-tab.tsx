@@ -6,7 +6,7 @@ import { BuildPanel } from "../../views/build/build-panel.tsx";
 import { ComponentPanel } from "../../views/build/component-panel.tsx";
 import { ValueField } from "../../views/build/value-field.tsx";
 import { editScenarioData } from "../../views/editor/edit-data.ts";
-import { ScenarioView } from "../../views/editor/on-demand.tsx";
+import { CapacityView, ScenarioView } from "../../views/editor/on-demand.tsx";
 import { UndoRedo } from "../../views/inject/fault-tools.tsx";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { setEditing, useTopologyEdit } from "../../views/topology/editing/edit-store.ts";
@@ -54,6 +54,7 @@ export function EditTab(): ReactNode {
           </section>
         </aside>
       )}
+      {!isDiagram && info !== undefined && <CapacityView />}
       <PlaybackBar compact />
     </div>
   );

@@ -5,3 +5,6 @@ export const ScenarioView = onDemand(
   async () => (await import("./scenario-editor.tsx")).ScenarioEditor,
   <p className="quiet">Loading the editor…</p>,
 );
+
+/** Shows the capacity estimate for the editor's text. */
+export const CapacityView = onDemand(async () => (await import("./capacity-panel.tsx")).CapacityPanel);

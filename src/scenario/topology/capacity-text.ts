@@ -1,0 +1,92 @@
+/** Formats a capacity estimate for the command line and the web app. */
+import { formatInstant, formatList, formatNumber, formatPercent } from "../../base/index.ts";
+import type { CapacityEstimate, ResourceEstimate } from "./capacity.ts";
+
+export interface CapacityText {
+  readonly headline: string;
+  /** One row per entry of `CapacityEstimate.resources`. */
+  readonly rows: readonly CapacityRow[];
+  /** Sentences that state the assumptions. */
+  readonly notes: readonly string[];
+  /** A sentence that says what the simulated values cover. Absent if there are none. */
+  readonly simulated?: string;
+}
+
+/** Loads are in requests per second, and the demand is in milliseconds. A cell without a value is a dash. */
+interface CapacityRow {
+  readonly system: string;
+  readonly resource: string;
+  readonly load: string;
+  readonly demand: string;
+  readonly utilization: string;
+  readonly headroom: string;
+  readonly simulatedLoad: string;
+  readonly simulatedUtilization: string;
+  /** The highest estimated utilization, for sorting. Infinity if it is unknown, and undefined without a resource. */
+  readonly peak: number | undefined;
+}
+
+const NONE = "–";
+
+export function describeCapacity(estimate: CapacityEstimate): CapacityText {
+  const { resources, hasClosedLoop, omitted, simulated } = estimate;
+  const hasRange = resources.some(
+    ({ load, utilization = load }) => load[0] < load[1] || utilization[0] < utilization[1],
+  );
+  const notes = [
+    "Estimates are for the highest configured load, spread evenly over replicas, without faults, retries, queueing or the limits in call policies.",
+    "Headroom is the growth in load at which a resource saturates.",
+    hasRange &&
+      "A range extends from the best case (cache hits, full batches, the fastest replica) to the worst case.",
+    resources.some(({ isLowerBound }) => isLowerBound) &&
+      "≥ marks a resource that is held while requests wait for another one. Queueing raises its utilization.",
+    hasClosedLoop && "The load of closed-loop clients is an upper bound, because queueing slows them down.",
+    omitted.length > 0 && `Not included: ${formatList(omitted)}.`,
+  ];
+  return {
+    headline: formatHeadline(estimate),
+    rows: resources.map(formatRow),
+    notes: notes.filter((note) => note !== false),
+    ...(simulated && {
+      simulated: `Simulated values are means over ${simulated.isComplete ? "the run's" : "the unfinished run's first"} ${formatInstant(simulated.untilUs)}, including any faults, retries and changes in load.`,
+    }),
+  };
+}
+
+function formatHeadline({ bottleneck, resources }: CapacityEstimate): string {
+  if (bottleneck !== undefined) {
+    const { system, resource, utilization } = formatRow(bottleneck);
+    return `Estimated bottleneck: ${system} (${resource}), at ${utilization} utilization`;
+  }
+  const unknown = resources.find(({ resource, utilization }) => resource !== undefined && !utilization);
+  if (unknown !== undefined)
+    return `The bottleneck is unknown: the capacity of ${unknown.system} can only be simulated`;
+  if (resources.some(({ utilization }) => (utilization?.[1] ?? 0) > 0))
+    return "The bottleneck is unknown: it differs between the best and the worst case";
+  return resources.some(({ load }) => load[1] > 0)
+    ? "No estimate: the load uses no resource with a known capacity"
+    : "No estimate: no client sends a steady load";
+}
+
+function formatRow(row: ResourceEstimate): CapacityRow {
+  const { system, resource, load, demandUs, utilization, isLowerBound = false, simulated } = row;
+  const headroom = (used: number): string => (used === 0 ? "unlimited" : percent(1 / used - 1));
+  const used = `${isLowerBound ? "≥ " : ""}${formatBounds(utilization, percent)}`;
+  return {
+    system,
+    resource: resource ?? NONE,
+    load: formatBounds(load, formatNumber),
+    demand: formatBounds(demandUs, (us) => formatNumber(us / 1e3)),
+    utilization: resource !== undefined && utilization === undefined ? "unknown" : used,
+    headroom: `${isLowerBound ? "≤ " : ""}${formatBounds(utilization?.toReversed(), headroom)}`,
+    simulatedLoad: simulated === undefined ? NONE : formatNumber(simulated.load),
+    simulatedUtilization: simulated?.utilization === undefined ? NONE : percent(simulated.utilization),
+    peak: resource === undefined ? undefined : (utilization?.[1] ?? Infinity),
+  };
+}
+
+const percent = (fraction: number): string => formatPercent(fraction, Math.abs(fraction) < 0.01 ? 2 : 0);
+
+function formatBounds(bounds: readonly number[] | undefined, format: (value: number) => string): string {
+  return bounds === undefined ? NONE : Array.from(new Set(bounds.map(format))).join(" to ");
+}
