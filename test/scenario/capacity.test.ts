@@ -172,17 +172,17 @@ it("names no bottleneck if a store with a limited CPU has no estimate", () => {
   ]);
 });
 
-it("measures every kind of resource in a run", () => {
+it("measures the resources of services, load balancers and brokers in a run", () => {
   const { resources } = simulated(
-    `lb: { program: load-balancer, calls: api, connections: 10, rateLimit: 100/s },
+    `lb: { program: load-balancer, calls: api, rateLimit: 100/s },
     api: { concurrency: 10, cores: 2, maxInFlight: 20, pools: { conn: 4 }, endpoints: { buy: [{ serviceTime: constant(9ms) }, { call: q.write, pool: conn }, log.write] } },
     q: { program: queue, consumer: db, prefetch: 2 }, log: { program: stream, partitions: 8, consumerGroups: { g: { consumer: db, maxPollRecords: 1 } } },
     db: { concurrency: 50, serviceTime: constant(20ms) }`,
     "u: { calls: lb.buy, rate: 23/s, arrivals: constant, keys: 1000 }",
   );
-  expect(resources.length).toBe(9);
+  expect(resources.length).toBe(8);
   for (const { resource, utilization, simulated: measured } of resources)
-    expect(measured!.utilization! / utilization![0], resource).toBeCloseTo(1, 0.7);
+    expect(measured!.utilization! / utilization![0], resource).toBeCloseTo(1, 1);
 });
 
 it("follows a chain of 1,000 services", () => {

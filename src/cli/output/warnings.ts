@@ -30,6 +30,7 @@ const COMMANDS = [
   "optimize",
   "rare-event",
   "export",
+  "capacity",
   "check-determinism",
 ];
 const MAX_VARIANTS = 64;

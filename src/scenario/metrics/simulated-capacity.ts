@@ -2,12 +2,11 @@
 import { groupBy, sum } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { CPU, type CapacityEstimate, type ResourceEstimate } from "../topology/capacity.ts";
-import { MeasuredSystem } from "./recovery/diagnosis/load-window.ts";
 import { resourceTotalsOf } from "./resource-metrics.ts";
 import { measureAt } from "./sampled-metrics.ts";
 
 /**
- * Adds the mean load and utilization from the start of a run until now. Pools and locks are measured only if the run
+ * Adds the mean load and utilization from the start of a run until now. Pools, locks and deliveries are measured only if the run
  * records calls.
  *
  * @param cluster - A run of the scenario that `estimate` was made for.
@@ -24,13 +23,16 @@ export function withSimulatedValues(
     cluster.nodes.filter(({ isReplica }) => isReplica),
     ({ spec }) => spec.group ?? "cluster",
   );
-  const window = new MeasuredSystem(cluster).window(0, untilUs);
 
   const utilizationOf = (nodes: readonly Node[], row: ResourceEstimate): number | undefined => {
     const { resource = "", units = 1, demandUs = [0] } = row;
     const total = (counter: string): number => sum(nodes.map((node) => measureAt(node, counter, untilUs)));
-    const meanOf = (gauge: string): number | undefined =>
-      window?.has(nodes, gauge) === true ? window.mean(nodes, gauge) / units : undefined;
+    if (resource === "prefetch" || resource.startsWith("partitions")) {
+      const isShared = estimate.resources.some(
+        (one) => one.system === row.system && one !== row && one.resource !== CPU,
+      );
+      return isShared ? undefined : deliveriesInFlight(cluster, row.system, untilUs) / units;
+    }
     switch (resource) {
       case CPU: {
         const usedUs = nodes.map(({ cpuUsedUs }) => cpuUsedUs);
@@ -44,18 +46,7 @@ export function withSimulatedValues(
         return total("in-flight-time") / (units * untilUs);
       case "rateLimit":
         return ((total("arrived") - total("throttled")) * demandUs[0]) / (units * untilUs);
-      case "connections":
-        return meanOf("in-flight");
-      case "prefetch":
-        return meanOf("in-flight-deliveries");
       default:
-        // A stream counts the deliveries of all of its consumer groups together.
-        if (resource.startsWith("partitions"))
-          return estimate.resources.some(
-            (one) => one.system === row.system && one !== row && one.resource !== CPU,
-          )
-            ? undefined
-            : meanOf("active");
         return (
           resourceTotalsOf(cluster, untilUs, nodes).find(({ kind, name }) => `${kind} ${name}` === resource)
             ?.utilization ?? undefined
@@ -76,4 +67,11 @@ export function withSimulatedValues(
     ...(bottleneck && { bottleneck }),
     simulated: { untilUs, isComplete: isDone },
   };
+}
+
+/** Returns the mean number of a broker's deliveries in flight, by Little's law, or NaN if some of their durations are unknown. */
+function deliveriesInFlight({ recorder }: Cluster, broker: string, untilUs: number): number {
+  const edges = Array.from(recorder.calls?.edges.get(broker)?.values() ?? [], ([counts]) => counts!);
+  const isKnown = edges.length > 0 && edges.every(({ errors }) => errors === 0);
+  return isKnown ? sum(edges.map(({ latency }) => latency.sum)) / untilUs : NaN;
 }

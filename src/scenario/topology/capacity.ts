@@ -155,6 +155,11 @@ interface Visit {
   readonly demand: Demand;
 }
 
+type Target = readonly [System, RequestClass];
+
+const keyOf = ([{ name }, { f, endpoint, batchSize = 1 }]: Target): string =>
+  JSON.stringify([name, f, endpoint, batchSize]);
+
 /** A visit and its rate per microsecond. */
 type Arrivals = readonly (readonly [Visit, number])[];
 
@@ -215,7 +220,7 @@ class FlowModel {
         f === "update" ? (["read", "write"] as const) : ([f === "read" ? "read" : "write"] as const);
       return weight === 0
         ? []
-        : kinds.map((kind) => [this.#visit(system, { f: kind, endpoint })!, weight / total] as const);
+        : kinds.map((kind) => [this.#visit(system, { f: kind, endpoint }), weight / total] as const);
     });
     const isOnLeader = shares.some(([{ demand }]) => demand.isOnLeader);
     const isUneven = (chosen = "leader-hint"): boolean =>
@@ -244,11 +249,28 @@ class FlowModel {
     return 2 * meanUs(this.#scenario.document.network.latency);
   }
 
-  /** Returns undefined for a call that closes a cycle. */
-  #visit(system: System, request: RequestClass): Visit | undefined {
-    const key = JSON.stringify([system.name, request.f, request.endpoint, request.batchSize ?? 1]);
-    if (this.#visits.has(key)) return this.#visits.get(key);
-    this.#visits.set(key, undefined);
+  /** Evaluates a visit after its callees. It uses a stack, because a long chain of services would overflow a recursion. */
+  #visit(system: System, request: RequestClass): Visit {
+    const stack: Target[] = [[system, request]];
+    while (stack.length > 0) {
+      const target = stack.at(-1)!;
+      const key = keyOf(target);
+      if (this.#visits.get(key) !== undefined) {
+        stack.pop();
+        continue;
+      }
+      this.#visits.set(key, undefined);
+      const height = stack.length;
+      const visit = { system: target[0], demand: this.#demandOf(target, stack) };
+      if (stack.length > height) continue;
+      this.#visits.set(key, visit);
+      this.#finished.push(visit);
+    }
+    return this.#visits.get(keyOf([system, request]))!;
+  }
+
+  /** Adds the callees that have not been evaluated to `missing`. The result is valid only if there are none. */
+  #demandOf([system, request]: Target, missing: Target[]): Demand {
     const { program, options, disk, nodeOptions } = system.settings;
     const optionsPath = system.optionsAt.join(".");
     this.#omit(system.path.join("."), { nodeOptions: Object.keys(nodeOptions).length > 0 });
@@ -266,9 +288,13 @@ class FlowModel {
         return this.#isBestCase ? { ...NO_DEMAND, latencyUs: fsyncUs + cpuUs } : event(2 * fsyncUs);
       },
       call: (name, sent) => {
-        const callee = this.#visit(this.#systems.get(name)!, sent);
-        if (callee === undefined) this.#omitted.add(`the cyclic calls from ${system.name!} to ${name}`);
-        if (callee === undefined) return NO_DEMAND;
+        const target: Target = [this.#systems.get(name)!, sent];
+        const callee = this.#visits.get(keyOf(target));
+        if (callee === undefined) {
+          if (!this.#visits.has(keyOf(target))) missing.push(target);
+          else this.#omitted.add(`the cyclic calls from ${system.name!} to ${name}`);
+          return NO_DEMAND;
+        }
         const own = { ...sent };
         this.#callees.set(own, callee);
         return {
@@ -285,13 +311,7 @@ class FlowModel {
     const demand = programs[program]!.demand?.(options, request, context);
     if (demand === undefined)
       this.#omitted.add(`the latency and capacity of ${system.name ?? "the cluster"}`);
-    const visit = {
-      system,
-      demand: demand === undefined ? NO_DEMAND : { ...demand, ...inSequence([event(), demand]) },
-    };
-    this.#visits.set(key, visit);
-    this.#finished.push(visit);
-    return visit;
+    return demand === undefined ? NO_DEMAND : { ...demand, ...inSequence([event(), demand]) };
   }
 
   #flowsOf(arrivals: Arrivals): Flows {
