@@ -380,7 +380,7 @@ run: { until: 10s, record: metrics }
   await page.keyboard.type("00000");
   await placeCursorAfter(page, "concurrency: 2");
   await page.keyboard.type("0");
-  await shows("20", "5%", "1900%", "–");
+  await shows("20", "5%", "> 1000%", "–");
   expect(await panel.getByRole("heading").textContent()).toBe(
     "Estimated bottleneck: shop (concurrency), at 5% utilization",
   );

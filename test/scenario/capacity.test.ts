@@ -101,6 +101,11 @@ it("lists the settings that it does not account for", () => {
   ]);
 });
 
+it("says that it leaves out a change of the load", () => {
+  const text = textOf(DB, "u: { calls: db, rate: 10/s }", "faults: [{ at: 1s, load: u, to: 90/s }]");
+  expect(estimateCapacity(open(text)).omitted).toEqual(["faults[0].load"]);
+});
+
 it("agrees with a run in which no request waits", () => {
   const services = `api: { concurrency: 20, serviceTime: constant(3ms), calls: [db, [db, db]] }, db: { concurrency: 20, serviceTime: constant(20ms) }`;
   const text = textOf(

@@ -1,5 +1,5 @@
 /** Formats a capacity estimate for the command line and the web app. */
-import { formatInstant, formatList, formatNumber, formatPercent } from "../../base/index.ts";
+import { formatInstant, formatList, formatNumber, formatPercent, mean } from "../../base/index.ts";
 import type { CapacityEstimate, ResourceEstimate } from "./capacity.ts";
 
 export interface CapacityText {
@@ -27,14 +27,16 @@ interface CapacityRow {
 }
 
 const NONE = "–";
+/** More headroom than this is not shown as a number. */
+const MAX_HEADROOM = 10;
+/** Bounds that differ by less than this factor are shown as their mean. */
+const MIN_RANGE = 1.05;
 
 export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   const { resources, hasClosedLoop, omitted, simulated } = estimate;
-  const hasRange = resources.some(
-    ({ load, utilization = load }) => load[0] < load[1] || utilization[0] < utilization[1],
-  );
+  const hasRange = resources.some(({ load, utilization }) => isRange(load) || isRange(utilization));
   const notes = [
-    "Estimates are for the highest configured load, spread evenly over replicas, without faults, retries, queueing or the limits in call policies.",
+    "Estimates are for each client group's highest rate, spread evenly over replicas, without faults, retries, queueing or the limits in call policies.",
     "Headroom is the growth in load at which a resource saturates.",
     hasRange &&
       "A range extends from the best case (cache hits, full batches, the fastest replica) to the worst case.",
@@ -70,7 +72,8 @@ function formatHeadline({ bottleneck, resources }: CapacityEstimate): string {
 
 function formatRow(row: ResourceEstimate): CapacityRow {
   const { system, resource, load, demandUs, utilization, isLowerBound = false, simulated } = row;
-  const headroom = (used: number): string => (used === 0 ? "unlimited" : percent(1 / used - 1));
+  const headroom = (used: number): string =>
+    1 / used - 1 > MAX_HEADROOM ? `> ${percent(MAX_HEADROOM)}` : percent(1 / used - 1);
   const used = `${isLowerBound ? "≥ " : ""}${formatBounds(utilization, percent)}`;
   return {
     system,
@@ -78,7 +81,7 @@ function formatRow(row: ResourceEstimate): CapacityRow {
     load: formatBounds(load, formatNumber),
     demand: formatBounds(demandUs, (us) => formatNumber(us / 1e3)),
     utilization: resource !== undefined && utilization === undefined ? "unknown" : used,
-    headroom: `${isLowerBound ? "≤ " : ""}${formatBounds(utilization?.toReversed(), headroom)}`,
+    headroom: formatBounds(utilization?.toReversed(), headroom),
     simulatedLoad: simulated === undefined ? NONE : formatNumber(simulated.load),
     simulatedUtilization: simulated?.utilization === undefined ? NONE : percent(simulated.utilization),
     peak: resource === undefined ? undefined : (utilization?.[1] ?? Infinity),
@@ -87,6 +90,11 @@ function formatRow(row: ResourceEstimate): CapacityRow {
 
 const percent = (fraction: number): string => formatPercent(fraction, Math.abs(fraction) < 0.01 ? 2 : 0);
 
+function isRange(bounds: readonly number[] = [0]): boolean {
+  return Math.max(...bounds) > MIN_RANGE * Math.min(...bounds);
+}
+
 function formatBounds(bounds: readonly number[] | undefined, format: (value: number) => string): string {
-  return bounds === undefined ? NONE : Array.from(new Set(bounds.map(format))).join(" to ");
+  if (bounds === undefined) return NONE;
+  return isRange(bounds) ? Array.from(new Set(bounds.map(format))).join(" to ") : format(mean(bounds));
 }

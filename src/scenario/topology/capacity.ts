@@ -190,6 +190,9 @@ class FlowModel {
       loss,
       duplicate,
     });
+    document.faults.forEach((fault, index) =>
+      this.#omit(`faults[${index}]`, { load: "load" in fault && fault.disabled !== true }),
+    );
     const groups = clientGroupsOf(document).map((group) => ({
       arrivals: this.#arrivalsOf(group),
       isClosed: settingsOf(group).thinkTime !== undefined,
