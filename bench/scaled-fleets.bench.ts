@@ -1,51 +1,72 @@
-/** Tests the stated error of scaled threshold searches against full-size runs. See docs/scaling.md. */
+/** Tests the stated errors of scaled runs and searches against full-size runs. See docs/scaling.md. */
 import { percentile } from "../src/base/index.ts";
-import { findThreshold } from "../src/index.ts";
-import { cpuMs, isQuick } from "./measure.ts";
-import { FLEET_COUNT, generateFleet } from "./models/fleets.ts";
-import { formatFigure, reportFigure } from "./row.ts";
+import { findThreshold, runScaled } from "../src/index.ts";
+import { scaled } from "./measure.ts";
+import { FEATURE_NAMES, generateFleet } from "./models/fleets.ts";
+import { reportFigure } from "./row.ts";
 
-const indexes = Array.from({ length: FLEET_COUNT }, (_, index) => index).filter(
-  (index) => !isQuick || index % 4 === 0,
-);
-const errors: number[] = [];
-let confirmed = 0;
-for (const index of indexes) {
-  const { feature, scenario, vary, condition } = generateFleet(index);
-  const startMs = cpuMs();
-  const { kind, point, scaled } = await findThreshold(scenario, {
-    vary,
-    condition,
-    scale: "auto",
-    confirm: true,
-  });
-  const { error = Infinity, confirmation } = scaled!;
-  errors.push(error);
-  if (confirmation?.isConfirmed === true && kind === "found") confirmed++;
-  const trials = confirmation?.trials
-    .map(({ at, passed, runs }) => `${passed} of ${runs} at ${at}`)
-    .join(", ");
+/** Loads as fractions of the capacity: well below, near and above it. */
+const LOADS = [0.4, 0.8, 1.2];
+
+await compareRuns(FEATURE_NAMES.slice(0, scaled(FEATURE_NAMES.length)));
+await compareThresholds(scaled(30));
+
+async function compareRuns(features: readonly string[]): Promise<void> {
+  const misses: string[] = [];
+  let [compared, unknown] = [0, 0];
+  for (const feature of features) {
+    const { scenario, loadPath, loadAt } = generateFleet(feature, 0);
+    for (const load of LOADS) {
+      const { metrics } = await runScaled(scenario, { set: { [loadPath]: loadAt(load) }, confirm: true });
+      for (const [name, { value, error, fullSize }] of Object.entries(metrics)) {
+        if (value === undefined) unknown++;
+        else compared++;
+        if (value !== undefined && !(Math.abs((fullSize ?? Infinity) - value) <= error!))
+          misses.push(`${feature} at ${load}: ${name}`);
+      }
+    }
+  }
   reportFigure({
-    what: `stated error of a scaled threshold: ${feature}`,
-    value: 100 * error,
+    what: `full-size metrics within the stated error, of ${compared}`,
+    value: 100 * (1 - misses.length / compared),
     unit: "%",
-    comparison: `${point === undefined ? kind : formatFigure(point)}; at full size: ${trials ?? "no runs"}; ${formatFigure((cpuMs() - startMs) / 1000)} s`,
+    atLeast: 95,
+    comparison: [`${unknown} more were unknown`, ...misses].join("; "),
   });
 }
-reportFigure({
-  what: `full-size thresholds within the stated error, of ${indexes.length}`,
-  value: confirmed,
-  unit: "fleets",
-  atLeast: Math.floor((28 / 30) * indexes.length),
-});
-reportFigure({
-  what: "median stated error",
-  value:
-    100 *
-    percentile(
-      errors.toSorted((a, b) => a - b),
-      0.5,
-    ),
-  unit: "%",
-  atMost: 5,
-});
+
+async function compareThresholds(count: number): Promise<void> {
+  const features = FEATURE_NAMES.filter((feature) => !generateFleet(feature, 0).isProtected);
+  const errors: number[] = [];
+  const misses: string[] = [];
+  for (let seed = 0; seed < count; seed++) {
+    const feature = features[seed % features.length]!;
+    const { scenario, loadPath, loadAt } = generateFleet(feature, seed);
+    const vary = { [loadPath]: `${loadAt(0.2)}..${loadAt(0.95)}` };
+    const result = await findThreshold(scenario, {
+      vary,
+      condition: "recovered",
+      scale: "auto",
+      confirm: true,
+    });
+    const { error = Infinity, confirmation } = result.scaled!;
+    errors.push(100 * error);
+    if (result.kind !== "found" || confirmation?.isConfirmed !== true)
+      misses.push(`${feature}, seed ${seed}`);
+  }
+  errors.sort((a, b) => a - b);
+  reportFigure({
+    what: `full-size thresholds within the stated error, of ${count}`,
+    value: count - misses.length,
+    unit: "fleets",
+    atLeast: Math.floor((28 * count) / 30),
+    comparison: misses.join("; "),
+  });
+  reportFigure({
+    what: "stated error of a scaled threshold",
+    value: percentile(errors, 0.5),
+    spread: [percentile(errors, 0.25), percentile(errors, 0.75)],
+    unit: "%",
+    atMost: 5,
+  });
+}

@@ -11,7 +11,7 @@ interface Feature {
   readonly others?: Settings;
   readonly fault?: Settings;
   readonly network?: Settings;
-  /** Whether the feature prevents a collapse. The search then looks for the load at which availability drops. */
+  /** Whether the feature prevents a collapse. */
   readonly isProtected?: boolean;
 }
 
@@ -25,8 +25,8 @@ interface Shape {
 }
 
 const MEAN_MS = 50;
-const TIMEOUT = "500ms";
-const RETRIES = { timeout: TIMEOUT, retry: { maxAttempts: 3 } };
+const THINK_S = 5;
+const RETRIES = { timeout: "500ms", retry: { maxAttempts: 3 } };
 
 const balanced = (algorithm: string): Feature => ({
   others: { proxy: { program: "load-balancer", replicas: 2, calls: "api", algorithm } },
@@ -93,56 +93,63 @@ const FEATURES: Readonly<Record<string, (shape: Shape) => Feature>> = {
   bulkhead: ({ concurrency }) => guarded({ bulkhead: 3 * concurrency }),
   "client rate limit": ({ capacity, replicas }) =>
     guarded({ rateLimit: `${Math.round((0.7 * capacity) / replicas)}/s` }),
-  "closed loop": () => ({ clients: { rate: undefined, thinkTime: "exponential(2s)" } }),
+  "closed loop": () => ({ clients: { thinkTime: `exponential(${THINK_S}s)` } }),
 };
 
-export const FLEET_COUNT = Object.keys(FEATURES).length;
+export const FEATURE_NAMES = Object.keys(FEATURES);
 
 export interface GeneratedFleet {
-  readonly feature: string;
   /** The scenario, as plain data. */
   readonly scenario: object;
-  readonly vary: Readonly<Record<string, string>>;
-  readonly condition: string;
+  /** Whether the fleet recovers at any load below its capacity, so that it has no recovery threshold. */
+  readonly isProtected: boolean;
+  /** The path of the setting that determines the load. */
+  readonly loadPath: string;
+  /** Returns the value of that setting for a fraction of the capacity. */
+  readonly loadAt: (utilization: number) => string;
 }
 
-/** Returns a fleet. `index` selects its feature and determines its size. */
-export function generateFleet(index: number): GeneratedFleet {
+/** Returns a fleet with the given feature. `seed` determines its size and the duration of its fault. */
+export function generateFleet(feature: string, seed: number): GeneratedFleet {
   const draw = (name: string, count: number): number =>
-    Number.parseInt(hashValue([index, name]).slice(0, 8), 16) % count;
-  const [replicas, concurrency] = [50 + draw("replicas", 51), 3 + draw("concurrency", 6)];
+    Number.parseInt(hashValue([feature, seed, name]).slice(0, 8), 16) % count;
+  const [replicas, concurrency] = [50 + draw("replicas", 51), 3 + draw("concurrency", 4)];
   const capacity = (replicas * concurrency * 1_000) / MEAN_MS;
   const shape = { replicas, concurrency, capacity, faultMs: 600 + 50 * draw("fault", 7) };
-  const [feature, build] = Object.entries(FEATURES)[index % FLEET_COUNT]!;
-  const { service, policy, clients, others, fault, network = {}, isProtected = false } = build(shape);
+  const {
+    service,
+    policy,
+    clients,
+    others,
+    fault,
+    network = {},
+    isProtected = false,
+  } = FEATURES[feature]!(shape);
+  const isClosed = clients !== undefined && "thinkTime" in clients;
   const users = {
     calls: "api",
     count: replicas,
-    rate: `${capacity / 2}/s`,
+    ...(!isClosed && { rate: `${capacity / 2}/s` }),
     mix: { read: 1 },
     policy: { ...RETRIES, ...policy },
     ...clients,
   };
-  const scenario = {
-    lightcone: 2,
-    title: `A fleet with ${feature}`,
-    services: {
-      api: { replicas, concurrency, serviceTime: `exponential(${MEAN_MS}ms)`, ...service },
-      ...others,
-    },
-    clients: { users },
-    network,
-    faults: [{ at: "1s", ...(fault ?? { pause: "api", for: `${shape.faultMs}ms` }) }],
-    run: { until: "10s", record: "metrics" },
-  };
-  const [low, high] = [0.3, isProtected ? 1.4 : 0.95].map((load) => Math.round(load * capacity));
   return {
-    feature,
-    scenario: JSON.parse(JSON.stringify(scenario)) as object,
-    vary:
-      "thinkTime" in users
-        ? { "clients.users.count": `${2 * low!}..${3 * high!}` }
-        : { "clients.users.rate": `${low}/s..${high}/s` },
-    condition: isProtected ? "metric(availability from 5s to 8s) > 0.9" : "recovered",
+    scenario: {
+      lightcone: 2,
+      title: `A fleet with ${feature}`,
+      services: {
+        api: { replicas, concurrency, serviceTime: `exponential(${MEAN_MS}ms)`, ...service },
+        ...others,
+      },
+      clients: { users },
+      network,
+      faults: [{ at: "1s", ...(fault ?? { pause: "api", for: `${shape.faultMs}ms` }) }],
+      run: { until: "10s", record: "metrics" },
+    },
+    isProtected,
+    loadPath: `clients.users.${isClosed ? "count" : "rate"}`,
+    loadAt: (utilization) =>
+      `${Math.round(utilization * capacity * (isClosed ? THINK_S : 1))}${isClosed ? "" : "/s"}`,
   };
 }

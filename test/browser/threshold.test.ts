@@ -73,3 +73,33 @@ browserTest("warns about runs in which a fault had no effect", async ({ visit })
   await page.getByText(/^Warning: a fault had no effect in (\d+) of \1 runs, such as "/).waitFor();
   expect(problems).toEqual([]);
 });
+
+browserTest(
+  "searches a large fleet at a smaller scale, and says why a scale is refused",
+  async ({ visit }) => {
+    const fleet = `lightcone: 2
+title: A fleet
+services: { shop: { replicas: 40, concurrency: 4, serviceTime: exponential(100ms) } }
+clients: { people: { calls: shop, rate: 800/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } } } }
+faults: [{ at: 1s, pause: shop, for: 1500ms }]
+run: { until: 12s }
+`;
+    const { page, problems } = await visit(await scenarioUrl("fleet.yaml", fleet, 11_000_000));
+    await waitForRun(page);
+    await page
+      .getByRole("button", { name: /recovery threshold/i })
+      .first()
+      .click();
+    await page.getByLabel("Scale").selectOption("1/100");
+    await page
+      .getByText(/shop would have fewer than 3 replicas/)
+      .first()
+      .waitFor();
+    await page.getByLabel("Scale").selectOption("auto");
+    await page.getByText(/at 1\/8 \(shop: 5 of 40\).*Estimated error: ±/).waitFor();
+    expect(await page.getByRole("link", { name: "Confirm at full size" }).count()).toBe(1);
+    expect(await axeFindings(page)).toEqual([]);
+    await screenshot(page, "scaled-threshold");
+    expect(problems).toEqual([]);
+  },
+);

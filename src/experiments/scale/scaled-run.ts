@@ -1,10 +1,12 @@
-import { ok, recordOf, type InputError, type Result } from "../../base/index.ts";
+import { ok, recordOf, sum, type InputError, type Result } from "../../base/index.ts";
 import {
   columnsOf,
   fleetsOf,
   isBooleanMetric,
   isProportionalMetric,
-  maxOfMetric,
+  isFractionMetric,
+  knownMetric,
+  metricNameOf,
   whyClaimDoesNotScale,
   whyMetricDoesNotScale,
   type RunScale,
@@ -56,6 +58,8 @@ const STANDARD_METRICS = ["goodput", "availability", "latency p50", "latency p99
 export const DEFAULT_SCALED_SEEDS = 5;
 const MIN_LOAD_MARGIN = 0.05;
 const MAX_LOAD_MARGIN = 0.25;
+/** The relative error of a percentile that is estimated from a histogram. See `Metric.isEstimated`. */
+const HISTOGRAM_ERROR = 1 / 128;
 
 /** Plans scaled runs. Returns errors that name each part of the scenario that does not scale. */
 export function planScaledRun(
@@ -227,17 +231,18 @@ export class ScaledRun implements Experiment {
       (high - value) * Math.sqrt(1 + seeds * size) +
       sizeError(scales, value - smaller!.value) +
       sensitivity * rounding;
-    // If no scaled run saw an event, it may just be rare. By the rule of three, up to 3 such events are plausible.
-    const requests = rows
-      .slice(seeds, 2 * seeds)
-      .reduce((sum, row) => sum + (row.coverage?.["availability"]?.requests ?? 0), 0);
-    const unseen =
-      maxOfMetric(text) === 1
-        ? 3 / Math.max(3, requests)
-        : isProportional && value === 0
-          ? 3 / (seeds * size)
-          : 0;
-    return { value, error: Math.max(error, unseen) };
+    return { value, error: Math.max(error, this.#resolution(text, value, rows.slice(seeds, 2 * seeds))) };
+  }
+
+  /** Returns the smallest difference in a metric that the runs at the larger scale could detect. */
+  #resolution(metric: string, value: number, rows: readonly SweepRow[]): number {
+    const name = metricNameOf(metric);
+    if (knownMetric(name)!.isEstimated) return value * HISTOGRAM_ERROR;
+    // An event that no run saw may just be rare. By the rule of three, a mean of up to 3 events is plausible.
+    const requests = sum(rows.map((row) => row.coverage?.["availability"]?.requests ?? 0));
+    if (isFractionMetric(name)) return 3 / Math.max(3, requests);
+    const isCount = isProportionalMetric(name) && knownMetric(name)!.unit === "";
+    return isCount ? 3 / (rows.length * this.#plan.scales[1].size) : 0;
   }
 }
 

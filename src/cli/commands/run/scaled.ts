@@ -72,7 +72,9 @@ function describe(
         ? hasFullSize
           ? "Use the values of the full-size run."
           : "Not confirmed: the full-size run did not finish."
-        : "To test it with a full-size run, add --confirm."
+        : whyUnknown === undefined
+          ? "To test it with a full-size run, add --confirm."
+          : "Run it at full size, or locate the threshold with lightcone threshold --scale."
       : isConfirmed
         ? "Confirmed: a full-size run lies within the errors."
         : "Not confirmed: a full-size run lies outside the errors.";

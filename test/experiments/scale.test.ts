@@ -1,0 +1,144 @@
+import { describe, expect, test } from "vitest";
+import { chooseScales, parseScale, sizeError, type ScaleRequest } from "../../src/experiments/index.ts";
+import { findThreshold, runScaled } from "../../src/index.ts";
+
+function choose(sizes: readonly number[], request: ScaleRequest, concurrency = 8): unknown {
+  const fleets = sizes.map((size, index) => ({ name: `s${index}`, path: [], size, concurrency }));
+  const scales = chooseScales(fleets, request);
+  return scales.ok
+    ? scales.value.map((scale) => scale.fleets.map(({ size }) => size))
+    : scales.error[0]!.problem;
+}
+
+test("parses a scale", () => {
+  expect(["auto", "1/100", "0.25", "3/50"].map(parseScale)).toEqual(["auto", 0.01, 0.25, 0.06]);
+  for (const text of ["100", "1", "0", "1/0", "0/0", "-1/2", "", "1/2/3"])
+    expect(parseScale(text)).toBeUndefined();
+});
+
+test("chooses two scales at which the fleets keep their proportions", () => {
+  expect(choose([500], 0.01)).toEqual([[5], [15]]);
+  expect(choose([73], 0.1)).toEqual([[7], [21]]);
+  expect(choose([10_000, 2_000], "auto")).toEqual([
+    [25, 5],
+    [75, 15],
+  ]);
+  // With 5 of 40 replicas, the other fleet would have 7.5.
+  expect(choose([60, 40], "auto")).toEqual([
+    [9, 6],
+    [27, 18],
+  ]);
+  expect(choose([500], "auto", 1)).toEqual([[16], [48]]);
+  expect(choose([20], "auto")).toEqual([[5], [10]]);
+});
+
+test("names the fleet that is too small", () => {
+  expect(choose([500, 3], "auto")).toContain("s1 has too few replicas to scale down: 3");
+  expect(choose([500, 100], 0.01)).toContain(
+    "at 1/100, s1 would have fewer than 3 replicas. Use auto, or at least 3/100",
+  );
+  expect(choose([500], 0.5)).toContain("must be at most 1/3.33");
+});
+
+test("the size error is exact for an effect that shrinks with the square root of the size", () => {
+  const at = (size: number): number => 100 - 2 / Math.sqrt(size);
+  const [smaller, larger] = [0.01, 0.03].map((size) => ({ size, fleets: [], rounding: 0 }));
+  expect(sizeError([smaller!, larger!], at(0.03) - at(0.01))).toBeCloseTo(at(1) - at(0.03));
+});
+
+/** Returns the probability that an M/M/c/c queue with this offered load rejects a request (Erlang B). */
+function erlangB(servers: number, load: number): number {
+  return servers === 0 ? 1 : 1 / (1 + servers / (load * erlangB(servers - 1, load)));
+}
+
+/** With random routing and no retries, each replica is an independent M/M/4/4 queue. */
+const lossSystem = {
+  lightcone: 2,
+  title: "A fleet without queues",
+  services: { api: { replicas: 1_000, concurrency: 4, queueSize: 0, serviceTime: "exponential(100ms)" } },
+  clients: { users: { calls: "api", count: 10, rate: "30000/s", policy: { timeout: "5s" } } },
+  run: { until: "20s", record: "metrics" },
+};
+
+describe("a scaled run", () => {
+  test("reports rates, totals and claims at full size, within the stated error of Erlang's formula", async () => {
+    const { metrics, claims, omitted, scales } = await runScaled({
+      ...lossSystem,
+      metrics: ["operations", "utilization of api", "latency max"],
+      claims: [
+        { description: "Fast", expect: "metric(goodput) > 20000/s" },
+        { description: "Faster", expect: "metric(goodput) > 29000/s" },
+        { description: "Borderline", expect: "metric(goodput) > 23800/s" },
+      ],
+    });
+    expect(scales.map(({ size }) => size)).toEqual([0.005, 0.015]);
+    const served = 1 - erlangB(4, 3);
+    const expected = {
+      availability: served,
+      goodput: 30_000 * served,
+      operations: 600_000,
+      "utilization of api": 0.75 * served,
+    };
+    for (const [name, value] of Object.entries(expected)) {
+      expect(Math.abs(metrics[name]!.value! - value), name).toBeLessThan(metrics[name]!.error!);
+      expect(metrics[name]!.error! / value, name).toBeLessThan(0.05);
+    }
+    expect(Object.values(claims).map(({ verdict }) => verdict)).toEqual(["valid", "invalid", "unknown"]);
+    expect(Object.keys(omitted)).toEqual(["latency max"]);
+  });
+
+  test("gives no result close to a recovery threshold", async () => {
+    const { whyUnknown, metrics } = await runScaled(
+      {
+        ...lossSystem,
+        services: { api: { replicas: 500, concurrency: 4, serviceTime: "exponential(50ms)" } },
+        clients: {
+          users: { calls: "api", rate: "25000/s", policy: { timeout: "500ms", retry: { maxAttempts: 3 } } },
+        },
+        faults: [{ at: "500ms", pause: "api", for: "600ms" }],
+        run: { until: "8s", record: "metrics" },
+      },
+      { seeds: 2 },
+    );
+    expect(whyUnknown).toContain("close to a threshold");
+    expect(metrics["goodput"]!.value).toBeUndefined();
+  });
+
+  test("requires enough clients if each keeps a retry budget", async () => {
+    const set = { "clients.users.policy": "{ retry: {}, retryBudget: {} }" };
+    await expect(runScaled(lossSystem, { set, scale: "1/100" })).rejects.toThrow(
+      "users would have fewer than 3 clients",
+    );
+  });
+});
+
+describe("a scaled threshold search", () => {
+  const small = { "services.api.replicas": 40, "run.until": "5s" };
+  const search = {
+    vary: { "clients.users.rate": "400/s..2000/s" },
+    condition: "metric(availability) > 0.8",
+    scale: "auto",
+  };
+
+  test("finds the load that Erlang's formula predicts, and confirms it at full size", async () => {
+    const result = await findThreshold(lossSystem, { ...search, set: small, precision: 0.05, confirm: true });
+    // Each replica serves 10 requests/s per slot, and Erlang B is 20% at an offered load of 2.945.
+    expect(erlangB(4, 2.945)).toBeCloseTo(0.2, 3);
+    expect(result.low).toBeLessThan(40 * 29.45);
+    expect(result.high).toBeGreaterThan(40 * 29.45);
+    expect(result.scaled!.error).toBeLessThan(0.15);
+    expect(result.scaled!.confirmation).toMatchObject({
+      isConfirmed: true,
+      trials: [{ runs: 3 }, { runs: 3 }],
+    });
+    expect([result.safe, result.noSafeValue]).toEqual([undefined, undefined]);
+  });
+
+  test.each([
+    [{ probability: 0.95 }, "only the median threshold"],
+    [{ vary: { "services.api.replicas": "100..900" } }, "cannot vary the size of api"],
+    [{ condition: "metric(latency max) < 1s" }, "latency max is neither independent"],
+  ])("refuses %j", async (options, message) => {
+    await expect(findThreshold(lossSystem, { ...search, ...options })).rejects.toThrow(message);
+  });
+});

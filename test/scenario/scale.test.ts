@@ -1,0 +1,110 @@
+import { expect, test } from "vitest";
+import { formatInputError } from "../../src/base/index.ts";
+import { parseScenario, scaleScenario, type RunScale, type SettingText } from "../../src/scenario/index.ts";
+
+const text = `lightcone: 2
+title: A large shop
+services:
+  proxy: { program: load-balancer, replicas: 2, calls: web }
+  web: { replicas: 200, concurrency: 8, serviceTime: 5ms, calls: api }
+  api: { replicas: 500, concurrency: 16, serviceTime: 50ms, rateLimit: 300/s }
+clients:
+  users: { calls: proxy, count: 40, rate: 6000000/min }
+faults:
+  - { at: 1s, load: users, to: 150000/s, for: 1s }
+  - { at: 2s, crash: api400, disabled: true }
+run: { until: 5s }
+view: { selected: api500 }
+`;
+
+function scale(set: readonly SettingText[], by: RunScale = { size: 0.05 }): ReturnType<typeof scaleScenario> {
+  const parsed = parseScenario(text, "shop.yaml", { set });
+  if (!parsed.ok) throw new Error(parsed.error.map(formatInputError).join("\n"));
+  return scaleScenario(parsed.value, by);
+}
+
+function written(set: readonly SettingText[], by?: RunScale): unknown {
+  const scaled = scale(set, by);
+  return scaled.ok ? scaled.value.written : scaled.error;
+}
+
+test("divides fleets and rates, and keeps times, per-replica limits and load balancers", () => {
+  expect(written([])).toMatchObject({
+    services: {
+      proxy: { replicas: 2 },
+      web: { replicas: 10, concurrency: 8, serviceTime: "5ms" },
+      api: { replicas: 25, concurrency: 16, serviceTime: "50ms", rateLimit: "300/s" },
+    },
+    clients: { users: { count: 2, rate: "5000/s" } },
+    faults: [{ at: "1s", to: "7500/s", for: "1s" }, { disabled: true }],
+    run: { until: "5s" },
+  });
+});
+
+test("divides each point of a load profile", () => {
+  expect(written([["clients.users.rate", "[[0s, 1000/s], [4s, 9000/s]]"]])).toMatchObject({
+    clients: {
+      users: {
+        rate: [
+          [expect.stringMatching(/^0/), "50/s"],
+          ["4s", "450/s"],
+        ],
+      },
+    },
+  });
+});
+
+test("applies a different load to the rate, or to the number of closed-loop clients", () => {
+  const by = { size: 0.05, load: 0.06 };
+  expect(written([], by)).toMatchObject({ clients: { users: { count: 2, rate: "6000/s" } } });
+  const closed: SettingText[] = [
+    ["faults", "[]"],
+    ["clients.users", "{ calls: proxy, count: 1000, thinkTime: 1s }"],
+  ];
+  expect(written(closed, by)).toMatchObject({
+    clients: { users: { count: 60 } },
+    services: { api: { replicas: 25 } },
+  });
+});
+
+test.each([
+  [
+    "services.api",
+    "{ program: raft, nodes: 500 }",
+    "api (raft) does not scale: the size of a store determines its quorums",
+  ],
+  ["services.web", "{ program: cache, calls: api }", "web (cache) does not scale: its hit ratio"],
+  [
+    "services.proxy.algorithm",
+    "consistent-hash",
+    "services.proxy.algorithm does not scale: the load of a hot key",
+  ],
+  ["services.proxy.preset", "nginx", "services.proxy.passiveHealthCheck does not scale"],
+  [
+    "services.proxy.policy",
+    "{ retry: {}, retryBudget: {} }",
+    "services.proxy.policy.retryBudget does not scale",
+  ],
+  ["services.api.queueDiscipline", "fair", "services.api.queueDiscipline does not scale"],
+  ["services.api.nodeOptions", "{ api1: { concurrency: 1 } }", "services.api.nodeOptions does not scale"],
+  ["services.api.cpuPerEvent", "1ms", "services.api.cpuPerEvent does not scale"],
+  [
+    "services.web",
+    "{ replicas: 200, endpoints: { read: { call: api, cache: 1s } } }",
+    "the hit ratio of a `cache` step",
+  ],
+  ["clients.users.target", "sticky", "clients.users.target does not scale"],
+  ["clients.users.maxOperations", "5", "clients.users.maxOperations does not scale"],
+  ["faults[1].disabled", "false", 'shop.yaml:11:5: faults[1] does not scale: it affects only "api400"'],
+  ["faults", "[{ at: 1s, pause: api.random }]", 'it affects only "api.random"'],
+  ["faults", "[{ at: 1s, cut: [web1, api] }]", 'it affects only "web1"'],
+  ["nemesis", "{ quietPeriod: 1s }", "nemesis does not scale"],
+  ["network.bandwidth", "1MB/s", "network.bandwidth does not scale"],
+  ["network.links", "[{ from: web, to: api3, loss: 0.1 }]", "network.links[0] does not scale"],
+  ["metrics", "[latency max]", 'the metric "latency max" does not scale'],
+  ["metrics", "[utilization of api1]", "utilization is limited to single nodes"],
+  ["claims", "[{ description: x, expect: count(fault) == 1 }]", "count(…) is not a metric"],
+])("refuses %s: %s", (path, value, message) => {
+  const scaled = scale([[path, value]]);
+  expect(scaled.ok ? "accepted" : scaled.error.map(formatInputError).join("\n")).toContain(message);
+});
