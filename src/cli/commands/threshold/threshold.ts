@@ -135,7 +135,7 @@ async function runThreshold(name: string, options: ThresholdFlags, invoked: Comm
     timeLimitMs: timeLimitMs.value,
   });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
-  const result: ThresholdResult | ScaledThresholdResult = search.result();
+  const result: ThresholdResult & Partial<ScaledThresholdResult> = search.result();
   const record = {
     ...resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`),
     digest: digestResult(result, ended === undefined),
@@ -172,9 +172,9 @@ async function runThreshold(name: string, options: ThresholdFlags, invoked: Comm
       false,
     );
   const isVerified =
-    "scaled" in result
-      ? options.confirm !== true || result.scaled.confirmation?.isConfirmed === true
-      : result.safe !== undefined;
+    result.scaled === undefined
+      ? result.safe !== undefined
+      : options.confirm !== true || result.scaled.confirmation?.isConfirmed === true;
   const isConclusive = result.kind === "found" && result.isPrecise && isVerified && ended === undefined;
   return isConclusive ? EXIT.valid : EXIT.unknown;
 }

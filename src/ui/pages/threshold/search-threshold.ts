@@ -73,8 +73,8 @@ export async function searchThreshold(
   pool: WorkerPool,
   source: SweepSource,
   plan: LoadSearchPlan,
-  { scale, confirm }: Pick<ThresholdUrl, "scale" | "confirm">,
   onProgress: (soFar: ThresholdSearchState) => void,
+  { scale, confirm }: Pick<ThresholdUrl, "scale" | "confirm"> = {},
 ): Promise<string | undefined> {
   const [parameter, range] = plan.vary;
   const searchPlan = {

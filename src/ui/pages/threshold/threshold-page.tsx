@@ -75,12 +75,18 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
       const planned = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
       if (!planned.ok) return planned.error;
       onProgress({ plan: planned.value });
-      return searchThreshold(pool, source, planned.value, urlParams, (state) => {
-        onProgress({ searchState: state });
-        const { safe, holds } = state.result ?? {};
-        if (safe !== undefined && holds === "up-to" && source.set.length === 0)
-          useSafeLoad.setState({ text: source.text, perSecond: safe.value });
-      });
+      return searchThreshold(
+        pool,
+        source,
+        planned.value,
+        (state) => {
+          onProgress({ searchState: state });
+          const { safe, holds } = state.result ?? {};
+          if (safe !== undefined && holds === "up-to" && source.set.length === 0)
+            useSafeLoad.setState({ text: source.text, perSecond: safe.value });
+        },
+        urlParams,
+      );
     },
   );
   const { plan, searchState } = experiment.results;
