@@ -13,6 +13,7 @@ import type {
 } from "../runtime/index.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
 import type { Permit, PolicyState } from "./policy/layers.ts";
+import { selectUser, userOf, type Users } from "./users.ts";
 
 /**
  * The client side of all calls that a node makes.
@@ -37,6 +38,8 @@ export interface RpcClient {
   timely: number;
   /** The number of successful responses that no call was waiting for, up to the number of timeouts. */
   late: number;
+  /** Set if several users share the client. */
+  users: Users | undefined;
 }
 
 /**
@@ -86,7 +89,7 @@ export interface Edge {
   /** The number of read attempts sent. */
   readsSent: number;
   /** A stack of the IDs of sessions that are free for reuse. */
-  readonly idle: number[];
+  idle: number[];
   /**
    * The node that is presumed to be the leader: the node that most recently served a call or was named in a redirect.
    * With the target `named`, only discovery announcements set it.
@@ -289,8 +292,10 @@ export interface Caller {
   readonly selector?: Selector | undefined;
 }
 
-export function edgeOf({ rpc }: Caller, { edge }: Call): Edge {
-  return rpc.edges[edge]!;
+/** Returns a call's edge. If users share the edge, makes the call's user the current one. */
+export function edgeOf({ rpc }: Caller, call: Call): Edge {
+  if (rpc.users !== undefined) selectUser(rpc, userOf(rpc, call));
+  return rpc.edges[call.edge]!;
 }
 
 /** Returns a call's `retries`, creating them if necessary. */

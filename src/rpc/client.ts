@@ -43,6 +43,7 @@ import {
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { createPolicyState } from "./policy/layers.ts";
 import { replicasOf } from "./target.ts";
+import { resetUserPolicies } from "./users.ts";
 import { traceBulkhead } from "./waits.ts";
 import { sendRequest } from "./wire.ts";
 
@@ -84,6 +85,7 @@ export function createRpcClient(
     results: createFifo(),
     timely: 0,
     late: 0,
+    users: undefined,
   };
 }
 
@@ -258,11 +260,13 @@ export function callsInProgress(rpc: RpcClient): PendingUpdate[] {
 export function changePolicy(caller: Caller, edgeIndex: number, policy: CallPolicy): void {
   const edge = caller.rpc.edges[edgeIndex]!;
   const { counts, triggered } = edge.layers;
-  const layers = { ...createPolicyState(policy, caller.ctx.monotonicTime()), counts, triggered };
+  const nowUs = caller.ctx.monotonicTime();
   edge.options = withUniformShape({ ...edge.options, policy });
-  edge.layers = layers;
+  edge.layers = { ...createPolicyState(policy, nowUs), counts, triggered };
+  resetUserPolicies(caller.rpc, nowUs);
   const calls = callsInFlight(caller.rpc, (call) => call.edge === edgeIndex);
   for (const call of calls) {
+    const { layers } = edgeOf(caller, call);
     const holdsBulkhead = policy.outerGates.includes("bulkhead") && call.attempts > 0;
     const permit = call.permit ?? { breakerPermit: 0, bulkheadState: "outside", dueUs: Infinity };
     permit.breakerPermit = 0;

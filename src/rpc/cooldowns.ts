@@ -3,8 +3,10 @@ import { callsInFlight, type Edge, type RpcClient } from "./call.ts";
 import { borrowedRequests, isWindowFull, type RateLimitPolicy, type RateLimitState } from "./policy/limit.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./policy/breaker.ts";
 
+type EdgePolicy = Pick<Edge, "options" | "layers">;
+
 /** Whether a caller's policy reacts to the outcomes of earlier calls. */
-export function isAdaptiveCaller({ options: { policy } }: Edge): boolean {
+export function isAdaptiveCaller({ options: { policy } }: EdgePolicy): boolean {
   return (
     (policy.retryBudget ?? policy.circuitBreaker ?? policy.adaptiveThrottling ?? policy.rateLimit) !==
     undefined
@@ -15,7 +17,7 @@ export function isAdaptiveCaller({ options: { policy } }: Edge): boolean {
  * Returns two counts for a caller: how often its circuit breaker has opened, and how often its rate limit has imposed a
  * block. During a block, which lasts `blockDuration`, all calls are rejected.
  */
-export function reactionsOf({ layers, options: { policy } }: Edge): Reaction[] {
+export function reactionsOf({ layers, options: { policy } }: EdgePolicy): Reaction[] {
   const reactions = limitReactions(layers.limit === undefined ? [] : [layers.limit], policy.rateLimit);
   if (layers.breaker === undefined) return reactions;
   const outageUs = policy.circuitBreaker!.openDurationUs[0]!;
@@ -56,7 +58,7 @@ export function outstandingOf(rpc: RpcClient): number[] {
  *
  * @returns The name to show in reports, "retry budget", or undefined if the caller has no partly spent budget.
  */
-export function spentReserveOf({ layers, options: { policy } }: Edge): string | undefined {
+export function spentReserveOf({ layers, options: { policy } }: EdgePolicy): string | undefined {
   if (policy.retryBudget === undefined) return undefined;
   const { maxTokens, retryCost, threshold } = policy.retryBudget;
   // Report the budget only if it is more than 10 retries away from both full and exhausted. Under steady conditions,
@@ -72,7 +74,7 @@ export function spentReserveOf({ layers, options: { policy } }: Edge): string | 
  * what the sustained rate allows in the current window. For a token bucket, it is the number of tokens missing from a
  * full bucket.
  */
-export function callerBurst({ layers, options: { policy } }: Edge, nowUs: number): number {
+export function callerBurst({ layers, options: { policy } }: EdgePolicy, nowUs: number): number {
   return layers.limit === undefined ? 0 : borrowedRequests(layers.limit, policy.rateLimit!, nowUs);
 }
 
@@ -122,7 +124,7 @@ export function limitCooldowns(
  * calls at `nowUs`, such as an open breaker. The list includes restrictions that may begin soon, such as a quota that
  * is running out.
  */
-export function cooldownsOf({ layers, options: { policy } }: Edge, nowUs: number): Cooldown[] {
+export function cooldownsOf({ layers, options: { policy } }: EdgePolicy, nowUs: number): Cooldown[] {
   const { limit, throttle, breaker } = layers;
   const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy.rateLimit, nowUs);
   if (
@@ -146,7 +148,7 @@ export function cooldownsOf({ layers, options: { policy } }: Edge, nowUs: number
 }
 
 /** Returns a caller's progress toward exhausting its retry budget and opening its circuit breaker. */
-export function countdownsOf(caller: Edge): Countdown[] {
+export function countdownsOf(caller: EdgePolicy): Countdown[] {
   const { layers, options } = caller;
   const countdowns: Countdown[] = [];
   const { retryBudget, circuitBreaker } = options.policy;

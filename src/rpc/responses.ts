@@ -17,7 +17,6 @@ import {
   type Attempt,
   type Call,
   type Caller,
-  type Edge,
 } from "./call.ts";
 import { recordSuccess } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
@@ -36,7 +35,7 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
   for (let slot = session?.newest; slot !== undefined;) {
     const call = rpc.calls.items[slot]!;
     slot = call.previous;
-    if (call.id === response.id && onCallResponse(caller, edge!, call, from, response)) isAwaited = true;
+    if (call.id === response.id && onCallResponse(caller, call, from, response)) isAwaited = true;
   }
   if (isSuccess(response) && edge?.options.isProbe !== true) {
     if (isAwaited) rpc.timely++;
@@ -50,11 +49,11 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
 
 function onCallResponse(
   caller: Caller,
-  edge: Edge,
   call: Call,
   from: NodeId,
   response: ClientResponse,
 ): boolean {
+  const edge = edgeOf(caller, call);
   const { policy, to = "" } = edge.options;
   const { outcome, error, token, tokens } = response;
   const attempt = findAttempt(call, from, response);

@@ -1,4 +1,5 @@
 /** Chooses the node of each attempt. */
+import { countLeading } from "../base/index.ts";
 import { NO_NODE, type Context, type Message, type MessageStyle, type NodeId } from "../runtime/index.ts";
 import { copiesOf, retriesOf, type Call, type Edge, type Target } from "./call.ts";
 import { callRandom } from "./policy/plan-retry.ts";
@@ -54,15 +55,24 @@ export function nextNode(
   const target = call.pinned ?? targetOf(edge, call);
   if (typeof target === "number") return target;
   if (target === "named") return edge.hint ?? replicas[0]!;
-  const index = replicas.indexOf(call.node);
-  if (excluded.length > 0) {
-    const others = [...replicas.slice(index + 1), ...replicas.slice(0, index + 1)].filter(
-      (id) => !excluded.includes(id),
-    );
-    if (others.length > 0) return others[target === "random" ? Math.floor(random * others.length) : 0]!;
+  const { length } = replicas;
+  const index = positionOf(replicas, call.node);
+  // The distances of the excluded replicas from the one that follows the latest node, in ascending order.
+  const positions = excluded.map((id) => positionOf(replicas, id)).filter((at) => at >= 0);
+  const skipped = Array.from(new Set(positions), (at) => (at - index - 1 + length) % length).sort((a, b) => a - b);
+  if (excluded.length > 0 && skipped.length < length) {
+    let distance = target === "random" ? Math.floor(random * (length - skipped.length)) : 0;
+    for (const one of skipped) if (one <= distance) distance++;
+    return replicas[(index + 1 + distance) % length]!;
   }
   const step = target === "random" ? 1 + Math.floor(random * (replicas.length - 1)) : 1;
   return replicas[(index + step) % replicas.length]!;
+}
+
+/** Returns the position of a node among replicas, whose IDs are in ascending order, or -1 if it is not one of them. */
+function positionOf(replicas: readonly NodeId[], node: NodeId): number {
+  const position = countLeading(replicas.length, (at) => replicas[at]! < node);
+  return replicas[position] === node ? position : -1;
 }
 
 /** Updates the leader hint. With the target `named`, only discovery can change it. */

@@ -2,6 +2,7 @@
 import { NO_SPAN } from "../runtime/index.ts";
 import { edgeOf, type Attempt, type Call, type Caller } from "./call.ts";
 import type { Permit } from "./policy/layers.ts";
+import { userOf } from "./users.ts";
 
 /** Returns the parent of an attempt's spans. */
 export function parentSpanOf({ permit, context }: Call, { traced }: Attempt): number {
@@ -23,7 +24,7 @@ export function traceBulkhead(caller: Caller, call: Call, permit: Permit, error?
     parent: call.context?.span ?? NO_SPAN,
     attributes: {
       resource: to === undefined ? "bulkhead" : `bulkhead for ${to}`,
-      instance: call.edge,
+      instance: call.edge + userOf(caller.rpc, call),
       size: policy.bulkhead!.maxConcurrent,
     },
   });

@@ -25,7 +25,7 @@ export { Groups, replicasByGroup } from "./groups.ts";
 export { eachLink, hasLink, linksAcross, linksBetween, type LinkSet } from "./network/link-set.ts";
 export { unmetCondition } from "./monitors.ts";
 export type { LinkSpec, NetworkSpec } from "./network/network.ts";
-export { untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";
+export { countClients, untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";
 export * from "./program/program.ts";
 export * from "./program/demand.ts";
 export * from "./program/program-entry.ts";

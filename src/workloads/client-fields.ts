@@ -23,8 +23,11 @@ import {
   type Program,
 } from "../runtime/index.ts";
 import { createClient } from "./client.ts";
+import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
 import { name } from "./workload-fields.ts";
 import {
+  MAX_CLIENT_NODES,
+  MAX_CLIENTS,
   MAX_ROUNDED_RATE,
   type Arrivals,
   type BuiltClient,
@@ -74,9 +77,9 @@ const behavior = {
 /** Settings common to all workload kinds. Each kind adds its own mix, keys and script. */
 export const clientFields = {
   clients: z
-    .union([wholeNumber(1, 2_000), z.array(name).min(1)])
+    .union([wholeNumber(1, MAX_CLIENTS), z.array(name).min(1)])
     .prefault(1)
-    .describe("Number of clients, named c1 to cN, or a list of client names."),
+    .describe("Number of clients, named c1 to cN, or a list of client names. More than 2,000 counted clients share one node."),
   rate: z
     .union([
       rate,
@@ -138,7 +141,10 @@ export const clientFields = {
 };
 
 const shape = z.strictObject(clientFields);
-type ClientFields = z.output<typeof shape>;
+type ClientFields = z.output<typeof shape> & {
+  /** The name to which the numbers of counted clients are appended. Default: c. */
+  readonly prefix?: string;
+};
 
 /** The start time and client of a script entry. */
 export const stepFields = {
@@ -240,7 +246,7 @@ export function buildClients(
   const clients = clientNamesOf(options);
   const { before, count } = surroundings.others ?? { before: 0, count: 0 };
   const program: Program = createClient({
-    clients: clients.length + count,
+    clients: clientCountOf(options) + count,
     ...(surroundings.discovery === undefined ? {} : { hasDirectory: true }),
     arrivals: toArrivals(options, clients.length),
     generator,
@@ -319,9 +325,12 @@ function toClientOptions(
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
   const reads = own.readTarget ?? options.readTarget;
-  const { tenant, priority, slo, priorRate } = options;
+  const { tenant, priority, slo, priorRate, prefix = "c" } = options;
+  const users = isShared(options) ? clientCountOf(options) : 1;
+  const limit = own.maxOperations ?? options.maxOperations ?? Infinity;
   return {
     index,
+    ...(users > 1 && { users: { count: users, prefix } }),
     ...targetOf(toTarget(own.target ?? options.target), discovery, areAlike),
     ...(reads === undefined ? {} : { reads: targetOf(toTarget(reads), undefined, areAlike).target }),
     ...((own.session ?? options.session) === "token" ? { hasToken: true } : {}),
@@ -332,7 +341,7 @@ function toClientOptions(
     ...(slo?.latency === undefined ? {} : { sloLatencyUs: slo.latency }),
     ...(priorRate === undefined ? {} : { priorRate }),
     ...loadShapeOf(options),
-    limit: own.maxOperations ?? options.maxOperations ?? Number.MAX_SAFE_INTEGER,
+    limit: Math.min(users * limit, Number.MAX_SAFE_INTEGER),
   };
 }
 
@@ -346,7 +355,7 @@ function loadShapeOf({
 }: ClientFields & Partial<Pick<LoadShape, "mix">>): Pick<ClientOptions, "load"> {
   if (!Array.isArray(load) && (load ?? 0) === 0)
     return thinkTime === undefined ? {} : { load: { thinkTime, fromUs, untilUs, mix } };
-  const count = typeof clients === "number" ? clients : clients.length;
+  const count = isShared({ clients }) ? 1 : clientCountOf({ clients });
   const curve: RateCurve = Array.isArray(load) ? load : [[0, load!]];
   const perClientRate = curve.map(([us, perUs]) => [us, perUs / count] as const);
   return { load: { fromUs, untilUs, mix, rate: perClientRate } };
@@ -370,14 +379,26 @@ function targetOf(
   return directory === undefined || target !== "leader-hint" ? { target } : { target: "named", directory };
 }
 
-export function clientNamesOf({ clients }: Pick<ClientFields, "clients">): readonly string[] {
-  return namesOf(clients, "c");
+/** Returns the names of a group's nodes. A shared node is named after the range of its clients, such as c1-100000. */
+export function clientNamesOf({ clients, prefix = "c" }: Pick<ClientFields, "clients" | "prefix">): readonly string[] {
+  if (typeof clients !== "number") return clients;
+  if (isShared({ clients })) return [`${prefix}1-${clients}`];
+  return Array.from({ length: clients }, (_, index) => `${prefix}${index + 1}`);
 }
 
-/** Returns the given names, or expands a count N into `letter` followed by 1 to N. */
-function namesOf(countOrNames: number | readonly string[], letter: string): readonly string[] {
-  if (typeof countOrNames !== "number") return countOrNames;
-  return Array.from({ length: countOrNames }, (_, index) => `${letter}${index + 1}`);
+/** Returns the number of clients in a group, including those that share a node. */
+export function clientCountOf({ clients }: Pick<ClientFields, "clients">): number {
+  return typeof clients === "number" ? clients : clients.length;
+}
+
+function isShared({ clients }: Pick<ClientFields, "clients">): boolean {
+  return typeof clients === "number" && clients > MAX_CLIENT_NODES;
+}
+
+/** Returns a function that maps a random number in [0, 1) to a key. It does not store the names of counted keys. */
+export function createKeyPicker(keys: number | readonly string[], popularity: KeyDistribution): (random: number) => string {
+  const choose = createKeyChooser(typeof keys === "number" ? keys : keys.length, popularity);
+  return (random) => (typeof keys === "number" ? keyName(choose(random), keys) : keys[choose(random)]!);
 }
 
 export function keyNamesOf(keys: number | readonly string[]): readonly string[] {

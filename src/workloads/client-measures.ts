@@ -1,4 +1,4 @@
-import { callerBurst, LATENCY_COMPONENT, type Edge } from "../rpc/index.ts";
+import { callerBurst, LATENCY_COMPONENT, userPolicies, type Edge } from "../rpc/index.ts";
 import type { Measure } from "../runtime/index.ts";
 import type { ClientOptions } from "./workload.ts";
 import type { ClientState } from "./client.ts";
@@ -65,7 +65,7 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     rpc.late,
     countLocalRejections(counts),
     load,
-    callerBurst(edge, nowUs),
+    edge.layers.limit === undefined ? 0 : userPolicies(rpc).reduce((sum, user) => sum + callerBurst(user, nowUs), 0),
     time[0]!,
     time[1]!,
     time[2]!,

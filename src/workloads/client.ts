@@ -2,7 +2,6 @@ import {
   BugError,
   countBetween,
   DenseMap,
-  PersistentMap,
   rateAt,
   timeUntilCount,
   type RateCurve,
@@ -30,10 +29,14 @@ import {
   RESUBSCRIBE_INTERVAL_US,
   RPC_TIMERS,
   saturationOf,
+  selectUser,
+  shareClient,
   spentReserveOf,
   subscribe,
   takeResult,
   untriggeredLayers,
+  userOf,
+  userPolicies,
   type CallPolicy,
   type CallResult,
   type DiscoveryUpdate,
@@ -65,15 +68,15 @@ import { clientMeasures, measureClient } from "./client-measures.ts";
 import {
   conflictBackoffUs,
   MAX_ROUNDED_RATE,
+  remember,
   type Arrivals,
   type ClientMemory,
   type ClientOptions,
-  type DrawnOperation,
   type Update,
   type Workload,
 } from "./workload.ts";
 
-/** The state of a client. Plain data. */
+/** The state of a client node, which runs one client or several independent ones (users). Plain data. */
 export interface ClientState {
   options: ClientOptions;
   /** An RPC client with one edge. */
@@ -91,10 +94,8 @@ export interface ClientState {
   arrival?: Arrival;
   /** The number of operations generated. */
   drawn: number;
-  /** The number of values written, used to make values unique across clients. */
-  written: number;
-  /** The last value seen for each key, which a `cas` uses as its expected value. */
-  readonly seen: PersistentMap<string, Value>;
+  /** The memory of each user, allocated on first use. */
+  readonly memories: (ClientMemory | undefined)[];
   outcomes: { ok: number; fail: number; info: number };
   /**
    * Counts of requests by outcome. A read-modify-write counts as one request here, whereas the `outcomes` field counts
@@ -218,11 +219,11 @@ export function createClient(
       measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
     },
     recovery: {
-      cooldowns: (state, nowUs) => cooldownsOf(edgeOf(state), nowUs),
-      reactions: (state) => reactionsOf(edgeOf(state)),
-      countdowns: (state) => countdownsOf(edgeOf(state)),
+      cooldowns: ({ rpc }, nowUs) => userPolicies(rpc).flatMap((user) => cooldownsOf(user, nowUs)),
+      reactions: ({ rpc }) => userPolicies(rpc).flatMap(reactionsOf),
+      countdowns: ({ rpc }) => userPolicies(rpc).flatMap(countdownsOf),
       isAdaptive: (state) => isAdaptiveCaller(edgeOf(state)),
-      spentReserve: (state) => spentReserveOf(edgeOf(state)),
+      spentReserve: ({ rpc }) => userPolicies(rpc).map(spentReserveOf).find(Boolean),
       saturation: (state) => [saturationOf(edgeOf(state))],
       outstanding(state) {
         const { load, policy } = state.options;
@@ -256,6 +257,7 @@ class Client {
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
     const { index, to, priority } = options;
+    const users = userCountOf(options);
     // A client without a `tenant` setting is its own tenant. It sends its name explicitly, because a server behind an
     // intermediary cannot see the original sender.
     const tenant = options.tenant ?? (to === undefined || ctx.isStore(to) ? undefined : ctx.nameOf(ctx.self));
@@ -267,23 +269,24 @@ class Client {
       rpc: createRpcClient([options], ctx, { first: index, step: this.#workload.clients }),
       context: (tenant ?? priority) === undefined ? undefined : { untilUs: Infinity, tenant, priority },
       drawn: 0,
-      written: 0,
-      seen: new PersistentMap(),
+      memories: new Array<undefined>(users).fill(undefined),
       outcomes: { ok: 0, fail: 0, info: 0 },
       requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0, degraded: 0, slow: 0 },
       time: createLatencyBreakdown(),
     };
+    if (users > 1) shareClient(state.rpc, users, ctx.replicas.length, startUs);
     if (this.#workload.generator.freshValue !== undefined) state.updates = new DenseMap();
     if (options.directory !== undefined) this.#subscribe(options.directory, ctx);
     this.#workload.steps.forEach((step, position) => {
       if (step.client === index) ctx.setTimer("step", step.atUs, position);
     });
-    this.#armNext(state, this.#workload.fromUs, ctx);
+    for (let user = 0; user < this.#timerCount(state); user++)
+      this.#armNext(state, this.#workload.fromUs, ctx, user);
     return state;
   }
 
   onTimer(state: ClientState, name: string, ctx: Context, key: number): void {
-    if (name === "next") this.#onNext(state, ctx);
+    if (name === "next") this.#onNext(state, key, ctx);
     else if (name === "step") this.onOperation(state, this.#workload.steps[key]!, ctx);
     else if (name === "again") this.#beginUpdate(state, takeUpdate(state.updates!, key), ctx);
     else if (name === "renew") this.#subscribe(state.options.directory!, ctx);
@@ -300,22 +303,34 @@ class Client {
     return drawn >= options.limit || nowUs - startUs >= this.#workload.untilUs;
   }
 
-  #onNext(state: ClientState, ctx: Context): void {
+  /** Returns the number of `next` timers. Closed-loop users have one each, and open-loop users share one. */
+  #timerCount({ options }: ClientState): number {
+    return this.#workload.arrivals.kind === "closed" ? userCountOf(options) : 1;
+  }
+
+  #onNext(state: ClientState, timerKey: number, ctx: Context): void {
     const { arrivals } = this.#workload;
     if (this.hasFinished(state, ctx.monotonicTime())) return;
+    const user = arrivals.kind === "open" ? arrivingUser(state, arrivals.gap, ctx) : timerKey;
+    if (hasOperationsLeft(state, user)) this.#generate(state, user, ctx);
+    if (arrivals.kind === "open") this.#armNext(state, 0, ctx);
+  }
+
+  #generate(state: ClientState, user: number, ctx: Context): void {
+    const memory = this.#memoryOf(state, user);
     state.drawn++;
-    const operation = this.#chooseOperation(state, ctx);
+    memory.drawn++;
+    const operation = this.#workload.generator.draw(() => ctx.random(), memory);
     const [node, jitter] = [ctx.random(), ctx.random()];
     if (operation.isUpdate === true) {
       const id = state.options.index + this.#workload.clients * state.drawn;
       const [startUs, latency] = [ctx.monotonicTime(), createLatencyBreakdown()];
       this.#beginUpdate(
         state,
-        { id, startUs, latency, key: operation.key, node, jitter, conflicts: 0, lastBackoffUs: 0 },
+        { id, startUs, latency, key: operation.key, user, node, jitter, conflicts: 0, lastBackoffUs: 0 },
         ctx,
       );
-    } else this.#begin(state, operation, GENERATED, node, jitter, ctx);
-    if (arrivals.kind === "open") this.#armNext(state, 0, ctx);
+    } else this.#begin(state, user, operation, GENERATED, node, jitter, ctx);
   }
 
   /**
@@ -323,7 +338,7 @@ class Client {
    * numbers.
    */
   onOperation(state: ClientState, operation: Operation, ctx: Context): void {
-    this.#begin(state, operation, SCRIPTED, 0, 0.5, ctx);
+    this.#begin(state, 0, operation, SCRIPTED, 0, 0.5, ctx);
   }
 
   /**
@@ -373,22 +388,15 @@ class Client {
     return (changing === undefined ? 1 / meanUs(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
   }
 
-  #chooseOperation(state: ClientState, ctx: Context): DrawnOperation {
-    const memory = this.#memoryOf(state);
-    const chosen = this.#workload.generator.draw(() => ctx.random(), memory);
-    state.written = memory.written;
-    return chosen;
-  }
-
-  #chooseValue(state: ClientState): Value {
-    const memory = this.#memoryOf(state);
-    const chosen = this.#workload.generator.freshValue!(memory);
-    state.written = memory.written;
-    return chosen;
-  }
-
-  #memoryOf({ options, written, seen }: ClientState): ClientMemory {
-    return { index: options.index, clients: this.#workload.clients, written, seen };
+  #memoryOf({ options, memories }: ClientState, user: number): ClientMemory {
+    return (memories[user] ??= {
+      index: options.index + user,
+      clients: this.#workload.clients,
+      written: 0,
+      drawn: 0,
+      seen: undefined,
+      seenEarlier: undefined,
+    });
   }
 
   #beginUpdate(state: ClientState, update: Update, ctx: Context): void {
@@ -397,14 +405,15 @@ class Client {
 
   /** Sends the next request of a read-modify-write update, and stores the update under that request's ID. */
   #sendUpdateRequest(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
-    const { id, node, jitter, conflicts } = update;
+    const { id, user, node, jitter, conflicts } = update;
     const position = operation.f === "read" && conflicts === 0 ? "first" : "inner";
-    this.#begin(state, operation, GENERATED, node, jitter, ctx, { id, position });
+    this.#begin(state, user, operation, GENERATED, node, jitter, ctx, { id, position });
     state.updates!.set(edgeOf(state).lastId, update);
   }
 
   #begin(
     state: ClientState,
+    user: number,
     { f, key, value, endpoint }: Operation,
     handle: typeof GENERATED | typeof SCRIPTED,
     nodeDraw: number,
@@ -414,8 +423,10 @@ class Client {
   ): void {
     const operation = { f, key, value, operationId: ctx.nextOperationId(), endpoint };
     const isReadOnly = this.#workload.generator.isReadOnly(operation);
-    const context = ctx.recordsSpans ? withRootSpan(state.context, operation, ctx) : state.context;
+    const own = contextOf(state, user, ctx);
+    const context = ctx.recordsSpans ? withRootSpan(own, operation, ctx) : own;
     const options = { handle, isReadOnly, nodeDraw, jitter, context, pinned: undefined };
+    selectUser(state.rpc, user);
     const { session } = beginCall({ rpc: state.rpc, ctx }, 0, operation, options);
     const entry = entryOf("invoke", session, operation, value);
     if (step !== undefined) entry.update = step;
@@ -442,7 +453,8 @@ class Client {
       );
     state.outcomes[type]++;
     const { resultOf } = this.#workload.generator;
-    if (type === "ok" && resultOf !== undefined) state.seen.set(operation.key, resultOf(operation, value));
+    if (type === "ok" && resultOf !== undefined)
+      remember(this.#memoryOf(state, userOf(state.rpc, call)), operation.key, resultOf(operation, value));
     const entry = entryOf(type, session, operation, value);
     if (type === "ok" && response?.isDegraded === true) {
       entry.isDegraded = true;
@@ -480,10 +492,11 @@ class Client {
       recordLatency(state, entry, updateLatency(update, nowUs), nowUs - update.startUs);
     ctx.record(entry);
     if (hasRead) {
+      const fresh = this.#workload.generator.freshValue!(this.#memoryOf(state, update.user));
       this.#sendUpdateRequest(
         state,
         update,
-        { f: "cas", key: update.key, value: [value, this.#chooseValue(state)] },
+        { f: "cas", key: update.key, value: [value, fresh] },
         ctx,
       );
     } else if (waitUs >= 0) {
@@ -500,14 +513,14 @@ class Client {
     if (isSuccess) state.requests.succeeded++;
     else if (type === "info") state.requests.unknown++;
     else state.requests.failed++;
-    if (call.handle === GENERATED && this.#workload.arrivals.kind === "closed") this.#armNext(state, 0, ctx);
+    if (call.handle === GENERATED && this.#workload.arrivals.kind === "closed") this.#armNext(state, 0, ctx, userOf(state.rpc, call));
   }
 
-  #armNext(state: ClientState, waitUs: number, ctx: Context): void {
+  #armNext(state: ClientState, waitUs: number, ctx: Context, user = 0): void {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || state.drawn >= state.options.limit) return;
     if (arrivals.kind === "closed") {
-      ctx.setTimer("next", waitUs + ctx.sampleUs(arrivals.thinkTime));
+      if (hasOperationsLeft(state, user)) ctx.setTimer("next", waitUs + ctx.sampleUs(arrivals.thinkTime), user);
       return;
     }
     const { gap } = arrivals;
@@ -535,8 +548,9 @@ class Client {
     if (arrivals.kind === "none" || faultCurveOf(state) !== undefined) return;
     const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.thinkTime;
     const isChanging = arrivals.kind === "open" && arrivals.followsCurve === true;
-    if (gap.kind === "exponential" && !isChanging && ctx.cancelTimer("next"))
-      ctx.setTimer("next", ctx.sampleUs(gap));
+    if (gap.kind !== "exponential" || isChanging) return;
+    for (let user = 0; user < this.#timerCount(state); user++)
+      if (ctx.cancelTimer("next", user)) ctx.setTimer("next", ctx.sampleUs(gap), user);
   }
 
   #armOnCurve(state: ClientState, curve: RateCurve, fromUs: number, count: number, ctx: Context): void {
@@ -545,6 +559,30 @@ class Client {
     // At a rate of zero, no arrival is due until the load changes.
     if (dueUs < Infinity) ctx.setTimer("next", state.startUs + Math.round(dueUs) - ctx.monotonicTime());
   }
+}
+
+function userCountOf({ users }: ClientOptions): number {
+  return users?.count ?? 1;
+}
+
+function hasOperationsLeft({ memories, options }: ClientState, user: number): boolean {
+  return (memories[user]?.drawn ?? 0) * userCountOf(options) < options.limit;
+}
+
+/**
+ * Returns the user of an open-loop arrival. Assigning Poisson arrivals at random splits them into independent Poisson
+ * processes, and assigning constant arrivals in turn staggers the users evenly.
+ */
+function arrivingUser({ options: { users }, drawn }: ClientState, gap: Distribution, ctx: Context): number {
+  if (users === undefined) return 0;
+  return gap.kind === "constant" ? drawn % users.count : Math.floor(ctx.random() * users.count);
+}
+
+/** Returns the context of a user's requests. Without a `tenant` setting, each user is its own tenant. */
+function contextOf({ options, context }: ClientState, user: number, ctx: Context): RequestContext | undefined {
+  const { users, tenant, priority, to } = options;
+  if (users === undefined || tenant !== undefined || (to !== undefined && ctx.isStore(to))) return context;
+  return { untilUs: Infinity, tenant: `${users.prefix}${user + 1}`, priority };
 }
 
 /**
@@ -587,7 +625,7 @@ function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowU
       id: load.id,
       curve: [
         [nowUs, perUs],
-        [nowUs + load.rampUs, load.perUs],
+        [nowUs + load.rampUs, load.perUs * userCountOf(state.options)],
       ],
     });
 }
@@ -685,13 +723,17 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
     describeOperation(call.operation),
     `waiting for ${call.node === NO_NODE ? "the bulkhead" : names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
   ]);
+  const completed = ["completed", `${ok} ok, ${fail} fail, ${info} unknown`] as const;
+  const { users } = state.options;
+  // A target or a circuit breaker belongs to one user, so it does not describe a shared node.
+  if (users !== undefined) return { rows: [["clients", String(users.count)], ...calls.slice(0, 8), completed] };
   const obstacles = describeOpenBreakers(state.rpc.edges, nowUs);
   return {
     ...(obstacles.length > 0 && { obstacles }),
     rows: [
       ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),
-      ["completed", `${ok} ok, ${fail} fail, ${info} unknown`],
+      completed,
       ...describeLayers(edgeOf(state), nowUs),
     ],
   };

@@ -1,5 +1,5 @@
 export type { ClientState } from "./client.ts";
-export { clientPolicies, keyNamesOf } from "./client-fields.ts";
+export { clientCountOf, clientPolicies, keyNamesOf } from "./client-fields.ts";
 export { createKeyChooser } from "./key-distribution.ts";
 export * from "./registry.ts";
 export * from "./workload-fields.ts";

@@ -6,13 +6,13 @@ import {
   clientFields,
   clientNamesOf,
   clientProblems,
-  keyNamesOf,
+  createKeyPicker,
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createKeyChooser, createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
 import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
-import { freshNumber, type ClientMemory, type OperationGenerator, type WorkloadKind } from "./workload.ts";
+import { freshNumber, lastSeen, type ClientMemory, type OperationGenerator, type WorkloadKind } from "./workload.ts";
 
 const value: z.ZodType<Value> = z.union([z.string(), z.number(), z.boolean(), z.null()]);
 
@@ -138,7 +138,7 @@ function choicesOf({
   return createChoices(
     choices,
     hasUpdates,
-    keyNamesOf(keys),
+    keys,
     distribution,
     largestNumber(script.map(toOperation)),
   );
@@ -153,16 +153,16 @@ function largestNumber(scripted: readonly Operation[]): number {
 function createChoices(
   mix: EndpointMix,
   hasUpdates: boolean,
-  keys: readonly string[],
+  keys: number | readonly string[],
   distribution: KeyDistribution,
   largestScripted: number,
 ): OperationGenerator {
-  const chooseKey = createKeyChooser(keys.length, distribution);
+  const pickKey = createKeyPicker(keys, distribution);
   const chooseType = createWeightedChooser(mix.map((choice) => choice.weight));
   return {
     draw(random, memory) {
       const typeDraw = random();
-      const key = keys[chooseKey(random())]!;
+      const key = pickKey(random());
       const { f, endpoint } = mix[chooseType(typeDraw)]!;
       if (f === "update") return { f: "read", key, value: null, isUpdate: true };
       if (f === "delete") return deletionOf(key);
@@ -181,7 +181,7 @@ function resultOf({ f, value: input }: Operation, response: Value): Value {
 function inputOf(f: string, key: string, memory: ClientMemory, largestScripted: number): Value {
   if (f === "read") return null;
   const fresh = freshNumber(memory, largestScripted);
-  return f === "write" ? fresh : [memory.seen.get(key) ?? null, fresh];
+  return f === "write" ? fresh : [lastSeen(memory, key), fresh];
 }
 
 export function toOperation(form: OperationForm): Operation {

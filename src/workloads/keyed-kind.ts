@@ -6,11 +6,11 @@ import {
   clientFields,
   clientNamesOf,
   clientProblems,
-  keyNamesOf,
+  createKeyPicker,
   stepFields,
   type ScriptEntry,
 } from "./client-fields.ts";
-import { createKeyChooser, createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
+import { createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
 import type { ClientMemory, OperationGenerator, WorkloadKind } from "./workload.ts";
 
@@ -37,8 +37,8 @@ interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
     options: z.output<z.ZodObject<Fields>>,
     scripted: readonly Operation[],
   ): (what: M, key: string, random: number, memory: ClientMemory) => GeneratedOperation;
-  /** Returns the key's value after a successful write, as far as the client knows. */
-  resultOf(operation: Operation, response: Value): Value;
+  /** Returns the key's value after a successful write, as far as the client knows. Omitted if no operation depends on it. */
+  readonly resultOf?: (operation: Operation, response: Value) => Value;
 }
 
 /**
@@ -131,8 +131,7 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   options: Options,
 ): OperationGenerator {
   const { mix, keys, keyDistribution: distribution, script } = options;
-  const names = keyNamesOf(keys);
-  const chooseKey = createKeyChooser(names.length, distribution);
+  const pickKey = createKeyPicker(keys, distribution);
   const types = Object.keys(mix) as M[];
   const chooseType = createWeightedChooser(Object.values(mix));
   const scripted = script.map((entry) => toOperation(entry, kind.forms));
@@ -140,11 +139,13 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   return {
     draw(random, memory) {
       const opType = types[chooseType(random())]!;
-      const key = names[chooseKey(random())]!;
+      const key = pickKey(random());
       return { key, ...draw(opType, key, random(), memory) };
     },
     isReadOnly: ({ f }) => f === "read",
-    resultOf: (operation, result) => (operation.f === "read" ? result : kind.resultOf(operation, result)),
+    ...(kind.resultOf && {
+ resultOf: (operation: Operation, result: Value) => (operation.f === "read" ? result : kind.resultOf!(operation, result)),
+}),
   };
 }
 

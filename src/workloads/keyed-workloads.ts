@@ -2,7 +2,7 @@ import * as z from "zod";
 import { wholeNumber, type Operation } from "../runtime/index.ts";
 import { addArguments, keyArgument, name } from "./workload-fields.ts";
 import { createKeyedKind } from "./keyed-kind.ts";
-import { freshNumber, type ClientMemory, type WorkloadKind } from "./workload.ts";
+import { freshNumber, lastSeen, type ClientMemory, type WorkloadKind } from "./workload.ts";
 import type { Value } from "../history/index.ts";
 
 /** A workload of counter increments and reads. A decrement adds a negative amount. */
@@ -25,7 +25,6 @@ export const counter: WorkloadKind = createKeyedKind({
       const amount = 1 + Math.floor(random * maxAmount);
       return { f: "add", value: f === "add" ? amount : -amount };
     },
-  resultOf: () => null,
 });
 
 /** A workload of set additions, removals and reads. A read returns the whole set as a sorted list. */
@@ -60,8 +59,8 @@ export const set: WorkloadKind = createKeyedKind({
 });
 
 /** Picks an element that the client last saw. If there is none, returns 0, which is never generated. */
-function seenElement({ seen }: ClientMemory, key: string, random: number): Value {
-  const elements = seen.get(key);
+function seenElement(memory: ClientMemory, key: string, random: number): Value {
+  const elements = lastSeen(memory, key);
   if (!Array.isArray(elements) || elements.length === 0) return 0;
   return (elements as readonly Value[])[Math.floor(random * elements.length)]!;
 }
@@ -117,7 +116,7 @@ export const text: WorkloadKind = createKeyedKind({
  * Returns the length of the text stored under `key`, as this client last saw it, or 0 if the client knows no text for
  * that key.
  */
-function seenLength({ seen }: ClientMemory, key: string): number {
-  const known = seen.get(key);
+function seenLength(memory: ClientMemory, key: string): number {
+  const known = lastSeen(memory, key);
   return typeof known === "string" ? known.length : 0;
 }

@@ -6,10 +6,9 @@ import {
   clientFields,
   clientNamesOf,
   clientProblems,
-  keyNamesOf,
+  createKeyPicker,
   stepFields,
 } from "./client-fields.ts";
-import { createKeyChooser } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
 import {
   freshNumber,
@@ -139,14 +138,13 @@ function choicesOf({
   keyDistribution: distribution,
   script,
 }: Options): OperationGenerator {
-  const names = keyNamesOf(keys);
-  const chooseKey = createKeyChooser(names.length, distribution);
+  const pickKey = createKeyPicker(keys, distribution);
   const largestScripted = largestNumber(script);
   const readFraction = mix.read / (mix.read + mix.write);
   const [minValue, maxValue] = length;
   const drawStep = (random: () => number, memory: ClientMemory): MicroOperation => {
     const typeDraw = random();
-    const key = names[chooseKey(random())]!;
+    const key = pickKey(random());
     return typeDraw < readFraction
       ? ["r", key, null]
       : [WRITES[style], key, freshNumber(memory, largestScripted)];

@@ -1,11 +1,12 @@
 import type * as z from "zod";
-import type { RateCurve } from "../base/index.ts";
+import { PersistentMap, type RateCurve } from "../base/index.ts";
 import { callRandom, retryBackoffUs, type LatencyBreakdown, type EdgeOptions } from "../rpc/index.ts";
 import type { Distribution, NodeId, Operation, Program } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 
 /** A client workload, in the engine's units. */
 export interface Workload {
+  /** The number of clients in the scenario, including those that share a node. */
   readonly clients: number;
   readonly arrivals: Arrivals;
   readonly generator: OperationGenerator;
@@ -66,8 +67,8 @@ export interface OperationGenerator {
   /** Whether the operation has no side effects, so that a missing response counts as a definite failure. */
   isReadOnly(operation: Operation): boolean;
   /**
-   * Returns the key's value after a successful operation, as far as the client knows. Defined only if `draw` reads
-   * `ClientMemory.seen`.
+   * Returns the key's value after a successful operation, as far as the client knows. Defined only if `draw` calls
+   * `lastSeen`.
    */
   readonly resultOf?: (operation: Operation, response: Value) => Value;
 }
@@ -87,9 +88,36 @@ export interface ClientMemory {
   readonly clients: number;
   /** The number of unique values generated. */
   written: number;
-  /** The last value seen for each key. */
-  readonly seen: ReadonlyMap<string, Value>;
+  /** The number of operations generated. */
+  drawn: number;
+  /** The last value seen for each key of the current generation of keys, and of the generation before it. */
+  seen: PersistentMap<string, Value> | undefined;
+  seenEarlier: PersistentMap<string, Value> | undefined;
 }
+
+/** The number of keys in a generation. A client remembers at least this many, and at most twice as many. */
+const REMEMBERED_KEYS = 4_096;
+
+/** Returns the value that a client last saw for a key, or null if it has not seen the key or has forgotten it. */
+export function lastSeen({ seen, seenEarlier }: ClientMemory, key: string): Value {
+  const value = seen?.get(key);
+  return value === undefined ? (seenEarlier?.get(key) ?? null) : value;
+}
+
+export function remember(memory: ClientMemory, key: string, value: Value): void {
+  if (value === null && lastSeen(memory, key) === null) return;
+  if (memory.seen === undefined || (memory.seen.size === REMEMBERED_KEYS && !memory.seen.has(key))) {
+    memory.seenEarlier = memory.seen;
+    memory.seen = new PersistentMap();
+  }
+  memory.seen.set(key, value);
+}
+
+/** The most clients in a group that each have their own node. The clients of a larger group share one node. */
+export const MAX_CLIENT_NODES = 2_000;
+
+/** The most clients in a group. */
+export const MAX_CLIENTS = 1_000_000;
 
 /** Returns an integer greater than `above` that is unique across all clients. */
 export function freshNumber(memory: ClientMemory, above: number): number {
@@ -105,16 +133,21 @@ export interface Step extends Operation {
   readonly client: number;
 }
 
-/** The settings of one client, which a scenario can override individually. */
+/** The settings of one client node, which a scenario can override individually. */
 export interface ClientOptions extends EdgeOptions {
   /** The index among all clients. It is also the ID of the client's first session. */
   readonly index: number;
+  /**
+   * Set if several clients, called users, share the node. Their names are `prefix` followed by 1 to `count`, and their
+   * indexes start at `index`.
+   */
+  readonly users?: { readonly count: number; readonly prefix: string };
   /** The service discovery nodes that announce which node to call. Used if `target` is `named`. */
   readonly directory?: readonly NodeId[];
   /** The tenant and priority sent with each request. */
   readonly tenant?: string;
   readonly priority?: number;
-  /** The maximum number of generated operations. */
+  /** The maximum number of generated operations, in total over the node's users. */
   readonly limit: number;
   /** The fraction of requests that must succeed within `sloLatencyUs`, if that is set. Used only by metrics. */
   readonly slo?: number;
@@ -138,7 +171,7 @@ export interface LoadShape {
   readonly fromUs: number;
   /** The time at which the client stops sending, in microseconds, or undefined if it never stops. */
   readonly untilUs: number | undefined;
-  /** This client's portion of the open-loop rate. */
+  /** This node's portion of the open-loop rate. */
   readonly rate?: RateCurve;
   /** The operation weights, or undefined if the workload has a fixed sequence. */
   readonly mix: Readonly<Record<string, number>> | undefined;
@@ -157,6 +190,8 @@ export interface Update {
   /** The latency breakdown of the operations completed so far. */
   readonly latency: LatencyBreakdown;
   readonly key: string;
+  /** The user of the node that makes the update. */
+  readonly user: number;
   /**
    * Random numbers that select the target node and the backoff jitter. They are drawn once, when the read-modify-write
    * begins, and reused for all of its reads and compare-and-sets.
@@ -210,6 +245,7 @@ export interface WorkloadKind<O = unknown> {
    * match one of the schemas in `operations`.
    */
   toOperation(form: object): Operation;
+  /** Returns the names of the client nodes. */
   clientNames(options: O): readonly string[];
   /**
    * Returns the errors in combinations of parsed options. Each error's `path` locates the offending setting, relative

@@ -575,7 +575,7 @@ function rateLimit(site: Site): Proposal {
   const groups = new Set(clientCalls.map(({ from }) => from));
   if (groups.size > 1)
     return "the system with the queue has no rate limit, and several client groups share it";
-  const rate = rateOf(Array.from(groups).flatMap((from) => (isSystem(from) ? [] : from.clients)).length);
+  const rate = rateOf(Array.from(groups).reduce((sum, from) => sum + (isSystem(from) ? 0 : from.count), 0));
   const calls = clientCalls.filter(({ policy }) => policy.rateLimit === undefined);
   return changePolicies(site, calls, `${rate} req/s per client`, () => ({ rateLimit: `${rate}/s` }));
 }

@@ -333,7 +333,7 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
  * sent. If it sent fewer than `MIN_OCCURRENCES`, that number depends too much on chance, so the result is computed from
  * the configured rate.
  */
-function expectRequests({ name = "clients", workload, clients }: ClientGroup, sample: Sample): number {
+function expectRequests({ name = "clients", workload, clients, count }: ClientGroup, sample: Sample): number {
   const { cluster, requests } = sample;
   const { rate = 0, thinkTime, from = 0 } = workload as Load;
   const activeUs = Math.max(0, cluster.spec.untilUs - from);
@@ -342,7 +342,7 @@ function expectRequests({ name = "clients", workload, clients }: ClientGroup, sa
   // - clients × active time / think time, which is too high if responses are slow.
   // - The number actually sent, plus one per client, which keeps the estimate above 0 if none was sent.
   if (thinkTime !== undefined)
-    return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(thinkTime));
+    return activeUs && Math.min(sent + count, (count * activeUs) / meanUs(thinkTime));
   if (sent >= MIN_OCCURRENCES) return sent;
   const load = initialFaults(sample, [name, ...clients]).findLast((fault) => fault.do === "load");
   return activeUs * (load?.perUs ?? (typeof rate === "number" ? rate : rate[0]![1]));

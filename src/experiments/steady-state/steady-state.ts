@@ -357,19 +357,22 @@ function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, numb
   );
   const gaps = new Map(closed.map(({ name = "clients" }) => [name, createMoments([])]));
   const lastUs = new Map<number, number>();
-  for (const { type, node, timeUs } of valuesOf(cluster.history)) {
-    const own = gaps.get(cluster.spec.nodes[node]!.group ?? "clients");
+  for (const { type, node, process, timeUs } of valuesOf(cluster.history)) {
+    const { group = "clients", users } = cluster.spec.nodes[node]!;
+    const own = gaps.get(group);
     if (type !== "invoke" || own === undefined) continue;
-    if (lastUs.has(node)) addValue(own, timeUs - lastUs.get(node)!);
-    lastUs.set(node, timeUs);
+    // Only their processes tell apart the clients that share a node.
+    const client = users === undefined ? node : cluster.nodes.length + process;
+    if (lastUs.has(client)) addValue(own, timeUs - lastUs.get(client)!);
+    lastUs.set(client, timeUs);
   }
   return new Map(
-    closed.flatMap(({ name = "clients", clients }) => {
+    closed.flatMap(({ name = "clients", count: clients }) => {
       const { count, mean, squares } = gaps.get(name)!;
-      // Test whether the clients stay close to an evenly spaced schedule for the whole run. `squares / clients.length`
+      // Test whether the clients stay close to an evenly spaced schedule for the whole run. `squares / clients`
       // is the variance of how far a client ends up ahead of or behind that schedule, in µs². `MIN_PHASE_VARIANCE` is
       // in squared request intervals, so `mean * mean` converts it to µs².
-      const isRegular = count > 0 && squares / clients.length < MIN_PHASE_VARIANCE * mean * mean;
+      const isRegular = count > 0 && squares / clients < MIN_PHASE_VARIANCE * mean * mean;
       return isRegular ? [[name, mean] as const] : [];
     }),
   );

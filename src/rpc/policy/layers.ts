@@ -21,13 +21,13 @@ import type { Trigger } from "./untriggered-layers.ts";
 
 /** The state of a policy, shared by all calls of a caller. Plain data. */
 export interface PolicyState {
-  readonly counts: LayerCounts;
+  counts: LayerCounts;
   /**
    * For each policy setting, whether a situation arose in which its value could matter. For example, `timeout` is set
    * when an attempt times out. Configured settings that are never flagged here are reported to the user as having had
    * no effect.
    */
-  readonly triggered: Partial<Record<Trigger, boolean>>;
+  triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
   /**
@@ -44,7 +44,7 @@ export interface PolicyState {
   /** The gate that rejected the latest call or attempt, or undefined if that one was admitted. */
   rejectedBy: Gate | undefined;
   /** The bulkhead's saturation counters. Its rejections are in `counts`. */
-  readonly saturation: Saturation;
+  saturation: Saturation;
   /** The bulkhead queue. Entries are removed lazily, so some may be stale. */
   readonly queue: Fifo<Waiter>;
 }

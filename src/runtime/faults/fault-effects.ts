@@ -8,7 +8,7 @@ import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages, takeStep } from "./pending-events.ts";
 import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "../network/link-set.ts";
 import type { Condition } from "../network/network.ts";
-import type { Node } from "../node/node.ts";
+import { countClients, type Node } from "../node/node.ts";
 import type { FaultNote } from "../recording/recorder.ts";
 import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
 import { stallDisk } from "../node/disk.ts";
@@ -101,7 +101,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       const impact = startOutage(cluster, fault.nodes, {
         id,
         kind: "load",
-        perUs: fault.perUs / clients.length,
+        perUs: fault.perUs / countClients(clients),
         rampUs: fault.rampUs,
         sinceUs: cluster.nowUs,
       });

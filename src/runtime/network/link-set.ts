@@ -49,8 +49,11 @@ export function isEmpty(links: LinkSet): boolean {
 function addLinks(links: (Uint8Array | undefined)[], from: readonly NodeId[], to: readonly NodeId[]): void {
   const receivers = new Uint8Array(links.length);
   for (const node of to) receivers[node] = 1;
+  // Senders that shared a row before still share one.
+  const merged = new Map<Uint8Array | undefined, Uint8Array>([[undefined, receivers]]);
   for (const node of from) {
     const known = links[node];
-    links[node] = known === undefined ? receivers : known.map((has, other) => has | receivers[other]!);
+    if (!merged.has(known)) merged.set(known, known!.map((has, other) => has | receivers[other]!));
+    links[node] = merged.get(known);
   }
 }

@@ -142,22 +142,17 @@ export class Network {
   readonly #streams: RandomStreams;
   readonly #names: readonly string[];
   readonly #overrides: readonly { readonly links: LinkSet; readonly link: Partial<LinkSpec> }[];
-  /** Indexed by sender, then receiver. A row is allocated when its sender first sends. */
-  readonly #links: (Link | undefined)[][] = [];
+  /** Indexed by sender, then by the receiver's column. A row is allocated when its sender first sends. */
+  readonly #links: (Link | undefined)[][];
   /**
-   * In a large cluster, one link object per sender. The sender uses it for every receiver for which no link override is
-   * configured.
+   * The column of each receiver in `#links`. In a large cluster, receivers to which the same overrides apply share a
+   * column, because one column each would make the table quadratic in the number of nodes.
    */
-  readonly #sharedLinks: (Link | undefined)[] = [];
+  readonly #columns: readonly number[];
   readonly #isLarge: boolean;
   /**
-   * Whether each sender uses a single link object for all of its receivers, as in a large cluster without link
-   * overrides. The per-pair table `#links` is then unused, because its size would be quadratic in the number of nodes.
-   */
-  readonly #isUniform: boolean;
-  /**
-   * The latency of every link, if the network is uniform and its links only add delay. Routing then needs no link
-   * lookup.
+   * The latency of every link, if the cluster is large, has no overrides, and its links only add delay. Routing then
+   * needs no link lookup.
    */
   readonly #latency: Distribution | undefined;
   /**
@@ -183,8 +178,9 @@ export class Network {
       link,
     }));
     this.#isLarge = names.length > MAX_NODES_WITH_LINK_STREAMS;
-    this.#isUniform = this.#isLarge && spec.overrides.length === 0;
-    if (!this.#isUniform || !onlyDelays(spec.defaults, spec.defaults)) return;
+    this.#links = new Array<Link[]>(names.length);
+    this.#columns = this.#isLarge ? receiverClasses(spec, names.length) : Array.from(names.keys());
+    if (!this.#isLarge || spec.overrides.length > 0 || !onlyDelays(spec.defaults, spec.defaults)) return;
     this.#latency = spec.defaults.latency;
     this.#delays = new Array<undefined>(names.length).fill(undefined);
   }
@@ -412,8 +408,7 @@ export class Network {
 
   /** Returns the link between two nodes, with the active conditions applied. */
   #linkOf(from: NodeId, to: NodeId): Link {
-    const link =
-      (this.#isUniform ? this.#sharedLinks[from] : this.#links[from]?.[to]) ?? this.#createLink(from, to);
+    const link = this.#links[from]?.[this.#columns[to]!] ?? this.#createLink(from, to);
     // Faults never affect a node's link to itself.
     return this.conditions.length === 0 || from === to ? link : this.#underConditions(link, from, to);
   }
@@ -442,26 +437,26 @@ export class Network {
     return current;
   }
 
-  /**
-   * Creates the fault-free link for a pair of nodes on first use. In a large cluster, all links of a sender that have
-   * no overrides are one object.
-   */
+  /** Creates the fault-free link for a pair of nodes on first use. */
   #createLink(from: NodeId, to: NodeId): Link {
-    const overrides = this.#overrides.filter(({ links }) => hasLink(links, from, to));
-    const isShared = this.#isLarge && overrides.length === 0;
-    let link = isShared ? this.#sharedLinks[from] : undefined;
-    if (link === undefined) {
-      const name = `${this.#names[from]!}>${this.#isLarge ? "*" : this.#names[to]!}`;
-      const spec = overrides.reduce((base, one) => withOverride(base, one.link), this.#spec.defaults);
-      link = newLink(spec, name, this.#streams.get(`link:${name}`), isShared);
-      if (isShared) this.#sharedLinks[from] = link;
-    }
-    if (!this.#isUniform) {
-      const row = (this.#links[from] ??= new Array<Link | undefined>(this.#names.length).fill(undefined));
-      row[to] = link;
-    }
+    const name = `${this.#names[from]!}>${this.#isLarge ? "*" : this.#names[to]!}`;
+    const spec = this.#overrides
+      .filter(({ links }) => hasLink(links, from, to))
+      .reduce((base, one) => withOverride(base, one.link), this.#spec.defaults);
+    const link = newLink(spec, name, this.#streams.get(`link:${name}`), this.#isLarge);
+    (this.#links[from] ??= [])[this.#columns[to]!] = link;
     return link;
   }
+}
+
+/** Numbers the nodes so that two have the same number if they are receivers in the same overrides. */
+function receiverClasses({ overrides }: NetworkSpec, count: number): number[] {
+  const signatures = new Array<string>(count).fill("");
+  overrides.forEach(({ to }, index) => {
+    for (const node of to) signatures[node] += `${index} `;
+  });
+  const classes = new Map(Array.from(new Set(signatures), (signature, index) => [signature, index]));
+  return signatures.map((signature) => classes.get(signature)!);
 }
 
 /**

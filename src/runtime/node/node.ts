@@ -55,6 +55,8 @@ export interface NodeSpec {
    * groups.
    */
   readonly workloadId?: number;
+  /** For a client node that several clients share, their number. Default: 1. */
+  readonly users?: number;
   /** Set for a client whose history does not describe the stored data. The value is the reason. */
   readonly historyMismatch?: string;
   /** Set for a spare: a replica that starts out down. The fault schedule crashes it at time 0. */
@@ -65,6 +67,11 @@ export interface NodeSpec {
   readonly driftPpm?: number;
   /** The CPU time per event, in microseconds. */
   readonly costUs?: number;
+}
+
+/** Returns the number of clients that the given client nodes run. */
+export function countClients(nodes: readonly { readonly spec: NodeSpec }[]): number {
+  return nodes.reduce((sum, { spec }) => sum + (spec.users ?? 1), 0);
 }
 
 export type NodeStatus = "up" | "down" | "paused";

@@ -519,8 +519,8 @@ export interface Usage {
   readonly hasDeletes: boolean;
   /** Whether any client sends session tokens. */
   readonly hasSessionTokens: boolean;
-  /** The names of the tenants whose requests can reach this system. */
-  readonly tenants: ReadonlySet<string>;
+  /** Returns whether the requests of the named tenant can reach this system. */
+  readonly hasTenant: (tenant: string) => boolean;
   /**
    * The reason why per-tenant options have no effect on this system, such as "all requests belong to one tenant". False
    * if they can have an effect.

@@ -90,7 +90,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown> 
   readonly recovery?: RecoveryCapability<S, O>;
 }
 
-/** A new request rate, in operations per microsecond, which is reached linearly over `rampUs`. */
+/** A new request rate, in operations per client per microsecond, which is reached linearly over `rampUs`. */
 export interface Load {
   /**
    * The ID of the `load` fault that sets this rate. `onLoad` can be called more than once for the same fault: when a

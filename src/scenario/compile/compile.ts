@@ -84,7 +84,7 @@ function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario):
 /** Returns the client nodes, in the order of their groups in the scenario. */
 function clientSpecs(systems: readonly System[], { document, replicas, untilUs }: Scenario): NodeSpec[] {
   const groups = clientGroupsOf(document);
-  const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
+  const total = groups.reduce((sum, { count }) => sum + count, 0);
   let before = 0;
   const callerCounts = new Map<System, number>();
   const roundLimits = timeLimitRounding(groups);
@@ -94,10 +94,10 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const mismatches = findHistoryMismatches(systems, groups);
   return groups.flatMap((group) => {
     const system = systemsByName.get(group.calls)!;
-    const others = { before, count: total - group.clients.length };
-    before += group.clients.length;
+    const others = { before, count: total - group.count };
+    before += group.count;
     const earlierCallers = callerCounts.get(system) ?? 0;
-    callerCounts.set(system, earlierCallers + group.clients.length);
+    callerCounts.set(system, earlierCallers + group.count);
     const directory = systemsByName.get(group.discovery)?.replicas;
     const environment = {
       nodeIds: idsOf(system.replicas),
@@ -120,6 +120,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       program,
       options,
       ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
+      ...(group.count > clients.length && { users: group.count }),
       ...(mismatches.has(system.name) && { historyMismatch: mismatches.get(system.name)! }),
       ...clockOf(system.settings, name),
       ...(typeof system.settings.cpuPerEvent === "number" ? {} : cpuOf(system.settings, name)),
@@ -179,7 +180,7 @@ function workloadKey(
     kind,
     calls,
     discovery,
-    { ...workload, clients: 0, rate: isSmall ? "small" : rate, policy },
+    { ...workload, clients: 0, prefix: "", rate: isSmall ? "small" : rate, policy },
   ]);
 }
 

@@ -1,7 +1,7 @@
-import type { LinkSpec, NetworkSpec, NodeId } from "../../runtime/index.ts";
+import { NO_NODE, type LinkSpec, type NetworkSpec, type NodeId } from "../../runtime/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
+import { clientGroupsOf, systemsOf, type TopologySections } from "../topology/systems.ts";
 
 type LinkSettings = ScenarioDocument["network"]["clients"] & object;
 
@@ -25,12 +25,14 @@ export function networkOf(scenario: Scenario): NetworkSpec {
  * Returns the link settings that override the network's defaults. Each entry applies in one direction, from one set of
  * nodes to another. Later entries take precedence.
  */
-export function linkOverrides({ document, replicas, clients }: Scenario): LinkOverride[] {
+export function linkOverrides({ document, replicas, clients }: Pick<Scenario, "replicas" | "clients"> & {
+ readonly document: TopologySections & Pick<ScenarioDocument, "network"> }): LinkOverride[] {
   const { network } = document;
   const systems = systemsOf(document);
   const groups = clientGroupsOf(document);
   const replicaIds = replicas.map((_, id) => id);
   const clientIds = clients.map((_, index) => replicas.length + index);
+  const nodeIds = new Map([...replicas, ...clients].map((name, id) => [name, id]));
   const idsOf = (ends: readonly string[]): NodeId[] => {
     const ids = ends.flatMap((end): NodeId[] => {
       if (end === "replicas") return replicaIds;
@@ -40,8 +42,7 @@ export function linkOverrides({ document, replicas, clients }: Scenario): LinkOv
       const system = systems.find(({ name }) => name === end);
       const group = groups.find(({ name }) => name === end);
       if (system !== undefined || group !== undefined) return idsOf(system?.replicas ?? group!.clients);
-      const replica = replicas.indexOf(end);
-      return [replica >= 0 ? replica : replicas.length + clients.indexOf(end)];
+      return [nodeIds.get(end) ?? NO_NODE];
     });
     return Array.from(new Set(ids));
   };

@@ -1,4 +1,4 @@
-import { stateBytes, type Cluster } from "../../runtime/index.ts";
+import { countClients, stateBytes, type Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 
 export type RunLimits = Scenario["limits"];
@@ -45,7 +45,9 @@ export function findExceededLimit(
   if (cluster.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT) return LIVELOCK_LIMIT;
   const { started } = cluster.recorder;
   const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * started;
-  if (events % LIMIT_CHECK_INTERVAL === 0 && cluster.kernel.queue.count > maxPending)
+  // The clients of a shared node can exceed the base limit with just their think timers, so those do not count.
+  const excess = events % LIMIT_CHECK_INTERVAL === 0 ? cluster.kernel.queue.count - maxPending : 0;
+  if (excess > 0 && excess > countClients(cluster.nodes.filter(({ spec }) => spec.users !== undefined)))
     return `${maxPending} pending events for ${started} ${started === 1 ? "operation" : "operations"}`;
   if (estimateBytes(cluster) > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;

@@ -130,7 +130,7 @@ function sectionsPart(): string[] {
  * For example, each entry of `services` has the same keys as `cluster`.
  */
 const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
-  services: "A map of names to systems, each with the keys of `cluster`; at most 2000 nodes in total.",
+  services: "A map of names to systems, each with the keys of `cluster`; at most 30,000 nodes in total.",
   clients:
     "A map of names to client groups. Each has the keys of `workload` except `clients`, and three more: `calls` (required) is the " +
     "system or endpoint that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",

@@ -12,15 +12,18 @@ import {
   target,
   wholeNumber,
 } from "../../runtime/index.ts";
-import { NAME, name, workloads } from "../../workloads/index.ts";
+import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../workloads/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
 import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
-/** The maximum number of nodes. Link state is stored for every pair of nodes, so more nodes would exhaust memory. */
-const MAX_NODES = 2_000;
+/** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
+const MAX_NODES = 30_000;
+
+/** The maximum number of replicas of a protocol. Each keeps state about every other, so memory use is quadratic. */
+const MAX_PROTOCOL_NODES = 2_000;
 
 const names = z.array(name).min(1).max(MAX_NODES);
 /** Applies the node limit to the total of all systems, or of all client groups. */
@@ -31,6 +34,7 @@ function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.Refin
     const { count, nodes = count ?? 0 } = group as Partial<
       Record<"count" | "nodes", number | readonly string[]>
     >;
+    if (typeof count === "number" && count > MAX_CLIENT_NODES) return all + 1;
     return all + (typeof nodes === "number" ? nodes : nodes.length);
   }, 0);
   if (sum <= MAX_NODES) return;
@@ -141,7 +145,7 @@ const network = z.strictObject({
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
 const commonCluster = {
-  nodes: countOrNames.prefault(3).describe("Number of replicas, named n1 to nN, or a list of their names."),
+  nodes: z.union([wholeNumber(1, MAX_PROTOCOL_NODES), z.array(name).min(1).max(MAX_PROTOCOL_NODES)]).prefault(3).describe("Number of replicas, named n1 to nN, or a list of their names."),
   nodeOptions: z
     .record(name, z.record(z.string(), z.unknown()))
     .default({})
@@ -277,10 +281,10 @@ function clientsForm(schema: z.ZodType): ClientsForm {
         "The system that directs the clients to a node, such as the Sentinels of a Redis store. The clients contact no other node until it names one.",
       ),
     count: z
-      .union([wholeNumber(1, MAX_NODES), names])
+      .union([wholeNumber(1, MAX_CLIENTS), names])
       .prefault(1)
       .describe(
-        "Number of clients, or a list of their names. Counted clients are named after the group, such as people1 to peopleN.",
+        "Number of clients, or a list of their names. Counted clients are named after the group, such as people1 to peopleN. More than 2,000 counted clients share one node.",
       ),
     ...shape,
   }) as unknown as ClientsForm;

@@ -185,7 +185,7 @@ class FlowModel {
     // The interactive response time law gives the rate of closed-loop clients.
     const perUs =
       thinkTime !== undefined
-        ? group.clients.length / Math.max(1, meanUs(thinkTime) + latencyUs)
+        ? group.count / Math.max(1, meanUs(thinkTime) + latencyUs)
         : typeof rate === "number"
           ? rate
           : rate.reduce((peak, [, one]) => Math.max(peak, one), 0);

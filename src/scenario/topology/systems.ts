@@ -1,5 +1,6 @@
 import { groupBy, reachable } from "../../base/index.ts";
 import type { NodeId, Program } from "../../runtime/index.ts";
+import { clientCountOf } from "../../workloads/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
@@ -35,7 +36,10 @@ export interface ClientGroup {
   readonly workload: object;
   /** The kind of workload. */
   readonly kind: string;
+  /** The names of the client nodes. */
   readonly clients: readonly string[];
+  /** The number of clients. It exceeds the number of nodes if the clients share one. */
+  readonly count: number;
   /**
    * The name of the system that the clients call. Undefined if the group is defined by the scenario's `workload`
    * section, whose clients call the only system.
@@ -46,7 +50,7 @@ export interface ClientGroup {
 }
 
 /** The sections that define systems and clients. A section is absent if it failed to parse. */
-type TopologySections = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
+export type TopologySections = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
 
 /** Cached per scenario, because every run of a sweep repeats the query. */
 const systemsCache = new WeakMap<TopologySections, readonly System[]>();
@@ -76,7 +80,7 @@ export function clientGroupsOf({ workload, clients = {} }: TopologySections): re
   const shorthand = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
   const groups = Object.keys(clients).map((name) => {
     const { count, calls, discovery, ...rest } = clients[name]!;
-    const own = { ...rest, clients: typeof count === "number" ? numberedNames(name, count) : count };
+    const own = { ...rest, clients: count, prefix: name };
     return toClientGroup(name, ["clients", name], own, { calls, discovery });
   });
   return [...shorthand, ...groups];
@@ -148,10 +152,12 @@ function toClientGroup(
   { calls, discovery }: { readonly calls?: string; readonly discovery?: string | undefined } = {},
 ): ClientGroup {
   const kind = workloadOf(workload);
-  return { name, path, workload, kind: kind.name, clients: kind.clientNames(workload), calls, discovery };
+  const clients = kind.clientNames(workload);
+  const count = clientCountOf(workload as Parameters<typeof clientCountOf>[0]);
+  return { name, path, workload, kind: kind.name, clients, count, calls, discovery };
 }
 
-function numberedNames(name: string, count: number): string[] {
+export function numberedNames(name: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
 }
 

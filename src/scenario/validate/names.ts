@@ -7,6 +7,7 @@ import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkPair } from "./pair.ts";
 import { checkProgram } from "./program.ts";
+import { checkSharedClients, explainSharedName } from "./shared-clients.ts";
 import { parseStateCondition } from "./state-condition.ts";
 import { checkSystems, supportedWorkloads } from "./systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
@@ -90,6 +91,7 @@ export function checkNames(
       ...checkNodeLists(sections, nodes),
       ...checkNetwork(sections, nodes),
       ...checkWorkloads(sections, nodes),
+      ...checkSharedClients(sections, nodes),
       ...checkFaults(sections, nodes),
       ...validateModelCheck(sections, nodes),
       ...checkProgram(sections, nodes),
@@ -103,7 +105,7 @@ export function checkNames(
       ...metrics.problems,
       ...claims.problems,
       ...lesson.problems,
-    ],
+    ].map((problem) => explainSharedName(problem, nodes)),
   };
 }
 

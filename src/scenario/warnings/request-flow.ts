@@ -1,7 +1,7 @@
 import { addToGroup } from "../../base/index.ts";
 import { hasTimeout } from "../../rpc/index.ts";
 import type { ContextField, Distribution, InFlightBound } from "../../runtime/index.ts";
-import type { ClientGroup, System } from "../topology/systems.ts";
+import { numberedNames, type ClientGroup, type System } from "../topology/systems.ts";
 import { isSystem, settingsOf, type Edge, type RequestKind, type Topology } from "./topology.ts";
 import { meanUs } from "../../kernel/index.ts";
 
@@ -128,15 +128,16 @@ const FIELD_REQUIREMENTS = {
  * one tenant. Returns false if there are several tenants.
  */
 export function tenantProblem(flows: readonly Flow[]): string | false {
-  const senders = flows.flatMap(tenantsOf);
+  const senders = flows.flatMap((flow) => tenantsOf(flow, 2));
   return new Set(senders).size <= 1 && "all requests belong to one tenant";
 }
 
-/** Returns the tenants of a flow's requests. A client without a `tenant` setting is its own tenant. */
-export function tenantsOf({ group, via, contextFields }: Flow): readonly string[] {
+/** Returns the tenants of a flow's requests. A client without a `tenant` setting is its own tenant. Of the clients that share a node, returns only the first `limit`. */
+export function tenantsOf({ group, via, contextFields }: Flow, limit = Infinity): readonly string[] {
   if (!contextFields.has("tenant")) return via!.replicas;
   const { tenant } = settingsOf(group);
-  return tenant === undefined ? group.clients : [tenant];
+  if (tenant !== undefined) return [tenant];
+  return group.count > group.clients.length ? numberedNames(group.name ?? "c", Math.min(limit, group.count)) : group.clients;
 }
 
 export function priorityOf({ group, contextFields }: Flow): number {
@@ -200,7 +201,7 @@ function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
   )
     return unbounded;
   return {
-    limit: from.clients.length,
+    limit: from.count,
     timeoutUs: Math.min(policy!.timeoutUs, policy!.deadlineUs),
   };
 }

@@ -271,7 +271,7 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
  */
 function synchronizedClients(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
   const think = settingsOf(group).thinkTime as Distribution | undefined;
-  const count = group.clients.length;
+  const { count } = group;
   if (think?.kind !== "constant" || count < 2) return [];
   const callee = topology.systemNamed(group.calls);
   // Skip the warning if the think time is no longer than the fastest possible response. Each client then has a request

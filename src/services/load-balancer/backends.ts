@@ -1,4 +1,3 @@
-import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
 import {
   recordArrival,
   resumeCall,
@@ -9,8 +8,10 @@ import {
   type Selector,
 } from "../../rpc/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { candidatesFor, chooseBackend, isFull, type Routed } from "./choose.ts";
-import { indexOf, onFailure } from "./servers.ts";
+import { blockersOf, candidatesFor, chooseBackend, hasCandidate, isHashed, type Routed } from "./choose.ts";
+import { addWaiter, block, headOf, removeWaiter, unblock, type Waiter } from "./connection-queues.ts";
+import { MEMBERS, OPEN, totalOf } from "./pool.ts";
+import { addInFlight, indexOf, isFull, onFailure } from "./servers.ts";
 import { EDGES, type BalancerState } from "./state.ts";
 
 /**
@@ -44,15 +45,13 @@ export class Backends implements Caller, Selector {
     const routed = this.#routed(call);
     const server = chooseBackend(state, routed, this.ctx);
     if (server === "none") return server;
-    if (server !== "full" && !isFull(state, server)) return this.#take(server);
+    if (server !== "full" && !this.#isFull(server)) return this.#take(server);
     // A retry that must avoid backend A is kept out of the shared queue. At the head of that queue, it could not take a
     // free connection to A, and would block the requests behind it that could. It waits in A's queue instead. This does
     // not send it to A, because `admit` chooses the backend again.
     const excluded = state.options.policy.retry?.target === "another" ? routed.failed.at(-1) : undefined;
     const queue = server === "full" ? (excluded ?? state.servers.all.length) : server;
-    const tickets = state.tickets.get(call.slot) ?? [];
-    state.tickets.set(call.slot, [...tickets, ++state.lastTicket]);
-    enqueue(state.queues[queue]!, { slot: call.slot, ticket: state.lastTicket });
+    addWaiter(state.queues, queue, call.slot);
     this.#countWaiting(call, 1);
     state.triggered.connections = true;
     this.#awaited = server;
@@ -72,19 +71,20 @@ export class Backends implements Caller, Selector {
   acquireNode(node: NodeId): boolean {
     const server = indexOf(this.state.servers, node);
     if (server === undefined) return false;
-    const isFree = !isFull(this.state, server);
+    const isFree = !this.#isFull(server);
     if (isFree) this.#take(server);
     else this.state.triggered.connections = true;
     return isFree;
   }
 
   release(node: NodeId): void {
-    const { servers } = this.state;
-    servers.all[indexOf(servers, node)!]!.inFlight--;
+    const server = indexOf(this.state.servers, node)!;
+    addInFlight(this.state, server, -1);
+    unblock(this.state.queues, server);
   }
 
   hasUntriedNode(call: Call): boolean {
-    return candidatesFor(this.state, this.#routed(call), this.ctx).length > 0;
+    return hasCandidate(this.state, this.#routed(call), this.ctx);
   }
 
   onFailure(node: NodeId, failure: Failure): void {
@@ -93,7 +93,7 @@ export class Backends implements Caller, Selector {
   }
 
   onWaitEnded(call: Call, hasTimedOut: boolean): void {
-    this.#endWait(call, this.state.tickets.get(call.slot)![0]!);
+    this.#endWait(call, this.state.queues.bySlot.get(call.slot)![0]!);
     if (!hasTimedOut) return;
     this.state.triggered["connections.queueTimeout"] = true;
     if (call.edge === EDGES.requests) this.state.queueTimeouts = (this.state.queueTimeouts ?? 0) + 1;
@@ -105,32 +105,42 @@ export class Backends implements Caller, Selector {
 
   /** Sends queued attempts while connections are free. */
   admit(): void {
-    const { state } = this;
-    for (const queue of state.queues) {
-      if (state.waiting === 0) return;
-      for (; fifoLength(queue) > 0; dequeue(queue)) {
-        const { slot, ticket } = queue.items[queue.head]!;
-        if (state.tickets.get(slot)?.includes(ticket) !== true) continue;
-        const call = this.rpc.calls.items[slot]!;
-        const server = chooseBackend(state, this.#routed(call), this.ctx);
-        if (typeof server !== "number" || isFull(state, server)) break;
-        this.#endWait(call, ticket);
-        resumeCall(this, call, this.#take(server));
+    const { state, ctx } = this;
+    const { queues } = state;
+    let position = 0;
+    while (position < queues.ready.length && totalOf(state.servers.pool, OPEN) > 0) {
+      const waiter = headOf(queues, queues.ready[position]!);
+      if (waiter === undefined) {
+        block(queues, position, NONE);
+        continue;
       }
+      const call = this.rpc.calls.items[waiter.slot]!;
+      const routed = this.#routed(call);
+      const server = chooseBackend(state, routed, ctx);
+      if (typeof server === "number" && !this.#isFull(server)) {
+        this.#endWait(call, waiter);
+        resumeCall(this, call, this.#take(server));
+        continue;
+      }
+      // The eligible backends of a hedged call can change while it waits, so its queue stays ready.
+      const canBlock = isHashed(state.options) && server !== "none" && call.hedges === undefined;
+      const blockers = canBlock ? blockersOf(state, routed, ctx) : undefined;
+      if (blockers === undefined) position++;
+      else block(queues, position, blockers);
     }
   }
 
-  #take(server: number): NodeId {
-    const backend = this.state.servers.all[server]!;
-    backend.inFlight++;
-    return backend.node;
+  #isFull(server: number): boolean {
+    return isFull(this.state.servers.all[server]!, this.state.options);
   }
 
-  #endWait(call: Call, ticket: number): void {
-    const { tickets } = this.state;
-    const others = tickets.get(call.slot)!.filter((one) => one !== ticket);
-    if (others.length === 0) tickets.delete(call.slot);
-    else tickets.set(call.slot, others);
+  #take(server: number): NodeId {
+    addInFlight(this.state, server, 1);
+    return this.state.servers.all[server]!.node;
+  }
+
+  #endWait(call: Call, waiter: Waiter): void {
+    removeWaiter(this.state.queues, waiter);
     this.#countWaiting(call, -1);
   }
 
@@ -156,17 +166,8 @@ const NONE: readonly number[] = [];
 
 /**
  * Returns whether the algorithm must skip at least one backend because that backend is at its connection limit. Hash
- * algorithms never skip a backend: the request waits until the backend for its key has a free connection. Returns false
- * without checking once `triggered.connections` is set.
+ * algorithms never skip a backend: the request waits until the backend for its key has a free connection.
  */
-function avoidsFullBackend(state: BalancerState): boolean {
-  const { connections, algorithm } = state.options;
-  if (
-    connections === undefined ||
-    state.triggered.connections ||
-    algorithm === "hash" ||
-    algorithm === "consistent-hash"
-  )
-    return false;
-  return state.servers.alive.some((server) => isFull(state, server));
+function avoidsFullBackend({ options, servers: { pool } }: BalancerState): boolean {
+  return totalOf(pool, OPEN) < totalOf(pool, MEMBERS) && !isHashed(options);
 }

@@ -29,6 +29,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
+import { MEMBERS, totalOf } from "./pool.ts";
 import { drain, healthCountdowns, onEjectionEnd, type Server } from "./servers.ts";
 import {
   balancerCalls,
@@ -165,7 +166,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.ejections,
       state.waitingLoad,
       Math.max(0, requestEdge(state).inFlight - state.waitingLoad - requestEdge(state).layers.waiting),
-      state.servers.alive.length,
+      totalOf(state.servers.pool, MEMBERS),
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
     ],
   },
@@ -238,9 +239,9 @@ function describe(
   { servers, arrived, responded, throttled, failed, rpc, waiting }: BalancerState,
   names: NodeNames,
 ): NodeDescription {
-  const { all, alive } = servers;
+  const { all, pool } = servers;
   return {
-    brief: `${alive.length} of ${all.length} healthy`,
+    brief: `${totalOf(pool, MEMBERS)} of ${all.length} healthy`,
     rows: [
       ["arrived", String(arrived)],
       ["responses", String(responded)],

@@ -1,23 +1,28 @@
 import { matchesFailure, type Failure } from "../../rpc/index.ts";
-import { hashText } from "../../base/index.ts";
 import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
+import { unblock } from "./connection-queues.ts";
 import type { BalancerOptions } from "./options.ts";
+import { createPool, includes, MEMBERS, setMember, type Member, type Pool } from "./pool.ts";
 import type { BalancerState } from "./state.ts";
 
 /** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
 export interface Servers {
   readonly all: Server[];
-  /** The indices of the backends in rotation, in ascending order. */
-  alive: number[];
+  /** The backends in rotation. */
+  readonly pool: Pool;
   /**
    * The round-robin position: the index in `all` after the last backend chosen. It stays valid when the set of
    * candidates changes.
    */
   turn: number;
-  /** Whether all backends in rotation have the same weight, which allows selection without a scan. */
-  hasEqualWeights: boolean;
-  /** The consistent hash ring: points in ascending order, each with its backend index. */
-  readonly ring: readonly (readonly [point: number, index: number])[];
+  /** The number of backends in rotation, by weight. Has no entries of 0. */
+  readonly weightCounts: Map<number, number>;
+  /** The backends in slow start. */
+  warming: number[];
+  /** The time at which the weights of `warming` were last updated, in microseconds. */
+  warmedUs: number;
+  /** The latest `pass` that stride scheduling has chosen. */
+  pass: number;
 }
 
 export interface Server {
@@ -36,24 +41,43 @@ export interface Server {
   failures: number[];
   /** The time at which the backend entered rotation, in microseconds. Initially -Infinity. */
   inRotationSinceUs: number;
+  /** Whether the backend is in `Servers.warming`. */
+  isWarming: boolean;
+  /** The weight after slow start is applied. */
+  effectiveWeight: number;
   /** The credit for smooth weighted round robin. */
   credit: number;
+  /** The virtual time of the backend's next turn under stride scheduling. */
+  pass: number;
 }
 
-/** The number of points per backend on the hash ring. */
-const RING_POINTS = 160;
+/** The part of a load balancer's state that selection uses. */
+export type Fleet = Pick<BalancerState, "servers" | "options">;
+
+/**
+ * The most backends for which a request may visit each one. Smooth weighted round robin, continuous slow start and
+ * rendezvous hashing of shards need that, so a larger fleet uses other methods that give the same shares.
+ */
+export const MAX_SCANNED_BACKENDS = 64;
+
+/** The number of steps in which weights rise during slow start in a large fleet. */
+const SLOW_START_STEPS = 100;
+
+/** The fraction of its weight with which a backend begins slow start. */
+const MIN_WEIGHT_FRACTION = 0.01;
 
 export function createServers(
   nodes: readonly NodeId[],
   names: readonly string[],
-  { weights, algorithm }: BalancerOptions,
+  options: BalancerOptions,
   isDown: (node: NodeId) => boolean,
 ): Servers {
   const all = nodes.map((node, index): Server => {
     const name = names[index]!;
+    const weight = Object.hasOwn(options.weights, name) ? options.weights[name]! : 1;
     return {
       node,
-      weight: Object.hasOwn(weights, name) ? weights[name]! : 1,
+      weight,
       inFlight: 0,
       streak: 0,
       isDown: isDown(node),
@@ -61,32 +85,102 @@ export function createServers(
       ejectedUntilUs: 0,
       failures: [],
       inRotationSinceUs: -Infinity,
+      isWarming: false,
+      effectiveWeight: weight,
       credit: 0,
+      pass: phaseOf(index) / weight,
     };
   });
-  const points =
-    algorithm === "consistent-hash"
-      ? names.flatMap((name, index) =>
-          Array.from({ length: RING_POINTS }, (_, point) => [hashText(`${name}-${point}`), index] as const),
-        )
-      : [];
-  const servers: Servers = {
-    all,
-    alive: [],
-    turn: 0,
-    hasEqualWeights: true,
-    ring: points.sort(([a, one], [b, other]) => a - b || one - other),
-  };
-  updateRotation(servers);
-  return servers;
+  const weightCounts = new Map<number, number>();
+  for (const server of all) if (isInRotation(server)) countWeight(weightCounts, server, 1);
+  const pool = createPool(Array.from(all.keys()), (index) => memberOf(all[index]!, options));
+  return { all, pool, turn: 0, weightCounts, warming: [], warmedUs: 0, pass: 0 };
 }
 
-/** Recomputes the backends in rotation. Must be called whenever one leaves or returns. */
-function updateRotation(servers: Servers): void {
-  const { all } = servers;
-  servers.alive = Array.from(all.keys()).filter((index) => isInRotation(all[index]!));
-  const [first] = servers.alive;
-  servers.hasEqualWeights = servers.alive.every((index) => all[index]!.weight === all[first!]!.weight);
+/** Returns a pool's view of a backend, or undefined if the backend is not in rotation. */
+export function memberOf(server: Server, options: BalancerOptions): Member | undefined {
+  if (!isInRotation(server)) return undefined;
+  const { isWarming, effectiveWeight: weight, pass } = server;
+  const load = options.algorithm === "least-connections" ? loadOf(server) : 0;
+  return { isOpen: !isFull(server, options), isWarming, weight, load, pass };
+}
+
+/** Returns the requests in flight per unit of weight. All idle backends tie at 0. */
+export function loadOf({ inFlight, effectiveWeight }: Server): number {
+  return inFlight / effectiveWeight;
+}
+
+export function isFull({ inFlight }: Server, { connections }: BalancerOptions): boolean {
+  return connections !== undefined && inFlight >= connections.max;
+}
+
+/** Copies a backend's current state into a pool. */
+export function updateMember({ servers, options }: Fleet, index: number, pool = servers.pool): void {
+  setMember(pool, index, memberOf(servers.all[index]!, options));
+}
+
+export function addInFlight(fleet: Fleet, index: number, by: 1 | -1): void {
+  const { servers, options } = fleet;
+  const server = servers.all[index]!;
+  const wasFull = isFull(server, options);
+  server.inFlight += by;
+  if (options.algorithm === "least-connections" || wasFull !== isFull(server, options))
+    updateMember(fleet, index);
+}
+
+/** Raises the weights of the backends in slow start, linearly over time. */
+export function warmUp(fleet: Fleet, nowUs: number): void {
+  const { servers, options } = fleet;
+  const stepUs = servers.all.length > MAX_SCANNED_BACKENDS ? options.slowStart / SLOW_START_STEPS : 0;
+  if (nowUs - servers.warmedUs < stepUs) return;
+  servers.warmedUs = nowUs;
+  for (const index of servers.warming) updateWeight(fleet, index, nowUs);
+  servers.warming = servers.warming.filter((index) => servers.all[index]!.isWarming);
+}
+
+function updateWeight(fleet: Fleet, index: number, nowUs: number): void {
+  const { servers, options } = fleet;
+  const server = servers.all[index]!;
+  const elapsedUs = nowUs - server.inRotationSinceUs;
+  // The backend keeps the fraction of a stride that remains until its next turn.
+  const strides = server.pass < servers.pass ? phaseOf(index) : (server.pass - servers.pass) * server.effectiveWeight;
+  server.isWarming = elapsedUs < options.slowStart;
+  server.effectiveWeight =
+    server.weight * (server.isWarming ? Math.max(MIN_WEIGHT_FRACTION, elapsedUs / options.slowStart) : 1);
+  server.pass = servers.pass + strides / server.effectiveWeight;
+  updateMember(fleet, index);
+}
+
+/**
+ * Returns the fraction of a stride before a backend's first turn. Multiples of the golden ratio spread the turns of any
+ * range of backends evenly.
+ */
+function phaseOf(index: number): number {
+  return ((index + 1) * 0.618_033_988_749_895) % 1;
+}
+
+/** Must be called whenever a backend may have left or entered rotation. */
+function updateRotation(fleet: BalancerState, index: number, ctx: Context): void {
+  const { servers } = fleet;
+  const server = servers.all[index]!;
+  const isMember = isInRotation(server);
+  if (isMember === includes(servers.pool, MEMBERS, index)) return;
+  // A hash algorithm may now map any key to another backend.
+  for (const backend of Array.from(fleet.queues.blocked.keys())) unblock(fleet.queues, backend);
+  countWeight(servers.weightCounts, server, isMember ? 1 : -1);
+  if (!isMember) {
+    updateMember(fleet, index);
+    return;
+  }
+  const wasWarming = server.isWarming;
+  updateWeight(fleet, index, ctx.monotonicTime());
+  if (server.isWarming && !wasWarming) servers.warming.push(index);
+}
+
+function countWeight(counts: Map<number, number>, { weight }: Server, by: 1 | -1): void {
+  const count = (counts.get(weight) ?? 0) + by;
+  if (count === 0) counts.delete(weight);
+  else counts.set(weight, count);
 }
 
 function isInRotation({ weight, isDown, isDraining, ejectedUntilUs }: Server): boolean {
@@ -123,7 +217,7 @@ export function onHealthCheckResult(
   server.isDown = !server.isDown;
   if (server.isDown) state.ejections++;
   server.inRotationSinceUs = ctx.monotonicTime();
-  updateRotation(servers);
+  updateRotation(state, index, ctx);
   ctx.annotate(
     "health",
     `${ctx.nameOf(server.node)} ${server.isDown ? "is marked unhealthy" : "is back in rotation"}`,
@@ -154,30 +248,33 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   state.ejections++;
   server.failures = [];
   server.ejectedUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
-  updateRotation(servers);
+  updateRotation(state, index, ctx);
   ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
 }
 
 /** Returns an ejected backend to rotation. */
-export function onEjectionEnd({ servers, triggered }: BalancerState, index: number, ctx: Context): void {
+export function onEjectionEnd(state: BalancerState, index: number, ctx: Context): void {
+  const { servers, triggered } = state;
   const server = servers.all[index]!;
   triggered.slowStart = true;
   server.ejectedUntilUs = 0;
   server.inRotationSinceUs = ctx.monotonicTime();
-  updateRotation(servers);
+  updateRotation(state, index, ctx);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is back in rotation`);
 }
 
 /** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
 export function drain(
-  { servers, triggered }: BalancerState,
+  state: BalancerState,
   node: NodeId | undefined,
   isDraining: boolean,
   ctx: Context,
 ): string | undefined {
-  const server = servers.all.find((one) => one.node === node);
-  if (server === undefined) return "the command's `target` must be a backend of this load balancer";
+  const { servers, triggered } = state;
+  const index = node === undefined ? undefined : indexOf(servers, node);
+  if (index === undefined) return "the command's `target` must be a backend of this load balancer";
+  const server = servers.all[index]!;
   if (server.isDraining === isDraining)
     return `${ctx.nameOf(server.node)} is ${isDraining ? "already" : "not"} draining`;
   server.isDraining = isDraining;
@@ -185,7 +282,7 @@ export function drain(
     triggered.slowStart = true;
     server.inRotationSinceUs = ctx.monotonicTime();
   }
-  updateRotation(servers);
+  updateRotation(state, index, ctx);
   ctx.annotate("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
   return undefined;
 }

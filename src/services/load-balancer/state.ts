@@ -1,4 +1,4 @@
-import { createFifo, createSlab, type Fifo, type Slab } from "../../base/index.ts";
+import { createSlab, type Slab } from "../../base/index.ts";
 import {
   callPolicy,
   createRpcClient,
@@ -11,7 +11,8 @@ import type { Context, NodeId, Saturation } from "../../runtime/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import type { BalancerOptions } from "./options.ts";
 import { resolveBalancerOptions, type BalancerConfig } from "./schema.ts";
-import type { Shards } from "./choose.ts";
+import { createQueues, type ConnectionQueues } from "./connection-queues.ts";
+import type { Shards } from "./shards.ts";
 import { createServers, type Servers } from "./servers.ts";
 
 /**
@@ -36,21 +37,7 @@ export interface BalancerState {
   readonly rpc: RpcClient;
   readonly pending: Slab<Pending>;
   readonly cancelable: Cancelable;
-  /**
-   * The queues of requests waiting for a connection: one per backend, then a shared one.
-   *
-   * - A backend's queue holds the requests that must go to that backend, because of their key or a retry.
-   * - The shared queue holds the requests that can go to any backend.
-   *
-   * Entries are removed lazily, so some may be stale.
-   */
-  readonly queues: readonly Fifo<Waiter>[];
-  /**
-   * Maps a call's slot to the tickets of its attempts that are waiting in `queues`. A hedged call can have several
-   * tickets.
-   */
-  readonly tickets: Map<number, readonly number[]>;
-  lastTicket: number;
+  readonly queues: ConnectionQueues;
   waiting: number;
   /** The number of requests waiting for a connection, excluding the health checks and heartbeats of callers. */
   waitingLoad: number;
@@ -78,11 +65,6 @@ export interface BalancerState {
   queueTimeouts?: number;
   /** The number of times that an active or passive health check took a backend out of rotation. */
   ejections: number;
-}
-
-interface Waiter {
-  readonly slot: number;
-  readonly ticket: number;
 }
 
 /** An accepted request. */
@@ -124,9 +106,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
     ),
     pending: createSlab(),
     cancelable: new Map(),
-    tickets: new Map(),
-    lastTicket: 0,
-    queues: Array.from({ length: nodes.length + 1 }, () => createFifo()),
+    queues: createQueues(),
     waiting: 0,
     waitingLoad: 0,
     saturation: { requests: 0, heldBack: 0 },

@@ -355,7 +355,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     ...Object.fromEntries(
       Object.keys(tenantWeights).map((tenant) => [
         `tenantWeights.${tenant}`,
-        usage.tenants.has(tenant) ? usage.tenantProblem : `no request with \`tenant: ${tenant}\` arrives`,
+        usage.hasTenant(tenant) ? usage.tenantProblem : `no request with \`tenant: ${tenant}\` arrives`,
       ]),
     ),
     ...(Object.fromEntries(unused.filter(([, reason]) => reason !== false)) as Ineffective),

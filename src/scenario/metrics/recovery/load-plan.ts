@@ -2,7 +2,7 @@
  * Reads the configured load of clients. The web app loads this module at startup, so it must not import the recovery
  * analysis code.
  */
-import { isRandom, resolveNodes, type Cluster, type Node } from "../../../runtime/index.ts";
+import { countClients, isRandom, resolveNodes, type Cluster, type Node } from "../../../runtime/index.ts";
 import { withWarmUp, type ClientLoadPlan } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
 
@@ -28,8 +28,9 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
     const clients = resolveNodes(cluster, fault.nodes).filter(
       ({ program }) => program.client?.onLoad !== undefined,
     );
-    for (const { id } of clients)
-      plans[id] = withWarmUp(plans[id]!, atUs, fault.rampUs, fault.perUs / clients.length);
+    const perUs = fault.perUs / countClients(clients);
+    for (const { id, spec } of clients)
+      plans[id] = withWarmUp(plans[id]!, atUs, fault.rampUs, perUs * (spec.users ?? 1));
   }
   plansBySpec.set(cluster.spec, plans);
   return plans;

@@ -12,6 +12,7 @@ import {
 } from "../../../base/index.ts";
 import { RPC_TIMERS, hasTimeout, type CallPolicy } from "../../../rpc/index.ts";
 import {
+  countClients,
   describeFault,
   isUnitFactor,
   EventKind,
@@ -608,7 +609,7 @@ export function clientGroups(
   for (const node of nodes) {
     const group = node.spec.group ?? "";
     if (loadOf(node)?.thinkTime !== undefined)
-      closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + 1);
+      closedLoopClients.set(group, (closedLoopClients.get(group) ?? 0) + countClients([node]));
   }
   const impaired = nodes.filter((node) => loadOf(node) !== undefined && node.outages.length > 0);
   const impairedIn = (name: string): Node[] => impaired.filter(({ spec }) => (spec.group ?? "") === name);
@@ -649,7 +650,7 @@ export function clientGroups(
   return log.map(([name, operations]) => ({
     name,
     closedLoopClients: closedLoopClients.get(name) ?? 0,
-    stoppedClients: impairedIn(name).filter(({ status }) => status !== "up").length,
+    stoppedClients: countClients(impairedIn(name).filter(({ status }) => status !== "up")),
     slowedClient: impairedIn(name).find(
       ({ outages, costFactor, costUs, spec }) =>
         (!isUnitFactor(costFactor) || costUs > (spec.costUs ?? 0)) &&
