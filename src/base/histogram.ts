@@ -13,23 +13,24 @@ export interface Histogram {
   /** The minimum and maximum. They are Infinity and -Infinity while the histogram is empty. */
   min: number;
   max: number;
-  /** Count per bucket. Grows to include the highest bucket in use. */
+  /** Count per bucket. Grows to include the highest bucket in use when `overflow` is full. */
   counts: Float64Array;
+  /** The bucket of each value beyond `counts`. It keeps a histogram with few values small, as in a large fleet. */
+  overflow: number[];
 }
 
 /** A bucket is determined by a value's leading 1 bit and the 6 bits after it. */
 const SUB_BITS = 6;
 const LINEAR = 128;
 const TWO_32 = 4294967296;
+const MAX_OVERFLOW = 128;
 
 export function createHistogram(): Histogram {
-  return { count: 0, sum: 0, squares: 0, min: Infinity, max: -Infinity, counts: new Float64Array(LINEAR) };
+  return { count: 0, sum: 0, squares: 0, min: Infinity, max: -Infinity, counts: new Float64Array(0), overflow: [] };
 }
 
 export function recordValue(histogram: Histogram, value: number): void {
-  const bucket = bucketOf(value);
-  if (bucket >= histogram.counts.length) grow(histogram, bucket);
-  histogram.counts[bucket]!++;
+  addToBucket(histogram, bucketOf(value));
   histogram.count++;
   histogram.sum += value;
   histogram.squares += value * value;
@@ -42,6 +43,7 @@ export function addHistogram(to: Histogram, from: Histogram): void {
   if (from.counts.length > to.counts.length) grow(to, from.counts.length - 1);
   const { counts } = to;
   for (let bucket = 0; bucket < from.counts.length; bucket++) counts[bucket]! += from.counts[bucket]!;
+  for (const bucket of from.overflow) addToBucket(to, bucket);
   to.count += from.count;
   to.sum += from.sum;
   to.squares += from.squares;
@@ -63,12 +65,13 @@ export function deviation({ count, sum, squares }: Histogram): number {
  * Returns the nearest-rank quantile for `fraction` with a relative error of at most 1/128, or NaN if the histogram is
  * empty.
  */
-export function quantileValue({ counts, count, min, max }: Histogram, fraction: number): number {
+export function quantileValue({ counts, overflow, count, min, max }: Histogram, fraction: number): number {
   if (count === 0) return Number.NaN;
   const rank = Math.max(1, Math.ceil(fraction * count - 1e-9));
   let seen = 0;
   let bucket = -1;
-  while (seen < rank) seen += counts[++bucket]!;
+  while (seen < rank && bucket + 1 < counts.length) seen += counts[++bucket]!;
+  if (seen < rank) bucket = overflow.toSorted((a, b) => a - b)[rank - seen - 1]!;
   return Math.min(max, Math.max(min, bucketMidpoint(bucket)));
 }
 
@@ -93,8 +96,16 @@ function bucketMidpoint(bucket: number): number {
 const POWERS = new Float64Array(54);
 POWERS.forEach((_, index) => (POWERS[index] = index === 0 ? 1 : POWERS[index - 1]! * 2));
 
+function addToBucket(histogram: Histogram, bucket: number): void {
+  if (bucket < histogram.counts.length) histogram.counts[bucket]!++;
+  else if (histogram.overflow.push(bucket) > MAX_OVERFLOW) grow(histogram, bucket);
+}
+
+/** Extends `counts` to include `bucket`, and moves `overflow` into it. */
 function grow(histogram: Histogram, bucket: number): void {
-  const counts = new Float64Array(Math.max(histogram.counts.length * 2, (bucket | (LINEAR - 1)) + 1));
+  const counts = new Float64Array((Math.max(bucket, ...histogram.overflow) | (LINEAR - 1)) + 1);
   counts.set(histogram.counts);
+  for (const one of histogram.overflow) counts[one]!++;
   histogram.counts = counts;
+  histogram.overflow = [];
 }

@@ -391,6 +391,8 @@ export interface NodeInfo {
   readonly group?: string;
   /** For a client, the system that it calls, if the run has several. */
   readonly calls?: string;
+  /** For a client node that several clients share, their number. */
+  readonly users?: number;
   /** For a client, its workload kind. */
   readonly workload?: string;
   /** Whether the client generates operations, instead of only following a script. */

@@ -270,6 +270,7 @@ function nodeInfo(
     ...(own.sloLatencyUs !== undefined && { sloLatencyUs: own.sloLatencyUs }),
     ...(group === undefined ? {} : { group }),
     ...(calls === undefined ? {} : { calls }),
+    ...(spec.users !== undefined && { users: spec.users }),
     ...(clients === undefined ? {} : { workload: clients.kind }),
     ...(clients !== undefined && "rate" in clients.workload ? { hasRate: true } : {}),
     ...(slo === undefined ? {} : { slo }),

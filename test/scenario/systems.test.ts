@@ -210,14 +210,14 @@ describe("a multi-system scenario is rejected", () => {
       '7: "store" cannot be used for discovery: its program "raft" does not direct clients to a node',
     ],
     [
-      "with more nodes in all than one system may have",
-      `services:\n  store: { program: raft, nodes: 1000 }\n  web: { replicas: 1001 }\n`,
-      "5: this section defines 2001 nodes in total, which is too many",
+      "with too many replicas in total",
+      `services:\n  store: { program: raft, nodes: 1000 }\n  web: { replicas: 29001 }\n`,
+      "5: this section defines 30001 nodes in total, which is too many",
     ],
     [
-      "with more clients in all than one system may have",
-      `${store}clients:\n  people: { calls: store, count: 1000, rate: 1/s }\n  robots: { calls: store, count: 1001, rate: 1/s }\n`,
-      "7: this section defines 2001 nodes in total, which is too many",
+      "with too many client nodes in total",
+      `${store}clients:\n${Array.from("abcdefghijklmnop", (name) => `  ${name}: { calls: store, count: 2000, rate: 1/s }\n`).join("")}`,
+      "7: this section defines 32000 nodes in total, which is too many",
     ],
     ["without a system", "faults: []\n", '1: "cluster" is missing'],
   ])("%s", (_, text, error) => {

@@ -1,20 +1,17 @@
 import { describe, expect, it } from "vitest";
-import { choose, shardOf } from "../../../src/services/load-balancer/choose.ts";
-import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
-import { createServers, type Servers } from "../../../src/services/load-balancer/servers.ts";
+import { hashText } from "../../../src/base/index.ts";
+import { HashRing } from "../../../src/services/load-balancer/hash-ring.ts";
+import { createPool } from "../../../src/services/load-balancer/pool.ts";
+import { shardOf } from "../../../src/services/load-balancer/shards.ts";
 import { runOf } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 
-const options = resolveBalancerOptions(balancerOptions.parse({ calls: "s", algorithm: "consistent-hash" }));
-
-function ringOf(nodes: number, name: string): Servers {
+/** Returns a function that finds the owner of a point on a ring of `nodes` nodes. */
+function ringOf(nodes: number, name: string): (point: number) => number {
   const all = Array.from({ length: nodes }, (_, place) => place);
-  return createServers(
-    all,
-    all.map((place) => `${name}${place}`),
-    options,
-    () => false,
-  );
+  const ring = new HashRing(all.map((place) => `${name}${place}`));
+  const pool = createPool(all, () => ({ isOpen: true, isWarming: false, weight: 1, load: 0, pass: 0 }));
+  return (point) => ring.lookup(point, pool);
 }
 
 describe("a hash ring with 160 points per node", () => {
@@ -24,10 +21,12 @@ describe("a hash ring with 160 points per node", () => {
       let square = 0;
       for (let ring = 0; ring < 40; ring++) {
         const arcs = Array.from({ length: nodes }, () => 0);
-        const { ring: points } = ringOf(nodes, `ring ${ring} node `);
-        points.forEach(([point, place], index) => {
-          const before = index === 0 ? points.at(-1)![0] - 2 ** 32 : points[index - 1]![0];
-          arcs[place]! += (point - before) / 2 ** 32;
+        const name = `ring ${ring} node `;
+        const ownerOf = ringOf(nodes, name);
+        const points = Array.from({ length: 160 * nodes }, (_, at) => hashText(`${name}${at % nodes}-${Math.floor(at / nodes)}`)).sort((a, b) => a - b);
+        points.forEach((point, index) => {
+          const before = index === 0 ? points.at(-1)! - 2 ** 32 : points[index - 1]!;
+          arcs[ownerOf(point)]! += (point - before) / 2 ** 32;
         });
         for (const arc of arcs) square += (arc * nodes - 1) ** 2 / nodes / 40;
       }
@@ -40,9 +39,7 @@ describe("a hash ring with 160 points per node", () => {
     for (let ring = 0; ring < 20; ring++) {
       const [before, after] = [ringOf(9, `ring ${ring} node `), ringOf(10, `ring ${ring} node `)];
       for (let key = 0; key < 1_000; key++) {
-        const [old, now] = [before, after].map((servers) =>
-          choose(servers, options, `key ${key}`, undefined!),
-        );
+        const [old, now] = [before, after].map((ownerOf) => ownerOf(hashText(`key ${key}`)));
         if (old === now) continue;
         expect(now).toBe(9);
         moved++;

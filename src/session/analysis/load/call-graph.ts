@@ -11,6 +11,8 @@ export interface CallGroup {
   readonly kind: RunInfo["nodes"][number]["displayKind"];
   /** Node IDs in ascending order. */
   readonly nodes: readonly number[];
+  /** For a group of clients that share one node, their number. */
+  readonly users?: number | undefined;
   /**
    * The names of the systems that this group calls, in scenario order. For a call through a load balancer, the list has
    * the system behind the load balancer.
@@ -56,6 +58,7 @@ export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
       name,
       kind,
       nodes: own,
+      users: nodes[own[0]!]!.users,
       calls: called.flatMap(({ to }) => (members.has(to) ? [to] : [])),
       through: new Map(called.flatMap(({ to, by }) => (by === undefined ? [] : [[to, by]]))),
     };

@@ -81,9 +81,9 @@ function LoadDials({ load, group, row }: GroupProps): ReactNode {
   );
 }
 
-function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string {
-  const count = formatInteger(nodes.length);
-  if (kind === "clients") return nodes.length === 1 ? "one client" : `${count} clients`;
+function sizeOf(load: RunLoad, { kind, nodes, users = nodes.length }: CallGroup, row: number): string {
+  const count = formatInteger(users);
+  if (kind === "clients") return users === 1 ? "one client" : `${count} clients`;
   if (kind !== "service") return nodes.length === 1 ? "one node" : `${count} nodes`;
   // A replica that is down has no slots.
   const sizes = [...new Set(load.levels("concurrency", nodes, Math.max(0, row)))].filter(

@@ -10,7 +10,7 @@ import { LINE_HEIGHT, meshOf, type Place, type Scene, type Wall } from "../scene
 import { coverRoutes, type Route } from "./graph-routes.ts";
 import { LabelSpace } from "./label-space.ts";
 
-export interface GraphGroup extends Pick<CallGroup, "name" | "kind" | "nodes"> {
+export interface GraphGroup extends Pick<CallGroup, "name" | "kind" | "nodes" | "users"> {
   /** The name to show. */
   readonly title: string;
   /** Whether the group shows its nodes. */

@@ -73,7 +73,7 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
   ];
   return (
     <g className={className.filter(Boolean).join(" ")} data-group={name} transform={`translate(${x} ${y})`}>
-      <g aria-hidden="true">{!isExpanded && <Shape kind={kind} state={state} r={r} />}</g>
+      <g aria-hidden="true">{!isExpanded && <Shape kind={kind} users={group.users} state={state} r={r} />}</g>
       <Pressable
         className="call-press"
         label={description.join(", ") + (press.hasMenu ? ": faults" : "")}
@@ -156,15 +156,17 @@ export const ICONS: Readonly<Record<CallGroup["kind"], string>> = {
 
 function Shape({
   kind,
+  users,
   state,
   r,
 }: {
   readonly kind: CallGroup["kind"];
+  readonly users: CallGroup["users"];
   readonly state: GroupState;
   readonly r: number;
 }): ReactNode {
   const { nodes, working, blocked } = state;
-  if (kind === "clients") return <ClientStack count={nodes.length} r={r * 0.8} />;
+  if (kind === "clients") return <ClientStack count={users ?? nodes.length} r={r * 0.8} />;
   const isAll = (status: string): boolean => nodes.length > 0 && nodes.every((one) => one === status);
   const thickness = r > 24 ? 6 : r > 20 ? 4 : 3;
   const ring = r - thickness / 2;

@@ -105,7 +105,7 @@ export function RetryLoopFigure({
       <g transform={`translate(${offset}) scale(${fit * unit})`}>
         <rect className="loop-clients" x="1" y={top} width={clientsRight} height={bottom - top} rx="4" />
         <text className="tb loop-title" x="1" y={top - 10}>
-          {pluralize(clients.nodes.length, "client")}
+          {pluralize(clients.users ?? clients.nodes.length, "client")}
         </text>
         {!isNarrow && timeoutUs !== undefined && (
           <text className="t2" x="12" y={(top + bottom) / 2 - 6}>
