@@ -8,6 +8,7 @@ import { AtomicFile } from "../output/atomic-file.ts";
 
 /** The commands whose records contain their input, which is a scenario. */
 export const SCENARIO_COMMANDS = [
+  "capacity",
   "check-determinism",
   "compare",
   "export",
@@ -37,9 +38,11 @@ export interface RecordedInput {
 export const RECORDED_SWITCHES: readonly string[] = [
   "--compare",
   "--count-interleavings",
+  "--confirm",
   "--explain",
   "--independent",
   "--keep-going",
+  "--simulate",
   "--steady-state",
 ];
 
@@ -72,6 +75,7 @@ export const RECORDED_FLAGS: readonly string[] = [
   "--record",
   "--sample",
   "--samples",
+  "--scale",
   "--seed",
   "--seeds",
   "--separator",
