@@ -167,6 +167,27 @@ function meanOfPercentiles(points: readonly (readonly [number, number])[]): numb
 
 type Parsed = Result<Distribution, QuantityError>;
 
+/** A lognormal distribution with this sigma, sqrt(ln 2), has the coefficient of variation of an exponential one. */
+const MAX_LIGHT_SIGMA = 0.8325;
+
+/** Returns whether a distribution is known to vary no more than an exponential one, so that it has no rare outliers. */
+export function isLightTailed(distribution: Distribution): boolean {
+  switch (distribution.kind) {
+    case "constant":
+    case "uniform":
+    case "exponential":
+      return true;
+    case "normal":
+      return distribution.deviationUs <= distribution.meanUs;
+    case "lognormal":
+      return distribution.sigma <= MAX_LIGHT_SIGMA;
+    case "sum":
+      return distribution.parts.every(isLightTailed);
+    default:
+      return false;
+  }
+}
+
 /** Examples of each distribution syntax, for error messages. */
 export const DISTRIBUTION_FORMS: readonly string[] = [
   "5ms",

@@ -1,4 +1,4 @@
-import type { Cooldown, Countdown, Reaction } from "../runtime/index.ts";
+import type { Cooldown, Countdown, QueueModel, Reaction } from "../runtime/index.ts";
 import { callsInFlight, type Edge, type RpcClient } from "./call.ts";
 import { borrowedRequests, isWindowFull, type RateLimitPolicy, type RateLimitState } from "./policy/limit.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./policy/breaker.ts";
@@ -9,6 +9,19 @@ export function isAdaptiveCaller({ options: { policy } }: Edge): boolean {
     (policy.retryBudget ?? policy.circuitBreaker ?? policy.adaptiveThrottling ?? policy.rateLimit) !==
     undefined
   );
+}
+
+/** Returns the queue model of a caller, or undefined if any of its policies has more than timeouts and retries. */
+export function queueModelOf(edges: readonly Edge[]): QueueModel | undefined {
+  const policies = edges.map(({ options }) => options.policy);
+  if (edges.some(isAdaptiveCaller) || policies.some(({ hedging, bulkhead }) => (hedging ?? bulkhead) !== undefined))
+    return undefined;
+  const limitsUs = policies.flatMap(({ timeoutUs, timeoutMultipliers, deadlineUs, acceptLateResponses }) =>
+    [...timeoutMultipliers, ...(acceptLateResponses ? [Infinity] : [])].map((multiplier) =>
+      Math.min(multiplier * timeoutUs, deadlineUs),
+    ),
+  );
+  return { minTimeoutUs: Math.min(...limitsUs), maxTimeoutUs: Math.max(0, ...limitsUs) };
 }
 
 /**

@@ -23,6 +23,7 @@ export {
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
+  queueModelOf,
   reactionsOf,
   spentReserveOf,
   outstandingOf,

@@ -8,7 +8,7 @@ export {
   type MicroOperation,
   type Value,
 } from "../history/index.ts";
-export { meanUs, NO_NODE, type Distribution } from "../kernel/index.ts";
+export { isLightTailed, meanUs, NO_NODE, type Distribution } from "../kernel/index.ts";
 export * from "./node/clock.ts";
 export * from "./cluster.ts";
 export { willBeDropped } from "./network/connection-table.ts";

@@ -26,6 +26,7 @@ import {
   onDiscoveryUpdate,
   onResponse,
   outstandingOf,
+  queueModelOf,
   reactionsOf,
   RESUBSCRIBE_INTERVAL_US,
   RPC_TIMERS,
@@ -45,6 +46,7 @@ import {
 import {
   CLIENT_MESSAGES,
   describeOperation,
+  isLightTailed,
   meanUs,
   NO_NODE,
   NO_SPAN,
@@ -222,6 +224,7 @@ export function createClient(
       reactions: (state) => reactionsOf(edgeOf(state)),
       countdowns: (state) => countdownsOf(edgeOf(state)),
       isAdaptive: (state) => isAdaptiveCaller(edgeOf(state)),
+      queueModel: (state) => (isSteady(workload, state.options) ? queueModelOf([edgeOf(state)]) : undefined),
       spentReserve: (state) => spentReserveOf(edgeOf(state)),
       saturation: (state) => [saturationOf(edgeOf(state))],
       outstanding(state) {
@@ -703,4 +706,15 @@ function formatTarget(state: ClientState, names: NodeNames): string {
   const usesHint = target === "leader-hint" || target === "named";
   const { hint } = edgeOf(state);
   return usesHint && hint !== undefined ? `${target}: ${names(hint)}` : target;
+}
+
+/**
+ * Returns whether a client sends single requests forever, without bursts. Closed-loop clients qualify only with an
+ * exponential think time, because a fault leaves the others synchronized.
+ */
+function isSteady({ arrivals, steps, untilUs, hasDirectory }: Workload, { limit, load }: ClientOptions): boolean {
+  const isEndless = untilUs === Infinity && limit >= Number.MAX_SAFE_INTEGER;
+  const isSingle = load?.mix !== undefined && (load.mix["update"] ?? 0) === 0;
+  if (!isEndless || !isSingle || steps.length > 0 || hasDirectory === true) return false;
+  return arrivals.kind === "open" ? isLightTailed(arrivals.gap) : load.thinkTime?.kind === "exponential";
 }

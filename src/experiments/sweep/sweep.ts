@@ -1,9 +1,9 @@
 import type { InputError, Result } from "../../base/index.ts";
 import { err, formatDuration, ok, recordOf } from "../../base/index.ts";
 import {
+  advanceToVerdict,
   findParam,
   columnsOf,
-  createRun,
   delayClaim,
   findSettingConflicts,
   firstSkippedEntry,
@@ -14,6 +14,7 @@ import {
   parseScenario,
   varyScenario,
   withoutOverridden,
+  type EarlyVerdict,
   type SkippedFaultEntry,
   type Param,
   type ParseOptions,
@@ -21,6 +22,7 @@ import {
   type RunResult,
   type Scenario,
 } from "../../scenario/index.ts";
+import { prefixOf, SharedPrefixes, type Prefix } from "./shared-prefixes.ts";
 
 /** The settings of one run: scenario paths or parameter names, with their values as text. */
 export type SweepSet = readonly (readonly [path: string, value: string])[];
@@ -59,11 +61,12 @@ export interface SweepJob {
   readonly set: SweepSet;
   /**
    * Set if the run belongs to a search, such as `threshold` or `optimize`, which tests a user-supplied condition in
-   * each run. Such a run differs in two ways:
+   * each run. Such a run differs in these ways:
    *
    * - It is evaluated more strictly. For example, failed requests can count as infinitely slow (see
    *   `EvaluateOptions.isObjective`).
    * - If it ends before the system has recovered or settled, it is repeated with a longer duration.
+   * - If it only tests `recovered`, it can end as soon as the verdict is established (see `advanceToVerdict`).
    *
    * The condition is passed in as the scenario's only claim, or else as its first metric.
    */
@@ -308,6 +311,7 @@ export class JobRunner {
   #claimNames: readonly string[] = [];
   /** The previous run, whose memory is reused. */
   #run: Run | undefined;
+  #prefixes = new SharedPrefixes();
 
   run(source: SweepSource, job: SweepJob): Result<SweepRow, readonly InputError[]> {
     const scenario = this.#read(source, job.set);
@@ -359,7 +363,7 @@ export class JobRunner {
     const first = this.#execute(scenario, job);
     let undecided: Pick<SweepRow, "evidence" | "extendedTo"> = { evidence: evidenceOf(first) };
     for (const factor of needsLongerRun(first) ? factors : []) {
-      const longer = this.#runLonger(source, scenario, job, factor);
+      const longer = this.#runLonger(source, scenario, job, factor, prefixOf(this.#run!));
       if (longer === undefined) break;
       if (typeof longer === "string")
         return { ...this.#toRow(job, first), ...undecided, evidence: `${undecided.evidence}; ${longer}` };
@@ -400,15 +404,16 @@ export class JobRunner {
    * first verdict covers all 80 s. The second covers only the last 10 s, so that its averages and counts are comparable
    * to those of the original run.
    *
+   * @param shorter - The end of the job's previous run, from which this one resumes if it can.
    * @returns The result, a message if the run stopped early, or undefined if the scenario is invalid with the longer
    *   duration.
    */
-  #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
+  #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number, shorter?: Prefix) {
     const extendedTo = formatDuration(factor * untilUs);
     const longer = parseVariant(source, [...job.set, ["run.until", extendedTo]]);
     if (!longer.ok) return undefined;
     const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
-    const result = this.#execute({ ...longer.value, claims }, job);
+    const result = this.#execute({ ...longer.value, claims }, job, shorter);
     if (result.exceededLimit !== undefined)
       return `a run of ${extendedTo} exceeds the limit of ${result.exceededLimit} (see run.limits)`;
     const [whole, last] = result.claims;
@@ -421,12 +426,10 @@ export class JobRunner {
     };
   }
 
-  #execute(scenario: Scenario, job: SweepJob): JobResult {
+  #execute(scenario: Scenario, job: SweepJob, shorter?: Prefix): JobResult {
     const used = this.#run;
-    const run = createRun(scenario, {
+    const options = {
       seed: job.seed,
-      trace: "off",
-      record: "least",
       // A search that compares or minimizes a metric needs the recovery analysis to detect growing backlogs, which the
       // metric may hide. The two cases appear in the scenario as follows:
       // - A comparison, such as `metric(latency p99) < 50`, is an entry in `scenario.claims`.
@@ -434,10 +437,16 @@ export class JobRunner {
       //   `scenario.metrics`.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
-    });
+    };
+    // Whether a run ends early must not depend on the jobs that this runner happened to get before it.
+    const mayEndEarly = canEndEarly(scenario, job);
+    const run = (mayEndEarly ? new SharedPrefixes() : this.#prefixes).start(scenario, options, shorter);
     this.#run = run;
-    while (run.advance({ maxEvents: Infinity }) === "running");
-    const result = run.result({ isObjective: job.isSearch === true });
+    const early = mayEndEarly ? advanceToVerdict(run) : undefined;
+    if (early === undefined) while (run.advance() === "running");
+    if (!mayEndEarly) this.#prefixes.finish(run);
+    const evaluated = run.result({ isObjective: job.isSearch === true });
+    const result = early === undefined ? evaluated : withEarlyVerdict(evaluated, early);
     const skippedFault =
       result.exceededLimit === undefined ? firstSkippedEntry(run.cluster, result.skippedFaults) : undefined;
     return { ...result, skippedFault };
@@ -474,6 +483,7 @@ export class JobRunner {
       return ok(this.#scenario);
     const parsed = parseVariant(source, set);
     if (!parsed.ok) return parsed;
+    if (this.#source !== undefined && !isSameSource(this.#source, source)) this.#prefixes = new SharedPrefixes();
     this.#source = source;
     this.#set = set;
     this.#scenario = parsed.value;
@@ -482,6 +492,23 @@ export class JobRunner {
       .map(({ name }) => name);
     return parsed;
   }
+}
+
+/** Returns whether a job's only result is whether the system recovers, given as much time as it needs. */
+function canEndEarly(scenario: Scenario, { isSearch, set }: SweepJob): boolean {
+  const { checks, claims, metrics } = scenario;
+  return (
+    isSearch === true &&
+    checks.length + claims.length === 0 &&
+    metrics.map(({ text }) => text).join() === "recovered" &&
+    fixedDurationUs(scenario, set.map(([path]) => path)) !== undefined
+  );
+}
+
+/** Completes the result of a run that ended early. */
+function withEarlyVerdict({ whyUnknown: _, ...result }: RunResult, early: EarlyVerdict): RunResult {
+  const recovered = Number(early.recovery.kind === "recovered");
+  return { ...result, ...early, metrics: { recovered }, verdict: "valid" };
 }
 
 /**

@@ -107,6 +107,12 @@ export interface RecoveryCapability<S, O> {
    */
   isAdaptive?(state: S): boolean;
   /**
+   * Describes the node as part of a plain queueing network, which lets a search end a run as soon as the outcome is
+   * established. Returns undefined if the node has anything besides a FIFO queue, light-tailed delays, timeouts and
+   * retries, such as a circuit breaker, a cache or periodic pauses. Without this member, runs never end early.
+   */
+  queueModel?(state: S, nowUs: number): QueueModel | undefined;
+  /**
    * Returns the name of a finite resource that the node has partly used up, such as a retry budget. Until the resource
    * runs out, it can mask a fault.
    */
@@ -138,6 +144,28 @@ export interface RecoveryCapability<S, O> {
    * A report appends the system's name to each entry. For example, the entry `ejection by` becomes `ejection by "lb"`.
    */
   feedback?(options: O): readonly string[];
+}
+
+/** See `RecoveryCapability.queueModel`. */
+export interface QueueModel {
+  /** The shortest delay that the node can treat as a failure, in microseconds. Infinity if there is none. */
+  readonly minTimeoutUs: number;
+  /** The longest delay after which the node can still accept a response, in microseconds. */
+  readonly maxTimeoutUs: number;
+  /** Absent if requests never wait for the node. The counters start at 0 with each process. */
+  readonly queue?: {
+    /** The number of requests that run concurrently. */
+    readonly slots: number;
+    /** The number of requests that can wait. Infinity if it is unbounded. */
+    readonly maxWaiting: number;
+    readonly waiting: number;
+    readonly arrived: number;
+    readonly rejected: number;
+    /** The number of admitted requests that have left. */
+    readonly departed: number;
+    /** The total time for which slots have been in use, in microseconds. */
+    readonly busyUs: number;
+  };
 }
 
 export type DisplayKind = "service" | "load-balancer" | "cache" | "queue" | "stream" | "store";

@@ -63,7 +63,7 @@ export interface RunOptions {
   readonly used?: Run;
   /**
    * Checkpoint to resume from. It must come from a run with the same seed and options, whose scenario differs only in
-   * later faults. The result is then identical to a run from the start.
+   * later faults or in its length. The result is then identical to a run from the start.
    */
   readonly from?: Checkpoint;
 }

@@ -9,6 +9,7 @@ import {
   onCallTimer,
   onDisconnect,
   onResponse,
+  queueModelOf,
   reactionsOf,
   RPC_TIMERS,
   saturationOf,
@@ -181,6 +182,12 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     isAdaptive: (state) =>
       (state.options.passiveHealthCheck ?? state.options.healthCheck ?? state.options.rateLimit) !==
         undefined || isAdaptiveCaller(requestEdge(state)),
+    queueModel(state) {
+      const { passiveHealthCheck, healthCheck, rateLimit, connections, serviceTime } = state.options;
+      return (passiveHealthCheck ?? healthCheck ?? rateLimit ?? connections ?? serviceTime) === undefined
+        ? queueModelOf([requestEdge(state)])
+        : undefined;
+    },
     cooldowns: (state, nowUs) => [
       ...limitCooldowns(state.limiter.values(), state.options.rateLimit, nowUs),
       ...cooldownsOf(requestEdge(state), nowUs),

@@ -62,6 +62,7 @@ import {
 } from "../../runtime/index.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { serviceDemand } from "./demand.ts";
+import { serviceQueueModel } from "./queue-model.ts";
 import { serviceMetrics } from "./metrics.ts";
 import {
   ineffectiveServiceOptions,
@@ -281,6 +282,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     isAdaptive: ({ options, adaptiveLimit, rpc }) =>
       (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
       rpc.edges.some((edge) => isAdaptiveCaller(edge)),
+    queueModel: serviceQueueModel,
     reactions: ({ coldStarts, rpc, limiter, options }) => [
       { name: "a cold start", count: coldStarts },
       ...rpc.edges.flatMap((edge) => reactionsOf(edge)),

@@ -514,9 +514,8 @@ function isNeverEmpty({ systems, sampleTimesUs, faultStartUs }: RecoveryEvidence
  * backlogs. If the simulation does not finish, returns the reason (a `Stop`).
  */
 function controlEvidence(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
-  const { faultStartUs, endUs } = evidence;
-  const spec = withoutFaults(run.cluster, faultStartUs);
-  return signalsOf(controlOf(run, `without faults from ${faultStartUs} to ${endUs}`, spec), run, evidence);
+  const spec = withoutFaults(run.cluster, evidence.faultStartUs);
+  return signalsOf(controlOf(run, spec, evidence.endUs), run, evidence);
 }
 
 /**
@@ -606,7 +605,7 @@ export function harmComparedWithControl(
   ],
 ): string | Stop | undefined {
   const { endUs, groups, names } = evidence;
-  const control = controlOf(run, `only load changes to ${endUs}`, withOnlyLoadChanges(run.cluster));
+  const control = controlOf(run, withOnlyLoadChanges(run.cluster), endUs);
   const stop = runExtra("control run", control, run.options, endUs);
   if (stop !== undefined) return stop;
   const normal = poolGroups(run.cluster, clientGroups(control, endUs, names));
@@ -643,10 +642,14 @@ export function harmAfterRecovery(
 }
 
 /**
- * Returns a cached control run, creating it from `spec` on first use. The cache key `key` states which faults the run
- * omits and when it ends.
+ * Returns a cached control run, creating it from `spec` on first use. Comparisons up to the same time `endUs` share a
+ * run if they keep the same faults and load changes.
  */
-function controlOf({ cluster, cachedRuns }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
+function controlOf({ cluster, cachedRuns }: CheckedRun, spec: Cluster["spec"], endUs: number): Cluster {
+  const loads = spec.nodes.flatMap(({ options }, id) =>
+    options === cluster.spec.nodes[id]!.options ? [] : [[id, options]],
+  );
+  const key = JSON.stringify([endUs, spec.untilUs, spec.faults, spec.drawnFaults, loads]);
   if (!cachedRuns.has(key)) cachedRuns.set(key, createControl(cluster, { ...spec, sampling: "recovery" }));
   return cachedRuns.get(key)!;
 }
