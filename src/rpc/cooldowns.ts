@@ -14,7 +14,10 @@ export function isAdaptiveCaller({ options: { policy } }: Edge): boolean {
 /** Returns the queue model of a caller, or undefined if any of its policies has more than timeouts and retries. */
 export function queueModelOf(edges: readonly Edge[]): QueueModel | undefined {
   const policies = edges.map(({ options }) => options.policy);
-  if (edges.some(isAdaptiveCaller) || policies.some(({ hedging, bulkhead }) => (hedging ?? bulkhead) !== undefined))
+  if (
+    edges.some(isAdaptiveCaller) ||
+    policies.some(({ hedging, bulkhead }) => (hedging ?? bulkhead) !== undefined)
+  )
     return undefined;
   const limitsUs = policies.flatMap(({ timeoutUs, timeoutMultipliers, deadlineUs, acceptLateResponses }) =>
     [...timeoutMultipliers, ...(acceptLateResponses ? [Infinity] : [])].map((multiplier) =>

@@ -712,7 +712,10 @@ function formatTarget(state: ClientState, names: NodeNames): string {
  * Returns whether a client sends single requests forever, without bursts. Closed-loop clients qualify only with an
  * exponential think time, because a fault leaves the others synchronized.
  */
-function isSteady({ arrivals, steps, untilUs, hasDirectory }: Workload, { limit, load }: ClientOptions): boolean {
+function isSteady(
+  { arrivals, steps, untilUs, hasDirectory }: Workload,
+  { limit, load }: ClientOptions,
+): boolean {
   const isEndless = untilUs === Infinity && limit >= Number.MAX_SAFE_INTEGER;
   const isSingle = load?.mix !== undefined && (load.mix["update"] ?? 0) === 0;
   if (!isEndless || !isSingle || steps.length > 0 || hasDirectory === true) return false;

@@ -13,6 +13,8 @@ export interface Prefix {
   readonly checkpoint: Checkpoint;
 }
 
+type Options = Pick<RunOptions, "analyzesRecovery" | "used"> & { readonly seed: string };
+
 /** Fewer events than this are faster to execute than to compare, save and restore. */
 const MIN_EVENTS = 2_000;
 /** Limits on memory: the number of seeds that are remembered, and the total number of events in their prefixes. */
@@ -23,39 +25,43 @@ export function prefixOf({ scenario, cluster }: Run, atUs = cluster.spec.untilUs
   return { scenario, atUs, checkpoint: cluster.checkpoint() };
 }
 
+/** Creates a run. It resumes from `prefix`, which must have the same seed and options, if the runs share it. */
+export function resumeRun(scenario: Scenario, options: Options, prefix: Prefix | undefined): Run {
+  const isShared = prefix !== undefined && prefix.atUs <= sharedUs(prefix.scenario, scenario, options.seed);
+  return createRun(scenario, { ...options, record: "least", ...(isShared && { from: prefix.checkpoint }) });
+}
+
 /**
- * Starts the runs of one experiment. The second run with a seed shows where the variants diverge and saves a checkpoint
+ * Executes the runs of one experiment. The second run with a seed shows where the variants diverge and saves a checkpoint
  * there, and later runs with that seed resume from it.
  */
 export class SharedPrefixes {
   readonly #latest = new Map<string, Scenario>();
   readonly #prefixes = new Map<string, Prefix>();
 
-  /**
-   * Creates a run with minimal recording, and may advance it.
-   *
-   * @param shorter - The end of a shorter run with the same seed and options. It is used if it is a prefix of this run.
-   */
-  start(scenario: Scenario, options: RunOptions & { readonly seed: string }, shorter?: Prefix): Run {
-    const { seed } = options;
-    const sharedUs = (other: Scenario): number => sharedPrefixUs({ scenario: other, seed }, { scenario, seed });
-    const saved = shorter ?? this.#prefixes.get(seed);
-    const prefix = saved !== undefined && saved.atUs <= sharedUs(saved.scenario) ? saved : undefined;
-    const run = createRun(scenario, { ...options, record: "least", ...(prefix && { from: prefix.checkpoint }) });
-    const latest = this.#latest.get(seed);
-    if (shorter !== undefined || latest === undefined) return run;
-    const atUs = sharedUs(latest);
-    if (atUs <= (prefix?.atUs ?? 0) || run.advance({ untilUs: atUs }) !== "running") return run;
-    this.#prefixes.delete(seed);
-    const savedEvents = sum(Array.from(this.#prefixes.values(), ({ checkpoint }) => checkpoint.events));
-    const { events } = run.cluster;
-    if (events >= MIN_EVENTS && savedEvents + events <= MAX_EVENTS) this.#prefixes.set(seed, prefixOf(run, atUs));
+  /** Returns a run that has reached its end or a limit. */
+  runToEnd(scenario: Scenario, options: Options): Run {
+    const key = `${options.seed} ${options.analyzesRecovery}`;
+    const [latest, saved] = [this.#latest.get(key), this.#prefixes.get(key)];
+    const run = resumeRun(scenario, options, saved);
+    const startUs = run.cluster.events > 0 ? saved!.atUs : 0;
+    const atUs = latest === undefined ? 0 : sharedUs(latest, scenario, options.seed);
+    if (atUs > startUs && run.advance({ untilUs: atUs }) !== "budget") this.#save(key, run, atUs);
+    while (run.advance() === "running");
+    const hasRoom = latest !== undefined || this.#latest.size < MAX_SEEDS;
+    if (hasRoom && run.cluster.events >= MIN_EVENTS) this.#latest.set(key, scenario);
     return run;
   }
 
-  /** Remembers a run that has ended, to compare the next one that has its seed with it. */
-  finish({ scenario, seed, cluster }: Run): void {
-    if (cluster.events >= MIN_EVENTS && (this.#latest.has(seed) || this.#latest.size < MAX_SEEDS))
-      this.#latest.set(seed, scenario);
+  #save(key: string, run: Run, atUs: number): void {
+    this.#prefixes.delete(key);
+    const savedEvents = sum(Array.from(this.#prefixes.values(), ({ checkpoint }) => checkpoint.events));
+    const { events } = run.cluster;
+    if (events >= MIN_EVENTS && savedEvents + events <= MAX_EVENTS)
+      this.#prefixes.set(key, prefixOf(run, atUs));
   }
+}
+
+function sharedUs(before: Scenario, after: Scenario, seed: string): number {
+  return sharedPrefixUs({ scenario: before, seed }, { scenario: after, seed });
 }

@@ -22,7 +22,7 @@ import {
   type RunResult,
   type Scenario,
 } from "../../scenario/index.ts";
-import { prefixOf, SharedPrefixes, type Prefix } from "./shared-prefixes.ts";
+import { prefixOf, resumeRun, SharedPrefixes, type Prefix } from "./shared-prefixes.ts";
 
 /** The settings of one run: scenario paths or parameter names, with their values as text. */
 export type SweepSet = readonly (readonly [path: string, value: string])[];
@@ -103,7 +103,7 @@ export interface SweepRow {
   readonly metricBounds?: RunResult["metricBounds"];
   /**
    * Request outcomes across all clients. Present only in the runs of a `threshold` or `optimize` search, not in those
-   * of a plain sweep.
+   * of a plain sweep. If the run ended early, they are extrapolated to its full duration.
    */
   readonly requests?: RunResult["requests"];
   /**
@@ -438,13 +438,15 @@ export class JobRunner {
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     };
-    // Whether a run ends early must not depend on the jobs that this runner happened to get before it.
+    // A run that may end early uses no prefix of another job. Its end would depend on the jobs that preceded it.
     const mayEndEarly = canEndEarly(scenario, job);
-    const run = (mayEndEarly ? new SharedPrefixes() : this.#prefixes).start(scenario, options, shorter);
+    const run =
+      mayEndEarly || shorter !== undefined
+        ? resumeRun(scenario, options, shorter)
+        : this.#prefixes.runToEnd(scenario, options);
     this.#run = run;
     const early = mayEndEarly ? advanceToVerdict(run) : undefined;
     if (early === undefined) while (run.advance() === "running");
-    if (!mayEndEarly) this.#prefixes.finish(run);
     const evaluated = run.result({ isObjective: job.isSearch === true });
     const result = early === undefined ? evaluated : withEarlyVerdict(evaluated, early);
     const skippedFault =
@@ -483,7 +485,8 @@ export class JobRunner {
       return ok(this.#scenario);
     const parsed = parseVariant(source, set);
     if (!parsed.ok) return parsed;
-    if (this.#source !== undefined && !isSameSource(this.#source, source)) this.#prefixes = new SharedPrefixes();
+    if (this.#source !== undefined && !isSameSource(this.#source, source))
+      this.#prefixes = new SharedPrefixes();
     this.#source = source;
     this.#set = set;
     this.#scenario = parsed.value;
@@ -501,7 +504,10 @@ function canEndEarly(scenario: Scenario, { isSearch, set }: SweepJob): boolean {
     isSearch === true &&
     checks.length + claims.length === 0 &&
     metrics.map(({ text }) => text).join() === "recovered" &&
-    fixedDurationUs(scenario, set.map(([path]) => path)) !== undefined
+    fixedDurationUs(
+      scenario,
+      set.map(([path]) => path),
+    ) !== undefined
   );
 }
 

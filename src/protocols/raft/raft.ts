@@ -114,8 +114,16 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   },
   recovery: {
     // Heartbeats that are almost as far apart as the election timeout cause elections without a fault.
-    queueModel: ({ options: { electionTimeoutUs: [shortestUs], heartbeatIntervalUs, bug } }) =>
-      bug === "none" && shortestUs >= 3 * heartbeatIntervalUs ? { minTimeoutUs: shortestUs, maxTimeoutUs: Infinity } : undefined,
+    queueModel: ({
+      options: {
+        electionTimeoutUs: [shortestUs],
+        heartbeatIntervalUs,
+        bug,
+      },
+    }) =>
+      bug === "none" && shortestUs >= 3 * heartbeatIntervalUs
+        ? { minTimeoutUs: shortestUs, maxTimeoutUs: Infinity }
+        : undefined,
   },
   safety: { invariants, checkAll },
   modelChecking: { canonical },

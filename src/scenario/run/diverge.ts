@@ -1,7 +1,14 @@
 import { hashValue, withoutKeys } from "../../base/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
-import { callWindowsOf, needsHistory, requestedMetrics, samplingOf, trackedGaugesOf } from "../compile/recording.ts";
+import {
+  callWindowsOf,
+  needsHistory,
+  requestedMetrics,
+  requiresRecovery,
+  samplingOf,
+  trackedGaugesOf,
+} from "../compile/recording.ts";
 import { planOf, enabledFaults } from "../compile/plan.ts";
 import { isEndpointCheck } from "../evaluate/checks.ts";
 import type { Scenario } from "../scenario.ts";
@@ -21,7 +28,7 @@ export interface SeededScenario {
  */
 export function divergeUs(before: SeededScenario, after: SeededScenario): number {
   const isSameLength = before.scenario.untilUs === after.scenario.untilUs;
-  return isSameLength ? firstDifferenceUs(before, after, () => true) : 0;
+  return isSameLength ? firstDifferenceUs(before, after) : 0;
 }
 
 /**
@@ -29,18 +36,18 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
  * -1 if there is none. Both runs must use `record: "least"`. They may differ in length.
  */
 export function sharedPrefixUs(before: SeededScenario, after: SeededScenario): number {
-  const differenceUs = firstDifferenceUs(before, after, needsHistory);
-  return Math.min(differenceUs - 1, before.scenario.untilUs, after.scenario.untilUs);
+  const recordingOf = ({ scenario }: SeededScenario): string =>
+    JSON.stringify([
+      needsHistory(scenario) || requestedMetrics(scenario),
+      requiresRecovery(scenario),
+      Array.from(new Set(scenario.claims.map(({ expect }) => expect))),
+    ]);
+  if (recordingOf(before) !== recordingOf(after)) return -1;
+  return Math.min(firstDifferenceUs(before, after) - 1, before.scenario.untilUs, after.scenario.untilUs);
 }
 
-/** @param wantsHistory - Whether a run records its history, provided that `run.record` allows it. */
-function firstDifferenceUs(
-  before: SeededScenario,
-  after: SeededScenario,
-  wantsHistory: (scenario: Scenario) => boolean,
-): number {
-  const hash = ({ scenario }: SeededScenario): string => hashInputs(scenario, wantsHistory(scenario));
-  if (before.seed !== after.seed || hash(before) !== hash(after)) return 0;
+function firstDifferenceUs(before: SeededScenario, after: SeededScenario): number {
+  if (before.seed !== after.seed || hashInputs(before) !== hashInputs(after)) return 0;
   const [one, other] = [sortedFaults(before), sortedFaults(after)];
   const limitUs = before.scenario.untilUs;
   for (let index = 0; index < Math.max(one.length, other.length); index++) {
@@ -56,13 +63,13 @@ function firstDifferenceUs(
  * Hashes every input of a run except its seed, its length and its fault plan. The checks and measurements are included because
  * their recorded data is part of a checkpoint.
  */
-function hashInputs(scenario: Scenario, wantsHistory: boolean): string {
+function hashInputs({ scenario }: SeededScenario): string {
   const { document, checks, claims } = scenario;
   const measured = JSON.stringify([
     samplingOf(scenario),
     trackedGaugesOf(scenario),
     callWindowsOf(scenario),
-    (document.run.record === "metrics" || !wantsHistory) && requestedMetrics(scenario),
+    document.run.record === "metrics" && requestedMetrics(scenario),
     checksReferencedBy(claims).filter(isEndpointCheck),
   ]);
   const { lightcone, cluster, services, network, workload, clients } = document;

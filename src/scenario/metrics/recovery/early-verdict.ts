@@ -12,8 +12,21 @@
  * In all other cases, such as a slow drain or a load close to capacity, the run continues to its end.
  */
 import { formatInstant, groupBy, sum } from "../../../base/index.ts";
-import { EventKind, isLightTailed, stepAt, type Cluster, type Node, type QueueModel } from "../../../runtime/index.ts";
-import { analyzeRecovery, countInFlight, sumBins, type Recovery, type RequestSeries } from "../../../metrics/index.ts";
+import {
+  EventKind,
+  isLightTailed,
+  stepAt,
+  type Cluster,
+  type Node,
+  type QueueModel,
+} from "../../../runtime/index.ts";
+import {
+  analyzeRecovery,
+  countInFlight,
+  sumBins,
+  type Recovery,
+  type RequestSeries,
+} from "../../../metrics/index.ts";
 import type { Run } from "../../run/run.ts";
 import { downstreamSystems } from "../../topology/stores.ts";
 import type { Outcomes } from "../operation-metrics.ts";
@@ -93,7 +106,13 @@ export function advanceToVerdict(run: Run): EarlyVerdict | undefined {
     const { faultEndUs } = evidence;
     const reason = `no request succeeded from ${formatInstant(fromUs)} to ${formatInstant(toUs)}, and retries keep the load above the capacity`;
     return {
-      recovery: { kind: "not-recovered", faultEndUs, withinUs: toUs - faultEndUs, faults: evidence.faults, reason },
+      recovery: {
+        kind: "not-recovered",
+        faultEndUs,
+        withinUs: toUs - faultEndUs,
+        faults: evidence.faults,
+        reason,
+      },
       requests,
     };
   }
@@ -109,7 +128,8 @@ function findTransientFaults({ spec, nodes }: Cluster): { fromUs: number; toUs: 
   const durationsUs = faults.map(({ fault }) => ("forUs" in fault ? fault.forUs : undefined));
   const isTransient = faults.every(
     ({ fault, series }, index) =>
-      series === undefined && (durationsUs[index] !== undefined || !["load", "reconfigure"].includes(fault.do)),
+      series === undefined &&
+      (durationsUs[index] !== undefined || !["load", "reconfigure"].includes(fault.do)),
   );
   const fromUs = Math.min(...faults.map(({ atUs }) => atUs));
   const toUs = Math.max(...faults.map(({ atUs }, index) => atUs + (durationsUs[index] ?? 0)));
@@ -125,7 +145,9 @@ function findTransientFaults({ spec, nodes }: Cluster): { fromUs: number; toUs: 
     isLightTailed((node.spec.disk ?? spec.disk).fsyncLatency) &&
     rampsOf(node).length === 0 &&
     (loadOf(node)?.fromUs ?? 0) < fromUs;
-  return faults.length > 0 && isTransient && hasPlainLinks && nodes.every(isPlain) ? { fromUs, toUs } : undefined;
+  return faults.length > 0 && isTransient && hasPlainLinks && nodes.every(isPlain)
+    ? { fromUs, toUs }
+    : undefined;
 }
 
 /**
@@ -143,7 +165,11 @@ function* windowsOf(
 ): Generator<Window[]> {
   const readings: Reading[] = [];
   const nextUs = (us: number): number => us - (us % stepAt(us)) + SAMPLES_PER_READING * stepAt(us);
-  for (let timeUs = nextUs(Math.max(fromUs, cluster.nowUs)); timeUs <= toUs && advance(timeUs); timeUs = nextUs(timeUs)) {
+  for (
+    let timeUs = nextUs(Math.max(fromUs, cluster.nowUs));
+    timeUs <= toUs && advance(timeUs);
+    timeUs = nextUs(timeUs)
+  ) {
     if (readings.length === 0 && !canStart()) continue;
     const models = cluster.nodes.flatMap(
       ({ program, state, status }) => (status === "up" && program.recovery!.queueModel!(state, timeUs)) || [],
@@ -161,7 +187,9 @@ function isControlHealthy({ cluster, scenario: { limits } }: Run, fromUs: number
   const control = createControl(cluster, { ...withoutFaults(cluster, 0), sampling: "recovery" });
   const advance = (toUs: number): boolean => runExtra("control run", control, { limits }, toUs) === undefined;
   const isFailing = (window: Window): boolean =>
-    completedByGroup(control, window).some(({ succeeded, failed }) => failed > MAX_CONTROL_FAILURES * succeeded);
+    completedByGroup(control, window).some(
+      ({ succeeded, failed }) => failed > MAX_CONTROL_FAILURES * succeeded,
+    );
   for (const windows of windowsOf(control, advance, fromUs, control.spec.untilUs)) {
     if (windows.some(isFailing)) return false;
     if (windows.some((one) => isStable(control, one))) return true;
@@ -178,8 +206,9 @@ function hasLeftovers(cluster: Cluster, faultEndUs: number): boolean {
       .some(({ byStart }) => countInFlight(byStart, 0, faultEndUs) > 0) ||
     hangingCalls(cluster, -Infinity, faultEndUs) !== undefined ||
     pendingTimer(cluster, undefined, (sinceUs) => sinceUs <= faultEndUs) !== undefined ||
-    queue.pendingSlots((slot) => queue.kind[slot] === EventKind.deliver && queue.scheduledAtUs[slot]! <= faultEndUs)
-      .length > 0
+    queue.pendingSlots(
+      (slot) => queue.kind[slot] === EventKind.deliver && queue.scheduledAtUs[slot]! <= faultEndUs,
+    ).length > 0
   );
 }
 
@@ -282,7 +311,8 @@ function extrapolateRequests(cluster: Cluster, window: Window): Outcomes {
   const { first, last } = window;
   const factor = (cluster.spec.untilUs - last.timeUs) / (last.timeUs - first.timeUs);
   const groups = completedByGroup(cluster, window);
-  const later = (name: "succeeded" | "failed"): number => Math.round(factor * sum(groups.map((one) => one[name])));
+  const later = (name: "succeeded" | "failed"): number =>
+    Math.round(factor * sum(groups.map((one) => one[name])));
   const totals = seriesByGroup(cluster)
     .flat()
     .map(({ byStart }) => sumBins(byStart, 0, Infinity));
