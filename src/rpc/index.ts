@@ -24,6 +24,7 @@ export {
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
+  queueModelOf,
   reactionsOf,
   spentReserveOf,
   outstandingOf,

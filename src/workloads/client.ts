@@ -25,6 +25,7 @@ import {
   onDiscoveryUpdate,
   onResponse,
   outstandingOf,
+  queueModelOf,
   reactionsOf,
   RESUBSCRIBE_INTERVAL_US,
   RPC_TIMERS,
@@ -48,6 +49,7 @@ import {
 import {
   CLIENT_MESSAGES,
   describeOperation,
+  isLightTailed,
   meanUs,
   NO_NODE,
   NO_SPAN,
@@ -224,6 +226,7 @@ export function createClient(
       countdowns: ({ rpc }) => userPolicies(rpc).flatMap(countdownsOf),
       isAdaptive: (state) => isAdaptiveCaller(edgeOf(state)),
       spentReserve: ({ rpc }) => userPolicies(rpc).map(spentReserveOf).find(Boolean),
+      queueModel: (state) => (isSteady(workload, state.options) ? queueModelOf([edgeOf(state)]) : undefined),
       saturation: (state) => [saturationOf(edgeOf(state))],
       outstanding(state) {
         const { load, policy } = state.options;
@@ -745,4 +748,18 @@ function formatTarget(state: ClientState, names: NodeNames): string {
   const usesHint = target === "leader-hint" || target === "named";
   const { hint } = edgeOf(state);
   return usesHint && hint !== undefined ? `${target}: ${names(hint)}` : target;
+}
+
+/**
+ * Returns whether a client sends single requests forever, without bursts. Closed-loop clients qualify only with an
+ * exponential think time, because a fault leaves the others synchronized.
+ */
+function isSteady(
+  { arrivals, steps, untilUs, hasDirectory }: Workload,
+  { limit, load }: ClientOptions,
+): boolean {
+  const isEndless = untilUs === Infinity && limit >= Number.MAX_SAFE_INTEGER;
+  const isSingle = load?.mix !== undefined && (load.mix["update"] ?? 0) === 0;
+  if (!isEndless || !isSingle || steps.length > 0 || hasDirectory === true) return false;
+  return arrivals.kind === "open" ? isLightTailed(arrivals.gap) : load.thinkTime?.kind === "exponential";
 }
