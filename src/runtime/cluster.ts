@@ -255,10 +255,10 @@ export class Cluster {
   }
 
   /**
-   * Runs events in order until the next one is later than `untilUs`, or the total number of events reaches `maxEvents`.
-   * Returns true if no events remain up to `untilUs`.
+   * Runs events in order until the next one is later than `untilUs`, the total number of events reaches `maxEvents`, or
+   * the total number of samples reaches `maxSamples`. Returns true if no events remain up to `untilUs`.
    */
-  run(untilUs: number, maxEvents = Infinity): boolean {
+  run(untilUs: number, maxEvents = Infinity, maxSamples = Infinity): boolean {
     const limitUs = Math.min(untilUs, this.spec.untilUs);
     const { kernel, samples } = this;
     while (kernel.events < maxEvents) {
@@ -276,6 +276,7 @@ export class Cluster {
       if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
         samples.takeBefore(this.nodes);
       else samples.take(this.nodes, kernel.queue.count, this.network);
+      if (samples.taken.length >= maxSamples) break;
     }
     return false;
   }
@@ -372,6 +373,7 @@ export class Cluster {
     const tag = this.tags.ofMessage(kind);
     if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
     countOffered(this.nodes[to], message);
+    this.samples.markChanged(to);
     if (kind === "Response") this.recorder.servers?.onResponse(from, to, message as ClientReply);
     const { program } = this.nodes[from]!;
     const sizeBytes = program.network?.sizeBytes === undefined ? 100 : program.network.sizeBytes(message);

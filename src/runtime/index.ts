@@ -65,5 +65,5 @@ export { stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/unused-faults.ts";
-export type { TrackedGauge } from "./recording/gauges.ts";
+export { defaultResult, type TrackedGauge } from "./recording/gauges.ts";
 export { HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";

@@ -1,5 +1,5 @@
 import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
-import { pendingMessages } from "../runtime/index.ts";
+import { defaultResult, pendingMessages } from "../runtime/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
@@ -316,13 +316,19 @@ function detailOf(open: SessionState, branch: Branch, index: number): EventDetai
 }
 
 function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRows {
-  const { columns, taken, gauges } = open.branches.timelineOf(branch).frontier.samples;
+  const { samples } = open.branches.timelineOf(branch).frontier;
+  const { columns, taken, gauges } = samples;
   const rows = valuesOf(taken, from);
   const width = columns.length + (gauges?.probes.length ?? 0);
   const values = new Float64Array(rows.length * width);
+  const defaults = gauges?.probes.map(defaultResult) ?? [];
   rows.forEach((row, index) => {
-    values.set(row.values, index * width);
-    if (gauges) values.set(valueAt(gauges.intervals, from + index)!.results, index * width + columns.length);
+    samples.readRow(values.subarray(index * width), row);
+    if (gauges === undefined) return;
+    const start = index * width + columns.length;
+    const { probes, results } = valueAt(gauges.intervals, from + index)!;
+    values.set(defaults, start);
+    probes.forEach((probe, at) => (values[start + probe] = results[at]!));
   });
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }

@@ -228,10 +228,7 @@ export class Timeline {
       history,
       this.#checkpoints.map(({ recorded }) => recorded.history),
     );
-    packList(
-      samples.taken,
-      this.#checkpoints.map((checkpoint) => checkpoint.samples.taken),
-    );
+    samples.pack(this.#checkpoints.map((checkpoint) => checkpoint.samples));
   }
 
   /** Simulates until the total event count reaches `maxEvents`. Returns true if the run has ended. */

@@ -12,6 +12,7 @@ import {
   beginCall,
   callsInFlight,
   changePolicy,
+  callerBurst,
   cooldownsOf,
   countdownsOf,
   createLatencyBreakdown,
@@ -216,6 +217,7 @@ export function createClient(
     metrics: {
       measures: clientMeasures,
       measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
+      isSteady: (state, nowUs) => client.isLoadSteady(state, nowUs) && callerBurst(edgeOf(state), nowUs) === 0,
     },
     recovery: {
       cooldowns: (state, nowUs) => cooldownsOf(edgeOf(state), nowUs),
@@ -371,6 +373,13 @@ class Client {
     if (arrivals.kind !== "open" || sinceUs < fromUs || this.hasFinished(state, nowUs)) return 0;
     const changing = curveOf(state, arrivals);
     return (changing === undefined ? 1 / meanUs(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
+  }
+
+  /** Whether `loadAt` keeps its value until the next event. */
+  isLoadSteady(state: ClientState, nowUs: number): boolean {
+    const { arrivals, fromUs, untilUs } = this.#workload;
+    if (arrivals.kind !== "open" || this.hasFinished(state, nowUs)) return true;
+    return nowUs - state.startUs >= fromUs && untilUs === Infinity && curveOf(state, arrivals) === undefined;
   }
 
   #chooseOperation(state: ClientState, ctx: Context): DrawnOperation {

@@ -39,6 +39,11 @@ export interface MetricsCapability<S> {
    */
   measure(state: S, nowUs: number): readonly number[];
   /**
+   * Returns true if, from `nowUs` until the node's next event, each measure stays constant or follows its
+   * `Measure.slope`. The node is then not polled, which makes idle nodes free. Default: false.
+   */
+  isSteady?(state: S, nowUs: number): boolean;
+  /**
    * Returns the values of the program's counters and gauges while the node is down. Required if the program has
    * `saveAccounting`. Otherwise, the values are 0.
    *
@@ -206,6 +211,8 @@ export interface Measure {
    * `Program.metrics.measure`, which computes all of the program's measures.
    */
   of?(state: unknown, nowUs: number): number;
+  /** For a counter that grows between events, such as busy time, returns its increase per microsecond: an integer. */
+  slope?(state: unknown): number;
   /**
    * Returns false if the measure is always 0 with these node options, so that the recovery analysis need not sample it.
    */

@@ -36,17 +36,24 @@ export interface Probe extends TrackedGauge {
  */
 export interface GaugeInterval {
   readonly endUs: number;
+  /** The indexes in `GaugeTracker.probes` of the gauges whose result is not `defaultResult`. */
+  readonly probes: readonly number[];
   /**
-   * One entry for each tracked gauge of each node, in the order of `GaugeTracker.probes`:
+   * The result of each of `probes`:
    * - For a gauge without a `range`, its maximum value in the interval.
-   * - For a gauge with a `range`, the first time at which its value was in that range, in microseconds, or Infinity if
-   *   it never was.
+   * - For a gauge with a `range`, the first time at which its value was in that range, in microseconds.
    */
-  readonly results: Float64Array;
+  readonly results: readonly number[];
+}
+
+/** Returns the result of an interval in which a gauge stayed at 0 or, if it has a `range`, outside of that range. */
+export function defaultResult({ range }: TrackedGauge): number {
+  return range === undefined ? 0 : Infinity;
 }
 
 export interface SavedGauges {
   readonly intervals: AppendList<GaugeInterval>;
+  readonly sizeBytes: number;
   readonly results: Float64Array;
   readonly values: Float64Array;
   readonly sinceUs: Float64Array;
@@ -62,6 +69,8 @@ export interface SavedGauges {
  */
 export class GaugeTracker {
   readonly probes: readonly Probe[];
+  /** The estimated memory use of `intervals`, in bytes. */
+  sizeBytes = 0;
   #intervals: AppendList<GaugeInterval> = createAppendList();
   /**
    * These arrays have one entry for each tracked gauge of each node, in the order of `probes`:
@@ -85,7 +94,7 @@ export class GaugeTracker {
 
   constructor(probes: readonly Probe[], nodeCount: number) {
     this.probes = probes;
-    this.#results = this.#emptyResults();
+    this.#results = Float64Array.from(probes, defaultResult);
     this.#values = new Float64Array(probes.length);
     this.#sinceUs = new Float64Array(probes.length);
     this.#all = Array.from(probes.keys());
@@ -122,41 +131,63 @@ export class GaugeTracker {
   /**
    * Ends the current sampling interval at `endUs` and starts the next one. Must be called before any event at `endUs`
    * runs, because such events belong to the next interval.
+   *
+   * @param nodes - The nodes to examine. The gauges of all others must be constant and silent (see `isSilent`).
    */
-  closeInterval(endUs: number): void {
-    this.beforeEvent(undefined, endUs);
-    pushTo(this.#intervals, { endUs, results: this.#results });
-    this.#results = this.#emptyResults();
-    for (const index of this.#all) this.#read(index, endUs);
+  closeInterval(endUs: number, nodes: readonly NodeId[]): void {
+    const indexes = nodes.flatMap((node) => this.#byNode[node]!);
+    const interval = this.#intervalOf(indexes, endUs, endUs - 1);
+    pushTo(this.#intervals, interval);
+    this.sizeBytes += 150 + 16 * interval.probes.length;
+    for (const index of indexes) {
+      this.#results[index] = defaultResult(this.probes[index]!);
+      this.#read(index, endUs);
+    }
   }
 
-  /**
-   * Returns one number per tracked gauge, in the order of `probes`, for the time from the last sample up to and
-   * including `nowUs`. The number is the gauge's maximum value. If the gauge specifies a target `range`, the number is
-   * instead the first time at which its value was in that range.
-   */
-  openResults(nowUs: number): Float64Array {
-    return this.#results.map((_, index) => this.#resultUntil(index, nowUs, nowUs));
+  /** Returns the results for the time from the last sample up to and including `nowUs`. */
+  openInterval(nowUs: number): GaugeInterval {
+    return this.#intervalOf(this.#all, nowUs, nowUs);
+  }
+
+  /** Whether a node's gauges have the default result in the open interval, and keep it if their values do not change. */
+  isSilent(node: NodeId): boolean {
+    return this.#byNode[node]!.every((index) => {
+      const [probe, value] = [this.probes[index]!, this.#values[index]!];
+      const { range } = probe;
+      const isDefault = range === undefined ? value === 0 : value < range.atLeast || value > range.atMost;
+      return isDefault && this.#results[index] === defaultResult(probe);
+    });
   }
 
   checkpoint(): SavedGauges {
     return {
       intervals: forkList(this.#intervals),
+      sizeBytes: this.sizeBytes,
       results: this.#results.slice(),
       values: this.#values.slice(),
       sinceUs: this.#sinceUs.slice(),
     };
   }
 
-  restore({ intervals, results, values, sinceUs }: SavedGauges): void {
+  restore({ intervals, sizeBytes, results, values, sinceUs }: SavedGauges): void {
+    this.sizeBytes = sizeBytes;
     this.#intervals = forkList(intervals);
     this.#results = results.slice();
     this.#values = values.slice();
     this.#sinceUs = sinceUs.slice();
   }
 
-  #emptyResults(): Float64Array {
-    return Float64Array.from(this.probes, ({ range }) => (range === undefined ? 0 : Infinity));
+  #intervalOf(indexes: readonly number[], endUs: number, lastUs: number): GaugeInterval {
+    const [probes, results]: [number[], number[]] = [[], []];
+    for (const index of indexes) {
+      const result = this.#resultUntil(index, endUs, lastUs);
+      if (result === defaultResult(this.probes[index]!)) continue;
+      probes.push(index);
+      results.push(result);
+    }
+    // `slice` drops the spare capacity.
+    return { endUs, probes: probes.slice(), results: results.slice() };
   }
 
   #read(index: number, nowUs: number): number {

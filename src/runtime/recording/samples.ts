@@ -1,6 +1,7 @@
 import { createAppendList, forkList, pushTo, type AppendList } from "../../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
+import { SeriesTable, type SavedSeries } from "./series-table.ts";
 import type { Network } from "../network/network.ts";
 import type { Node } from "../node/node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
@@ -10,7 +11,10 @@ import { groupReplicas, measureProgress, type ReplicaProgress } from "../program
 /** The measures of all nodes at one time. */
 export interface Sample {
   readonly timeUs: number;
-  /** The value of each sampled counter and gauge of each node, in the order of `Samples.columns`. */
+  /**
+   * The value of each sampled counter and gauge of each node, in the order of `Samples.columns`. The row is computed on
+   * first use. To read a column in many samples, use `Samples.sumOf`, which is much cheaper for a large fleet.
+   */
   readonly values: Float64Array;
   /**
    * The same counters and gauges as in `values`, but read before any event at `timeUs` runs. Used for time spans that
@@ -33,11 +37,9 @@ export interface Sample {
 
 /**
  * An extra sample of the backlogs, taken at a varying offset between two regular samples. The offset varies so that a
- * periodic workload cannot cause aliasing.
+ * periodic workload cannot cause aliasing. `Samples.addOffGridTo` reads its gauges.
  */
 export interface OffGridSample {
-  /** The readings of the gauges of queued work and work in flight, in the order of `Samples.offGridColumns`. */
-  readonly values: readonly number[];
   readonly cpuQueues: Sample["cpuQueues"];
   readonly stores: Sample["stores"];
 }
@@ -101,15 +103,13 @@ export interface SampleColumn {
  * Programs are polled when a sample is due. The interval is 100 ms for the first 10 minutes, 1 s until 100 minutes, 10
  * s until 1,000 minutes, and so on. The schedule does not depend on the length of the run, so a run that branches from
  * this one can share the samples.
+ *
+ * The cost follows the work, not the number of nodes. A node whose measures are predictable (see `isSteady`) is not
+ * polled again until its next event, and only changes are stored.
  */
 export class Samples {
+  /** The columns of each node are consecutive. */
   readonly columns: readonly SampleColumn[];
-  /**
-   * The indexes into `columns` of the gauges of queued work and work in flight. Sampling at a fixed interval could
-   * always hit the same phase of a periodic workload, so these gauges are also read once at a varying time between
-   * samples (see `OffGridSample`).
-   */
-  readonly offGridColumns: readonly number[];
   /** The node IDs of the replicas of each replicated store, in the same order as the stores in `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
   /** Undefined if no gauge is tracked. */
@@ -120,11 +120,8 @@ export class Samples {
    */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
-  /**
-   * The reading of all counters and gauges that was taken just before the events at `nextUs`. It is held here until
-   * those events have finished and the sample is taken, and then becomes `Sample.before`.
-   */
-  #before: Float64Array | undefined;
+  /** Whether the nodes have been polled for `Sample.before` of the next sample. */
+  #hasBefore = false;
   /**
    * The `OffGridSample` that will be attached to the next regular sample. It is an extra reading of queue lengths,
    * taken at a varying time to avoid aliasing with a periodic workload. Undefined from each regular sample until that
@@ -136,74 +133,49 @@ export class Samples {
    * regular samples, to avoid aliasing with a periodic workload.
    */
   #offGridUs: number;
-  readonly #offGridReaders: readonly ((nowUs: number) => number)[];
-  /** For each node, the indexes of its sampled measures. */
-  readonly #sampled: readonly (readonly number[])[];
-  /**
-   * The nodes for which the offered load is sampled, as two counters: requests sent to the node, and retries among
-   * them. In a sample's `values`, these counters follow the values that the programs report.
-   */
-  readonly #offered: readonly NodeId[];
-  /**
-   * The nodes for which the gauge `queued` is sampled. It counts all requests that wait at the node: in the program's
-   * own queue, for a pause to end, or for the CPU.
-   *
-   * If the program has a `queue-length` gauge, `waiting` is that gauge's index in `Sample.values`.
-   */
-  readonly #queued: readonly { readonly id: NodeId; readonly waiting: number | undefined }[];
-  /**
-   * The nodes for which the counter `delayed` is sampled: the number of requests that arrived while the node was paused
-   * or its CPU was busy.
-   */
-  readonly #delayed: readonly NodeId[];
-  /** The buffer that backs the newest samples. `#rows` is the number of samples in it. */
-  #page = NO_PAGE;
-  #rows = ROWS_PER_PAGE;
+  /** What is sampled, by node ID. */
+  readonly #plans: readonly SamplingPlan[];
+  readonly #series: SeriesTable;
+  /** The off-grid readings, stored under the time of the regular sample that follows them. */
+  readonly #offGridSeries: SeriesTable;
+  /** For each node, the polls that it still needs, as a mask of `POLL` bits. */
+  readonly #due: Uint8Array;
+  /** The nodes that have any bit set in `#due`, in no particular order. */
+  readonly #active: NodeId[] = [];
+  /** The buffer that is passed to `SeriesTable.record`. */
+  readonly #fields: Float64Array;
+  /** The estimated memory use of `#taken`, in bytes. */
+  #takenBytes = 0;
 
   constructor(nodes: readonly Node[], sampling?: Sampling, tracked: readonly TrackedGauge[] = []) {
-    const isMeasured = sampling === "all" || (sampling === undefined && hasServices(nodes));
-    const columns: SampleColumn[] = [];
-    const waitingColumns = new Map<NodeId, number>();
-    this.#sampled = nodes.map(({ id: node, program, spec }) => {
-      if (program.metrics?.measures === undefined) return NONE;
-      const indexes: number[] = [];
-      Object.entries(program.metrics.measures).forEach(([name, { role, canChange }], index) => {
-        if (
-          !isMeasured &&
-          !program.forwarding?.isAsync &&
-          (role === undefined || canChange?.(spec.options) === false)
-        )
-          return;
-        indexes.push(index);
-        if (name === "queue-length") waitingColumns.set(node, columns.length);
-        columns.push({ node, name });
-      });
-      return indexes;
+    const isService = hasServices(nodes);
+    const isMeasured = sampling === "all" || (sampling === undefined && isService);
+    let plan: SamplingPlan;
+    this.#plans = nodes.map((node, id) => {
+      const previous = nodes[id - 1]?.spec;
+      const { program, options, kind } = node.spec;
+      const isSame = previous?.program === program && previous.options === options && previous.kind === kind;
+      return isSame ? plan : (plan = planSampling(node, isMeasured, isService));
     });
-    const replicas = nodes.filter(({ isReplica }) => isMeasured && isReplica);
-    this.#offered = hasServices(nodes) ? replicas.map(({ id }) => id) : [];
-    for (const node of this.#offered)
-      columns.push({ node, name: "offered" }, { node, name: "offered-retries" });
-    this.#queued = replicas.map(({ id }) => ({ id, waiting: waitingColumns.get(id) }));
-    for (const { id } of this.#queued) columns.push({ node: id, name: "queued" });
-    this.#delayed = replicas
-      .filter(({ program }) => program.metrics?.measures?.["waited"] === undefined)
-      .map(({ id }) => id);
-    for (const node of this.#delayed) columns.push({ node, name: "delayed" });
+    const columns: SampleColumn[] = [];
+    this.#plans.forEach(({ names }, node) => {
+      for (const name of names) columns.push({ node, name });
+    });
     this.columns = columns;
+    this.#series = new SeriesTable(this.#plans.map(({ names }) => names.length));
+    this.#offGridSeries = new SeriesTable(this.#plans.map(({ offGrid }) => offGrid.length));
+    this.#fields = new Float64Array(2 * this.#plans.reduce((max, { names }) => Math.max(max, names.length), 0));
+    this.#due = new Uint8Array(nodes.length);
+    this.markAllChanged();
     const probes = (isMeasured ? tracked : []).flatMap((gauge) =>
-      columns
-        .filter(({ name }) => name === gauge.measure)
-        .map(({ node, name }) => ({ ...gauge, node: nodes[node]!, read: gaugeReader(nodes[node]!, name) })),
+      nodes
+        .filter(({ id }) => this.#plans[id]!.names.includes(gauge.measure))
+        .map((node) => {
+          const read = gaugeReader(node.program, gauge.measure);
+          return { ...gauge, node, read: (nowUs: number) => read(node, nowUs) };
+        }),
     );
     this.gauges = probes.length === 0 ? undefined : new GaugeTracker(probes, nodes.length);
-    this.offGridColumns = columns.flatMap(({ node, name }, column) => {
-      const role = nodes[node]!.program.metrics?.measures?.[name]?.role;
-      return role === "backlog" || role === "in-flight" ? column : [];
-    });
-    this.#offGridReaders = this.offGridColumns.map((at) =>
-      gaugeReader(nodes[columns[at]!.node]!, columns[at]!.name),
-    );
     this.stores = groupReplicas(nodes);
     this.nextUs = isMeasured || nodes.some(({ isReplica }) => !isReplica) ? FIRST_STEP_US : Infinity;
     this.#offGridUs = offGridTimeUs(this.nextUs);
@@ -214,27 +186,50 @@ export class Samples {
     return this.#taken;
   }
 
+  /** Returns the index in `columns` of a node's measure, or undefined if it is not sampled. */
+  columnOf(node: NodeId, name: string): number | undefined {
+    const at = this.#plans[node]!.names.indexOf(name);
+    return at < 0 ? undefined : this.#series.firstColumn(node) + at;
+  }
+
+  /** Returns the sum of some columns in each of `samples`, which must be in time order. */
+  sumOf(columns: readonly number[], samples: readonly Sample[]): number[] {
+    const sums = samples.map(() => 0);
+    for (const column of columns) this.addTo(sums, column, samples);
+    return sums;
+  }
+
+  /** Adds a column's value in each of `samples`, which must be in time order, to the same element of `sums`. */
+  addTo(sums: number[], column: number, samples: readonly Sample[]): void {
+    this.#series.addTo(sums, column, samples);
+  }
+
+  /** Like `addTo`, but for the off-grid readings. The column's role must be `backlog` or `in-flight`. */
+  addOffGridTo(sums: number[], column: number, samples: readonly Sample[]): void {
+    const { node, name } = this.columns[column]!;
+    const at = this.#plans[node]!.offGrid.findIndex((gauge) => gauge.name === name);
+    this.#offGridSeries.addTo(sums, this.#offGridSeries.firstColumn(node) + at, samples);
+  }
+
+  /** Writes `Sample.values` to the start of `row`, which must contain zeros, without keeping a copy. */
+  readRow(row: Float64Array, { timeUs }: Sample): void {
+    this.#series.readRow(row, timeUs, true);
+  }
+
   /** The estimated memory use of the samples so far, in bytes. */
   get sizeBytes(): number {
-    return this.#taken.length * this.#sampleBytes;
+    const seriesBytes = this.#series.sizeBytes + this.#offGridSeries.sizeBytes;
+    return this.#takenBytes + seriesBytes + (this.gauges?.sizeBytes ?? 0);
   }
 
-  /** Returns the time of the first sample that does not fit into `bytes`, in microseconds, or Infinity if sampling is off. */
-  timeToExceed(bytes: number): number {
-    if (this.nextUs === Infinity) return Infinity;
-    let [timeUs, left] = [0, Math.floor(bytes / this.#sampleBytes) + 1];
-    for (let spanUs = FIRST_SPAN_US; left > 0; spanUs *= 10) {
-      const stepUs = stepAt(timeUs);
-      const count = Math.min(left, (spanUs - timeUs) / stepUs);
-      timeUs += count * stepUs;
-      left -= count;
-      if (timeUs > Number.MAX_SAFE_INTEGER) return Infinity;
-    }
-    return timeUs;
+  /** Must be called whenever a node's state or counters may change, so that the next sample polls it. */
+  markChanged(node: NodeId): void {
+    if (this.#due[node] === 0) this.#active.push(node);
+    this.#due[node] = POLL.regular | POLL.offGrid;
   }
 
-  get #sampleBytes(): number {
-    return SAMPLE_BYTES + (this.columns.length + this.offGridColumns.length) * Float64Array.BYTES_PER_ELEMENT;
+  markAllChanged(): void {
+    for (let node = 0; node < this.#due.length; node++) this.markChanged(node);
   }
 
   /**
@@ -243,7 +238,7 @@ export class Samples {
    */
   get horizonUs(): number {
     if (this.#offGrid === undefined) return this.#offGridUs;
-    return this.#before === undefined ? this.nextUs - 1 : this.nextUs;
+    return this.#hasBefore ? this.nextUs : this.nextUs - 1;
   }
 
   /**
@@ -260,9 +255,21 @@ export class Samples {
    * after all events up to `horizonUs` have run.
    */
   takeOffGrid(nodes: readonly Node[]): void {
+    const fields = this.#fields;
+    for (const id of this.#active) {
+      const { offGrid } = this.#plans[id]!;
+      if (offGrid.length > 0) {
+        for (let at = 0; at < offGrid.length; at++) {
+          fields[at] = offGrid[at]!.read(nodes[id]!, this.#offGridUs);
+          fields[offGrid.length + at] = 0;
+        }
+        this.#offGridSeries.record(id, this.nextUs, false, fields);
+      }
+      if (isSteady(nodes[id]!, this.#offGridUs)) this.#due[id]! &= ~POLL.offGrid;
+    }
+    this.#dropSettled();
     this.#offGrid = {
-      values: this.#offGridReaders.map((read) => read(this.#offGridUs)),
-      cpuQueues: measureCpuQueues(nodes),
+      cpuQueues: measureCpuQueues(nodes, this.#active),
       stores: this.stores.map((ids) => measureProgress(nodes, ids)),
     };
   }
@@ -272,65 +279,54 @@ export class Samples {
    * the events that are scheduled for exactly that time. If there are no such events, the call can be skipped.
    */
   takeBefore(nodes: readonly Node[]): void {
-    this.gauges?.closeInterval(this.nextUs);
-    this.#before = this.#measure(nodes);
+    this.gauges?.closeInterval(this.nextUs, this.#active);
+    this.#poll(nodes);
+    this.#hasBefore = true;
   }
 
-  /** Measures all nodes after the events at `nextUs`. */
+  /** Measures the nodes after the events at `nextUs`. */
   take(nodes: readonly Node[], pendingEvents: number, network: Network): void {
-    if (this.#before === undefined) this.gauges?.closeInterval(this.nextUs);
-    const values = this.#measure(nodes);
-    const waits = measureWaits(nodes, network, this.nextUs);
-    pushTo(this.#taken, {
-      timeUs: this.nextUs,
-      values,
-      before: this.#before ?? values,
+    const timeUs = this.nextUs;
+    if (!this.#hasBefore) this.gauges?.closeInterval(timeUs, this.#active);
+    this.#poll(nodes);
+    const sample = new StoredSample(this.#series, {
+      timeUs,
       pendingEvents,
-      waits,
-      cpuQueues: measureCpuQueues(nodes),
+      waits: measureWaits(nodes, this.#active, network, timeUs),
+      cpuQueues: measureCpuQueues(nodes, this.#active),
       stores: this.stores.map((ids) => measureProgress(nodes, ids)),
       offGrid: this.#offGrid!,
     });
-    this.#before = this.#offGrid = undefined;
-    this.nextUs += stepAt(this.nextUs);
+    pushTo(this.#taken, sample);
+    this.#takenBytes += sampleBytes(sample);
+    for (const id of this.#active)
+      if (isSteady(nodes[id]!, timeUs) && this.gauges?.isSilent(id) !== false) this.#due[id]! &= ~POLL.regular;
+    this.#dropSettled();
+    this.#hasBefore = false;
+    this.#offGrid = undefined;
+    this.nextUs += stepAt(timeUs);
     this.#offGridUs = offGridTimeUs(this.nextUs);
   }
 
-  #measure(nodes: readonly Node[]): Float64Array {
-    const values = this.#allocateRow();
-    let at = 0;
-    for (let id = 0; id < this.#sampled.length; id++) {
-      const indexes = this.#sampled[id]!;
-      if (indexes.length === 0) continue;
-      const measured = measureNode(nodes[id]!, this.nextUs);
-      for (let index = 0; index < indexes.length; index++) values[at++] = measured[indexes[index]!]!;
+  #poll(nodes: readonly Node[]): void {
+    for (const id of this.#active) {
+      const plan = this.#plans[id]!;
+      if (plan.names.length === 0) continue;
+      readFields(nodes[id]!, plan, this.nextUs, this.#fields);
+      this.#series.record(id, this.nextUs, this.#hasBefore, this.#fields);
     }
-    for (const id of this.#offered) {
-      values[at++] = nodes[id]!.offered;
-      values[at++] = nodes[id]!.offeredRetries;
-    }
-    for (const { id, waiting } of this.#queued) {
-      const node = nodes[id]!;
-      // Compute `queued`: the requests in the program's queue, those that are blocked by a pause, and those that wait
-      // for the CPU. The program's `queue-length` gauge, if it has one, already covers the first two.
-      values[at++] =
-        (waiting === undefined ? (node.held?.count ?? 0) : values[waiting]!) + cpuQueueLength(node);
-    }
-    for (const id of this.#delayed) values[at++] = nodes[id]!.delayed;
-    return values;
   }
 
-  /**
-   * Allocates a row for a sample from the current page. A separate buffer for each sample would cost more than polling
-   * the programs.
-   */
-  #allocateRow(): Float64Array {
-    const { length } = this.columns;
-    if (this.#rows === ROWS_PER_PAGE) {
-      this.#page = new ArrayBuffer(ROWS_PER_PAGE * length * Float64Array.BYTES_PER_ELEMENT);
-      this.#rows = 0;
-    }
-    return new Float64Array(this.#page, this.#rows++ * length * Float64Array.BYTES_PER_ELEMENT, length);
+  #dropSettled(): void {
+    let count = 0;
+    for (const id of this.#active) if (this.#due[id] !== 0) this.#active[count++] = id;
+    this.#active.length = count;
+  }
+
+  /** Packs the samples to save memory, including those that earlier checkpoints of the run share. */
+  pack(checkpoints: readonly SavedSamples[]): void {
+    this.#series.pack(checkpoints.map(({ series }) => series));
+    this.#offGridSeries.pack(checkpoints.map(({ offGridSeries }) => offGridSeries));
   }
 
   /** Stops sampling, for a run whose samples will not be used. */
@@ -342,20 +338,133 @@ export class Samples {
     return {
       taken: forkList(this.#taken),
       nextUs: this.nextUs,
-      before: this.#before,
+      takenBytes: this.#takenBytes,
+      series: this.#series.checkpoint(),
+      offGridSeries: this.#offGridSeries.checkpoint(),
+      hasBefore: this.#hasBefore,
       offGrid: this.#offGrid,
       gauges: this.gauges?.checkpoint(),
     };
   }
 
-  restore({ taken, nextUs, before, offGrid, gauges }: SavedSamples): void {
-    this.gauges?.restore(gauges!);
-    this.#before = before;
-    this.#taken = forkList(taken);
-    this.nextUs = nextUs;
-    this.#offGrid = offGrid;
-    this.#offGridUs = offGridTimeUs(nextUs);
+  /** Continues from a checkpoint. No sample may have been taken yet. */
+  restore(saved: SavedSamples): void {
+    this.gauges?.restore(saved.gauges!);
+    this.#taken = forkList(saved.taken);
+    this.#takenBytes = saved.takenBytes;
+    this.#series.restore(saved.series);
+    this.#offGridSeries.restore(saved.offGridSeries);
+    this.#hasBefore = saved.hasBefore;
+    this.#offGrid = saved.offGrid;
+    this.nextUs = saved.nextUs;
+    this.#offGridUs = offGridTimeUs(saved.nextUs);
   }
+}
+
+class StoredSample implements Sample {
+  readonly timeUs: number;
+  readonly pendingEvents: number;
+  readonly waits: Sample["waits"];
+  readonly cpuQueues: Sample["cpuQueues"];
+  readonly stores: Sample["stores"];
+  readonly offGrid: OffGridSample;
+  readonly #series: SeriesTable;
+  #values: Float64Array | undefined;
+  #before: Float64Array | undefined;
+
+  constructor(series: SeriesTable, fields: Omit<Sample, "values" | "before">) {
+    this.#series = series;
+    this.timeUs = fields.timeUs;
+    this.pendingEvents = fields.pendingEvents;
+    this.waits = fields.waits;
+    this.cpuQueues = fields.cpuQueues;
+    this.stores = fields.stores;
+    this.offGrid = fields.offGrid;
+  }
+
+  get values(): Float64Array {
+    return (this.#values ??= this.#series.readRow(new Float64Array(this.#series.width), this.timeUs, true));
+  }
+
+  get before(): Float64Array {
+    return (this.#before ??= this.#series.readRow(new Float64Array(this.#series.width), this.timeUs, false));
+  }
+}
+
+/** Estimates the size of a sample without its values. */
+function sampleBytes({ waits, cpuQueues, stores, offGrid }: Sample): number {
+  const replicas = stores.reduce((count, { length }) => count + length, 0);
+  return 250 + 90 * waits.length + 40 * (cpuQueues.size + offGrid.cpuQueues.size) + 2 * 70 * replicas;
+}
+
+/** The columns of a node: some of its program's measures, followed by those of the simulator. */
+interface SamplingPlan {
+  readonly names: readonly string[];
+  /** The sampled measures of the program, with their indexes in `Program.metrics.measures`. */
+  readonly measures: readonly { readonly index: number; readonly measure: Measure }[];
+  readonly builtIn: readonly NodeReader[];
+  /**
+   * The gauges of queued work and work in flight. Sampling at a fixed interval could always hit the same phase of a
+   * periodic workload, so these gauges are also read once at a varying time between samples (see `OffGridSample`).
+   */
+  readonly offGrid: readonly { readonly name: string; readonly read: NodeReader }[];
+}
+
+type NodeReader = (node: Node, nowUs: number) => number;
+
+function planSampling({ program, spec, isReplica }: Node, isMeasured: boolean, isService: boolean): SamplingPlan {
+  const declared = program.metrics?.measures ?? {};
+  const measures = Object.entries(declared)
+    .map(([name, measure], index) => ({ name, index, measure }))
+    .filter(
+      ({ measure: { role, canChange } }) =>
+        isMeasured || program.forwarding?.isAsync || (role !== undefined && canChange?.(spec.options) !== false),
+    );
+  const builtIn = new Map<string, NodeReader>();
+  if (isMeasured && isReplica) {
+    if (isService) {
+      builtIn.set("offered", ({ offered }) => offered);
+      builtIn.set("offered-retries", ({ offeredRetries }) => offeredRetries);
+    }
+    builtIn.set("queued", gaugeReader(program, "queued"));
+    if (declared["waited"] === undefined) builtIn.set("delayed", ({ delayed }) => delayed);
+  }
+  return {
+    names: [...measures.map(({ name }) => name), ...builtIn.keys()],
+    measures,
+    builtIn: Array.from(builtIn.values()),
+    offGrid: measures
+      .filter(({ measure: { role } }) => role === "backlog" || role === "in-flight")
+      .map(({ name }) => ({ name, read: gaugeReader(program, name) })),
+  };
+}
+
+/** Writes the values of a node's columns to `fields`, followed by their increases per microsecond. */
+function readFields(node: Node, plan: SamplingPlan, nowUs: number, fields: Float64Array): void {
+  const { measures, builtIn, names } = plan;
+  const values = measures.length === 0 ? NONE : measureNode(node, nowUs);
+  for (let at = 0; at < measures.length; at++) {
+    const { index, measure } = measures[at]!;
+    fields[at] = values[index]!;
+    fields[names.length + at] = measure.slope === undefined ? 0 : slopeOf(node, measure);
+  }
+  for (let at = measures.length; at < names.length; at++) {
+    fields[at] = builtIn[at - measures.length]!(node, nowUs);
+    fields[names.length + at] = 0;
+  }
+}
+
+function slopeOf({ state, status, held }: Node, measure: Measure): number {
+  if (state === undefined || (status === "paused" && measure.stopsWhilePaused)) return 0;
+  return measure.slope!(state) + (measure.whilePaused === "time" ? (held?.count ?? 0) : 0);
+}
+
+/** Whether a node has no work for its CPU or disk, and its measures only follow their slopes until its next event. */
+function isSteady(node: Node, nowUs: number): boolean {
+  const { program, state } = node;
+  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || node.disk.busyUntilUs > nowUs) return false;
+  if (state === undefined) return node.accounting === undefined;
+  return program.metrics === undefined || program.metrics.isSteady?.(state, nowUs) === true;
 }
 
 /**
@@ -372,18 +481,25 @@ function offGridTimeUs(sampleUs: number): number {
   return sampleUs - 1 - Math.floor(phase * (stepUs - 1));
 }
 
-function measureCpuQueues(nodes: readonly Node[]): Sample["cpuQueues"] {
-  const busy = nodes.filter((node) => cpuQueueLength(node) > 0);
-  return busy.length === 0 ? NO_CPU_QUEUES : new Map(busy.map((node) => [node.id, cpuQueueLength(node)]));
+function measureCpuQueues(nodes: readonly Node[], active: readonly NodeId[]): Sample["cpuQueues"] {
+  const busy = active.filter((id) => cpuQueueLength(nodes[id]!) > 0).sort((a, b) => a - b);
+  return busy.length === 0 ? NO_CPU_QUEUES : new Map(busy.map((id) => [id, cpuQueueLength(nodes[id]!)]));
 }
 
-function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): readonly ResourceWait[] {
+function measureWaits(
+  nodes: readonly Node[],
+  active: readonly NodeId[],
+  network: Network,
+  nowUs: number,
+): readonly ResourceWait[] {
   const waits: ResourceWait[] = [];
   const minUs = nowUs + MIN_WAIT_US;
-  for (const node of nodes) {
+  for (const id of active) {
+    const node = nodes[id]!;
     if (node.busyUntilUs >= minUs) waits.push(waitOf(node, "CPU", node.busyUntilUs - nowUs));
     if (node.disk.busyUntilUs >= minUs) waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
   }
+  waits.sort((a, b) => a.node - b.node);
   for (const [id, untilUs] of network.sendersBusyAt(minUs))
     waits.push(waitOf(nodes[id]!, "network", Math.ceil(untilUs - nowUs)));
   return waits.length === 0 ? NO_WAITS : waits;
@@ -448,16 +564,17 @@ export function discountPause(node: Node, nowUs: number): void {
  * Returns a function that reads the named gauge of a node. The function returns the value that a sample would record,
  * but avoids computing the node's other counters and gauges if it can.
  */
-function gaugeReader(node: Node, name: string): (nowUs: number) => number {
-  const measures = node.program.metrics?.measures ?? {};
+function gaugeReader(program: Node["program"], name: string): NodeReader {
+  const measures = program.metrics?.measures ?? {};
   if (name === "queued") {
-    const waiting =
-      "queue-length" in measures ? gaugeReader(node, "queue-length") : () => node.held?.count ?? 0;
-    return (nowUs) => waiting(nowUs) + cpuQueueLength(node);
+    // The program's `queue-length` gauge, if it has one, includes the requests that are blocked by a pause.
+    const waiting: NodeReader =
+      "queue-length" in measures ? gaugeReader(program, "queue-length") : ({ held }) => held?.count ?? 0;
+    return (node, nowUs) => waiting(node, nowUs) + cpuQueueLength(node);
   }
   const measure = measures[name]!;
   const index = Object.keys(measures).indexOf(name);
-  return (nowUs) =>
+  return (node, nowUs) =>
     node.state === undefined || measure.of === undefined
       ? measureNode(node, nowUs)[index]!
       : measure.of(node.state, nowUs) + (measure.whilePaused === "requests" ? (node.held?.count ?? 0) : 0);
@@ -614,17 +731,17 @@ export function hasServices(nodes: readonly Pick<Node, "isReplica" | "program">[
 export interface SavedSamples {
   readonly taken: AppendList<Sample>;
   readonly nextUs: number;
-  readonly before: Float64Array | undefined;
+  readonly takenBytes: number;
+  readonly series: SavedSeries;
+  readonly offGridSeries: SavedSeries;
+  readonly hasBefore: boolean;
   readonly offGrid: OffGridSample | undefined;
   readonly gauges: SavedGauges | undefined;
 }
 
 const NONE: readonly number[] = [];
-const NO_PAGE = new ArrayBuffer(0);
+const POLL = { regular: 1, offGrid: 2 } as const;
 const GOLDEN_RATIO = 1.618033988749895;
-const ROWS_PER_PAGE = 32;
-/** The size of a sample without its values. */
-const SAMPLE_BYTES = 400;
 const FIRST_STEP_US = 100_000;
 const FIRST_SPAN_US = 600_000_000;
 

@@ -1,5 +1,6 @@
 import { assert, countLeading, isDeepEqual, lastOf, valueAt, valuesOf } from "../../base/index.ts";
 import {
+  defaultResult,
   measureNode,
   type MeasuredSpan,
   type Node,
@@ -79,17 +80,17 @@ function resultOf(view: RunView, measure: string): number | null {
   );
   const { gauges } = cluster.samples;
   if (gauges === undefined || fromUs > untilUs) return null;
-  const rows = valuesOf(gauges.intervals)
-    .filter(({ endUs }) => endUs > fromUs && endUs <= untilUs)
-    .map(({ results }) => results);
+  const rows = valuesOf(gauges.intervals).filter(({ endUs }) => endUs > fromUs && endUs <= untilUs);
   const reachesEnd = (part?.toUs ?? Infinity) > whole.untilUs;
-  if (reachesEnd && untilUs >= (lastOf(gauges.intervals)?.endUs ?? 0)) rows.push(gauges.openResults(untilUs));
+  if (reachesEnd && untilUs >= (lastOf(gauges.intervals)?.endUs ?? 0)) rows.push(gauges.openInterval(untilUs));
+  const isSelected = gauges.probes.map((probe) => isTracked(probe) && replicas?.has(probe.node.id) !== false);
+  if (rows.length === 0 || !isSelected.includes(true)) return null;
   const combine = level === undefined ? Math.max : Math.min;
-  let result: number | null = null;
-  gauges.probes.forEach((probe, index) => {
-    if (!isTracked(probe) || replicas?.has(probe.node.id) === false) return;
-    for (const row of rows) result = combine(result ?? row[index]!, row[index]!);
-  });
+  let result = defaultResult({ measure, range: level });
+  for (const { probes, results } of rows)
+    probes.forEach((probe, at) => {
+      if (isSelected[probe]) result = combine(result, results[at]!);
+    });
   return result;
 }
 

@@ -357,12 +357,12 @@ function completionsOf(cluster: Cluster, { nodes, slowByBin }: Group): ResponseC
       );
     }
   };
-  for (const { timeUs, values } of valuesOf(taken)) {
-    const sum = (wanted: readonly number[]): number =>
-      wanted.reduce((all, column) => all + values[column]!, 0);
+  const samples = valuesOf(taken);
+  const [oks, errors, slows] = [good, bad, slow].map((wanted) => cluster.samples.sumOf(wanted, samples));
+  samples.forEach(({ timeUs }, at) => {
     addBefore(timeUs);
-    completions.addSample(timeUs, sum(good) - sum(slow), sum(bad) + sum(slow));
-  }
+    completions.addSample(timeUs, oks![at]! - slows![at]!, errors![at]! + slows![at]!);
+  });
   if (taken.length > 0) addBefore(Infinity);
   completions.flush(cluster.spec.untilUs);
   return completions;

@@ -29,6 +29,14 @@ export function nextLimitCheck(events: number): number {
   return events + LIMIT_CHECK_INTERVAL - (events % LIMIT_CHECK_INTERVAL);
 }
 
+/** Number of samples between limit checks. Samples can fill the memory of a run that has few events. */
+const SAMPLE_CHECK_INTERVAL = 32;
+
+/** Like `nextLimitCheck`, but returns the number of samples at which the limits are checked next. */
+export function nextSampleCheck({ samples: { taken } }: Cluster): number {
+  return taken.length + SAMPLE_CHECK_INTERVAL - (taken.length % SAMPLE_CHECK_INTERVAL);
+}
+
 /**
  * Describes the limit that a run has exceeded, if any.
  *

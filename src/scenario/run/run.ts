@@ -2,7 +2,7 @@ import { recordOf, shellQuote } from "../../base/index.ts";
 import { Cluster, type Checkpoint, type ClusterSpec, type PlannedFault } from "../../runtime/index.ts";
 import { Trace, type TraceLevel } from "../../kernel/index.ts";
 import type { Coverage, Recovery } from "../../metrics/index.ts";
-import { findExceededLimit, nextLimitCheck } from "./limits.ts";
+import { findExceededLimit, nextLimitCheck, nextSampleCheck } from "./limits.ts";
 import type { CheckResult } from "../evaluate/checks.ts";
 import { referencesIn } from "../expressions/expression.ts";
 import type { ClaimResult } from "../claims/claim.ts";
@@ -315,15 +315,14 @@ class ScenarioRun implements Run {
     if (this.#exceededLimit !== undefined) return "budget";
     const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
     const { cluster } = this;
-    // A large idle fleet fills the memory with samples between two of the checks below, which count events.
-    const fullUs = cluster.samples.timeToExceed(this.scenario.limits.memoryBytes);
     while (cluster.events < maxEvents) {
       const nextCheckAt = Math.min(nextLimitCheck(cluster.events), this.scenario.limits.events);
-      const isAtTime = this.#execute(Math.min(untilUs, fullUs), Math.min(maxEvents, nextCheckAt));
-      if (isAtTime && Math.min(untilUs, fullUs) >= cluster.spec.untilUs) return "done";
-      // Check the scenario's resource limits only at predetermined event counts (`nextCheckAt`), not whenever this call
+      const maxSamples = nextSampleCheck(cluster);
+      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, nextCheckAt), maxSamples);
+      if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
+      // Check the scenario's resource limits only at predetermined counts of events and samples, not whenever this call
       // returns. That way, a run stops at the same event whether the caller advances it in one step or in many.
-      if (isAtTime ? fullUs <= untilUs : cluster.events >= nextCheckAt)
+      if (cluster.events >= nextCheckAt || cluster.samples.taken.length >= maxSamples)
         this.#exceededLimit = findExceededLimit(this.scenario, cluster);
       if (shouldStop?.() === true) this.#exceededLimit ??= WALL_TIME;
       if (this.#exceededLimit !== undefined) return "budget";
@@ -372,9 +371,9 @@ class ScenarioRun implements Run {
   }
 
   /** Returns true if no events remain before `untilUs`. */
-  #execute(untilUs: number, maxEvents: number): boolean {
+  #execute(untilUs: number, maxEvents: number, maxSamples: number): boolean {
     try {
-      return this.cluster.run(untilUs, maxEvents);
+      return this.cluster.run(untilUs, maxEvents, maxSamples);
     } catch (error) {
       throw toInternalError(error, this.scenario, this.seed, this.cluster);
     }

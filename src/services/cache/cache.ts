@@ -153,6 +153,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply | Cancel, Ca
     saveAccounting: countCrashLosses,
     measures: cacheMeasures,
     measure: measureCache,
+    isSteady: ({ overdue }) => overdue.size === 0,
     measureDown: (saved) => measureDownCache(saved as CrashLosses),
   },
   recovery: {

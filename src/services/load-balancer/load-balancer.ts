@@ -168,6 +168,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.servers.alive.length,
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
     ],
+    isSteady: ({ limiter, options }, nowUs) => burstInUse(limiter, options.rateLimit, nowUs) === 0,
   },
   recovery: {
     feedback(config) {

@@ -1,15 +1,22 @@
 import type { ServiceOptions } from "./options.ts";
 import { callerBurst } from "../../rpc/index.ts";
 import type { Measure } from "../../runtime/index.ts";
-import { areaUntil } from "../occupancy.ts";
+import { areaUntil, type Occupancy } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { describeResources } from "./steps/resource-use.ts";
 import { inFlightLimit, type ServiceState } from "./state.ts";
 
-type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): number };
+type Measured = Omit<Measure, "of" | "slope"> & {
+  of(state: ServiceState, nowUs: number): number;
+  slope?(state: ServiceState): number;
+};
 
 const counter = (description: string, of: Measured["of"]): Measured => ({ kind: "counter", description, of });
 const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "gauge", description, of });
+const integral = (description: string, of: (state: ServiceState) => Occupancy): Measured => ({
+  ...counter(description, (state, nowUs) => areaUntil(of(state), nowUs)),
+  slope: (state) => of(state).count,
+});
 
 const hasEndpoints = (options: unknown): boolean => (options as ServiceOptions).endpoints !== undefined;
 
@@ -137,9 +144,7 @@ export const serviceMeasures = {
   concurrency: gauge("requests that can run concurrently", ({ capacity }) => capacity.count),
   limit: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
   "in-flight-time": {
-    ...counter("total time that requests have spent in the service, µs", ({ occupancy }, nowUs) =>
-      areaUntil(occupancy, nowUs),
-    ),
+    ...integral("total time that requests have spent in the service, µs", ({ occupancy }) => occupancy),
     whilePaused: "time",
   },
   departed: counter("admitted requests that have left the service", ({ sojourn }) => sojourn.count),
@@ -147,18 +152,17 @@ export const serviceMeasures = {
     "total time that departed requests spent in the service, µs",
     ({ sojourn }) => sojourn.sum,
   ),
-  "available-slot-time": counter("available slot time, µs", ({ capacity }, nowUs) =>
-    areaUntil(capacity, nowUs),
-  ),
-  "busy-slot-time": counter("slot time in use, µs", ({ inUse }, nowUs) => areaUntil(inUse, nowUs)),
-  "health-check-time": counter("slot time used by health checks, µs", ({ checks }, nowUs) =>
-    areaUntil(checks.inUse, nowUs),
-  ),
-  "available-core-time": counter("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
-    cores === undefined ? areaUntil(capacity, nowUs) : cores * (nowUs - capacity.startUs),
-  ),
+  "available-slot-time": integral("available slot time, µs", ({ capacity }) => capacity),
+  "busy-slot-time": integral("slot time in use, µs", ({ inUse }) => inUse),
+  "health-check-time": integral("slot time used by health checks, µs", ({ checks }) => checks.inUse),
+  "available-core-time": {
+    ...counter("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
+      cores === undefined ? areaUntil(capacity, nowUs) : cores * (nowUs - capacity.startUs),
+    ),
+    slope: ({ options, capacity }) => options.cores ?? capacity.count,
+  },
   "busy-core-time": {
-    ...counter("core time in use, µs", ({ busyCores }, nowUs) => areaUntil(busyCores, nowUs)),
+    ...integral("core time in use, µs", ({ busyCores }) => busyCores),
     stopsWhilePaused: true,
   },
 } satisfies Readonly<Record<string, Measured>>;
@@ -167,4 +171,9 @@ const all: readonly Measured[] = Object.values(serviceMeasures);
 
 export function measureService(state: ServiceState, nowUs: number): readonly number[] {
   return all.map(({ of }) => of(state, nowUs));
+}
+
+/** Only the burst allowance changes without an event or a slope. It refills until none is in use. */
+export function isServiceSteady(state: ServiceState, nowUs: number): boolean {
+  return serviceMeasures["burst-usage"].of(state, nowUs) === 0;
 }

@@ -60,7 +60,7 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { measureService, serviceMeasures } from "./measures.ts";
+import { isServiceSteady, measureService, serviceMeasures } from "./measures.ts";
 import { serviceDemand } from "./demand.ts";
 import { serviceMetrics } from "./metrics.ts";
 import {
@@ -257,7 +257,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     relaysOperations: ({ endpoints }) => endpoints === undefined,
     isTransparent,
   },
-  metrics: { measures: serviceMeasures, measure: measureService },
+  metrics: { measures: serviceMeasures, measure: measureService, isSteady: isServiceSteady },
   recovery: {
     feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
     cooldowns(state, nowUs, workUs) {

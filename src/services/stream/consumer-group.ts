@@ -3,6 +3,7 @@ import type { DeferredRequest } from "../../rpc/index.ts";
 import type { Context, Durable, NodeId, Saturation } from "../../runtime/index.ts";
 import type { ConsumerOptions } from "../broker.ts";
 import type { GroupOptions } from "./options.ts";
+import type { PartitionLog } from "./partition-log.ts";
 
 /**
  * A consumer group and its offsets. Plain data. Partitions, members and deliveries are identified by index, and the
@@ -25,6 +26,10 @@ export interface ConsumerGroup {
   readonly processedUpTo: Float64Array;
   /** The next offset to deliver. */
   readonly next: Float64Array;
+  /** The sums of `processedUpTo` and `next` over all partitions. */
+  readonly offsetSums: Record<Position, number>;
+  /** The partitions whose `processedUpTo` is before the end of the log. The measures need not examine any others. */
+  readonly behind: Set<number>;
   /**
    * For each partition, the offset below which the metrics have already counted every message as processed or lost.
    * This offset stays in place when the group rewinds after a member dies, so redelivered messages are not counted
@@ -103,6 +108,10 @@ export interface ConsumerGroup {
   readonly saturation: Saturation;
 }
 
+type Logs = readonly PartitionLog[];
+
+export type Position = "processedUpTo" | "next";
+
 export interface Member {
   readonly node: NodeId;
   isInGroup: boolean;
@@ -163,6 +172,8 @@ export function createGroup(
     committed,
     processedUpTo,
     next: processedUpTo.slice(),
+    offsetSums: { processedUpTo: 0, next: 0 },
+    behind: new Set(),
     settled: processedUpTo.slice(),
     settledAhead: new Map(),
     deliveredUpTo: processedUpTo.slice(),
@@ -216,8 +227,16 @@ export function deliveriesInFlight({ deliveries, members }: ConsumerGroup): numb
   );
 }
 
-export function setDone(group: ConsumerGroup, partition: number, offset: number): void {
+export function setNext(group: ConsumerGroup, partition: number, offset: number): void {
+  group.offsetSums.next += offset - group.next[partition]!;
+  group.next[partition] = offset;
+}
+
+export function setDone(logs: Logs, group: ConsumerGroup, partition: number, offset: number): void {
+  group.offsetSums.processedUpTo += offset - group.processedUpTo[partition]!;
   group.processedUpTo[partition] = offset;
+  if (offset < logs[partition]!.messages.length) group.behind.add(partition);
+  else group.behind.delete(partition);
   const ahead = group.settledAhead.get(partition);
   for (let passed = group.settled[partition]!; passed < offset; passed++) ahead?.delete(passed);
   group.settled[partition] = Math.max(group.settled[partition]!, offset);
@@ -266,9 +285,9 @@ export function countUnsettled(group: ConsumerGroup, partition: number, from: nu
 }
 
 /** Sets a partition's position to `offset`. The partition must have no deliveries in flight. */
-export function seek(group: ConsumerGroup, partition: number, offset: number): void {
-  group.next[partition] = offset;
-  setDone(group, partition, offset);
+export function seek(logs: Logs, group: ConsumerGroup, partition: number, offset: number): void {
+  setNext(group, partition, offset);
+  setDone(logs, group, partition, offset);
 }
 
 /**

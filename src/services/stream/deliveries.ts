@@ -3,7 +3,7 @@ import { cancelCall, deriveKey, retransmitCall, type DeferredRequest } from "../
 import type { Context } from "../../runtime/index.ts";
 import { beginDelivery } from "../broker.ts";
 import { commit } from "./commits.ts";
-import { countUnsettled, seek, setDone, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
+import { countUnsettled, seek, setDone, setNext, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
 import { MAX_CONSUMER_GROUPS } from "./options.ts";
 import { applyRetention } from "./partition-log.ts";
 import type { StreamState } from "./state.ts";
@@ -29,7 +29,7 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   const { length } = state.logs[partition]!.messages;
   while (inFlight.length < group.options.maxPollRecords && next[partition]! < length) {
     const offset = next[partition]!;
-    next[partition] = offset + 1;
+    setNext(group, partition, offset + 1);
     const isRedelivery = offset < group.deliveredUpTo[partition]!;
     if (!isRedelivery) group.deliveredUpTo[partition] = offset + 1;
     const handle = slabInsert(deliveries, {
@@ -78,7 +78,7 @@ function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number
   if (log.first <= group.next[partition]!) return true;
   if (group.inFlight.has(partition)) return false;
   group.lost += countUnsettled(group, partition, 0, log.first);
-  seek(group, partition, log.first);
+  seek(state.logs, group, partition, log.first);
   return true;
 }
 
@@ -162,6 +162,7 @@ export function endDelivery(
   if (inFlight.length === 0) group.inFlight.delete(partition);
   const [oldest] = inFlight;
   setDone(
+    state.logs,
     group,
     partition,
     oldest === undefined ? group.next[partition]! : group.deliveries.items[oldest]!.offset,

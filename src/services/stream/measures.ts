@@ -2,32 +2,28 @@ import { valueAt } from "../../base/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
 import type { LogRecord } from "./partition-log.ts";
-import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
+import { countFrom, countLost, countAbandoned, firstOffset, type StreamState } from "./state.ts";
 
-/**
- * A counter or gauge of a stream. The method `of` computes its value. A caller that has already computed the oldest
- * retained offset of each partition can pass those offsets as `firsts`.
- */
-type Measured = Omit<Measure, "of"> & {
-  of(state: StreamState, nowUs: number, firsts?: readonly number[]): number;
-};
-type Compute = (state: StreamState, firsts: readonly number[], nowUs: number) => number;
+type Measured = Omit<Measure, "of"> & { of(state: StreamState, nowUs: number): number };
+type GroupMeasure = (state: StreamState, group: ConsumerGroup, nowUs: number) => number;
 
-const measured = (kind: Measure["kind"], description: string, compute: Compute): Measured => ({
-  kind,
-  description,
-  of: (state, nowUs, firstOffsets = retainedOffsets(state, nowUs)) => compute(state, firstOffsets, nowUs),
-});
-const gauge = (description: string, compute: Compute): Measured => measured("gauge", description, compute);
-const groupCounter = (
-  description: string,
-  of: (group: ConsumerGroup, firsts: readonly number[]) => number,
-): Measured =>
-  measured("counter", description, ({ groups }, firstOffsets) =>
-    groups.reduce((sum, group) => sum + of(group, firstOffsets), 0),
+const counter = (description: string, of: Measured["of"]): Measured => ({ kind: "counter", description, of });
+const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "gauge", description, of });
+const sumOfGroups =
+  (of: GroupMeasure): Measured["of"] =>
+  (state, nowUs) =>
+    state.groups.reduce((sum, group) => sum + of(state, group, nowUs), 0);
+const maxOfGroups =
+  (of: GroupMeasure): Measured["of"] =>
+  (state, nowUs) =>
+    state.groups.reduce((max, group) => Math.max(max, of(state, group, nowUs)), 0);
+const groupCounter = (description: string, of: (group: ConsumerGroup) => number): Measured =>
+  counter(
+    description,
+    sumOfGroups((_, group) => of(group)),
   );
 const edgeCounter = (description: string, field: "delivered" | "redelivered"): Measured =>
-  measured("counter", description, ({ rpc }) => rpc.edges.reduce((sum, edge) => sum + edge[field], 0));
+  counter(description, ({ rpc }) => rpc.edges.reduce((sum, edge) => sum + edge[field], 0));
 
 /** The counters and gauges of a stream, aggregated over its groups. */
 export const streamMeasures = {
@@ -51,23 +47,20 @@ export const streamMeasures = {
     role: "completed",
   },
   lost: {
-    ...groupCounter(
+    ...counter(
       "messages that expired or were lost in a crash before a group received them, or that it skipped",
-      countLost,
+      sumOfGroups(countLost),
     ),
     role: "dropped",
   },
   "max-lost": {
-    ...measured("counter", "messages lost by the group that lost the most", ({ groups }, firstOffsets) =>
-      Math.max(0, ...groups.map((group) => countLost(group, firstOffsets))),
-    ),
+    ...counter("messages lost by the group that lost the most", maxOfGroups(countLost)),
     outcome: "lost",
   },
   unconfirmed: {
     ...gauge(
       "deliveries that were abandoned without a response, and whose message was already committed or has expired",
-      ({ groups }, firstOffsets) =>
-        groups.reduce((sum, group) => sum + countAbandoned(group, firstOffsets), 0),
+      sumOfGroups(countAbandoned),
     ),
     outcome: "unconfirmed",
   },
@@ -77,18 +70,16 @@ export const streamMeasures = {
   ),
   "consumer-lag": gauge(
     "retained messages not yet processed by the group that is furthest behind",
-    (state, firstOffsets) =>
-      Math.max(0, ...state.groups.map((group) => countFrom(state, group.processedUpTo, firstOffsets))),
+    maxOfGroups((state, group, nowUs) => countFrom(state, group, "processedUpTo", nowUs)),
   ),
   age: {
-    ...gauge("age of the oldest unprocessed message, µs", (state, firstOffsets, nowUs) =>
-      Math.max(0, ...state.groups.map((group) => oldestAgeUs(state, group, firstOffsets, nowUs))),
-    ),
+    ...gauge("age of the oldest unprocessed message, µs", maxOfGroups(oldestAgeUs)),
     role: "lag",
   },
   "queue-length": {
-    ...gauge("messages that have yet to be sent to a consumer", (state, firstOffsets) =>
-      state.groups.reduce((sum, { next }) => sum + countFrom(state, next, firstOffsets), 0),
+    ...gauge(
+      "messages that have yet to be sent to a consumer",
+      sumOfGroups((state, group, nowUs) => countFrom(state, group, "next", nowUs)),
     ),
     role: "backlog",
     whilePaused: "requests",
@@ -107,8 +98,7 @@ export const streamMeasures = {
 const all: readonly Measured[] = Object.values(streamMeasures);
 
 export function measureStream(state: StreamState, nowUs: number): readonly number[] {
-  const firstOffsets = retainedOffsets(state, nowUs);
-  return all.map(({ of }) => of(state, nowUs, firstOffsets));
+  return all.map(({ of }) => of(state, nowUs));
 }
 
 /**
@@ -119,11 +109,10 @@ export function measureStream(state: StreamState, nowUs: number): readonly numbe
  * - `sinceUs` is the time at which the group's oldest unprocessed message was appended.
  */
 export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
-  const firstOffsets = retainedOffsets(state, nowUs);
   return state.groups
     .map((group) => ({
-      count: countFrom(state, group.next, firstOffsets) + deliveriesInFlight(group),
-      sinceUs: nowUs - oldestAgeUs(state, group, firstOffsets, nowUs),
+      count: countFrom(state, group, "next", nowUs) + deliveriesInFlight(group),
+      sinceUs: nowUs - oldestAgeUs(state, group, nowUs),
     }))
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
@@ -142,16 +131,11 @@ export function orderedBacklog({ logs, groups }: StreamState): LogRecord[] {
 }
 
 /** Returns the age of the oldest message that a group has not processed, or 0 if there is none. */
-function oldestAgeUs(
-  { logs }: StreamState,
-  { processedUpTo }: ConsumerGroup,
-  firstOffsets: readonly number[],
-  nowUs: number,
-): number {
+function oldestAgeUs(state: StreamState, { processedUpTo, behind }: ConsumerGroup, nowUs: number): number {
   let atUs = nowUs;
-  logs.forEach(({ messages }, partition) => {
-    const offset = Math.max(firstOffsets[partition]!, processedUpTo[partition]!);
-    if (offset < messages.length) atUs = Math.min(atUs, valueAt(messages, offset)!.atUs);
-  });
+  for (const partition of behind) {
+    const offset = Math.max(firstOffset(state, partition, nowUs), processedUpTo[partition]!);
+    atUs = Math.min(atUs, valueAt(state.logs[partition]!.messages, offset)?.atUs ?? nowUs);
+  }
   return nowUs - atUs;
 }

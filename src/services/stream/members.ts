@@ -5,7 +5,7 @@ import { commit, commitAll, commitMember, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
   cells,
-  seek,
+  seek, setNext,
   settle,
   type ConsumerGroup,
   type Delivery,
@@ -167,11 +167,11 @@ function revokePartitions(
       for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);
     if (options.commit === "before" && ignored !== undefined) {
-      next[partition] = ignored.offset;
+      setNext(group, partition, ignored.offset);
       commit(state, group, partition, ignored.offset, ctx);
     }
     withdraw(state, group, partition, isStillProcessing, ctx);
-    seek(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
+    seek(state.logs, group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
     persistPosition(state, group, partition, ctx);
   }

@@ -108,7 +108,7 @@ export function onRetry(state: StreamState, group: ConsumerGroup, handle: number
     return;
   }
   withdraw(state, group, partition, false, ctx);
-  seek(group, partition, group.processedUpTo[partition]!);
+  seek(state.logs, group, partition, group.processedUpTo[partition]!);
   deliver(state, group, partition, ctx);
 }
 
@@ -130,7 +130,7 @@ export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): 
     for (const handle of group.inFlight.get(partition) ?? []) abandon(group, group.deliveries.items[handle]!);
     withdraw(state, group, partition, false, ctx);
     group.lost += countUnsettled(group, partition, 0, first);
-    seek(group, partition, first);
+    seek(state.logs, group, partition, first);
     group.uncommitted.delete(partition);
     commit(state, group, partition, first, ctx);
     persistPosition(state, group, partition, ctx);

@@ -9,6 +9,7 @@ import {
   loadPersistedGroup,
   settle,
   type ConsumerGroup,
+  type Position,
 } from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type LogRecord } from "./partition-log.ts";
@@ -96,6 +97,9 @@ export function createStream(
             group.processedUpTo[partition] =
             group.next[partition] =
               Math.min(messages.length, committed[partition]!);
+        group.offsetSums.processedUpTo += group.processedUpTo[partition]!;
+        group.offsetSums.next += group.next[partition]!;
+        if (group.processedUpTo[partition]! < messages.length) group.behind.add(partition);
         group.deliveredUpTo[partition] = Math.min(messages.length, deliveredUpTo[partition]!);
         group.settled[partition] = Math.min(messages.length, settled[partition]!);
         const ahead = Array.from(settledAhead.get(partition) ?? []).filter(
@@ -196,19 +200,18 @@ export function retainedOffsets({ logs, options }: StreamState, nowUs: number): 
   return logs.map((log) => firstRetained(log, options.retention, nowUs));
 }
 
-/**
- * Counts the retained messages at or after `offsets`. `firstOffsets` holds the oldest retained offsets. Both arrays are
- * indexed by partition.
- */
-export function countFrom(
-  { appended }: StreamState,
-  offsets: Float64Array,
-  firstOffsets: readonly number[],
-): number {
-  return firstOffsets.reduce(
-    (left, first, partition) => left - Math.max(first, offsets[partition]!),
-    appended,
-  );
+/** Returns the oldest retained offset of one partition at `nowUs`. */
+export function firstOffset({ logs, options }: StreamState, partition: number, nowUs: number): number {
+  return firstRetained(logs[partition]!, options.retention, nowUs);
+}
+
+/** Counts the messages at or after a group's `position` that are retained at `nowUs`. */
+export function countFrom(state: StreamState, group: ConsumerGroup, position: Position, nowUs: number): number {
+  let count = state.appended - group.offsetSums[position];
+  if (state.options.retention !== undefined)
+    for (const partition of group.behind)
+      count -= Math.max(0, firstOffset(state, partition, nowUs) - group[position][partition]!);
+  return count;
 }
 
 /**
@@ -217,24 +220,23 @@ export function countFrom(
  * - If the group commits offsets before processing (`commit: before`), all of them count.
  * - Otherwise, only those whose message has expired from the log count.
  */
-export function countAbandoned(
-  { options, unconfirmed }: ConsumerGroup,
-  firstOffsets: readonly number[],
-): number {
+export function countAbandoned(state: StreamState, { options, unconfirmed }: ConsumerGroup, nowUs: number): number {
   if (options.commit === "before") return unconfirmed.size;
-  return Array.from(unconfirmed.values()).filter(({ partition, offset }) => offset < firstOffsets[partition]!)
-    .length;
+  return Array.from(unconfirmed.values()).filter(
+    ({ partition, offset }) => offset < firstOffset(state, partition, nowUs),
+  ).length;
 }
 
 /**
  * Counts the messages that a consumer group will never process. Includes messages that retention has deleted but that
  * are not in `group.lost` yet, because the group's position has not moved past them.
  */
-export function countLost(group: ConsumerGroup, firstOffsets: readonly number[]): number {
-  return firstOffsets.reduce(
-    (sum, first, partition) => sum + countUnsettled(group, partition, group.next[partition]!, first),
-    group.lost,
-  );
+export function countLost(state: StreamState, group: ConsumerGroup, nowUs: number): number {
+  let count = group.lost;
+  if (state.options.retention !== undefined)
+    for (const partition of group.behind)
+      count += countUnsettled(group, partition, group.next[partition]!, firstOffset(state, partition, nowUs));
+  return count;
 }
 
 /**

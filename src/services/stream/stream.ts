@@ -90,6 +90,7 @@ function append(state: StreamState, request: ClientRequest, ctx: Context): void 
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);
   for (const group of groups) {
+    if (group.processedUpTo[partition]! < logs[partition]!.messages.length) group.behind.add(partition);
     const isFull = group.inFlight.get(partition)?.length === group.options.maxPollRecords;
     const waiting = logs[partition]!.messages.length - 1 - group.next[partition]!;
     recordMessageArrival(group.saturation, isFull ? waiting : 0, state.rpc.edges[group.index]!);
@@ -104,17 +105,18 @@ export function onSynced(state: StreamState, _token: number, ctx: Context): void
 }
 
 const MAX_LISTED_PARTITIONS = 16;
+/** A description has no clock. At this time, only the messages that the stream has already deleted count as expired. */
+const BEFORE_EXPIRY = 0;
 
 function describeStream(state: StreamState, names: NodeNames): NodeDescription {
   const { groups, logs, appended } = state;
-  const firstOffsets = logs.map(({ first }) => first);
   return {
     brief: groups
-      .map((group) => `${group.name} lag ${countFrom(state, group.processedUpTo, firstOffsets)}`)
+      .map((group) => `${group.name} lag ${countFrom(state, group, "processedUpTo", BEFORE_EXPIRY)}`)
       .join(", "),
     rows: [
       ["messages", String(appended)],
-      ...groups.map((group): [string, string] => [group.name, formatProgress(state, group, firstOffsets)]),
+      ...groups.map((group): [string, string] => [group.name, formatProgress(state, group)]),
       ...logs
         .slice(0, MAX_LISTED_PARTITIONS)
         .map(({ messages }, partition): [string, string] => [
@@ -136,13 +138,13 @@ function describeStream(state: StreamState, names: NodeNames): NodeDescription {
   };
 }
 
-function formatProgress(state: StreamState, group: ConsumerGroup, firstOffsets: readonly number[]): string {
+function formatProgress(state: StreamState, group: ConsumerGroup): string {
   const { members } = group;
   const { redelivered } = state.rpc.edges[group.index]!;
-  const lost = countLost(group, firstOffsets);
+  const lost = countLost(state, group, BEFORE_EXPIRY);
   const present = members.filter(({ isInGroup }) => isInGroup).length;
   return [
-    `${countFrom(state, group.processedUpTo, firstOffsets)} behind`,
+    `${countFrom(state, group, "processedUpTo", BEFORE_EXPIRY)} behind`,
     `${present} of ${members.length} consumers`,
     ...(redelivered > 0 ? [`${redelivered} redelivered`] : []),
     ...(lost > 0 ? [`${lost} lost`] : []),

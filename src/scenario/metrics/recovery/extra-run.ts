@@ -3,7 +3,7 @@
  * run (the same run without faults). They have the same limits as the main run.
  */
 import type { Cluster } from "../../../runtime/index.ts";
-import { findExceededLimit, nextLimitCheck, type RunLimits } from "../../run/limits.ts";
+import { findExceededLimit, nextLimitCheck, nextSampleCheck, type RunLimits } from "../../run/limits.ts";
 
 export interface ExtraRunOptions {
   /**
@@ -65,7 +65,8 @@ export function runExtra(
       return limitName === undefined
         ? stop("was interrupted", "Use `lightcone run` without a time limit")
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
-    if (cluster.run(untilUs, Math.min(maxEvents, limits?.events ?? Infinity, nextLimitCheck(cluster.events))))
+    const nextCheckAt = Math.min(maxEvents, limits?.events ?? Infinity, nextLimitCheck(cluster.events));
+    if (cluster.run(untilUs, nextCheckAt, nextSampleCheck(cluster)))
       return undefined;
     const exceeded = limits && findExceededLimit({ limits }, cluster);
     if (exceeded !== undefined) return stop(`exceeded the limit of ${exceeded}`, RAISE_LIMITS_ADVICE);

@@ -85,7 +85,7 @@ export function loadOverTime(cluster: Cluster, limits: RunLimits, offeredAt?: st
     const columns = samples.columns.flatMap(({ node, name }, at) =>
       name === measure && ids.has(node) ? at : [],
     );
-    return rows.map(({ values }) => sum(columns.map((at) => values[at]!)));
+    return samples.sumOf(columns, rows);
   };
   const rates = (measure: string, owners = clients): number[] => {
     const totals = totalsAt(measure, points, owners);
@@ -218,7 +218,7 @@ function overflowLater(
   const hasQueue = samples.columns.some(({ node, name }, at) => {
     const { forwarding, metrics } = nodes[node]!.program;
     const isQueue = metrics?.measures?.[name]?.role === "backlog" && forwarding?.isAsync !== true;
-    return isQueue && last.every(({ values }) => values[at]! > 0);
+    return isQueue && samples.sumOf([at], last).every((length) => length > 0);
   });
   // Closed-loop clients bound the queue.
   const isOpenLoop = nodes.some((node) => loadOf(node)?.rate !== undefined);

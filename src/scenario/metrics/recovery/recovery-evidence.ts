@@ -831,9 +831,8 @@ function collectSystemEvidence(
 ): SystemEvidence[] {
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
-  const rows = taken.map(({ values }) => values);
   const waits = waitsByNode(taken, nodes);
-  const zeros = (): number[] => rows.map(() => 0);
+  const zeros = (): number[] => taken.map(() => 0);
   const byName = new Map<
     string,
     SystemEvidence &
@@ -887,43 +886,47 @@ function collectSystemEvidence(
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
   }
   const offGridSums = new Map<number[], number[]>();
-  const offGridIndexes = new Map(samples.offGridColumns.map((column, index) => [column, index]));
+  const withCpuQueue = new Set(
+    taken.flatMap(({ cpuQueues, offGrid }) => [...cpuQueues.keys(), ...offGrid.cpuQueues.keys()]),
+  );
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
     const system = byName.get(nameOf({ isReplica, spec }))!;
     if (outcome === "unconfirmed" && system.isAsync)
-      system.unconfirmed = rows.map((values, row) => values[column]! + (system.unconfirmed?.[row] ?? 0));
+      samples.addTo((system.unconfirmed ??= zeros()), column, taken);
     if (role === undefined) return;
     if (role === "dropped" && system.isAsync) {
-      const others = system.droppedByOutcome.get(outcome);
-      system.droppedByOutcome.set(
-        outcome,
-        rows.map((values, row) => values[column]! + (others?.[row] ?? 0)),
-      );
+      if (!system.droppedByOutcome.has(outcome)) system.droppedByOutcome.set(outcome, zeros());
+      samples.addTo(system.droppedByOutcome.get(outcome)!, column, taken);
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
-    // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
-    // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
-    const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
-      role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
-    const pausedRow =
-      (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
+    if (role === "lag") {
+      samples.sumOf([column], taken).forEach((lag, row) => (sums[row] = Math.max(sums[row]!, lag)));
+      return;
+    }
+    if (role !== "backlog" && role !== "in-flight") {
+      samples.addTo(sums, column, taken);
+      return;
+    }
     // Ignore a paused replica's backlog only if callers have stopped sending to it, for example after a failover. To
     // detect that, check whether its gauge has the same value at the start and the end of the last quarter of the
     // pause.
-    const isAbandoned =
-      rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
-    const counted = taken.slice(0, isAbandoned ? pausedRow : rows.length);
-    counted.forEach((sample, row) => {
-      const value = sample.values[column]! + atCpu(sample);
-      sums[row] = role === "lag" ? Math.max(sums[row]!, value) : sums[row]! + value;
-    });
-    const index = offGridIndexes.get(column);
-    if (index === undefined) return;
+    const pausedRow = abandoned?.get(node) ?? taken.length;
+    const quarter = taken[Math.floor((pausedRow + 3 * taken.length) / 4)];
+    const [before, atEnd] = quarter === undefined ? [] : samples.sumOf([column], [quarter, taken.at(-1)!]);
+    const counted = quarter !== undefined && before === atEnd ? taken.slice(0, pausedRow) : taken;
     const others = offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
-    counted.forEach(({ offGrid }, row) => (others[row]! += offGrid.values[index]! + atCpu(offGrid)));
+    samples.addTo(sums, column, counted);
+    samples.addOffGridTo(others, column, counted);
+    // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
+    // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
+    if (role === "backlog" && whilePaused === "requests" && withCpuQueue.has(node))
+      counted.forEach(({ cpuQueues, offGrid }, row) => {
+        sums[row]! += cpuQueues.get(node) ?? 0;
+        others[row]! += offGrid.cpuQueues.get(node) ?? 0;
+      });
   });
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;

@@ -1,5 +1,5 @@
 /** Reads the sampled series of a run's systems over one time span. */
-import { addToGroup, groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
+import { groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
 import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
@@ -17,7 +17,7 @@ export interface Component {
 export class MeasuredSystem {
   readonly components: readonly Component[];
   readonly #samples: readonly Sample[];
-  readonly #columns = new Map<string, number[]>();
+  readonly #series: Series;
 
   /** @param part - The IDs of the nodes to cover. Default: all. */
   constructor({ nodes, samples, spec }: Cluster, part?: ReadonlySet<NodeId>) {
@@ -42,21 +42,25 @@ export class MeasuredSystem {
       }
     }
     this.#samples = valuesOf(samples.taken);
-    samples.columns.forEach(({ node, name }, at) => addToGroup(this.#columns, `${node} ${name}`, at));
-    // The offered load includes the requests that the network loses, but those put no load on their receiver.
-    for (const { id } of canLoseMessages(spec) ? covered : [])
-      for (const suffix of ["", "-retries"]) {
-        const arrived = this.#columns.get(`${id} arrived${suffix}`);
-        if (arrived !== undefined) this.#columns.set(`${id} offered${suffix}`, arrived);
-      }
+    const isLossy = canLoseMessages(spec);
+    this.#series = {
+      sumOf: (columns, rows) => samples.sumOf(columns, rows),
+      // The offered load includes the requests that the network loses, but those put no load on their receiver.
+      columnOf: (id, name) =>
+        (isLossy && name.startsWith("offered") && part?.has(id) !== false
+          ? samples.columnOf(id, name.replace("offered", "arrived"))
+          : undefined) ?? samples.columnOf(id, name),
+    };
   }
 
   /** Returns the samples of a time span, or undefined if there are too few to average. */
   window(fromUs: number, toUs: number): LoadWindow | undefined {
     const samples = this.#samples.filter(({ timeUs }) => timeUs >= fromUs && timeUs <= toUs);
-    return samples.length < MIN_SAMPLES ? undefined : new LoadWindow(samples, this.#columns);
+    return samples.length < MIN_SAMPLES ? undefined : new LoadWindow(samples, this.#series);
   }
 }
+
+type Series = Pick<Cluster["samples"], "columnOf" | "sumOf">;
 
 const MIN_SAMPLES = 5;
 
@@ -85,19 +89,19 @@ export class LoadWindow {
   readonly fromUs: number;
   readonly toUs: number;
   readonly samples: readonly Sample[];
-  readonly #columns: ReadonlyMap<string, readonly number[]>;
+  readonly #series: Series;
   #waits: ReadonlyMap<string, readonly (Wait & { readonly sample: Sample })[]> | undefined;
 
-  constructor(samples: readonly Sample[], columns: ReadonlyMap<string, readonly number[]>) {
+  constructor(samples: readonly Sample[], series: Series) {
     this.samples = samples;
-    this.#columns = columns;
+    this.#series = series;
     this.fromUs = samples[0]!.timeUs;
     this.toUs = samples.at(-1)!.timeUs;
   }
 
   /** Returns the samples from index `first` to index `last`, inclusive. */
   slice(first: number, last: number): LoadWindow {
-    return new LoadWindow(this.samples.slice(first, last + 1), this.#columns);
+    return new LoadWindow(this.samples.slice(first, last + 1), this.#series);
   }
 
   has(nodes: readonly Node[], measure: string): boolean {
@@ -106,8 +110,12 @@ export class LoadWindow {
 
   /** Returns the increase per second of the sum of some counters. */
   rate(nodes: readonly Node[], ...measures: string[]): number {
-    const [first, last] = [this.samples[0]!.values, this.samples.at(-1)!.values];
-    return this.perSecond(sum(this.#columnsOf(nodes, measures).map((at) => last[at]! - first[at]!)));
+    const ends = [this.samples[0]!, this.samples.at(-1)!];
+    const increases = this.#columnsOf(nodes, measures).map((column) => {
+      const [first, last] = this.#series.sumOf([column], ends);
+      return last! - first!;
+    });
+    return this.perSecond(sum(increases));
   }
 
   perSecond(count: number): number {
@@ -126,8 +134,10 @@ export class LoadWindow {
     // `queued` is the only measure of the requests that a paused store or cache holds. It includes the CPU queue.
     if (!this.has(nodes, "queue-length") && this.has(nodes, "queued"))
       return this.levels(nodes, [...queues, "queued"]);
+    const ids = new Set(nodes.map(({ id }) => id));
     return this.levels(nodes, queues).map(
-      (level, row) => level + sum(nodes.map(({ id }) => this.samples[row]!.cpuQueues.get(id) ?? 0)),
+      (level, row) =>
+        level + sum(Array.from(this.samples[row]!.cpuQueues, ([id, length]) => (ids.has(id) ? length : 0))),
     );
   }
 
@@ -142,12 +152,11 @@ export class LoadWindow {
 
   /** Returns the sum of some gauges in each sample. */
   levels(nodes: readonly Node[], measures: readonly string[]): number[] {
-    const columns = this.#columnsOf(nodes, measures);
-    return this.samples.map(({ values }) => columns.reduce((total, at) => total + values[at]!, 0));
+    return this.#series.sumOf(this.#columnsOf(nodes, measures), this.samples);
   }
 
   #columnsOf(nodes: readonly Node[], measures: readonly string[]): number[] {
-    return nodes.flatMap(({ id }) => measures.flatMap((name) => this.#columns.get(`${id} ${name}`) ?? []));
+    return nodes.flatMap(({ id }) => measures.flatMap((name) => this.#series.columnOf(id, name) ?? []));
   }
 }
 
