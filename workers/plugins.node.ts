@@ -1,6 +1,7 @@
 /** Loads `--plugin` files, in the main thread and again in every worker thread, because functions cannot be sent between threads. */
+import { getHeapStatistics } from "node:v8";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
-import { extendRegistry, isCustomProgram, loadPrograms, setRegistry } from "../src/scenario/index.ts";
+import { extendRegistry, isCustomProgram, loadPrograms, setHeapLimit, setRegistry } from "../src/scenario/index.ts";
 
 /** The key under which new threads inherit the URLs of the plugins. */
 const PLUGIN_URLS = "lightcone:plugins";
@@ -16,8 +17,9 @@ export async function loadPlugin(url: string): Promise<string[]> {
   return names;
 }
 
-/** Loads the built-in programs and, in a worker thread, the main thread's plugins. */
+/** Loads the built-in programs and, in a worker thread, the main thread's plugins. Also declares the heap limit. */
 export async function loadThreadPrograms(): Promise<void> {
+  setHeapLimit(getHeapStatistics().heap_size_limit);
   if (!isMainThread) for (const url of pluginUrls()) await register(url);
   await loadPrograms();
 }

@@ -39,3 +39,11 @@ export function isDeepEqual(a: unknown, b: unknown): boolean {
   if (keys.length !== Object.keys(right).length) return false;
   return keys.every((key) => Object.hasOwn(right, key) && isDeepEqual(left[key], right[key]));
 }
+
+/**
+ * Returns a copy of `object` with additional fields. Use it instead of a spread for objects that hot code reads: when
+ * fields follow a leading spread, V8 gives each copy its own hidden class, which makes every access to it slow.
+ */
+export function withFields<T extends object, Added extends object>(object: T, added: Added): T & Added {
+  return Object.assign({}, object, added);
+}

@@ -1,3 +1,4 @@
+import { getHeapStatistics } from "node:v8";
 import type { Command } from "commander";
 import { pipedInputs, preloadPipes } from "./files.ts";
 import { readScenarioText } from "./input/open-scenario.ts";
@@ -6,14 +7,17 @@ import { rejectInputOverwrite } from "./output/overwrite.ts";
 import { printLine } from "./output/print.ts";
 import { addWarnings } from "./output/warnings.ts";
 import { recordInvocation } from "./results/result-record.ts";
-import { loadPrograms, migrateSource } from "../scenario/index.ts";
+import { loadPrograms, migrateSource, setHeapLimit } from "../scenario/index.ts";
 
 /** Adds the steps that precede every command's action. */
 export function addHooks(command: Command): void {
   command.hook("preAction", rejectInputOverwrite);
   command.hook("preAction", () => preloadPipes(possiblePipes(command)));
   command.hook("postAction", () => pipedInputs.clear());
-  command.hook("preAction", async () => void (await loadPrograms()));
+  command.hook("preAction", async () => {
+    setHeapLimit(getHeapStatistics().heap_size_limit);
+    await loadPrograms();
+  });
   addPluginOption(command);
   command.hook("preAction", () => noteNewThroughput(command));
   recordInvocation(command);

@@ -11,6 +11,7 @@ import {
   isCustomProgram,
   loadPrograms,
   parseScenario,
+  setHeapLimit,
   withRegistry,
   type CustomProgram,
   type LaterSettings,
@@ -66,6 +67,7 @@ export async function withScenario<T>(
   start: (source: SweepSource) => Task<T>,
 ): Promise<T> {
   const [{ file, text }] = await Promise.all([resolveInput(input), loadPrograms()]);
+  declareHeapLimit();
   const task = start({ file, text, set: Object.entries(set) });
   let pauseAtMs = performance.now() + TIME_SLICE_MS;
   try {
@@ -172,4 +174,16 @@ function withPropertyPath(error: InputError, text: string): InputError {
     path += pair === undefined ? `[${index}]` : `.${String(pair.key)}`;
     node = isSeq(node) ? node.items[index] : pair!.value;
   }
+}
+
+interface NodeGlobals {
+  readonly process?: {
+    getBuiltinModule?(name: "node:v8"): { getHeapStatistics(): { heap_size_limit: number } };
+  };
+}
+
+/** Tells the engine the size of the heap in Node.js. A static import of `node:v8` would fail in a browser. */
+function declareHeapLimit(): void {
+  const v8 = (globalThis as NodeGlobals).process?.getBuiltinModule?.("node:v8");
+  if (v8 !== undefined) setHeapLimit(v8.getHeapStatistics().heap_size_limit);
 }

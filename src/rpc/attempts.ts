@@ -243,8 +243,11 @@ function unlink(call: Call, attempt: Attempt): void {
 
 /** Remembers the timing of an attempt that has ended, in case its response arrives late. */
 export function saveTiming(call: Call, { number, sentUs }: Attempt): void {
-  const { earlierAttempts, pausedUs } = retriesOf(call);
-  earlierAttempts.push({ number, sentUs, pausedUs });
+  const retries = retriesOf(call);
+  const timing = { number, sentUs, pausedUs: retries.pausedUs };
+  // `push` reserves 16 more elements, which adds up in a retry storm. Few calls have that many attempts.
+  if (retries.earlierAttempts.length < 4) retries.earlierAttempts = retries.earlierAttempts.concat(timing);
+  else retries.earlierAttempts.push(timing);
 }
 
 /** Handles a failed attempt by sending the next hedge, retrying or ending the call. */
@@ -284,7 +287,7 @@ function recordFailedRequest(
   saveTiming(call, attempt);
   const retries = retriesOf(call);
   if (retries.failedNodes.at(-1) !== attempt.node)
-    retries.failedNodes = [...retries.failedNodes.filter((node) => node !== attempt.node), attempt.node];
+    retries.failedNodes = retries.failedNodes.filter((node) => node !== attempt.node).concat(attempt.node);
   call.isUncertain ||= response === undefined ? !errorInfo(error).definite : response.outcome !== "fail";
   if (retryBudget !== undefined) {
     recordFailure(layers.budget, retryBudget);

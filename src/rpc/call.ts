@@ -215,7 +215,7 @@ export interface Retries {
   /** The start time of the current backoff. */
   pausedSinceUs: number;
   /** The timing of the attempts that have ended, oldest first. A late response can belong to one of them. */
-  readonly earlierAttempts: AttemptTiming[];
+  earlierAttempts: AttemptTiming[];
 }
 
 /** The hedging state of one round. */

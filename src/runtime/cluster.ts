@@ -120,6 +120,8 @@ export class Cluster {
   readonly checksInvariants: boolean;
   /** The number of IDs assigned to faults so far. A network fault's `Condition` uses the same ID. */
   conditionCount = 0;
+  /** The node of the last event that was not a fault. */
+  lastNode: NodeId = 0;
 
   readonly #groups: Groups;
   /**
@@ -261,13 +263,7 @@ export class Cluster {
   run(untilUs: number, maxEvents = Infinity, maxSamples = Infinity): boolean {
     const limitUs = Math.min(untilUs, this.spec.untilUs);
     const { kernel, samples } = this;
-    while (kernel.events < maxEvents) {
-      if (dispatchNextEvent(this, Math.min(limitUs, samples.horizonUs))) {
-        samples.gauges?.afterEvent(this.nowUs);
-        if (kernel.events >= this.#livelockDetector.nextCheckAt)
-          this.#livelockDetector.checkProgress(kernel.events, this.nowUs);
-        continue;
-      }
+    while (this.#dispatchUntil(Math.min(limitUs, samples.horizonUs), maxEvents)) {
       if (samples.needsOffGrid && samples.horizonUs < limitUs) {
         samples.takeOffGrid(this.nodes);
         continue;
@@ -277,6 +273,18 @@ export class Cluster {
         samples.takeBefore(this.nodes);
       else samples.take(this.nodes, kernel.queue.count, this.network);
       if (samples.taken.length >= maxSamples) break;
+    }
+    return false;
+  }
+
+  /** Runs the events up to `untilUs`. Returns false if the total number of events reaches `maxEvents`. */
+  #dispatchUntil(untilUs: number, maxEvents: number): boolean {
+    const { kernel, samples } = this;
+    while (kernel.events < maxEvents) {
+      if (!dispatchNextEvent(this, untilUs)) return true;
+      samples.gauges?.afterEvent(this.nowUs);
+      if (kernel.events >= this.#livelockDetector.nextCheckAt)
+        this.#livelockDetector.checkProgress(kernel.events, this.nowUs);
     }
     return false;
   }

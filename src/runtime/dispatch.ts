@@ -46,6 +46,7 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
     return true;
   }
   cluster.samples.markChanged(nodeId);
+  cluster.lastNode = nodeId;
   // Fast path for the most common event, a message that can be delivered immediately. It is about 10% faster than the
   // general path below.
   const context = cluster.contexts[nodeId]!;

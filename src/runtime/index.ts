@@ -61,7 +61,7 @@ export {
 export type { CallWindow } from "./recording/resources.ts";
 export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
-export { stateBytes } from "./recording/state-size.ts";
+export { checkpointBytes, pendingBytes, stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/unused-faults.ts";

@@ -12,10 +12,9 @@ export class TagTable {
    * timers have consecutive tags.
    */
   readonly timerTags: readonly number[];
-  readonly #tagOf = new Map<string, number>();
-  /** Caches the last lookup, so that a broadcast looks up its kind only once. */
-  #lastKind = "";
-  #lastTag = 0;
+  /** The kinds of messages, and their tags at the same indexes. Comparing a few strings is faster than a `Map`. */
+  readonly #kinds: string[] = [];
+  readonly #kindTags: number[] = [];
   readonly #firstReason: number;
 
   constructor(nodes: readonly NodeSpec[], hasConnections: boolean) {
@@ -24,7 +23,9 @@ export class TagTable {
     const timerTags: number[] = [];
     for (const { program } of nodes) {
       for (const kind of Object.keys(program.messages)) {
-        if (!this.#tagOf.has(kind)) this.#tagOf.set(kind, names.push(kind) - 1);
+        if (this.#kinds.includes(kind)) continue;
+        this.#kinds.push(kind);
+        this.#kindTags.push(names.push(kind) - 1);
       }
       if (!firstTimer.has(program)) {
         firstTimer.set(program, names.length);
@@ -44,10 +45,8 @@ export class TagTable {
 
   /** Returns the tag of a message kind, or 0 if no program declares it. */
   ofMessage(kind: string): number {
-    if (kind !== this.#lastKind) {
-      this.#lastKind = kind;
-      this.#lastTag = this.#tagOf.get(kind) ?? 0;
-    }
-    return this.#lastTag;
+    const kinds = this.#kinds;
+    for (let index = 0; index < kinds.length; index++) if (kinds[index] === kind) return this.#kindTags[index]!;
+    return 0;
   }
 }

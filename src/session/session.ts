@@ -47,6 +47,8 @@ interface SessionState extends OpenedRun {
   readonly equal: Map<string, CommonPrefix>;
 }
 
+/** The most values of time series that one call of `advance` adds, because the page fetches them as dense rows. */
+const MAX_SAMPLED_VALUES = 4_000_000;
 /** Maximum number of records per response. Copying them takes a few milliseconds. */
 const MAX_RECORDS = 40_000;
 /** Number of events between wall-clock checks. */
@@ -206,15 +208,21 @@ async function advance(
   const { scenario } = branch;
   let done = false;
   let exceeded: string | undefined;
+  const { samples } = timeline.frontier;
+  const rows = Math.ceil(MAX_SAMPLED_VALUES / samples.columns.length);
+  const maxSamples = samples.taken.length + rows - (samples.taken.length % rows);
   while (
     !done &&
     exceeded === undefined &&
     nowMs() < endMs &&
+    samples.taken.length < maxSamples &&
     timeline.trace.length - branch.sent.records < MAX_RECORDS
   ) {
     const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
-    done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)));
-    if (!done) exceeded = findExceededLimit(scenario, timeline.frontier);
+    done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)), maxSamples);
+    // The page keeps its own copy of the samples, which takes about a byte per value.
+    const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.columns.length;
+    if (!done) exceeded = findExceededLimit(scenario, timeline.frontier, otherBytes);
     if (timeline.frontier.nowUs > awaitedUs) break;
   }
   let result = progress(branch, done, exceeded);

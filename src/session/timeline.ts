@@ -1,5 +1,5 @@
 import { countLeading, packList } from "../base/index.ts";
-import { Cluster, EventKind, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
+import { checkpointBytes, Cluster, EventKind, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
 /**
@@ -69,8 +69,8 @@ class TickTrace {
  * A timeline holds one run: its trace, periodic checkpoints, and the frontier, which is the cluster at the latest point
  * simulated so far.
  *
- * A checkpoint is taken every `interval` events. When there are more than `MAX_CHECKPOINTS`, every other one is
- * discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.
+ * A checkpoint is taken every `interval` events. When there are more than `MAX_CHECKPOINTS`, or they take more than
+ * `MAX_CHECKPOINT_BYTES`, every other one is discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.
  *
  * A run of more than `LARGE_RUN_EVENTS` is *large*. It keeps fewer checkpoints, packs its trace, history and samples,
  * and discards the contents of its messages. When one of those is needed, the *window* from the checkpoint before it to
@@ -78,10 +78,14 @@ class TickTrace {
  */
 const INITIAL_INTERVAL = 2_048;
 const MAX_CHECKPOINTS = 512;
+const MAX_CHECKPOINT_BYTES = 300e6;
 const LARGE_RUN_EVENTS = 200_000;
 const MAX_CHECKPOINTS_OF_LARGE_RUN = 64;
 /** The number of windows that are kept. A request's attempts, or an event's causes, can span several. */
 const MAX_WINDOWS = 3;
+
+/** The estimated size of each checkpoint, in bytes. Branches share checkpoints. */
+const sizes = new WeakMap<Checkpoint, number>();
 
 export interface TimelineOptions {
   readonly interval?: number | undefined;
@@ -201,12 +205,19 @@ export class Timeline {
     return this.#ticks?.eventsAt(records) ?? records;
   }
 
-  /** Simulates up to `events` more events. Returns true if the run has ended. */
-  advance(events: number): boolean {
+  /** The estimated memory use of the checkpoints, in bytes. */
+  get checkpointBytes(): number {
+    return this.#checkpoints.reduce((sum, checkpoint) => sum + (sizes.get(checkpoint) ?? 0), 0);
+  }
+
+  /**
+   * Simulates up to `events` more events, or until the run has `maxSamples` samples. Returns true if the run has ended.
+   */
+  advance(events: number, maxSamples = Infinity): boolean {
     const target = this.frontier.events + events;
-    while (this.frontier.events < target) {
+    while (this.frontier.events < target && this.frontier.samples.taken.length < maxSamples) {
       const next = this.#checkpoints[this.#checkpoints.length - 1]!.events + this.#interval;
-      if (this.#run(Math.min(next, target))) return (this.#isOver = true);
+      if (this.#run(Math.min(next, target), maxSamples)) return (this.#isOver = true);
       if (this.frontier.events >= next) this.#keep(this.frontier.checkpoint());
     }
     // The newest records stay as they are, because the front end has yet to fetch them.
@@ -231,11 +242,11 @@ export class Timeline {
     samples.pack(this.#checkpoints.map((checkpoint) => checkpoint.samples));
   }
 
-  /** Simulates until the total event count reaches `maxEvents`. Returns true if the run has ended. */
-  #run(maxEvents: number): boolean {
+  /** Simulates until the total event count reaches `maxEvents`, or that of samples `maxSamples`. Returns true if the run has ended. */
+  #run(maxEvents: number, maxSamples: number): boolean {
     const ticks = this.#ticks;
-    if (ticks === undefined) return this.frontier.run(Infinity, maxEvents);
-    while (this.frontier.run(ticks.nextUs, maxEvents)) {
+    if (ticks === undefined) return this.frontier.run(Infinity, maxEvents, maxSamples);
+    while (this.frontier.run(ticks.nextUs, maxEvents, maxSamples)) {
       const isLast = ticks.nextUs >= this.spec.untilUs;
       ticks.add(this.frontier.events);
       if (isLast) return true;
@@ -307,10 +318,12 @@ export class Timeline {
 
   #keep(checkpoint: Checkpoint): void {
     this.#checkpoints.push(checkpoint);
+    sizes.set(checkpoint, checkpointBytes(this.frontier));
     // A metrics-only run can be so long that fewer checkpoints would make seeks too slow.
     const limit = this.#isLarge && !this.isCounted ? MAX_CHECKPOINTS_OF_LARGE_RUN : MAX_CHECKPOINTS;
-    if (this.#checkpoints.length <= limit) return;
-    this.#checkpoints = this.#checkpoints.filter((_, index) => index % 2 === 0);
-    this.#interval *= 2;
+    while (this.#checkpoints.length > limit || this.checkpointBytes > MAX_CHECKPOINT_BYTES) {
+      this.#checkpoints = this.#checkpoints.filter((_, index) => index % 2 === 0);
+      this.#interval *= 2;
+    }
   }
 }

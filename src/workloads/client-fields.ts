@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { formatDuration, type RateCurve } from "../base/index.ts";
+import { formatDuration, withFields, type RateCurve } from "../base/index.ts";
 import {
   basePolicy,
   DEFAULT_POLICY,
@@ -256,13 +256,12 @@ export function buildClients(
   return clients.map((client, index) => ({
     name: client,
     program,
-    options: {
-      ...toClientOptions(options, client, before + index, surroundings),
+    options: withFields(toClientOptions(options, client, before + index, surroundings), {
       policy: policies.overrides.get(client) ?? policies.group,
       ordinal: (surroundings.earlierCallers ?? 0) + index,
       // Stagger the clients so that the group's operations are evenly spaced.
       ...(options.arrivals === "constant" ? { phase: (index + 1) / clients.length } : {}),
-    },
+    }),
   }));
 }
 

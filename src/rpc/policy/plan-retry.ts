@@ -103,7 +103,7 @@ function planBackoff(
   if (waitUs !== NO_RETRY && !chargeRetry(edge, call, wasThrottled)) return NO_RETRY;
   const differs = (other: Partial<RetryPolicy>): boolean => backoffOf({ ...retry, ...other }) !== backoffUs;
   triggered["retry.initialBackoff"] = true;
-  triggered["retry.maxBackoff"] ||= differs({ maxBackoffUs: Infinity });
+  triggered["retry.maxBackoff"] ||= retry.maxBackoffUs < Infinity && differs({ maxBackoffUs: Infinity });
   triggered["retry.capAfterJitter"] ||= retry.capAfterJitter && differs({ capAfterJitter: false });
   triggered["retry.compoundJitter"] ||= retry.compoundJitter && differs({ compoundJitter: false });
   triggered["retry.multiplier"] ||= number > 1 || retry.jitter === "decorrelated";

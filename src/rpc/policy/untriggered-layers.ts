@@ -76,16 +76,7 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
   const never = (key: keyof PolicyState["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
   const isUntriggered = (key: string): boolean =>
     all.every(({ triggered }) => triggered[key as Trigger] !== true);
-  const evidence = {
-    ...Object.fromEntries(
-      Object.entries(EVIDENCE).map(([key, text]) => [
-        key,
-        // Assume that all `retry.*` settings had an effect if `triggered.retry` is set, which means that a client
-        // retried an update after a failed compare-and-set. That code path uses the retry policy without recording
-        // which settings mattered.
-        isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text,
-      ]),
-    ),
+  const layers = {
     retry:
       never("retries") &&
       never("retryBudget") &&
@@ -99,7 +90,14 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
     adaptiveThrottling: never("adaptiveThrottling") && "rejected no call",
     bulkhead: never("bulkhead") && isUntriggered("bulkhead") && "rejected or queued no call",
   };
-  return Object.fromEntries(Object.entries(evidence).map(([key, text]) => [`${path}.${key}`, text]));
+  const evidence: Record<string, string | false> = {};
+  for (const [key, text] of Object.entries(EVIDENCE))
+    // Assume that all `retry.*` settings had an effect if `triggered.retry` is set, which means that a client retried an
+    // update after a failed compare-and-set. That code path uses the retry policy without recording which settings
+    // mattered.
+    evidence[`${path}.${key}`] = isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text;
+  for (const [key, text] of Object.entries(layers)) evidence[`${path}.${key}`] = text;
+  return evidence;
 }
 
 /** Returns the text for a warning that no inherited deadline expired on these edges. Returns false if one expired. */

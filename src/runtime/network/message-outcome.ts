@@ -1,4 +1,4 @@
-import { pushTo, valuesOf } from "../../base/index.ts";
+import { pushTo, valuesOf, withFields } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
 import type { ClientReply, ClientRequest, Message, NodeId } from "../program/program.ts";
@@ -117,7 +117,7 @@ export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingM
 
 /** Returns the message to deliver as one copy of a duplicated message. */
 export function markCopy(message: Message, copy: 1 | 2): Message | ClientRequest {
-  return message.kind === "Request" ? { ...(message as ClientRequest), copy } : message;
+  return message.kind === "Request" ? withFields(message as ClientRequest, { copy }) : message;
 }
 
 /**

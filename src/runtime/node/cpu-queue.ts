@@ -3,6 +3,7 @@
 // There is no separate CPU queue. An event that needs the CPU is rescheduled in the kernel's event queue for the time
 // when the CPU will finish it. The `PROCESSED` flag marks such an event, so that it is not delayed a second time. These
 // finish times must be recomputed if the CPU's speed changes.
+import { withFields } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import type { Node, WaitingEvent } from "./node.ts";
@@ -96,7 +97,7 @@ function addWait(message: Message, kind: number, waitUs: number, cpuUs: number):
   // Requests with the `PROCESSED` flag were already in the CPU queue and have not been counted, so leave them unmarked.
   if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
   const request = timed as ClientRequest;
-  return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };
+  return withFields(request, { pausedUs: (request.pausedUs ?? 0) + waitUs });
 }
 
 function isMessage(kind: number): boolean {

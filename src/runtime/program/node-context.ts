@@ -48,6 +48,9 @@ export class NodeContext implements Context {
   readonly disk: Disk;
   #peers: readonly NodeId[] | undefined;
   readonly #groups: Groups;
+  /** The last result of `resolve`, which an RPC needs several times. */
+  #resolvedName = "";
+  #resolved: readonly NodeId[] | undefined;
 
   constructor(cluster: Cluster, node: Node, groups: Groups) {
     this.program = node.program;
@@ -73,7 +76,11 @@ export class NodeContext implements Context {
   }
 
   resolve(group: string): readonly NodeId[] {
-    return this.#groups.named(group);
+    if (this.#resolved === undefined || group !== this.#resolvedName) {
+      this.#resolvedName = group;
+      this.#resolved = this.#groups.named(group);
+    }
+    return this.#resolved;
   }
 
   hasRoles(group: string): boolean {

@@ -1,4 +1,4 @@
-import { createAppendList, forkList, pushTo, type AppendList } from "../../base/index.ts";
+import { createAppendList, forkList, pushTo, withFields, type AppendList } from "../../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
 import { SeriesTable, type SavedSeries } from "./series-table.ts";
@@ -37,7 +37,7 @@ export interface Sample {
 
 /**
  * An extra sample of the backlogs, taken at a varying offset between two regular samples. The offset varies so that a
- * periodic workload cannot cause aliasing. `Samples.addOffGridTo` reads its gauges.
+ * periodic workload cannot cause aliasing. `Samples.offGridSumOf` reads its gauges.
  */
 export interface OffGridSample {
   readonly cpuQueues: Sample["cpuQueues"];
@@ -195,20 +195,20 @@ export class Samples {
   /** Returns the sum of some columns in each of `samples`, which must be in time order. */
   sumOf(columns: readonly number[], samples: readonly Sample[]): number[] {
     const sums = samples.map(() => 0);
-    for (const column of columns) this.addTo(sums, column, samples);
+    this.#series.addTo(sums, columns, samples);
     return sums;
   }
 
-  /** Adds a column's value in each of `samples`, which must be in time order, to the same element of `sums`. */
-  addTo(sums: number[], column: number, samples: readonly Sample[]): void {
-    this.#series.addTo(sums, column, samples);
-  }
-
-  /** Like `addTo`, but for the off-grid readings. The column's role must be `backlog` or `in-flight`. */
-  addOffGridTo(sums: number[], column: number, samples: readonly Sample[]): void {
-    const { node, name } = this.columns[column]!;
-    const at = this.#plans[node]!.offGrid.findIndex((gauge) => gauge.name === name);
-    this.#offGridSeries.addTo(sums, this.#offGridSeries.firstColumn(node) + at, samples);
+  /** Like `sumOf`, but for the off-grid readings. The columns must have the role `backlog` or `in-flight`. */
+  offGridSumOf(columns: readonly number[], samples: readonly Sample[]): number[] {
+    const own = columns.map((column) => {
+      const { node, name } = this.columns[column]!;
+      const at = this.#plans[node]!.offGrid.findIndex((gauge) => gauge.name === name);
+      return this.#offGridSeries.firstColumn(node) + at;
+    });
+    const sums = samples.map(() => 0);
+    this.#offGridSeries.addTo(sums, own, samples);
+    return sums;
   }
 
   /** Writes `Sample.values` to the start of `row`, which must contain zeros, without keeping a copy. */
@@ -642,7 +642,7 @@ export function countDelayed(node: Node, message: Message): void {
 export function addReceiverTime(message: Message, waitUs: number, workUs: number): Message & ReceiverTime {
   if (message.kind !== "Request" && message.kind !== "Response") return message;
   const { queuedUs = 0, cpuUs = 0 } = message as ReceiverTime;
-  return { ...message, queuedUs: queuedUs + waitUs, cpuUs: cpuUs + workUs };
+  return withFields(message, { queuedUs: queuedUs + waitUs, cpuUs: cpuUs + workUs });
 }
 
 /**

@@ -35,6 +35,8 @@ export interface SavedSeries {
   readonly sizeBytes: number;
 }
 
+type Timed = readonly { readonly timeUs: number }[];
+
 const READING_BYTES = 110;
 
 /**
@@ -104,8 +106,18 @@ export class SeriesTable {
     return row;
   }
 
-  /** Adds a column's value at the time of each of `samples`, which are in time order, to the same element of `sums`. */
-  addTo(sums: number[], column: number, samples: readonly { readonly timeUs: number }[]): void {
+  /** Adds the values of some columns at the time of each of `samples`, which are in time order, to `sums`. */
+  addTo(sums: number[], columns: readonly number[], samples: Timed): void {
+    const steps: number[] = [];
+    for (const column of columns) this.#addColumn(sums, steps, column, samples);
+    for (let row = 0, level = 0; steps.length > 0 && row < samples.length; row++) sums[row]! += level += steps[row]!;
+  }
+
+  /**
+   * @param steps - Receives a constant integer as a rise and a fall, in constant time, instead of `sums`. Other values
+   *   would leave a rounding error behind. Empty until it is first needed.
+   */
+  #addColumn(sums: number[], steps: number[], column: number, samples: Timed): void {
     const node = countLeading(this.#starts.length, (at) => this.#starts[at]! <= column) - 1;
     const [readings, width] = [this.#readings[node], this.#widthOf(node)];
     const { positions } = this.#layouts.get(width)!;
@@ -123,9 +135,13 @@ export class SeriesTable {
           ? row + 1
           : countLeading(samples.length, (at) => samples[at]!.timeUs < untilUs);
       const [value, rate] = [fieldOf(reading, position), fieldOf(reading, ratePosition)];
-      if (rate !== 0)
+      if (rate !== 0 || !Number.isInteger(value)) {
         for (; row < end; row++) sums[row]! += value + rate * (samples[row]!.timeUs - reading!.timeUs);
-      else if (value !== 0) for (; row < end; row++) sums[row]! += value;
+      } else if (value !== 0) {
+        while (steps.length <= samples.length) steps.push(0);
+        steps[row]! += value;
+        steps[end]! -= value;
+      }
       row = end;
     }
   }

@@ -16,18 +16,24 @@ interface OpenRequest {
   readonly request: ClientRequest;
   /** The time of arrival at the node, before any wait for its CPU or for a pause to end. */
   readonly startUs: number;
+  /** The next request in the same bucket. It arrived later. */
+  next: OpenRequest | undefined;
 }
 
 export interface ServersCheckpoint {
-  readonly open: ReadonlyMap<number, readonly OpenRequest[]>;
+  readonly open: readonly OpenRequest[];
   readonly latest: ReadonlyMap<string, ClientRequest>;
 }
 
-const NONE: readonly OpenRequest[] = [];
+const INITIAL_BUCKETS = 64;
 
 export class ServerRecorder {
-  /** The open requests in order of arrival, by `hashOf` their call. */
-  #open = new Map<number, readonly OpenRequest[]>();
+  /**
+   * A hash table of the open requests by call, with separate chaining. The length is a power of two. A `Map` of arrays
+   * takes twice the memory, and rebuilds its table every few deletions.
+   */
+  #buckets = createBuckets(INITIAL_BUCKETS);
+  #count = 0;
   /** For each node and session, the latest request that is executed at most once. See `ClientRequest.process`. */
   #latest = new Map<string, ClientRequest>();
   readonly #kernel: Kernel;
@@ -42,21 +48,21 @@ export class ServerRecorder {
     this.#calls = calls;
   }
 
+  /** The number of open requests. */
+  get count(): number {
+    return this.#count;
+  }
+
   onRequest(node: NodeId, from: NodeId, request: ClientRequest): void {
     if (isProbe(request) || this.#isDuplicate(node, request)) return;
-    const hash = hashOf(request);
-    const others = this.#open.get(hash);
     // A request that one replica forwards to another stays open at the first. A cache or load balancer also relays a
     // write under its caller's ID, but that write is a new request to another system.
-    const isFromPeer = this.#nodes[from]!.group === this.#nodes[node]!.group;
-    if (
-      isFromPeer &&
-      others?.some((open) => open.node === from && isSameCall(open.request, request)) === true
-    )
-      return;
+    if (this.#nodes[from]!.group === this.#nodes[node]!.group)
+      for (let open = this.#firstOf(request); open !== undefined; open = open.next)
+        if (open.node === from && isSameCall(open.request, request)) return;
     const startUs = this.#kernel.queue.nowUs - (request.queuedUs ?? 0) - (request.cpuUs ?? 0);
-    const open = { node, from, request, startUs };
-    this.#open.set(hash, others === undefined ? [open] : [...others, open]);
+    if (this.#count === this.#buckets.length) this.#fill(this.#all(), 2 * this.#count);
+    this.#add({ node, from, request, startUs, next: undefined });
     this.#spans?.startServer(node, from, request, startUs);
   }
 
@@ -68,7 +74,7 @@ export class ServerRecorder {
     const counted = isError ? "error" : reply.isDegraded === true ? "degraded" : "ok";
     let forwarded: OpenRequest | undefined;
     let isAnswered = false;
-    for (const open of this.#open.get(hashOf(reply)) ?? NONE) {
+    for (let open = this.#firstOf(reply); open !== undefined; open = open.next) {
       if (open.from !== to || !isSameCall(open.request, reply)) continue;
       if (open.node !== node) {
         if (this.#nodes[open.node]!.group === this.#nodes[node]!.group) forwarded = open;
@@ -84,21 +90,15 @@ export class ServerRecorder {
   }
 
   onCanceled(node: NodeId, request: ClientRequest): void {
-    const canceled = this.#open
-      .get(hashOf(request))
-      ?.find(
-        ({ node: at, request: one }) =>
-          at === node &&
-          isSameCall(one, request) &&
-          one.attempt === request.attempt &&
-          one.copy === request.copy,
-      );
-    if (canceled !== undefined) this.#end(canceled, "error", "canceled");
+    for (let open = this.#firstOf(request); open !== undefined; open = open.next) {
+      const { attempt, copy } = open.request;
+      if (open.node !== node || !isSameCall(open.request, request)) continue;
+      if (attempt === request.attempt && copy === request.copy) return this.#end(open, "error", "canceled");
+    }
   }
 
   onCrash(node: NodeId): void {
-    for (const requests of this.#open.values())
-      for (const open of requests) if (open.node === node) this.#remove(open);
+    for (const open of this.#all()) if (open.node === node) this.#remove(open);
     this.#spans?.onCrash(node);
     this.#calls?.resources.onCrash(this.#kernel.queue.nowUs, node);
   }
@@ -119,30 +119,66 @@ export class ServerRecorder {
     this.#calls?.onServed(nowUs, open.node, open.request, counted, nowUs - open.startUs);
   }
 
+  #indexOf({ session, id }: CallId): number {
+    const hash = Math.imul(Math.imul(session, 0x85ebca6b) + id, 0x9e3779b1);
+    return hash >>> (Math.clz32(this.#buckets.length) + 1);
+  }
+
+  #firstOf(call: CallId): OpenRequest | undefined {
+    return this.#buckets[this.#indexOf(call)];
+  }
+
+  #add(open: OpenRequest): void {
+    const index = this.#indexOf(open.request);
+    let last = this.#buckets[index];
+    while (last?.next !== undefined) last = last.next;
+    open.next = undefined;
+    if (last === undefined) this.#buckets[index] = open;
+    else last.next = open;
+    this.#count++;
+  }
+
+  /** Keeps `open.next`, so that a loop over the bucket can continue. */
   #remove(open: OpenRequest): void {
-    const hash = hashOf(open.request);
-    const requests = this.#open.get(hash)!;
-    if (requests.length === 1) this.#open.delete(hash);
-    else
-      this.#open.set(
-        hash,
-        requests.filter((one) => one !== open),
-      );
+    const index = this.#indexOf(open.request);
+    let previous = this.#buckets[index]!;
+    if (previous === open) this.#buckets[index] = open.next;
+    else {
+      while (previous.next !== open) previous = previous.next!;
+      previous.next = open.next;
+    }
+    this.#count--;
+  }
+
+  /** Returns the open requests. Those of one call are in order of arrival. */
+  #all(): OpenRequest[] {
+    const all: OpenRequest[] = [];
+    for (const first of this.#buckets) for (let open = first; open !== undefined; open = open.next) all.push(open);
+    return all;
+  }
+
+  #fill(requests: readonly OpenRequest[], buckets: number): void {
+    this.#buckets = createBuckets(buckets);
+    this.#count = 0;
+    for (const open of requests) this.#add(open);
   }
 
   checkpoint(): ServersCheckpoint {
-    return { open: new Map(this.#open), latest: new Map(this.#latest) };
+    return { open: this.#all().map(unlinked), latest: new Map(this.#latest) };
   }
 
   restore({ open, latest }: ServersCheckpoint): void {
-    this.#open = new Map(open);
+    this.#fill(open.map(unlinked), Math.max(INITIAL_BUCKETS, 1 << (32 - Math.clz32(open.length))));
     this.#latest = new Map(latest);
   }
 }
 
-/** Returns a small integer, which is a much faster map key than a string. */
-function hashOf({ session, id }: CallId): number {
-  return (Math.imul(session, 0x9e3779b1) + id) & 0x3fffffff;
+function createBuckets(length: number): (OpenRequest | undefined)[] {
+  return new Array<OpenRequest | undefined>(length).fill(undefined);
+}
+
+function unlinked({ node, from, request, startUs }: OpenRequest): OpenRequest {
+  return { node, from, request, startUs, next: undefined };
 }
 
 function isSameCall(a: CallId, b: CallId): boolean {

@@ -1,4 +1,4 @@
-import { stateBytes, type Cluster } from "../../runtime/index.ts";
+import { pendingBytes, stateBytes, type Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 
 export type RunLimits = Scenario["limits"];
@@ -43,10 +43,13 @@ export function nextSampleCheck({ samples: { taken } }: Cluster): number {
  * Pending events are limited relative to the number of operations started. This catches request amplification: if each
  * request triggers several others, pending events grow exponentially and use up memory long before the event limit is
  * reached. A long queue does not trigger this limit, because each queued request is an operation.
+ *
+ * @param otherBytes - Memory that the caller holds for the run, such as checkpoints.
  */
 export function findExceededLimit(
   { limits }: { readonly limits: RunLimits },
   cluster: Cluster,
+  otherBytes = 0,
 ): string | undefined {
   const { events } = cluster;
   if (events >= limits.events) return `${limits.events} events`;
@@ -55,15 +58,34 @@ export function findExceededLimit(
   const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * started;
   if (events % LIMIT_CHECK_INTERVAL === 0 && cluster.kernel.queue.count > maxPending)
     return `${maxPending} pending events for ${started} ${started === 1 ? "operation" : "operations"}`;
-  if (estimateBytes(cluster) > limits.memoryBytes)
+  const recorded = recordedBytes(cluster);
+  const live = pendingBytes(cluster) + stateBytes(cluster);
+  if (recorded + live + otherBytes > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
+  // The evaluation derives operations from the history, and continues a copy of the state, made through a checkpoint.
+  if (BASE_HEAP_BYTES + 2 * recorded + 3 * live + otherBytes > heapBytes)
+    return `${Math.round(heapBytes / 1e6)} MB of JavaScript heap`;
   return undefined;
 }
 
-/** Estimates a run's memory use: trace, history, notes, spans, samples, pending events and node state. */
-function estimateBytes(cluster: Cluster): number {
+/** The part of the heap that code and young objects take. */
+const BASE_HEAP_BYTES = 90e6;
+
+/** The default is the most that a browser gives a worker. */
+let heapBytes = 4.29e9;
+
+/**
+ * Declares the size of this thread's JavaScript heap, in bytes. Whatever `limits.memory` allows, a run then stops while
+ * there is still room to evaluate it, because exhausting the heap aborts the process.
+ */
+export function setHeapLimit(bytes: number): void {
+  heapBytes = bytes;
+}
+
+/** Estimates the memory use of a run's trace, history, notes, spans and samples. */
+function recordedBytes(cluster: Cluster): number {
   const { kernel, history, notes, recorder } = cluster;
-  const recordedBytes =
+  const bytes =
     kernel.trace.sizeBytes() + history.length * 200 + notes.length * 150 + (recorder.spans?.count ?? 0) * 500;
-  return recordedBytes + cluster.samples.sizeBytes + kernel.queue.count * 150 + stateBytes(cluster);
+  return bytes + cluster.samples.sizeBytes;
 }

@@ -238,7 +238,7 @@ type Settings = Readonly<Record<string, unknown>>;
 function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
   // Find the paths of the node's call policies, such as `calls.0.policy.`. Every policy has a key in `findings` that
   // ends in `policy.retry`, so take those keys and remove the final `retry`.
-  const policies = Object.keys(findings).flatMap(
+  const policies = Object.keys(findings).filter((option) => option.endsWith(".retry")).flatMap(
     (option) => /^(.*policy\.|policies\.[^.]+\.)retry$/.exec(option)?.[1] ?? [],
   );
   const presets = ["", ...policies].flatMap((prefix) => {
@@ -251,7 +251,7 @@ function withPresets(findings: Ineffective, written: unknown, parsed: unknown): 
   });
   // Spread `findings` last, so that an existing `preset` entry takes precedence. Some programs, such as the load
   // balancer, have their own check for an unused preset.
-  return { ...Object.fromEntries(presets), ...findings };
+  return presets.length === 0 ? findings : { ...Object.fromEntries(presets), ...findings };
 }
 
 /** Returns the settings that the `preset` of a valid policy expands to. */

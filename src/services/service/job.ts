@@ -22,10 +22,10 @@ export interface Job extends Incoming {
    * to it.
    */
   hasLeft: boolean;
-  /** The maximum time in the queue that `queueTimeout` allows, in microseconds, or Infinity. */
-  queueTimeoutUs: number;
-  /** The maximum time in the queue that load shedding allows, in microseconds, or Infinity. */
-  maxWaitUs: number;
+  /** The maximum time in the queue that `queueTimeout` allows, in microseconds. Undefined if there is no limit. */
+  queueTimeoutUs: number | undefined;
+  /** The maximum time in the queue that load shedding allows, in microseconds. Undefined if there is no limit. */
+  maxWaitUs: number | undefined;
   /** The queue lane in which the request waits. */
   lane: number;
   /** The request's server span. */
@@ -56,8 +56,8 @@ export function createJob(client: NodeId, request: ClientRequest, arrivedUs: num
     root: undefined,
     tasks: 0,
     hasLeft: false,
-    queueTimeoutUs: Infinity,
-    maxWaitUs: Infinity,
+    queueTimeoutUs: undefined,
+    maxWaitUs: undefined,
     lane: 0,
     span: serverSpanOf(request),
     queueSpan: NO_SPAN,
@@ -78,5 +78,5 @@ export function waitOf({ request, arrivedUs }: Job, nowUs: number): number {
 
 /** Returns how much longer a request may wait for a slot, in microseconds. Negative if it has waited too long. */
 export function remainingWaitUs(job: Job, nowUs: number): number {
-  return Math.min(job.queueTimeoutUs, job.maxWaitUs) - waitOf(job, nowUs);
+  return Math.min(job.queueTimeoutUs ?? Infinity, job.maxWaitUs ?? Infinity) - waitOf(job, nowUs);
 }

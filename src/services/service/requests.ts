@@ -175,7 +175,7 @@ function overdueReason(job: Job, nowUs: number): DropReason | undefined {
   return remainingWaitUs(job, nowUs) < 0 ? timeoutReason(job) : undefined;
 }
 
-function timeoutReason({ queueTimeoutUs, maxWaitUs }: Job): DropReason {
+function timeoutReason({ queueTimeoutUs = Infinity, maxWaitUs = Infinity }: Job): DropReason {
   return maxWaitUs <= queueTimeoutUs ? "shed" : "expired";
 }
 

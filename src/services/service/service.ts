@@ -328,12 +328,10 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
   const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
   const byPolicy = groupBy(plan.edges.keys(), (edge) => plan.edges[edge]!.policyAt.join("."));
-  const policies = Array.from(byPolicy).flatMap(([path, edges]) =>
-    Object.entries(
-      untriggeredLayers(
-        path,
-        edges.map((edge) => rpc.edges[edge]!.layers),
-      ),
+  const policies = Array.from(byPolicy, ([path, edges]) =>
+    untriggeredLayers(
+      path,
+      edges.map((edge) => rpc.edges[edge]!.layers),
     ),
   );
   const isOneSlot = takesOneSlot(options);
@@ -363,7 +361,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
-    ...Object.fromEntries(policies),
+    ...policies.reduce((all, one) => Object.assign(all, one), policies[0]),
     ...untriggeredResources(state),
     // Not a scenario option: this entry reports whether the service ever used all of its `concurrency` slots. The value
     // is false if it did, and an explanation if it did not. The report of unused settings needs this to tell the user

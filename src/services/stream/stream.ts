@@ -47,7 +47,7 @@ import {
   streamProblems,
   type StreamOptions,
 } from "./options.ts";
-import { hashText, valuesOf, pluralize } from "../../base/index.ts";
+import { hashText, valuesOf, pluralize, withFields } from "../../base/index.ts";
 import {
   countFrom,
   countLost,
@@ -85,7 +85,7 @@ function append(state: StreamState, request: ClientRequest, ctx: Context): void 
   const { session, id, key } = request;
   const { options, lastIdBySession, logs, groups } = state;
   const partition = hashText(key) % options.partitions;
-  const message = { ...deferRequest(request), session, id, atUs: ctx.monotonicTime() };
+  const message = withFields(deferRequest(request), { session, id, atUs: ctx.monotonicTime() });
   lastIdBySession.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);

@@ -889,17 +889,22 @@ function collectSystemEvidence(
   const withCpuQueue = new Set(
     taken.flatMap(({ cpuQueues, offGrid }) => [...cpuQueues.keys(), ...offGrid.cpuQueues.keys()]),
   );
+  const offGridOf = (sums: number[]): number[] => offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
+  const addTo = (sums: number[], values: readonly number[]): void => values.forEach((value, row) => (sums[row]! += value));
+  // The columns of one series are summed together, which is much faster in a large fleet.
+  const [summed, summedOffGrid] = [new Map<number[], number[]>(), new Map<number[], number[]>()];
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
+    if (role === undefined && outcome !== "unconfirmed") return;
     const system = byName.get(nameOf({ isReplica, spec }))!;
     if (outcome === "unconfirmed" && system.isAsync)
-      samples.addTo((system.unconfirmed ??= zeros()), column, taken);
+      addToGroup(summed, (system.unconfirmed ??= zeros()), column);
     if (role === undefined) return;
     if (role === "dropped" && system.isAsync) {
       if (!system.droppedByOutcome.has(outcome)) system.droppedByOutcome.set(outcome, zeros());
-      samples.addTo(system.droppedByOutcome.get(outcome)!, column, taken);
+      addToGroup(summed, system.droppedByOutcome.get(outcome)!, column);
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
     if (role === "lag") {
@@ -907,7 +912,7 @@ function collectSystemEvidence(
       return;
     }
     if (role !== "backlog" && role !== "in-flight") {
-      samples.addTo(sums, column, taken);
+      addToGroup(summed, sums, column);
       return;
     }
     // Ignore a paused replica's backlog only if callers have stopped sending to it, for example after a failover. To
@@ -917,9 +922,14 @@ function collectSystemEvidence(
     const quarter = taken[Math.floor((pausedRow + 3 * taken.length) / 4)];
     const [before, atEnd] = quarter === undefined ? [] : samples.sumOf([column], [quarter, taken.at(-1)!]);
     const counted = quarter !== undefined && before === atEnd ? taken.slice(0, pausedRow) : taken;
-    const others = offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
-    samples.addTo(sums, column, counted);
-    samples.addOffGridTo(others, column, counted);
+    const others = offGridOf(sums);
+    if (counted === taken) {
+      addToGroup(summed, sums, column);
+      addToGroup(summedOffGrid, others, column);
+    } else {
+      addTo(sums, samples.sumOf([column], counted));
+      addTo(others, samples.offGridSumOf([column], counted));
+    }
     // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
     // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
     if (role === "backlog" && whilePaused === "requests" && withCpuQueue.has(node))
@@ -928,6 +938,8 @@ function collectSystemEvidence(
         others[row]! += offGrid.cpuQueues.get(node) ?? 0;
       });
   });
+  for (const [sums, columns] of summed) addTo(sums, samples.sumOf(columns, taken));
+  for (const [sums, columns] of summedOffGrid) addTo(sums, samples.offGridSumOf(columns, taken));
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
