@@ -1,7 +1,13 @@
 /** Loads `--plugin` files, in the main thread and again in every worker thread, because functions cannot be sent between threads. */
 import { getHeapStatistics } from "node:v8";
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
-import { extendRegistry, isCustomProgram, loadPrograms, setHeapLimit, setRegistry } from "../src/scenario/index.ts";
+import {
+  extendRegistry,
+  isCustomProgram,
+  loadPrograms,
+  setHeapLimit,
+  setRegistry,
+} from "../src/scenario/index.ts";
 
 /** The key under which new threads inherit the URLs of the plugins. */
 const PLUGIN_URLS = "lightcone:plugins";

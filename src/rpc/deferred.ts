@@ -1,4 +1,5 @@
 /** Requests that a component acknowledges first and passes on later: in a queue, stream, outbox or write-behind cache. */
+import { withFields } from "../base/index.ts";
 import type { ClientRequest, Operation } from "../runtime/index.ts";
 import type { RequestContext } from "./call.ts";
 import { idempotencyKeyOf } from "./deduplication.ts";
@@ -41,5 +42,5 @@ export function deferredContext(
 ): RequestContext {
   return context === undefined && !isResent && process === undefined
     ? FIRST_CALL
-    : { ...context, untilUs: Infinity, isDeferred: true, isResent, process };
+    : withFields(context ?? {}, { untilUs: Infinity, isDeferred: true, isResent, process });
 }

@@ -46,7 +46,8 @@ export class TagTable {
   /** Returns the tag of a message kind, or 0 if no program declares it. */
   ofMessage(kind: string): number {
     const kinds = this.#kinds;
-    for (let index = 0; index < kinds.length; index++) if (kinds[index] === kind) return this.#kindTags[index]!;
+    for (let index = 0; index < kinds.length; index++)
+      if (kinds[index] === kind) return this.#kindTags[index]!;
     return 0;
   }
 }

@@ -219,7 +219,10 @@ async function advance(
     timeline.trace.length - branch.sent.records < MAX_RECORDS
   ) {
     const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
-    done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)), maxSamples);
+    done = timeline.advance(
+      Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)),
+      maxSamples,
+    );
     // The page keeps its own copy of the samples, which takes about a byte per value.
     const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.columns.length;
     if (!done) exceeded = findExceededLimit(scenario, timeline.frontier, otherBytes);

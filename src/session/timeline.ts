@@ -1,5 +1,12 @@
 import { countLeading, packList } from "../base/index.ts";
-import { checkpointBytes, Cluster, EventKind, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
+import {
+  checkpointBytes,
+  Cluster,
+  EventKind,
+  type Checkpoint,
+  type ClusterSpec,
+  type Recording,
+} from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
 /**

@@ -217,7 +217,8 @@ export function createClient(
     metrics: {
       measures: clientMeasures,
       measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
-      isSteady: (state, nowUs) => client.isLoadSteady(state, nowUs) && callerBurst(edgeOf(state), nowUs) === 0,
+      isSteady: (state, nowUs) =>
+        client.isLoadSteady(state, nowUs) && callerBurst(edgeOf(state), nowUs) === 0,
     },
     recovery: {
       cooldowns: (state, nowUs) => cooldownsOf(edgeOf(state), nowUs),

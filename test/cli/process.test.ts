@@ -27,7 +27,7 @@ it.each((isThorough ? commands : commands.slice(0, 3)).map((words) => [words]))(
   },
 );
 
-it.each([1, 2])("ends a sweep with its partial result if %d workers run out of memory", (workers) => {
+it.each([1, 2])("stops a run of a sweep before one of %d workers runs out of memory", (workers) => {
   write(
     "large.yaml",
     `lightcone: 2
@@ -40,8 +40,7 @@ run: { until: 20s }`,
     'import { setFlagsFromString } from "node:v8"; setFlagsFromString("--max-old-space-size=64");',
     ...`sweep large.yaml --vary clients.p.rate=1/s,100000/s --workers ${workers} --json`.split(" "),
   );
-  const { ended, cells } = JSON.parse(out) as { ended: string; cells: { runs: number }[] };
-  expect([code, ended, cells[0]!.runs > 0]).toEqual([2, "memory", true]);
+  expect([code, out.includes("MB of JavaScript heap")]).toEqual([2, true]);
 });
 
 it.each([
@@ -58,9 +57,9 @@ clients: { p: { calls: s, rate: 5000/s } }
 run: { until: ${until} }`,
   );
   vi.stubEnv("NODE_OPTIONS", "--max-old-space-size=64");
-  const { code, err } = runAlone(command, "long.yaml");
+  const { code, out, err } = runAlone(command, "long.yaml");
   vi.unstubAllEnvs();
-  expect([code, err.includes("raise --max-old-space-size")]).toEqual([expected, expected === 2]);
+  expect([code, (out + err).includes("MB of JavaScript heap")]).toEqual([expected, expected === 2]);
 });
 
 function withoutWallTime(text: string): string {

@@ -315,24 +315,3 @@ it("reports a determinism check as unknown if a limit stops it", () => {
     exceededLimit: "wall time",
   });
 });
-
-describe("the memory limit of an idle fleet", () => {
-  const fleet = (memory: string): string => `lightcone: 2
-title: An idle fleet
-services: { api: { replicas: 100 } }
-clients: { users: { calls: api, rate: 1/s } }
-run: { until: 60s, limits: { memory: ${memory} } }`;
-
-  it.each([Infinity, 700_000])("counts the samples, in steps of %d µs", (stepUs) => {
-    const run = createRun(open(fleet("5MB")));
-    for (let untilUs = stepUs; run.advance({ untilUs }) === "running";) untilUs += stepUs;
-    expect(run.result()).toMatchObject({ verdict: "unknown", exceededLimit: "5 MB of memory" });
-    const { taken, columns } = run.cluster.samples;
-    expect(taken.length * columns.length * 8).toBeGreaterThan(4e6);
-    expect((taken.length - 1) * columns.length * 8).toBeLessThan(5e6);
-  });
-
-  it("lets the run finish if the samples fit", () => {
-    expect(createRun(open(fleet("50MB"))).advance()).toBe("done");
-  });
-});

@@ -95,7 +95,8 @@ export function untriggeredLayers(path: string, all: readonly PolicyState[]): In
     // Assume that all `retry.*` settings had an effect if `triggered.retry` is set, which means that a client retried an
     // update after a failed compare-and-set. That code path uses the retry policy without recording which settings
     // mattered.
-    evidence[`${path}.${key}`] = isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text;
+    evidence[`${path}.${key}`] =
+      isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text;
   for (const [key, text] of Object.entries(layers)) evidence[`${path}.${key}`] = text;
   return evidence;
 }

@@ -164,7 +164,9 @@ export class Samples {
     this.columns = columns;
     this.#series = new SeriesTable(this.#plans.map(({ names }) => names.length));
     this.#offGridSeries = new SeriesTable(this.#plans.map(({ offGrid }) => offGrid.length));
-    this.#fields = new Float64Array(2 * this.#plans.reduce((max, { names }) => Math.max(max, names.length), 0));
+    this.#fields = new Float64Array(
+      2 * this.#plans.reduce((max, { names }) => Math.max(max, names.length), 0),
+    );
     this.#due = new Uint8Array(nodes.length);
     this.markAllChanged();
     const probes = (isMeasured ? tracked : []).flatMap((gauge) =>
@@ -300,7 +302,8 @@ export class Samples {
     pushTo(this.#taken, sample);
     this.#takenBytes += sampleBytes(sample);
     for (const id of this.#active)
-      if (isSteady(nodes[id]!, timeUs) && this.gauges?.isSilent(id) !== false) this.#due[id]! &= ~POLL.regular;
+      if (isSteady(nodes[id]!, timeUs) && this.gauges?.isSilent(id) !== false)
+        this.#due[id]! &= ~POLL.regular;
     this.#dropSettled();
     this.#hasBefore = false;
     this.#offGrid = undefined;
@@ -412,13 +415,19 @@ interface SamplingPlan {
 
 type NodeReader = (node: Node, nowUs: number) => number;
 
-function planSampling({ program, spec, isReplica }: Node, isMeasured: boolean, isService: boolean): SamplingPlan {
+function planSampling(
+  { program, spec, isReplica }: Node,
+  isMeasured: boolean,
+  isService: boolean,
+): SamplingPlan {
   const declared = program.metrics?.measures ?? {};
   const measures = Object.entries(declared)
     .map(([name, measure], index) => ({ name, index, measure }))
     .filter(
       ({ measure: { role, canChange } }) =>
-        isMeasured || program.forwarding?.isAsync || (role !== undefined && canChange?.(spec.options) !== false),
+        isMeasured ||
+        program.forwarding?.isAsync ||
+        (role !== undefined && canChange?.(spec.options) !== false),
     );
   const builtIn = new Map<string, NodeReader>();
   if (isMeasured && isReplica) {

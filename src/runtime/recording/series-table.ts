@@ -110,7 +110,8 @@ export class SeriesTable {
   addTo(sums: number[], columns: readonly number[], samples: Timed): void {
     const steps: number[] = [];
     for (const column of columns) this.#addColumn(sums, steps, column, samples);
-    for (let row = 0, level = 0; steps.length > 0 && row < samples.length; row++) sums[row]! += level += steps[row]!;
+    for (let row = 0, level = 0; steps.length > 0 && row < samples.length; row++)
+      sums[row]! += level += steps[row]!;
   }
 
   /**
@@ -124,7 +125,7 @@ export class SeriesTable {
     const field = column - this.#starts[node]!;
     const [position, ratePosition] = [positions[field]!, positions[width + field]!];
     if (readings === undefined || (position < 0 && ratePosition < 0)) return;
-    for (let row = 0, index = -1; row < samples.length; ) {
+    for (let row = 0, index = -1; row < samples.length;) {
       const { timeUs } = samples[row]!;
       // A busy node has one reading per sample, so try the next reading before searching.
       const isNext = index + 1 < readings.length && timeAt(readings, index + 2) > timeUs;

@@ -153,7 +153,8 @@ export class ServerRecorder {
   /** Returns the open requests. Those of one call are in order of arrival. */
   #all(): OpenRequest[] {
     const all: OpenRequest[] = [];
-    for (const first of this.#buckets) for (let open = first; open !== undefined; open = open.next) all.push(open);
+    for (const first of this.#buckets)
+      for (let open = first; open !== undefined; open = open.next) all.push(open);
     return all;
   }
 

@@ -64,7 +64,13 @@ export function stateBytes(cluster: Cluster): number {
       ? nodes.length
       : Math.min(Math.ceil(nodes.length / CALLS_PER_PASS), MAX_NODES_PER_CALL);
   if (known === undefined) {
-    known = { bytes: new Float64Array(nodes.length), sum: 0, next: 0, calls: 0, dueAt: new Float64Array(nodes.length) };
+    known = {
+      bytes: new Float64Array(nodes.length),
+      sum: 0,
+      next: 0,
+      calls: 0,
+      dueAt: new Float64Array(nodes.length),
+    };
     estimates.set(cluster, known);
   }
   for (let step = 0; step <= count; step++) {
@@ -89,7 +95,9 @@ export function checkpointBytes(cluster: Cluster): number {
 
 /** Estimates the memory, in bytes, of the pending events and of the recorder's tables of requests. */
 export function pendingBytes({ kernel, recorder: { servers, calls } }: Cluster): number {
-  return kernel.queue.count * 150 + (servers?.count ?? 0) * 90 + (calls?.endpoints.size ?? 0) * HISTOGRAM_BYTES;
+  return (
+    kernel.queue.count * 150 + (servers?.count ?? 0) * 90 + (calls?.endpoints.size ?? 0) * HISTOGRAM_BYTES
+  );
 }
 
 function nodeBytes({ program, state, disk, backlog }: Node, walk: Walk): number {
@@ -122,7 +130,9 @@ function estimateBytes(value: unknown, walk: Walk, copies = 1): number {
 function collectionBytes(value: object, walk: Walk): number | undefined {
   if (isAppendList(value)) {
     const length = walk.countsShared ? retainedLength(value) : 0;
-    return 100 + length * 32 + (walk.ownsEntries && length > 0 ? estimateBytes(lastOf(value), walk, length) : 0);
+    return (
+      100 + length * 32 + (walk.ownsEntries && length > 0 ? estimateBytes(lastOf(value), walk, length) : 0)
+    );
   }
   if (isPersistentMap(value)) return 200 + (walk.countsShared ? value.size * 100 : 0);
   if (value instanceof Map || isDenseMap(value)) return 100 + value.size * 100;
@@ -131,7 +141,9 @@ function collectionBytes(value: object, walk: Walk): number | undefined {
   if (Array.isArray(value)) return 50 + value.length * 12 + estimateBytes(value.at(-1), walk, value.length);
   // The items of a slab, such as calls in flight, are large and similar in size, so measure only one of them.
   if (isSlab(value))
-    return 100 + value.items.length * 12 + estimateBytes(value.items.findLast(Boolean), walk, slabSize(value));
+    return (
+      100 + value.items.length * 12 + estimateBytes(value.items.findLast(Boolean), walk, slabSize(value))
+    );
   return undefined;
 }
 

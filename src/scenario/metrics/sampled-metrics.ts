@@ -82,7 +82,8 @@ function resultOf(view: RunView, measure: string): number | null {
   if (gauges === undefined || fromUs > untilUs) return null;
   const rows = valuesOf(gauges.intervals).filter(({ endUs }) => endUs > fromUs && endUs <= untilUs);
   const reachesEnd = (part?.toUs ?? Infinity) > whole.untilUs;
-  if (reachesEnd && untilUs >= (lastOf(gauges.intervals)?.endUs ?? 0)) rows.push(gauges.openInterval(untilUs));
+  if (reachesEnd && untilUs >= (lastOf(gauges.intervals)?.endUs ?? 0))
+    rows.push(gauges.openInterval(untilUs));
   const isSelected = gauges.probes.map((probe) => isTracked(probe) && replicas?.has(probe.node.id) !== false);
   if (rows.length === 0 || !isSelected.includes(true)) return null;
   const combine = level === undefined ? Math.max : Math.min;

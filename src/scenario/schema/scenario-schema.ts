@@ -296,7 +296,7 @@ const run = z.strictObject({
       memory: bytes
         .prefault("1GB")
         .describe(
-          "Approximate memory limit. It covers node state, pending events, the history, the trace and the sampled time series.",
+          "Approximate memory limit. It covers node state, waiting requests, pending events, the history, the trace, the sampled time series and, in the web app, checkpoints.",
         ),
       pendingEventsPerOperation: wholeNumber(0)
         .prefault(50)

@@ -238,9 +238,9 @@ type Settings = Readonly<Record<string, unknown>>;
 function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
   // Find the paths of the node's call policies, such as `calls.0.policy.`. Every policy has a key in `findings` that
   // ends in `policy.retry`, so take those keys and remove the final `retry`.
-  const policies = Object.keys(findings).filter((option) => option.endsWith(".retry")).flatMap(
-    (option) => /^(.*policy\.|policies\.[^.]+\.)retry$/.exec(option)?.[1] ?? [],
-  );
+  const policies = Object.keys(findings)
+    .filter((option) => option.endsWith(".retry"))
+    .flatMap((option) => /^(.*policy\.|policies\.[^.]+\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;
     const own = valueAtPath(written, optionPath([], option).slice(0, -1));

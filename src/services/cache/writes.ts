@@ -1,5 +1,5 @@
 import { REFUSAL_PAUSE_US } from "../broker.ts";
-import { slabInsert } from "../../base/index.ts";
+import { slabInsert, withFields } from "../../base/index.ts";
 import {
   addCallLatency,
   addCancelable,
@@ -188,7 +188,7 @@ export function sendFlushes(state: CacheState, ctx: Context): void {
     const { write, version, span, flushingVersion, lastFlushVersion } = entry;
     // The policy has just refused this key, and the result has not been handled yet.
     if (flushingVersion !== undefined) return;
-    state.unwritten.set(key, { ...entry, flushingVersion: version });
+    state.unwritten.set(key, withFields(entry, { flushingVersion: version }));
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
     const context = deferredContext(write, lastFlushVersion === version);
     const call = callDownstream(
@@ -228,7 +228,7 @@ export function onFlushResult(
   if (type === "ok" && entry.version === sent) {
     state.unwritten.delete(key);
     ctx.endSpan(entry.span);
-  } else state.unwritten.set(key, { ...entry, lastFlushVersion: sent });
+  } else state.unwritten.set(key, withFields(entry, { lastFlushVersion: sent }));
   sendFlushes(state, ctx);
 }
 

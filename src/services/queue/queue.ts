@@ -1,4 +1,4 @@
-import { dequeue, enqueue, fifoLength } from "../../base/index.ts";
+import { dequeue, enqueue, fifoLength, withFields } from "../../base/index.ts";
 import {
   CLIENT_MESSAGES,
   createProgramEntry,
@@ -377,7 +377,7 @@ function block({ blocked, blockedCopies, window }: QueueState, sender: Sender, c
     parent: serverSpanOf(sender.request),
     attributes: { resource: "space", size: 1, peers: "any" },
   });
-  enqueue(blocked, { ...sender, waitSpan });
+  enqueue(blocked, withFields(sender, { waitSpan }));
   if (window === undefined) return;
   const copies = blockedCopies.get(idempotencyKeyOf(sender.request));
   if (copies === undefined)

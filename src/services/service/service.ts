@@ -361,7 +361,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
-    ...policies.reduce((all, one) => Object.assign(all, one), policies[0]),
+    ...policies.reduce((all, one) => Object.assign(all, one), {}),
     ...untriggeredResources(state),
     // Not a scenario option: this entry reports whether the service ever used all of its `concurrency` slots. The value
     // is false if it did, and an explanation if it did not. The report of unused settings needs this to tell the user

@@ -3,7 +3,14 @@ import { cancelCall, deriveKey, retransmitCall, type DeferredRequest } from "../
 import type { Context } from "../../runtime/index.ts";
 import { beginDelivery } from "../broker.ts";
 import { commit } from "./commits.ts";
-import { countUnsettled, seek, setDone, setNext, type ConsumerGroup, type Delivery } from "./consumer-group.ts";
+import {
+  countUnsettled,
+  seek,
+  setDone,
+  setNext,
+  type ConsumerGroup,
+  type Delivery,
+} from "./consumer-group.ts";
 import { MAX_CONSUMER_GROUPS } from "./options.ts";
 import { applyRetention } from "./partition-log.ts";
 import type { StreamState } from "./state.ts";

@@ -5,7 +5,8 @@ import { commit, commitAll, commitMember, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
   cells,
-  seek, setNext,
+  seek,
+  setNext,
   settle,
   type ConsumerGroup,
   type Delivery,
@@ -171,7 +172,12 @@ function revokePartitions(
       commit(state, group, partition, ignored.offset, ctx);
     }
     withdraw(state, group, partition, isStillProcessing, ctx);
-    seek(state.logs, group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
+    seek(
+      state.logs,
+      group,
+      partition,
+      options.commit === "before" ? next[partition]! : committed[partition]!,
+    );
     uncommitted.delete(partition);
     persistPosition(state, group, partition, ctx);
   }

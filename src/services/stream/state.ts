@@ -206,7 +206,12 @@ export function firstOffset({ logs, options }: StreamState, partition: number, n
 }
 
 /** Counts the messages at or after a group's `position` that are retained at `nowUs`. */
-export function countFrom(state: StreamState, group: ConsumerGroup, position: Position, nowUs: number): number {
+export function countFrom(
+  state: StreamState,
+  group: ConsumerGroup,
+  position: Position,
+  nowUs: number,
+): number {
   let count = state.appended - group.offsetSums[position];
   if (state.options.retention !== undefined)
     for (const partition of group.behind)
@@ -220,7 +225,11 @@ export function countFrom(state: StreamState, group: ConsumerGroup, position: Po
  * - If the group commits offsets before processing (`commit: before`), all of them count.
  * - Otherwise, only those whose message has expired from the log count.
  */
-export function countAbandoned(state: StreamState, { options, unconfirmed }: ConsumerGroup, nowUs: number): number {
+export function countAbandoned(
+  state: StreamState,
+  { options, unconfirmed }: ConsumerGroup,
+  nowUs: number,
+): number {
   if (options.commit === "before") return unconfirmed.size;
   return Array.from(unconfirmed.values()).filter(
     ({ partition, offset }) => offset < firstOffset(state, partition, nowUs),

@@ -66,8 +66,7 @@ export function runExtra(
         ? stop("was interrupted", "Use `lightcone run` without a time limit")
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
     const nextCheckAt = Math.min(maxEvents, limits?.events ?? Infinity, nextLimitCheck(cluster.events));
-    if (cluster.run(untilUs, nextCheckAt, nextSampleCheck(cluster)))
-      return undefined;
+    if (cluster.run(untilUs, nextCheckAt, nextSampleCheck(cluster))) return undefined;
     const exceeded = limits && findExceededLimit({ limits }, cluster);
     if (exceeded !== undefined) return stop(`exceeded the limit of ${exceeded}`, RAISE_LIMITS_ADVICE);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);

@@ -889,8 +889,10 @@ function collectSystemEvidence(
   const withCpuQueue = new Set(
     taken.flatMap(({ cpuQueues, offGrid }) => [...cpuQueues.keys(), ...offGrid.cpuQueues.keys()]),
   );
-  const offGridOf = (sums: number[]): number[] => offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
-  const addTo = (sums: number[], values: readonly number[]): void => values.forEach((value, row) => (sums[row]! += value));
+  const offGridOf = (sums: number[]): number[] =>
+    offGridSums.get(sums) ?? offGridSums.set(sums, zeros()).get(sums)!;
+  const addTo = (sums: number[], values: readonly number[]): void =>
+    values.forEach((value, row) => (sums[row]! += value));
   // The columns of one series are summed together, which is much faster in a large fleet.
   const [summed, summedOffGrid] = [new Map<number[], number[]>(), new Map<number[], number[]>()];
   samples.columns.forEach(({ node, name }, column) => {
