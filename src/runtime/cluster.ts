@@ -120,6 +120,8 @@ export class Cluster {
   readonly checksInvariants: boolean;
   /** The number of IDs assigned to faults so far. A network fault's `Condition` uses the same ID. */
   conditionCount = 0;
+  /** The node of the last event that was not a fault. */
+  lastNode: NodeId = 0;
 
   readonly #groups: Groups;
   /**
@@ -255,19 +257,13 @@ export class Cluster {
   }
 
   /**
-   * Runs events in order until the next one is later than `untilUs`, or the total number of events reaches `maxEvents`.
-   * Returns true if no events remain up to `untilUs`.
+   * Runs events in order until the next one is later than `untilUs`, the total number of events reaches `maxEvents`, or
+   * the total number of samples reaches `maxSamples`. Returns true if no events remain up to `untilUs`.
    */
-  run(untilUs: number, maxEvents = Infinity): boolean {
+  run(untilUs: number, maxEvents = Infinity, maxSamples = Infinity): boolean {
     const limitUs = Math.min(untilUs, this.spec.untilUs);
     const { kernel, samples } = this;
-    while (kernel.events < maxEvents) {
-      if (dispatchNextEvent(this, Math.min(limitUs, samples.horizonUs))) {
-        samples.gauges?.afterEvent(this.nowUs);
-        if (kernel.events >= this.#livelockDetector.nextCheckAt)
-          this.#livelockDetector.checkProgress(kernel.events, this.nowUs);
-        continue;
-      }
+    while (this.#dispatchUntil(Math.min(limitUs, samples.horizonUs), maxEvents)) {
       if (samples.needsOffGrid && samples.horizonUs < limitUs) {
         samples.takeOffGrid(this.nodes);
         continue;
@@ -276,6 +272,19 @@ export class Cluster {
       if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
         samples.takeBefore(this.nodes);
       else samples.take(this.nodes, kernel.queue.count, this.network);
+      if (samples.taken.length >= maxSamples) break;
+    }
+    return false;
+  }
+
+  /** Runs the events up to `untilUs`. Returns false if the total number of events reaches `maxEvents`. */
+  #dispatchUntil(untilUs: number, maxEvents: number): boolean {
+    const { kernel, samples } = this;
+    while (kernel.events < maxEvents) {
+      if (!dispatchNextEvent(this, untilUs)) return true;
+      samples.gauges?.afterEvent(this.nowUs);
+      if (kernel.events >= this.#livelockDetector.nextCheckAt)
+        this.#livelockDetector.checkProgress(kernel.events, this.nowUs);
     }
     return false;
   }
@@ -372,6 +381,7 @@ export class Cluster {
     const tag = this.tags.ofMessage(kind);
     if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
     countOffered(this.nodes[to], message);
+    this.samples.markChanged(to);
     if (kind === "Response") this.recorder.servers?.onResponse(from, to, message as ClientReply);
     const { program } = this.nodes[from]!;
     const sizeBytes = program.network?.sizeBytes === undefined ? 100 : program.network.sizeBytes(message);

@@ -62,9 +62,9 @@ export {
 export type { CallWindow } from "./recording/resources.ts";
 export { NO_SPAN, serverSpanOf, type Span, type SpanAttributes } from "./recording/spans.ts";
 export { isRandom, resolveNodes } from "./faults/select-nodes.ts";
-export { stateBytes } from "./recording/state-size.ts";
+export { checkpointBytes, pendingBytes, stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/unused-faults.ts";
-export type { TrackedGauge } from "./recording/gauges.ts";
+export { defaultResult, type TrackedGauge } from "./recording/gauges.ts";
 export { HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";

@@ -1,5 +1,5 @@
 import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
-import { pendingMessages } from "../runtime/index.ts";
+import { defaultResult, pendingMessages } from "../runtime/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
@@ -47,6 +47,8 @@ interface SessionState extends OpenedRun {
   readonly equal: Map<string, CommonPrefix>;
 }
 
+/** The most values of time series that one call of `advance` adds, because the page fetches them as dense rows. */
+const MAX_SAMPLED_VALUES = 4_000_000;
 /** Maximum number of records per response. Copying them takes a few milliseconds. */
 const MAX_RECORDS = 40_000;
 /** Number of events between wall-clock checks. */
@@ -211,15 +213,24 @@ async function advance(
   const { scenario } = branch;
   let done = false;
   let exceeded: string | undefined;
+  const { samples } = timeline.frontier;
+  const rows = Math.ceil(MAX_SAMPLED_VALUES / samples.columns.length);
+  const maxSamples = samples.taken.length + rows - (samples.taken.length % rows);
   while (
     !done &&
     exceeded === undefined &&
     nowMs() < endMs &&
+    samples.taken.length < maxSamples &&
     timeline.trace.length - branch.sent.records < MAX_RECORDS
   ) {
     const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
-    done = timeline.advance(Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)));
-    if (!done) exceeded = findExceededLimit(scenario, timeline.frontier);
+    done = timeline.advance(
+      Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)),
+      maxSamples,
+    );
+    // The page keeps its own copy of the samples, which takes about a byte per value.
+    const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.columns.length;
+    if (!done) exceeded = findExceededLimit(scenario, timeline.frontier, otherBytes);
     if (timeline.frontier.nowUs > awaitedUs) break;
   }
   let result = progress(branch, done, exceeded);
@@ -321,13 +332,19 @@ function detailOf(open: SessionState, branch: Branch, index: number): EventDetai
 }
 
 function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRows {
-  const { columns, taken, gauges } = open.branches.timelineOf(branch).frontier.samples;
+  const { samples } = open.branches.timelineOf(branch).frontier;
+  const { columns, taken, gauges } = samples;
   const rows = valuesOf(taken, from);
   const width = columns.length + (gauges?.probes.length ?? 0);
   const values = new Float64Array(rows.length * width);
+  const defaults = gauges?.probes.map(defaultResult) ?? [];
   rows.forEach((row, index) => {
-    values.set(row.values, index * width);
-    if (gauges) values.set(valueAt(gauges.intervals, from + index)!.results, index * width + columns.length);
+    samples.readRow(values.subarray(index * width), row);
+    if (gauges === undefined) return;
+    const start = index * width + columns.length;
+    const { probes, results } = valueAt(gauges.intervals, from + index)!;
+    values.set(defaults, start);
+    probes.forEach((probe, at) => (values[start + probe] = results[at]!));
   });
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }

@@ -11,6 +11,7 @@ import {
   beginCall,
   callsInFlight,
   changePolicy,
+  callerBurst,
   cooldownsOf,
   countdownsOf,
   createLatencyBreakdown,
@@ -219,6 +220,8 @@ export function createClient(
     metrics: {
       measures: clientMeasures,
       measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
+      isSteady: (state, nowUs) =>
+        client.isLoadSteady(state, nowUs) && callerBurst(edgeOf(state), nowUs) === 0,
     },
     recovery: {
       cooldowns: ({ rpc }, nowUs) => userPolicies(rpc).flatMap((user) => cooldownsOf(user, nowUs)),
@@ -389,6 +392,13 @@ class Client {
     if (arrivals.kind !== "open" || sinceUs < fromUs || this.hasFinished(state, nowUs)) return 0;
     const changing = curveOf(state, arrivals);
     return (changing === undefined ? 1 / meanUs(arrivals.gap) : rateAt(changing, sinceUs)) * 1e6;
+  }
+
+  /** Whether `loadAt` keeps its value until the next event. */
+  isLoadSteady(state: ClientState, nowUs: number): boolean {
+    const { arrivals, fromUs, untilUs } = this.#workload;
+    if (arrivals.kind !== "open" || this.hasFinished(state, nowUs)) return true;
+    return nowUs - state.startUs >= fromUs && untilUs === Infinity && curveOf(state, arrivals) === undefined;
   }
 
   #memoryOf({ options, memories }: ClientState, user: number): ClientMemory {

@@ -171,6 +171,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       totalOf(state.servers.pool, MEMBERS),
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
     ],
+    isSteady: ({ limiter, options }, nowUs) => burstInUse(limiter, options.rateLimit, nowUs) === 0,
   },
   recovery: {
     feedback(config) {

@@ -60,7 +60,7 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { measureService, serviceMeasures } from "./measures.ts";
+import { isServiceSteady, measureService, serviceMeasures } from "./measures.ts";
 import { serviceDemand } from "./demand.ts";
 import { serviceScaling } from "./scaling.ts";
 import { serviceQueueModel } from "./queue-model.ts";
@@ -259,7 +259,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     relaysOperations: ({ endpoints }) => endpoints === undefined,
     isTransparent,
   },
-  metrics: { measures: serviceMeasures, measure: measureService },
+  metrics: { measures: serviceMeasures, measure: measureService, isSteady: isServiceSteady },
   recovery: {
     feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
     cooldowns(state, nowUs, workUs) {
@@ -332,12 +332,10 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
   const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
   const byPolicy = groupBy(plan.edges.keys(), (edge) => plan.edges[edge]!.policyAt.join("."));
-  const policies = Array.from(byPolicy).flatMap(([path, edges]) =>
-    Object.entries(
-      untriggeredLayers(
-        path,
-        edges.map((edge) => rpc.edges[edge]!.layers),
-      ),
+  const policies = Array.from(byPolicy, ([path, edges]) =>
+    untriggeredLayers(
+      path,
+      edges.map((edge) => rpc.edges[edge]!.layers),
     ),
   );
   const isOneSlot = takesOneSlot(options);
@@ -367,7 +365,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
-    ...Object.fromEntries(policies),
+    ...policies.reduce((all, one) => Object.assign(all, one), {}),
     ...untriggeredResources(state),
     // Not a scenario option: this entry reports whether the service ever used all of its `concurrency` slots. The value
     // is false if it did, and an explanation if it did not. The report of unused settings needs this to tell the user
