@@ -20,28 +20,37 @@ const READS = ["read", "get"];
  * may take effect later. Sets are compared without regard to order.
  */
 export function describeConvergence(operations: readonly Operation[]): FinalReads[] {
-  const keys = new Map<string | undefined, Operation[]>();
+  // One pass in history order is much faster than one per key, because it reads memory sequentially.
+  const keys = new Map<string | undefined, KeyTail>();
   for (const operation of operations) {
-    const keyOperations = keys.get(operation.key);
-    if (keyOperations === undefined) keys.set(operation.key, [operation]);
-    else keyOperations.push(operation);
+    const { key, f, type, invokeEntry, completeEntry } = operation;
+    let tail = keys.get(key);
+    if (tail === undefined) keys.set(key, (tail = { isSet: false, lastWriteEnd: -1, reads: [] }));
+    if (READS.includes(f)) {
+      if (type === "ok") tail.reads.push(operation);
+      continue;
+    }
+    tail.isSet ||= f === "add";
+    tail.lastWriteEnd = Math.max(tail.lastWriteEnd, completeEntry, invokeEntry);
+    while (tail.reads.length > 0 && tail.reads.at(-1)!.invokeEntry < tail.lastWriteEnd) tail.reads.pop();
   }
-  return Array.from(keys, ([key, own]) => ({
+  return Array.from(keys, ([key, tail]) => ({
     ...(key === undefined ? {} : { key }),
-    ...findFinalReads(own),
+    ...findFinalReads(tail),
   }));
 }
 
-function findFinalReads(operations: readonly Operation[]): Omit<FinalReads, "key"> {
-  const isRead = ({ f }: Operation): boolean => READS.includes(f);
-  const isSet = operations.some(({ f }) => f === "add");
-  const lastWriteEnd = operations.reduce(
-    (latest, one) => (isRead(one) ? latest : Math.max(latest, one.completeEntry, one.invokeEntry)),
-    -1,
-  );
+interface KeyTail {
+  isSet: boolean;
+  /** The history index at which the last write ended. */
+  lastWriteEnd: number;
+  /** Successful reads, including all that began after `lastWriteEnd`. */
+  readonly reads: Operation[];
+}
+
+function findFinalReads({ isSet, lastWriteEnd, reads }: KeyTail): Omit<FinalReads, "key"> {
   const last = new Map<number, Operation>();
-  for (const read of operations)
-    if (isRead(read) && read.type === "ok" && read.invokeEntry > lastWriteEnd) last.set(read.process, read);
+  for (const read of reads) if (read.invokeEntry > lastWriteEnd) last.set(read.process, read);
   const results = new Map<string, { value: Value; reads: number[] }>();
   for (const { output, index } of last.values()) {
     const text =

@@ -153,6 +153,10 @@ function writesBehind({ read, since }: Staleness, operations: readonly Operation
   );
 }
 
+export function countSuccessfulReads(operations: readonly Operation[]): number {
+  return operations.reduce((count, operation) => (isRead(operation) ? count + 1 : count), 0);
+}
+
 function isRead({ f, type }: Operation): boolean {
   return type === "ok" && (f === "read" || f === "get");
 }

@@ -37,10 +37,11 @@ export function isNemesis(name: string): boolean {
  * - An `info` entry for a client operation, such as a write with an unknown outcome. Other `info` entries only report
  *   events.
  */
-export function numberProcesses(entries: readonly LocatedEntry[]): {
+export function numberProcesses(entries: LocatedEntry[]): {
   entries: LocatedEntry[];
   skipped: SkippedProcess[];
 } {
+  if (entries.every(({ processName }) => processName === undefined)) return { entries, skipped: [] };
   const clients = new Set<string>();
   const used = new Set<number>();
   const invoked = new Set(entries.filter(({ type }) => type === "invoke").map(({ f }) => f)).add(TRANSACTION);

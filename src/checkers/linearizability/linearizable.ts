@@ -154,8 +154,8 @@ function findBadPrefix(
 export interface BadKeys {
   /** The keys, in order of first appearance. */
   readonly keys: readonly (string | undefined)[];
-  /** The number of keys that were not decided within the budget. */
-  readonly undecided: number;
+  /** The keys that were not decided within the budget. */
+  readonly undecided: readonly (string | undefined)[];
 }
 
 const MAX_STEPS_PER_KEY = 200_000;
@@ -171,13 +171,13 @@ export function findBadKeys(
 ): BadKeys {
   const budget = new Budget(options);
   const keys: (string | undefined)[] = [];
-  let undecided = 0;
+  const undecided: (string | undefined)[] = [];
   for (const partition of partitionByKey(operations, model)) {
     const check = new PartitionCheck(partition, model, false);
     const result = budget.exceeded === undefined ? budget.run(check, MAX_STEPS_PER_KEY) : "running";
     budget.release(check);
     if (result === "invalid") keys.push(partition.key);
-    if (result === "running") undecided++;
+    if (result === "running") undecided.push(partition.key);
   }
   return { keys, undecided };
 }

@@ -69,7 +69,7 @@ function createKv(init: string): Model<string> {
             written: encodeAppendable,
           }),
     decide: (operations) =>
-      decideUniqueWrites(operations, init, { isRead: isGet, isWrite: isPut, textOf: encodeAppendable }),
+      decideUniqueWrites(operations, init, { isRead: isGet, isWrite: isPut, idOf: encodeAppendable }),
     findUseful,
     overwrites: isPut,
     texts: {

@@ -20,7 +20,8 @@ export const keyValue = createRegister(
 );
 
 /** Creates a register model whose state is the canonical text of its value. */
-function createRegister(name: string, description: string, hasCas: boolean, init = "null"): Model<string> {
+function createRegister(name: string, description: string, hasCas: boolean, initial: Value = null): Model<string> {
+  const init = toCanonicalJson(initial);
   const operations = [...READS, ...WRITES, ...(hasCas ? ["cas"] : [])];
   return {
     name,
@@ -29,13 +30,13 @@ function createRegister(name: string, description: string, hasCas: boolean, init
     operations,
     validate: findModelMismatch,
     init,
-    startingWith: (value) => createRegister(name, description, hasCas, toCanonicalJson(value)),
+    startingWith: (value) => createRegister(name, description, hasCas, value),
     step,
     key: (state) => state,
     describe: abbreviateJson,
     isObserver: (operation) => isRead(operation) || isMismatch(operation),
     narrow: (partition) => narrow(partition, init),
-    decide: (partition) => decideUniqueWrites(partition, init, { isRead, isWrite, textOf: toCanonicalJson }),
+    decide: (partition) => decideUniqueWrites(partition, idOf(initial), { isRead, isWrite, idOf }),
     findUseful,
     overwrites: isWrite,
     texts: {
@@ -45,6 +46,11 @@ function createRegister(name: string, description: string, hasCas: boolean, init
     },
     singleValue: { held: (state) => state, needs: requiredValue, leaves: writtenValue },
   };
+}
+
+/** Returns a Map key for a value. Numbers are their own keys, which avoids formatting them. */
+function idOf(value: Value): string | number {
+  return typeof value === "number" ? value : toCanonicalJson(value);
 }
 
 function isRead(operation: Operation): boolean {

@@ -1,11 +1,13 @@
 import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
 import type { ModelMismatch } from "../model.ts";
 
+type ValueId = string | number;
+
 interface Accessors {
   isRead(operation: Operation): boolean;
   isWrite(operation: Operation): boolean;
-  /** Returns a canonical string, which is equal for equal values. */
-  textOf(value: Value): string;
+  /** Returns a Map key that is equal for equal values. */
+  idOf(value: Value): ValueId;
 }
 
 const NEVER = Infinity;
@@ -36,7 +38,7 @@ const NEVER = Infinity;
  */
 export function decideUniqueWrites(
   operations: readonly Operation[],
-  initial: string,
+  initial: ValueId,
   accessors: Accessors,
 ): ((entries: number) => boolean) | undefined {
   const clusters = toClusters(operations, initial, accessors);
@@ -52,9 +54,9 @@ interface Clusters {
    * For each successful read: the ID of the value that it returned, and the indexes of its invocation and completion in
    * the history. The ID is also the index of that value's write in the arrays below.
    */
-  readonly readOf: Int32Array;
-  readonly readInvoked: Float64Array;
-  readonly readCompleted: Float64Array;
+  readonly readOf: readonly number[];
+  readonly readInvoked: readonly number[];
+  readonly readCompleted: readonly number[];
   /**
    * For each value ID, the history indexes at which the write of that value was invoked, succeeded, and failed. `NEVER`
    * means that the event did not occur.
@@ -66,22 +68,25 @@ interface Clusters {
 
 function toClusters(
   operations: readonly Operation[],
-  initial: string,
+  initial: ValueId,
   accessors: Accessors,
 ): Clusters | undefined {
   const numbers = new Map([[initial, 0]]);
-  const numberOf = (text: string): number => {
-    const known = numbers.get(text);
+  const numberOf = (id: ValueId): number => {
+    const known = numbers.get(id);
     if (known !== undefined) return known;
-    numbers.set(text, numbers.size);
+    numbers.set(id, numbers.size);
     return numbers.size - 1;
   };
-  const reads = operations.filter((operation) => accessors.isRead(operation) && operation.type === "ok");
-  const writes = operations.filter((operation) => accessors.isWrite(operation));
-  if (operations.some((operation) => !accessors.isRead(operation) && !accessors.isWrite(operation)))
-    return undefined;
-  const written = Int32Array.from(writes, (write) => numberOf(accessors.textOf(write.input)));
-  const readOf = Int32Array.from(reads, (read) => numberOf(accessors.textOf(read.output)));
+  const reads: Operation[] = [];
+  const writes: Operation[] = [];
+  for (const operation of operations) {
+    if (accessors.isWrite(operation)) writes.push(operation);
+    else if (!accessors.isRead(operation)) return undefined;
+    else if (operation.type === "ok") reads.push(operation);
+  }
+  const written = writes.map((write) => numberOf(accessors.idOf(write.input)));
+  const readOf = reads.map((read) => numberOf(accessors.idOf(read.output)));
   const clusters = emptyClusters(numbers.size, reads, readOf);
   for (let index = 0; index < writes.length; index++) {
     const cluster = written[index]!;
@@ -94,12 +99,12 @@ function toClusters(
   return clusters;
 }
 
-function emptyClusters(count: number, reads: readonly Operation[], readOf: Int32Array): Clusters {
+function emptyClusters(count: number, reads: readonly Operation[], readOf: readonly number[]): Clusters {
   const clusters = {
     count,
     readOf,
-    readInvoked: Float64Array.from(reads, (read) => read.invokeEntry),
-    readCompleted: Float64Array.from(reads, (read) => read.completeEntry),
+    readInvoked: reads.map((read) => read.invokeEntry),
+    readCompleted: reads.map((read) => read.completeEntry),
     writeInvoked: new Float64Array(count).fill(NEVER),
     writeCompleted: new Float64Array(count).fill(NEVER),
     writeFailed: new Float64Array(count).fill(NEVER),

@@ -1,5 +1,6 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import {
+  countSuccessfulReads,
   familyOf,
   measureStaleness,
   validateHistoryForModel,
@@ -248,9 +249,10 @@ interface CheckedHistory {
  * Computes the parts of a report other than the verdicts: violation counts, staleness, set elements and convergence.
  */
 function computeReportDetails(
-  { levels, linearization, limits }: CheckOutcome,
+  outcome: CheckOutcome,
   { operations, entries, model, initial }: CheckedHistory,
 ): Pick<CheckReport, "occurrences" | "staleness" | "elements" | "convergence"> {
+  const { levels, suspects } = outcome;
   const locate = (operation: Operation): ReturnType<typeof locateOperation> =>
     locateOperation(operation, entries);
   const toReported = ({ first, last, ...rest }: FoundOccurrence): ReportedOccurrence => ({
@@ -264,14 +266,16 @@ function computeReportDetails(
         toReported({ name, count, first, last }),
       ),
     };
-  const measured = isRegisterLike(model) ? measureStaleness(operations, initial) : [];
+  const reads = {
+    measured: isRegisterLike(model) ? measureStaleness(suspects, initial) : [],
+    fresh: countSuccessfulReads(operations) - countSuccessfulReads(suspects),
+  };
   const isTimed = operations.every(({ invokeUs }) => invokeUs !== undefined);
-  const staleness = reportStaleness(measured, isTimed);
+  const staleness = reportStaleness(reads, isTimed);
   const convergence = reportConvergence(operations, locate);
   const isInvalid = worstLevelVerdict(levels) === "invalid";
-  const violated = { operations, measured, model, initial, linearization, limits };
   return {
-    occurrences: isInvalid ? countObjectViolations(violated).map(toReported) : [],
+    occurrences: isInvalid ? countObjectViolations(outcome, reads, initial).map(toReported) : [],
     ...(staleness === undefined ? {} : { staleness }),
     ...(model.isSetRead !== undefined || model.elementOf !== undefined
       ? { elements: reportElements(operations, locate) }

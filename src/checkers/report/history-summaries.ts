@@ -1,6 +1,7 @@
-import type { AnyModel, Staleness } from "../index.ts";
+import type { AnyModel } from "../index.ts";
 import { toKeyString, type FaultEntry, type Operation, type Recording } from "../../history/index.ts";
 import { addToGroup, percentile, shorten } from "../../base/index.ts";
+import type { Reads } from "./occurrences.ts";
 
 /** A summary of a parsed history file. */
 export interface ParseSummary {
@@ -143,18 +144,21 @@ export interface StalenessReport {
  * Summarizes read staleness, or returns undefined if there are no measurements. `isTimed` is whether all operations
  * have timestamps.
  */
-export function reportStaleness(all: readonly Staleness[], isTimed: boolean): StalenessReport | undefined {
-  if (all.length === 0) return undefined;
+export function reportStaleness({ measured, fresh }: Reads, isTimed: boolean): StalenessReport | undefined {
+  const reads = measured.length + fresh;
+  if (reads === 0) return undefined;
   return {
-    reads: all.length,
-    stale: all.filter(({ versions }) => versions > 0).length,
-    versions: toPercentiles(all.map(({ versions }) => versions)),
-    ...(isTimed ? { us: toPercentiles(all.map(({ us }) => us)) } : {}),
+    reads,
+    stale: measured.filter(({ versions }) => versions > 0).length,
+    versions: toPercentiles(measured.map(({ versions }) => versions), fresh),
+    ...(isTimed ? { us: toPercentiles(measured.map(({ us }) => us), fresh) } : {}),
   };
 }
 
-function toPercentiles(values: readonly number[]): Percentiles {
-  const sorted = values.toSorted((a, b) => a - b);
+/** Returns the percentiles of nonnegative `values` together with `zeros` additional zeros. */
+function toPercentiles(values: readonly number[], zeros: number): Percentiles {
+  const sorted = new Float64Array(zeros + values.length);
+  sorted.set(Float64Array.from(values).sort(), zeros);
   const [p50, p90, p99] = [0.5, 0.9, 0.99].map((quantile) => percentile(sorted, quantile));
   return { p50: p50!, p90: p90!, p99: p99!, max: sorted.at(-1)! };
 }

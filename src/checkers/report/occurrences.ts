@@ -1,13 +1,6 @@
-import {
-  findBadKeys,
-  initialForKey,
-  type AnyModel,
-  type BudgetOptions,
-  type Initial,
-  type LinearizableResult,
-  type Staleness,
-} from "../index.ts";
+import { initialForKey, type Initial, type Staleness } from "../index.ts";
 import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
+import type { CheckOutcome } from "./run-checks.ts";
 
 /** The number of occurrences of one kind of violation in a history. */
 export interface FoundOccurrence {
@@ -29,34 +22,30 @@ export interface FoundOccurrence {
   readonly last?: Operation;
 }
 
-interface ViolationContext {
-  readonly operations: readonly Operation[];
-  /** The staleness of each read for which it can be measured. */
+/** The successful reads of a history. Only those of `CheckOutcome.suspects` are examined one by one. */
+export interface Reads {
+  /** The staleness of each examined read for which it can be measured. */
   readonly measured: readonly Staleness[];
-  readonly model: AnyModel;
-  readonly initial: Initial;
-  readonly linearization: LinearizableResult | undefined;
-  readonly limits: BudgetOptions;
+  /** The number of reads that were not examined, all of which returned the latest value. */
+  readonly fresh: number;
 }
-
-/** Step budget for counting non-linearizable keys. */
-const MAX_KEY_COUNT_STEPS = 5_000_000;
 
 /**
  * Counts three kinds of violations in a non-transactional history: stale reads, reads of unwritten values, and
  * non-linearizable keys. Other kinds are not counted, because finding each instance would take a separate search.
  */
-export function countObjectViolations(context: ViolationContext): FoundOccurrence[] {
-  const { operations, measured, model, initial, linearization, limits } = context;
+export function countObjectViolations(
+  { suspects, linearization, badKeys }: CheckOutcome,
+  { measured, fresh }: Reads,
+  initial: Initial,
+): FoundOccurrence[] {
   const stale = measured.filter(({ versions }) => versions > 0).map(({ read }) => read);
-  const found = countReads("stale read", stale, measured.length);
-  if (measured.length > 0) found.push(...countUnwritten(operations, initial));
-  const culprit = linearization?.witness?.culprit;
-  if (culprit === undefined || culprit.key === undefined) return found;
-  const { keys, undecided } = findBadKeys(operations, model, { ...limits, maxSteps: MAX_KEY_COUNT_STEPS });
-  if (keys.length === 0) return found;
-  const of = linearization!.partitions - undecided;
-  return [...found, { name: "key not linearizable", count: keys.length, of, first: culprit }];
+  const found = countReads("stale read", stale, measured.length + fresh);
+  if (measured.length + fresh > 0) found.push(...countUnwritten(suspects, initial, fresh));
+  if (badKeys === undefined || badKeys.keys.length === 0) return found;
+  const { partitions, witness } = linearization!;
+  const of = partitions - badKeys.undecided.length;
+  return [...found, { name: "key not linearizable", count: badKeys.keys.length, of, first: witness!.culprit }];
 }
 
 function countReads(name: string, reads: readonly Operation[], of: number): FoundOccurrence[] {
@@ -72,7 +61,7 @@ function countReads(name: string, reads: readonly Operation[], of: number): Foun
 }
 
 /** Counts reads of values that no operation attempted to write to that key. */
-function countUnwritten(operations: readonly Operation[], initial: Initial): FoundOccurrence[] {
+function countUnwritten(operations: readonly Operation[], initial: Initial, fresh: number): FoundOccurrence[] {
   if (operations.some(({ f }) => f === "append")) return [];
   const written = new Map<string | undefined, Set<string>>();
   const initialValues = (key: string | undefined): Set<string> =>
@@ -90,5 +79,5 @@ function countUnwritten(operations: readonly Operation[], initial: Initial): Fou
   const unwritten = reads.filter(
     ({ key, output }) => !(written.get(key) ?? initialValues(key)).has(toCanonicalJson(output)),
   );
-  return countReads("unwritten value", unwritten, reads.length);
+  return countReads("unwritten value", unwritten, reads.length + fresh);
 }

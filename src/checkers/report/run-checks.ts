@@ -6,11 +6,13 @@ import {
   checkLinearizable,
   explainLinearizable,
   familyOf,
+  findBadKeys,
   resolveInitialValue,
   suggestInitial,
   withInitialValue,
   worstLevelVerdict,
   type AnyModel,
+  type BadKeys,
   type BudgetOptions,
   type Initial,
   type LevelOptions,
@@ -37,6 +39,8 @@ import type { Expectation, HistoryCheckOptions } from "./check-options.ts";
 export type Clock = () => number;
 
 const DEFAULT_TIME_LIMIT_US = 60_000_000;
+/** Step budget for finding all non-linearizable keys. */
+const MAX_KEY_COUNT_STEPS = 5_000_000;
 
 interface CheckInput extends Expectation {
   readonly operations: readonly Operation[];
@@ -52,6 +56,13 @@ interface CheckInput extends Expectation {
 export interface CheckOutcome {
   readonly levels: LevelsReport;
   readonly linearization?: LinearizableResult;
+  /** The keys that are not linearizable. Present if `linearization` has a violation on a key. */
+  readonly badKeys?: BadKeys | undefined;
+  /**
+   * The operations that may include a stale read or a read of an unwritten value. The others belong to registers that
+   * are known to be linearizable, so they need no explanation.
+   */
+  readonly suspects: readonly Operation[];
   readonly hints: readonly string[];
   /**
    * The limits that the checks ran under. Follow-up analysis reuses them, so that it stops at the same wall-clock
@@ -75,7 +86,7 @@ export function runLevelChecks({
   const emptyResult = checkEmptyHistory(operations);
   if (emptyResult !== undefined) {
     const results = Object.fromEntries(names.map((name) => [name, emptyResult]));
-    return { levels: { family, results }, hints: [], limits };
+    return { levels: { family, results }, suspects: operations, hints: [], limits };
   }
   const isLinearizableOnly = family === "objects" && names.length === 1 && names[0] === "linearizable";
   const unbounded = time === undefined ? limits : { ...limits, maxSteps: Infinity };
@@ -88,10 +99,29 @@ export function runLevelChecks({
   const recheck = (subset: readonly Operation[], other: AnyModel): LevelResult["verdict"] =>
     worstLevelVerdict(checkLevels(subset, other, names, limits));
   const isInvalid = worstLevelVerdict(levels) === "invalid";
+  const badKeys =
+    linearization?.witness?.key === undefined
+      ? undefined
+      : findBadKeys(operations, model, { ...limits, maxSteps: MAX_KEY_COUNT_STEPS });
+  const suspects = findSuspects(operations, model, levels, badKeys);
+  const suggested = isInvalid && initial === undefined ? suggestInitial(suspects) : undefined;
   const hints = isInvalid
-    ? findHints(operations, model, initial !== undefined, recheck, checkOptions.formatInitial)
+    ? findHints(operations, model, suggested, recheck, checkOptions.formatInitial)
     : findVacuity(operations);
-  return { levels, ...(linearization === undefined ? {} : { linearization }), hints, limits };
+  return { levels, ...(linearization === undefined ? {} : { linearization }), badKeys, suspects, hints, limits };
+}
+
+function findSuspects(
+  operations: readonly Operation[],
+  model: AnyModel,
+  { results }: LevelsReport,
+  badKeys: BadKeys | undefined,
+): readonly Operation[] {
+  if (model.singleValue === undefined) return operations;
+  if (results["linearizable"]?.verdict === "valid") return [];
+  if (badKeys === undefined) return operations;
+  const keys = new Set([...badKeys.keys, ...badKeys.undecided]);
+  return operations.filter(({ key }) => keys.has(key));
 }
 
 function checkLevelsWithLimits(
@@ -128,18 +158,17 @@ function withStalenessBound(
 type Verdict = "valid" | "invalid" | "unknown";
 
 /**
- * Returns hints about assumptions that an invalid verdict depends on. Rechecks the history with a different initial
- * value, and without the failed compare-and-sets. Each change that makes the history valid produces a hint.
+ * Returns hints about assumptions that an invalid verdict depends on. Rechecks the history with the suggested `initial`
+ * value, if any, and without the failed compare-and-sets. Each change that makes the history valid produces a hint.
  */
 function findHints(
   operations: readonly Operation[],
   model: AnyModel,
-  hasInitial: boolean,
+  initial: Value | undefined,
   recheck: (operations: readonly Operation[], model: AnyModel) => Verdict,
   formatInitial: ((value: Value) => string) | undefined,
 ): string[] {
   const hints: string[] = [];
-  const initial = hasInitial ? undefined : suggestInitial(operations);
   const resolved = initial === undefined ? undefined : resolveInitialValue(initial, operations, model);
   if (resolved?.ok === true) {
     const initialized = withInitialValue(model, resolved.value);
@@ -150,8 +179,9 @@ function findHints(
       hints.push(`With ${option} the history is valid: ${read} read, but no operation wrote it.`);
     }
   }
+  if (!operations.some(isObservedMismatch)) return hints;
   const rest = operations.filter((operation) => !isObservedMismatch(operation));
-  if (rest.length < operations.length && recheck(rest, model) === "valid") {
+  if (recheck(rest, model) === "valid") {
     const count = operations.length - rest.length;
     const which = count === 1 ? "1 cas that failed" : `${count} cas operations that failed`;
     hints.push(

@@ -1,5 +1,6 @@
 import { shrinkToFit } from "../../base/index.ts";
 import { decimalValue, MAX_DEPTH, parseShortInteger, sortedElements, type Cursor } from "./json-syntax.ts";
+import { internSlice } from "../intern.ts";
 import { readField, type RawEntry } from "../normalize/raw-entry.ts";
 import { excerpt, HistorySyntaxError } from "./source.ts";
 import type { StepSyntax } from "./step-reader.ts";
@@ -83,7 +84,7 @@ export function skipEdnSpace(cursor: Cursor, depth = 0): void {
 function skipBlank(cursor: Cursor): void {
   const { text } = cursor;
   let { offset } = cursor;
-  for (;;) {
+  while (offset < text.length) {
     const code = text.charCodeAt(offset);
     if (code === 0x20 || code === 0x2c || (code >= 0x09 && code <= 0x0d)) {
       offset++;
@@ -252,7 +253,7 @@ function readString(cursor: Cursor): string {
     from = offset;
   }
   cursor.offset = offset + 1;
-  return result + text.slice(from, offset);
+  return from === start + 1 ? internSlice(text, from, offset) : result + text.slice(from, offset);
 }
 
 function readEscape(text: string, offset: number): { character: string; length: number } {
@@ -301,7 +302,7 @@ function readAtom(cursor: Cursor): Value {
   if (short !== undefined) return short;
   const start = cursor.offset;
   cursor.offset = atomEnd(cursor.text, start);
-  const atom = cursor.text.slice(start, cursor.offset);
+  const atom = internSlice(cursor.text, start, cursor.offset);
   const code = atom.charCodeAt(0);
   if (code === 0x3a && atom.length > 1) return atom;
   if ((code >= 0x30 && code <= 0x39) || /^[+-]\d/.test(atom)) return readNumber(atom, start);

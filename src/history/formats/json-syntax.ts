@@ -3,7 +3,7 @@ import { shrinkToFit } from "../../base/index.ts";
 import { readField, type RawEntry } from "../normalize/raw-entry.ts";
 import { toCanonicalJson, type Value } from "../value.ts";
 import type { StepReader, StepSyntax } from "./step-reader.ts";
-import { internWord } from "../intern.ts";
+import { internSlice } from "../intern.ts";
 
 /** The maximum nesting depth of arrays and objects. */
 export const MAX_DEPTH = 64;
@@ -61,7 +61,8 @@ export const JSON_STEPS: StepSyntax = {
 export function skipJsonSpace(cursor: Cursor): void {
   const { text } = cursor;
   let { offset } = cursor;
-  for (;;) {
+  // Reading past the end even once makes V8 stop inlining `charCodeAt` here.
+  while (offset < text.length) {
     const code = text.charCodeAt(offset);
     if (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09) break;
     offset++;
@@ -86,7 +87,7 @@ export function parseJsonFields(cursor: Cursor, depth: number, onField: (name: s
   if (skipIf(cursor, "}")) return;
   for (;;) {
     skipJsonSpace(cursor);
-    if (cursor.text[cursor.offset] !== '"')
+    if (cursor.text.charCodeAt(cursor.offset) !== 0x22)
       throw unexpected(cursor, start, "object", ['a name in double quotes, such as "type"']);
     const name = readString(cursor);
     skipJsonSpace(cursor);
@@ -142,7 +143,7 @@ function readString(cursor: Cursor): string {
     }
   }
   cursor.offset = offset + 1;
-  return from === start + 1 ? internWord(text.slice(from, offset)) : result + text.slice(from, offset);
+  return from === start + 1 ? internSlice(text, from, offset) : result + text.slice(from, offset);
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -221,7 +222,7 @@ function checkDepth(cursor: Cursor, depth: number): void {
 }
 
 function skipIf(cursor: Cursor, character: string): boolean {
-  if (cursor.text[cursor.offset] !== character) return false;
+  if (cursor.text.charCodeAt(cursor.offset) !== character.charCodeAt(0)) return false;
   cursor.offset++;
   return true;
 }

@@ -199,11 +199,11 @@ const TYPES: Readonly<Record<string, "invoke" | "ok" | "fail" | "info">> = {
   ambiguous: "info",
   pending: "info",
 };
+const TYPES_BY_NAME = new Map(Object.entries(TYPES));
 
 /** Returns the entry type that `word` denotes, or undefined if it is not recognized. */
 export function entryTypeOf(word: unknown): "invoke" | "ok" | "fail" | "info" | undefined {
   if (typeof word !== "string") return undefined;
   const bare = withoutColon(word);
-  const name = Object.hasOwn(TYPES, bare) ? bare : bare.toLowerCase();
-  return Object.hasOwn(TYPES, name) ? TYPES[name] : undefined;
+  return TYPES_BY_NAME.get(bare) ?? TYPES_BY_NAME.get(bare.toLowerCase());
 }

@@ -37,10 +37,11 @@ export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
  *
  * @returns The entries, and as `evidence` the first one that was converted.
  */
-export function markRefusals(entries: readonly LocatedEntry[]): {
+export function markRefusals(entries: LocatedEntry[]): {
   entries: LocatedEntry[];
   evidence: LocatedEntry | undefined;
 } {
+  if (!entries.some(({ f }) => CONDITIONAL_OPERATIONS.includes(f))) return { entries, evidence: undefined };
   const inputs = new Map<number, LocatedEntry["value"]>();
   let evidence: LocatedEntry | undefined;
   const marked = entries.map((entry): LocatedEntry => {

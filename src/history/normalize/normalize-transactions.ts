@@ -14,9 +14,10 @@ import { changeEntry } from "./transaction-entry.ts";
  */
 export function withNamedTransactions(entries: LocatedEntry[]): LocatedEntry[] {
   if (entries.every(({ f }) => f === TRANSACTION)) return entries;
-  const invoked = entries.filter(({ type }) => type === "invoke");
-  const candidates = invoked.length > 0 ? invoked : entries;
-  if (!candidates.every(({ f, value }) => f === TRANSACTION || isTransaction(value))) return entries;
+  const hasInvocations = entries.some(({ type }) => type === "invoke");
+  const isOther = ({ type, f, value }: LocatedEntry): boolean =>
+    (type === "invoke" || !hasInvocations) && f !== TRANSACTION && !isTransaction(value);
+  if (entries.some(isOther)) return entries;
   return entries.map((entry) =>
     entry.f === TRANSACTION
       ? entry

@@ -71,17 +71,45 @@ function isNamedTransaction({ fields: { f } }: RawEntry): boolean {
 
 /** Sets the named field, ignoring the leading colon of an EDN keyword. */
 export function setField(entry: RawEntry, name: string, value: Value, offset: number): void {
+  const { fields, offsets } = entry;
   const bare = withoutColon(name);
-  if (!isFieldName(bare)) {
-    entry.others.push({ name: bare, value, offset });
-    return;
+  // Storing under a computed name would be shorter, but several times slower.
+  switch (bare) {
+    case "type":
+      fields.type = value;
+      offsets.type = offset;
+      break;
+    case "process":
+      fields.process = value;
+      offsets.process = offset;
+      break;
+    case "f":
+      fields.f = value;
+      offsets.f = offset;
+      break;
+    case "key":
+      fields.key = value;
+      offsets.key = offset;
+      break;
+    case "value":
+      fields.value = value;
+      offsets.value = offset;
+      break;
+    case "time":
+      fields.time = value;
+      offsets.time = offset;
+      break;
+    case "timeUs":
+      fields.timeUs = value;
+      offsets.timeUs = offset;
+      break;
+    case "error":
+      fields.error = value;
+      offsets.error = offset;
+      break;
+    default:
+      entry.others.push({ name: bare, value, offset });
   }
-  entry.fields[bare] = value;
-  entry.offsets[bare] = offset;
-}
-
-function isFieldName(name: string): name is FieldName {
-  return (FIELD_NAMES as readonly string[]).includes(name);
 }
 
 /** Validates and converts a raw entry. Named processes get their IDs later, in `numberProcesses`. */
@@ -104,6 +132,7 @@ export function toEntry(raw: RawEntry, locator: SourceLocator): LocatedEntry | I
   const { line, column } = locator.at(raw.offset);
   // Use plain literals for the common cases. A spread costs many times more than setting all the fields.
   if (typeof process === "number" && error === undefined && index === undefined) {
+    if (key !== undefined && timeUs === undefined) return { type, process, f, key, value, line, column };
     if (key === undefined && timeUs === undefined) return { type, process, f, value, line, column };
     if (key === undefined && timeUs !== undefined) return { type, process, f, value, timeUs, line, column };
     if (key !== undefined && timeUs !== undefined)
@@ -152,7 +181,8 @@ function readProcess(raw: RawEntry, locator: SourceLocator): number | string | I
 
 /** Returns the nemesis name if the entry belongs to a nemesis. The other fields of such an entry need not be valid. */
 export function nemesisOf({ fields: { process } }: RawEntry): string | undefined {
-  const name = typeof process === "string" ? withoutColon(process) : "";
+  if (typeof process !== "string") return undefined;
+  const name = withoutColon(process);
   return isNemesis(name) ? name : undefined;
 }
 
