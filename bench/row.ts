@@ -124,6 +124,11 @@ export function reportMissing(what: string, why: string): void {
   report({ what, ours: "–", target: "", comparison: why, met: undefined });
 }
 
+/** Reports a target as missed because its work could not be done, with the reason. */
+export function reportFailure(what: string, why: string): void {
+  report({ what, ours: "–", target: "", comparison: why, met: false });
+}
+
 function report(row: Row): void {
   if (isServing) return;
   if (process.send === undefined) console.log(Object.values(row).join(" | "));

@@ -47,13 +47,28 @@ export function installDependencies(root) {
 
 /** Builds the web app of a commit, unless an earlier call has, and returns its folder. */
 export function buildPageOf(commit) {
-  const folder = resolve("dist/bench-baseline", commit);
+  return join(buildOnce(commit, "page", [], ["dist/page"]), "dist/page");
+}
+
+/** Builds the CLI of a commit, unless an earlier call has, and returns the folder that contains `dist/node/cli.js`. */
+export function buildCliOf(commit) {
+  return buildOnce(commit, "cli", ["--ssr"], ["dist/node", "scenarios", "package.json"]);
+}
+
+/** Runs `vite build` with `flags` in a checkout. */
+export function viteBuild(root, flags) {
+  const args = ["node_modules/vite/bin/vite.js", "build", "--logLevel", "warn", ...flags];
+  execFileSync(process.execPath, args, { cwd: root, stdio: "inherit" });
+}
+
+/** Builds a commit, and keeps the given paths of its checkout in a folder under `dist/`, which it returns. */
+function buildOnce(commit, name, flags, paths) {
+  const folder = resolve("dist/bench-baseline", `${commit}-${name}`);
   if (existsSync(folder)) return folder;
   const root = createWorktree(commit);
   installDependencies(root);
-  const args = ["node_modules/vite/bin/vite.js", "build", "--logLevel", "warn"];
-  execFileSync(process.execPath, args, { cwd: root, stdio: "inherit" });
-  cpSync(join(root, "dist/page"), folder, { recursive: true });
+  viteBuild(root, flags);
+  for (const path of paths) cpSync(join(root, path), join(folder, path), { recursive: true });
   return folder;
 }
 

@@ -1,4 +1,4 @@
-// Usage: `npm run bench -- [--quick] [--strict] [--baseline REF] [NAME…]`
+// Usage: `npm run bench -- [--quick] [--strict] [--baseline REF] [--rows LIST] [NAME…]`
 //
 // Bundles each bench/NAME.bench.ts like a production build, runs it in its own process, and prints one table. A missed
 // target is an error only with `--strict`. See docs/benchmarks.md.
@@ -9,6 +9,7 @@ import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { build } from "vite";
 import {
+  buildCliOf,
   buildPageOf,
   compareRows,
   createWorktree,
@@ -16,13 +17,15 @@ import {
   installDependencies,
   measureCpuTime,
   resolveCommit,
+  viteBuild,
 } from "./baseline.js";
 
 const SUFFIX = ".bench.ts";
+const SCALE = `scale${SUFFIX}`;
 const COLUMN_WIDTHS = [60, 34, 9, 0];
 /** Packages that benchmarks load at run time, in addition to the engine's dependencies. */
 const TOOLS = ["vite", "playwright-core"];
-/** The commit whose web app the benchmark `playback` measures next to the current one. */
+/** The commit that the benchmarks `playback` and `scale` measure next to the current one. */
 const VERSION_0_6 = "6bc81f53";
 
 const known = readdirSync("bench")
@@ -31,7 +34,8 @@ const known = readdirSync("bench")
   .sort();
 const command = new Command("npm run bench --")
   .argument("[names...]", `benchmarks to run (default: all): ${known.join(", ")}`)
-  .option("--quick", "do a quarter of the work")
+  .option("--quick", "do a quarter of the work (a tenth in `scale`)")
+  .option("--rows <names>", "run only these comma-separated rows of `scale`")
   .option("--strict", "exit with 1 if a target is missed")
   .option("--baseline <ref>", "also run the benchmarks of this commit, and print ratios to them", parseCommit)
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
@@ -41,6 +45,8 @@ const unknown = command.args.filter((name) => !known.includes(name));
 if (unknown.length > 0)
   command.error(`error: unknown benchmark ${unknown.join(", ")}; expected: ${known.join(", ")}`);
 const files = (command.args.length > 0 ? command.args : known).map((name) => `${name}${SUFFIX}`);
+if (options.rows !== undefined && !files.includes(SCALE))
+  command.error("error: --rows applies only to the benchmark `scale`");
 
 let running;
 // Without these handlers, a signal would skip the "exit" listener that removes the baseline's worktree.
@@ -53,10 +59,12 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
 
 await bundle(resolve("."), files);
 const baseline = options.baseline === undefined ? undefined : await prepareBaseline(options.baseline);
-const hasFormerPage = files.includes(`playback${SUFFIX}`) && resolveCommit(VERSION_0_6) !== undefined;
+const needsFormer = (file) => files.includes(file) && resolveCommit(VERSION_0_6) !== undefined;
 const flags = [
   ...(options.quick ? ["--quick"] : []),
-  ...(hasFormerPage ? [`--former-page=${buildPageOf(VERSION_0_6)}`] : []),
+  ...(needsFormer(`playback${SUFFIX}`) ? [`--former-page=${buildPageOf(VERSION_0_6)}`] : []),
+  ...(needsFormer(SCALE) ? [`--former-cli=${buildCliOf(VERSION_0_6)}`] : []),
+  ...(options.rows === undefined ? [] : [`--rows=${options.rows}`]),
 ];
 
 const load = loadavg()[0].toFixed(1);
@@ -105,6 +113,7 @@ async function prepareBaseline(commit) {
 
 async function bundle(root, entries, plugins = []) {
   const { dependencies = {} } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  if (entries.includes(SCALE)) viteBuild(root, ["--ssr"]);
   const input = Object.fromEntries(entries.map((file) => [file, join(root, "bench", file)]));
   await build({
     root,

@@ -64,7 +64,8 @@ export {
 export { migrateGaugeName } from "./migrate/v1-names.ts";
 export { findParam } from "./migrate/v1-params.ts";
 export { scenarioFromData } from "./parse/parse-data.ts";
-export { migrateSource, parseScenario, varyScenario, type ParseOptions } from "./parse/parse-scenario.ts";
+export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
+export { varyScenario } from "./parse/vary-scenario.ts";
 export { formatPath, parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
 export { plannedFaults, type TimelineFault } from "./compile/plan.ts";
 export {

@@ -28,6 +28,7 @@ export interface Scenario {
   readonly seed: string;
   readonly untilUs: number;
   readonly limits: {
+    /** Infinity if the scenario sets no fixed limit. `findExceededLimit` then applies one that grows with the run. */
     readonly events: number;
     readonly memoryBytes: number;
     /**

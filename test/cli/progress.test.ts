@@ -12,22 +12,24 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it("measures progress by the event limit while virtual time is stalled", () => {
+it("estimates the time left, except while virtual time is stalled", () => {
   const said: string[] = [];
   const clock = vi.spyOn(performance, "now").mockReturnValue(0);
   vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text)) > 0);
-  const progress = new RunProgress(1_000);
+  const progress = new RunProgress();
   const at = (ms: number, nowUs: number, events: number): void => {
     clock.mockReturnValue(ms);
     progress.update({ nowUs, events, spec: { untilUs: 100 } });
   };
   at(10_000, 50, 100);
   at(20_000, 50, 400);
-  at(40_000, 50, 800);
-  expect(said.map((line) => /(\d+)%.*about (\d+) s/.exec(line)?.slice(1))).toEqual([
-    ["50", "10"],
-    ["40", "30"],
-    ["80", "10"],
+  at(900_000, 60, 800);
+  at(36_000_000, 80, 900);
+  expect(said.map((line) => line.replace("\r\x1b[K", "").trim())).toEqual([
+    "50%  100 events  about 10 s left",
+    "400 events  virtual time is not advancing",
+    "60%  800 events  about 10 min left",
+    "80%  900 events  about 3 h left",
   ]);
 });
 

@@ -24,16 +24,15 @@ export function defineCheckDeterminism(command: Command, exit: (code: ExitCode) 
 
 async function verifyFile(file: string, options: CheckDeterminismOptions): Promise<ExitCode> {
   const json = options.json === true;
-  let progress: RunProgress | undefined;
+  const progress = new RunProgress();
   let partial: Verified | undefined;
   const finished = await withTaskThread((runTask) =>
-    runTask("verify", { file, flags: options }, ({ result, record, maxEvents, position }) => {
+    runTask("verify", { file, flags: options }, ({ result, record, position }) => {
       partial = { result, record };
-      progress ??= new RunProgress(maxEvents);
       if (position !== undefined) progress.update(position);
     }),
   );
-  progress?.end();
+  progress.end();
   if (finished?.ok === false) return printInputErrors(finished.error, json);
   const verified = finished?.value ?? partial;
   if (verified === undefined) throw new StoppedAtStartup("interrupted");

@@ -24,7 +24,7 @@ export class Progress {
     const elapsedS = (nowMs - this.#startMs) / 1_000;
     const time =
       done > 0
-        ? `about ${Math.ceil(elapsedS * (total / done - 1))} s left`
+        ? `about ${formatTimeLeft(elapsedS * (total / done - 1))} left`
         : `${Math.floor(elapsedS)} s elapsed`;
     this.#show(`${String(percent).padStart(3)}%  ${formatThousands(count)} ${label}  ${time}`);
   }
@@ -60,6 +60,11 @@ export class Progress {
   }
 }
 
+function formatTimeLeft(seconds: number): string {
+  if (seconds <= 120) return `${Math.ceil(seconds)} s`;
+  return seconds <= 7_200 ? `${Math.round(seconds / 60)} min` : `${formatThousands(Math.round(seconds / 3_600))} h`;
+}
+
 /** The fields of a `Cluster` that indicate the progress of its run. */
 export interface RunPosition {
   readonly nowUs: number;
@@ -68,22 +73,17 @@ export interface RunPosition {
 }
 
 /**
- * Displays the progress of a run in virtual time. While virtual time is stalled, progress is measured against the event
- * limit instead, because the estimated remaining time would otherwise grow without bound.
+ * Displays the progress of a run in virtual time. While virtual time is stalled, it says so instead, because the
+ * estimated remaining time would grow without bound.
  */
 export class RunProgress {
   readonly #progress = new Progress();
-  readonly #maxEvents: number;
   #lastUs = -1;
-
-  constructor(maxEvents: number) {
-    this.#maxEvents = maxEvents;
-  }
 
   update({ nowUs, events, spec }: RunPosition): void {
     const isStalled = nowUs === this.#lastUs;
     this.#lastUs = nowUs;
-    if (isStalled) this.#progress.update(events, this.#maxEvents, "events", events);
+    if (isStalled) this.#progress.showStatus(`${formatThousands(events)} events  virtual time is not advancing`);
     else this.#progress.update(nowUs, spec.untilUs, "events", events);
   }
 

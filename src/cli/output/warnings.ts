@@ -9,8 +9,9 @@ import {
   parseCost,
   parseFactorValues,
   parseValueList,
+  parseVariant,
 } from "../../experiments/index.ts";
-import { metricWarningsOf, parseScenario, warningsOf, type WarningOptions } from "../../scenario/index.ts";
+import { metricWarningsOf, warningsOf, type WarningOptions } from "../../scenario/index.ts";
 import { formatWarnings, withoutNumbers } from "./abridge.ts";
 import { startUp } from "../cancellation.ts";
 import { readScenarioText } from "../input/open-scenario.ts";
@@ -81,6 +82,7 @@ export function addWarnings(command: Command): void {
       return warningsOfVariants(file, variants, metrics, {
         addsFaults: FAULT_SEARCHES.includes(command.name()),
         isEndless: command.name() === "rare-event",
+        recordsLeast: command.name() !== "export" && command.name() !== "check-determinism",
       });
     });
     for (const line of formatWarnings(warnings)) printLine(line, true);
@@ -126,7 +128,7 @@ function warningsOfVariants(
   let common: readonly string[] | undefined;
   const metricWarnings: string[] = [];
   for (const set of variants) {
-    const parse = (all: Settings) => parseScenario(source.value.text, source.value.file, { set: all });
+    const parse = (all: Settings) => parseVariant({ text: source.value.text, file: source.value.file, set: [] }, all);
     const plain = parse(set);
     const scenario =
       plain.ok && metrics.length > 0 ? parse([...set, metricsSetting(plain.value, metrics)]) : plain;

@@ -22,7 +22,6 @@ interface VerifyUpdate {
   /** The result to report if the command is interrupted now. */
   readonly result: DeterminismReport;
   readonly record: ResultRecord;
-  readonly maxEvents: number;
   readonly position?: RunPosition;
 }
 
@@ -35,7 +34,6 @@ export default function verifyFile(
   if (!opened.ok) return opened;
   const { scenario, limits, record, saved } = opened.value;
   const seed = limits.seed ?? scenario.seed;
-  const maxEvents = scenario.limits.events;
   const start: DeterminismReport = {
     same: null,
     seed,
@@ -43,7 +41,7 @@ export default function verifyFile(
     fingerprint: "",
     exceededLimit: "interrupted",
   };
-  publish({ result: start, record, maxEvents });
+  publish({ result: start, record });
   const result = checkDeterminism(scenario, {
     ...limits,
     onProgress(cluster) {
@@ -52,7 +50,6 @@ export default function verifyFile(
       publish({
         result: { ...start, events, fingerprint: cluster.fingerprint() },
         record,
-        maxEvents,
         position,
       });
     },

@@ -278,13 +278,21 @@ function validateOrder(named: readonly Layer[] | undefined, hasHedges: boolean):
   return problem === undefined ? [] : [{ path: ["order"], problem }];
 }
 
+const parsedPresets = new Map<unknown, PolicyConfig>();
+
+/** Parses the settings of a preset once, because every variant of an experiment needs them several times. */
+function parsePreset(policy: unknown): PolicyConfig {
+  if (!parsedPresets.has(policy)) parsedPresets.set(policy, policyFields.parse(policy));
+  return parsedPresets.get(policy)!;
+}
+
 /** Returns the settings that `own` inherits. They come from `base`, overridden by each preset of `own` in order. */
 function inheritedBy(own: PolicyConfig, base?: PolicyConfig): PolicyConfig {
   return [own.preset ?? []]
     .flat()
     .map((name) => findPreset(PRESETS, name))
     .filter((preset) => "policy" in preset)
-    .map(({ policy }) => policyFields.parse(policy))
+    .map(({ policy }) => parsePreset(policy))
     .reduce<PolicyConfig>(override, base === undefined ? {} : override(inheritedBy(base), base));
 }
 

@@ -14,11 +14,14 @@ export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
   );
 }
 
-/** Gives a variant of a scenario the same lines. Its `faults` must have the same entries in the same order. */
-export function copyFaultLines(from: Scenario, { document }: Scenario): void {
+/**
+ * Gives a variant of a scenario the same lines. Its `faults` must have the same entries in the same order. If `from` is
+ * undefined, the lines are unknown.
+ */
+export function copyFaultLines(from: Scenario | undefined, { document }: Scenario): void {
   lines.set(
     document,
-    document.faults.map((_, entry) => lineOf(from, entry)),
+    document.faults.map((_, entry) => (from === undefined ? 0 : lineOf(from, entry))),
   );
 }
 

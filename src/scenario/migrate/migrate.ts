@@ -19,9 +19,9 @@ import { err, isRecord, ok, pushAll, type InputError, type Result } from "../../
 import { parseYaml, type YamlText } from "../parse/yaml-text.ts";
 import { formatPath, parsePath, valueAtPath, withValueAt, type Path } from "../parse/source-location.ts";
 import { findParamPath, type SettingText } from "../settings/settings.ts";
-import { formatFlowYaml } from "../edit/flow-text.ts";
+import { formatFlowYaml, isPlainValue } from "../edit/flow-text.ts";
 import { addPairs, withLineEndsOf } from "../edit/yaml-edit.ts";
-import { parseSettingValue } from "../settings/setting-value.ts";
+import { isPlainNumber, parseSettingValue } from "../settings/setting-value.ts";
 import {
   impliedEntries,
   movesToPolicy,
@@ -313,8 +313,8 @@ function migrateValueText(
   rule: Rule,
   { data, rewritesText }: Pick<Pass, "data" | "rewritesText">,
 ): string {
-  const parsed = parseYaml(text, "");
-  if (!parsed.ok) return migrateScalar(text, rule, rewritesText);
+  const parsed = isPlainValue(text) || isPlainNumber(text) ? undefined : parseYaml(text, "");
+  if (parsed?.ok !== true) return migrateScalar(text, rule, rewritesText);
   const pass = createPass(parsed.value, data, rewritesText);
   visit(parsed.value.document.contents, rule, pass);
   return applyEdits(text, pass.edits);

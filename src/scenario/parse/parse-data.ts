@@ -1,4 +1,5 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
+import type { z } from "zod";
 import { linkSections } from "../compile/link.ts";
 import { pushAll } from "../../base/index.ts";
 import { expandRegions } from "../compile/regions.ts";
@@ -29,13 +30,17 @@ export function scenarioFromData(source: ScenarioData): Scenario | undefined {
   return needsParser ? undefined : scenario;
 }
 
+/** Validates the data of one top-level section against its schema. */
+export type SectionParser = (name: SectionName, schema: z.ZodType, data: unknown) => z.ZodSafeParseResult<unknown>;
+
 /** Validates a scenario's data. The result includes the scenario only if there are no diagnostics. */
 export function validateScenarioData(
   yaml: ScenarioData,
   options: ParseOptions,
   parseValue: ValueParser,
+  parseSection: SectionParser = (_, schema, data) => schema.safeParse(data),
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
-  const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>);
+  const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
   const linked = linkSections(written, yaml.data);
   const values = expandRegions(linked.values);
   // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
@@ -51,7 +56,7 @@ export function validateScenarioData(
 type Checked = ReturnType<typeof checkNames>;
 
 /** Parses each section separately, so that an error in one does not hide errors in the others. */
-function parseSections(data: Record<string, unknown>): {
+function parseSections(data: Record<string, unknown>, parseSection: SectionParser): {
   readonly values: Sections;
   readonly problems: readonly Diagnostic[];
 } {
@@ -61,7 +66,7 @@ function parseSections(data: Record<string, unknown>): {
   for (const key of Object.keys(data))
     if (!Object.hasOwn(sections, key)) problems.push(unknownKey([key], data));
   for (const name of Object.keys(sections) as SectionName[]) {
-    const parsed = sections[name].safeParse(data[name]);
+    const parsed = parseSection(name, sections[name], data[name]);
     if (parsed.success) values[name] = parsed.data;
     else if (data[name] === undefined) problems.push(missing([name]));
     else pushAll(problems, toProblems(parsed.error.issues, [name], data));
@@ -104,7 +109,7 @@ function toScenario(
     seed: document.seed,
     untilUs: until,
     limits: {
-      events: limits.events,
+      events: limits.events ?? Infinity,
       memoryBytes: limits.memory,
       pendingEventsPerOperation: limits.pendingEventsPerOperation,
     },

@@ -1,6 +1,6 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { applySettings, applyToData } from "../settings/apply-settings.ts";
-import { copyFaultLines, recordFaultLines } from "../compile/fault-lines.ts";
+import { applySettings } from "../settings/apply-settings.ts";
+import { recordFaultLines } from "../compile/fault-lines.ts";
 import { valueAtPath } from "./source-location.ts";
 import { MAX_REPORTED_ERRORS, toInputErrors } from "./diagnostic.ts";
 import type { Scenario } from "../scenario.ts";
@@ -63,29 +63,6 @@ export function parseScenario(
   if (valueAtPath(read.value.data, ["faults", "length"]) === parsed.value.document.faults.length)
     recordFaultLines(parsed.value, read.value);
   return parsed;
-}
-
-/** Matches a YAML anchor. A change inside its value also changes its aliases, which the parsed data does not show. */
-const ANCHOR = /[\s,[{]&\S/;
-/** A longer value may be nested too deeply, which only the YAML reader checks. */
-const MAX_VALUE_LENGTH = 500;
-
-/**
- * Applies further overrides to the parsed data of a scenario, which is several times faster than `parseScenario`. The
- * result keeps the `text` of `base`, so use it to run the variant and not to show or save it.
- *
- * @returns Undefined if the caller must use `parseScenario` instead, for example to get the errors of an invalid variant.
- */
-export function varyScenario(base: Scenario, set: readonly SettingText[]): Scenario | undefined {
-  const { file, text, written, original } = base;
-  if (ANCHOR.test(text) || set.some(([, value]) => value.length > MAX_VALUE_LENGTH)) return undefined;
-  const { data, settings, errors } = applyToData({ file, text, data: written }, set);
-  const movesFaults = settings.some(({ path }) => path[0] === "faults" && path.length === 1);
-  if (errors.length > 0 || movesFaults) return undefined;
-  const options = { set: [...base.set, ...set] };
-  const { scenario } = validateScenarioData({ file, text, data, original }, options, parseSettingValue);
-  if (scenario !== undefined) copyFaultLines(base, scenario);
-  return scenario;
 }
 
 /**

@@ -83,7 +83,7 @@ function inputError(file: string, problem: string, found?: string): Result<never
 }
 
 const MAX_YAML_NODES = 100_000;
-const MAX_DEPTH = 64;
+export const MAX_DEPTH = 64;
 
 /** Parses one YAML document, with limits on its depth and on the expansion of aliases. */
 export function parseYaml(text: string, file: string): Result<YamlText, readonly InputError[]> {

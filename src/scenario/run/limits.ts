@@ -18,6 +18,17 @@ const BASE_PENDING_EVENTS = 100_000;
  */
 const MAX_EVENTS_PER_INSTANT = 2_000_000;
 
+/**
+ * The default limit on events is a fixed part plus allowances for the work that the scenario asks for. A request takes
+ * tens of events, and a node with heartbeats tens per second, so the allowances leave a wide margin.
+ */
+const BASE_EVENTS = 20_000_000;
+const EVENTS_PER_OPERATION = 1_000;
+const EVENTS_PER_NODE_SECOND = 1_000;
+
+/** The estimated size of a history entry. An operation has two. */
+export const HISTORY_ENTRY_BYTES = 200;
+
 /** The `exceededLimit` reported for a run whose virtual time no longer advances. */
 export const LIVELOCK_LIMIT = `${MAX_EVENTS_PER_INSTANT} events at one instant`;
 
@@ -44,6 +55,11 @@ export function findExceededLimit(
   if (events >= limits.events) return `${limits.events} events`;
   if (cluster.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT) return LIVELOCK_LIMIT;
   const { started } = cluster.recorder;
+  if (limits.events === Infinity && events % LIMIT_CHECK_INTERVAL === 0) {
+    const nodeSeconds = Math.floor((cluster.nodes.length * cluster.nowUs) / 1e6);
+    const maxEvents = BASE_EVENTS + EVENTS_PER_OPERATION * started + EVENTS_PER_NODE_SECOND * nodeSeconds;
+    if (events >= maxEvents) return `${maxEvents} events`;
+  }
   const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * started;
   if (events % LIMIT_CHECK_INTERVAL === 0 && cluster.kernel.queue.count > maxPending)
     return `${maxPending} pending events for ${started} ${started === 1 ? "operation" : "operations"}`;
@@ -56,6 +72,6 @@ export function findExceededLimit(
 function estimateBytes(cluster: Cluster): number {
   const { kernel, history, notes, recorder } = cluster;
   const recordedBytes =
-    kernel.trace.sizeBytes() + history.length * 200 + notes.length * 150 + (recorder.spans?.count ?? 0) * 500;
+    kernel.trace.sizeBytes() + history.length * HISTORY_ENTRY_BYTES + notes.length * 150 + (recorder.spans?.count ?? 0) * 500;
   return recordedBytes + cluster.samples.sizeBytes + kernel.queue.count * 150 + stateBytes(cluster);
 }

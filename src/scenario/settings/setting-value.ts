@@ -7,6 +7,7 @@ import { isPlainValue } from "../edit/flow-text.ts";
  */
 export function parseSettingValue(text: string): unknown {
   if (isPlainValue(text)) return text;
+  if (isPlainNumber(text)) return Number(text);
   const parsed = parseDocument(text, { prettyErrors: false, logLevel: "silent" });
   if (parsed.errors.length > 0 || parsed.warnings.length > 0 || parsed.contents === null) return text;
   try {
@@ -14,4 +15,9 @@ export function parseSettingValue(text: string): unknown {
   } catch {
     return text;
   }
+}
+
+/** Returns whether the text is a decimal number in its shortest form, which needs no YAML parser. */
+export function isPlainNumber(text: string): boolean {
+  return /^[\d.]+$/.test(text) && String(Number(text)) === text;
 }

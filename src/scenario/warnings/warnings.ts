@@ -3,12 +3,14 @@ import { clientPolicies } from "../../workloads/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 import { batchKeyUses } from "../topology/batches.ts";
+import { needsHistory } from "../compile/recording.ts";
 import { cyclesOf } from "../topology/cycles.ts";
 import { EndpointGraph } from "../topology/endpoints.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import { sparesOf, systemsOf, unsupportedBy, type ClientGroup, type System } from "../topology/systems.ts";
+import { historySizeWarnings } from "./history-size.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
 import { minLatencies } from "./min-latency.ts";
@@ -27,6 +29,8 @@ export interface WarningOptions {
    * longer run are not reported. Default: false.
    */
   readonly isEndless?: boolean;
+  /** Whether the runs record a history only if a check, claim or metric needs one, as in a sweep. Default: false. */
+  readonly recordsLeast?: boolean;
 }
 
 /**
@@ -35,11 +39,12 @@ export interface WarningOptions {
  */
 export function warningsOf(
   scenario: Scenario,
-  { addsFaults = false, isEndless = false }: WarningOptions = {},
+  { addsFaults = false, isEndless = false, recordsLeast = false }: WarningOptions = {},
 ): readonly string[] {
   const topology = new Topology(scenario);
   const minLatency = minLatencies(topology);
   const warnings = [
+    ...(recordsLeast && !needsHistory(scenario) ? [] : historySizeWarnings(scenario)),
     ...topology.groups.flatMap((group) => [
       ...unsupportedOperationWarnings(group, topology),
       ...poisonMessageWarnings(group, topology),

@@ -529,7 +529,7 @@ describe("a valid scenario", () => {
     });
     expect(checks).toContain("raft/election-safety");
     expect(checks).not.toContain("linearizable");
-    expect(limits).toEqual({ events: 20_000_000, memoryBytes: 1e9, pendingEventsPerOperation: 50 });
+    expect(limits).toEqual({ events: Infinity, memoryBytes: 1e9, pendingEventsPerOperation: 50 });
     expect(document.network.latency).toEqual({ kind: "constant", us: 1_000 });
   });
 

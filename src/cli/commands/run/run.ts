@@ -156,8 +156,7 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   const { scenario, limits, record, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
-  // Compute the warnings before the run. For a large scenario, computing them afterward would take too long if the user
-  // had pressed Ctrl+C, after which the command must exit within a second.
+  // Print the warnings before the run, so that the user can correct the scenario instead of waiting for a long run.
   const { warnings, simulation } = await cancellation.startUp(() => ({
     warnings: warningsOf(scenario),
     simulation: createRun(scenario, {
@@ -166,6 +165,7 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
       trace: options.trace === undefined && options.explain !== true ? "off" : "full",
     }),
   }));
+  for (const line of formatWarnings(warnings)) printLine(line, true);
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, cancellation);
   // Remember whether `--time-limit` expired while the checks and metrics were being computed, so that the exit code can
   // report it. The verdict alone is not enough: it stays `valid` if no check or claim needed the computation that was
@@ -181,7 +181,6 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   const evaluationMs = wallMsSince(evaluationStartMs);
   const result = evaluated ?? interruptedResult(simulation, outcome === "done");
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
-  for (const line of formatWarnings(warnings)) printLine(line, true);
   const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
@@ -322,7 +321,7 @@ export async function complete(
   shouldStop: () => boolean,
   cancellation: Cancellation,
 ): Promise<{ readonly wallMs: number; readonly outcome: Advance }> {
-  const progress = new RunProgress(simulation.scenario.limits.events);
+  const progress = new RunProgress();
   const startMs = performance.now();
   let outcome: Advance = "running";
   const { cluster } = simulation;
