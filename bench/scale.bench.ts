@@ -127,7 +127,10 @@ function users(): void {
 
 function sweep(): void {
   const file = `${FOLDER}/short-run.yaml`;
-  const grid = ["clients.users.rate=linear(51/s..150/s, 100)", `services.api.serviceTime=linear(1ms..20ms, ${size(100)})`];
+  const grid = [
+    "clients.users.rate=linear(51/s..150/s, 100)",
+    `services.api.serviceTime=linear(1ms..20ms, ${size(100)})`,
+  ];
   const { cells, seeds } = measureCommands({
     cells: current("sweep", file, "--seeds", "1", ...grid.flatMap((values) => ["--vary", values])),
     seeds: current("sweep", file, "--seeds", String(size(10_000))),
@@ -209,7 +212,8 @@ function current(...args: string[]): Command {
 }
 
 function former(...args: string[]): Command {
-  if (formerRoot === undefined) throw new CommandError("this clone lacks version 0.6.0; run `git fetch --unshallow`");
+  if (formerRoot === undefined)
+    throw new CommandError("this clone lacks version 0.6.0; run `git fetch --unshallow`");
   return [`${formerRoot}/dist/node/cli.js`, ...args];
 }
 
@@ -227,7 +231,13 @@ function reportSpeedup(what: string, now: Cost, before: Cost, atLeast: number): 
   reportFigure({ what, value: before.seconds / now.seconds, unit: "× faster", atLeast, comparison });
 }
 
-function reportRatio(what: string, field: "seconds" | "megabytes", one: Cost, other: Cost, atMost: number): void {
+function reportRatio(
+  what: string,
+  field: "seconds" | "megabytes",
+  one: Cost,
+  other: Cost,
+  atMost: number,
+): void {
   const comparison = field === "seconds" ? `${formatCost(one)} and ${formatCost(other)}` : "";
   reportFigure({ what, value: one[field] / other[field], unit: "×", atMost, comparison });
 }

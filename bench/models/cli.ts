@@ -42,11 +42,17 @@ export function measureCommands<K extends string>(commands: Readonly<Record<K, C
 }
 
 function runCommand(command: Command): Cost {
-  const { status, signal, stdout, stderr, output: streams } = spawnSync(
-    process.execPath,
-    ["--import", REPORT_USAGE, ...command, "--json"],
-    { encoding: "utf8", stdio: ["ignore", "pipe", "pipe", "pipe"], maxBuffer: Infinity },
-  );
+  const {
+    status,
+    signal,
+    stdout,
+    stderr,
+    output: streams,
+  } = spawnSync(process.execPath, ["--import", REPORT_USAGE, ...command, "--json"], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe", "pipe"],
+    maxBuffer: Infinity,
+  });
   const output = parseOutput(stdout);
   if (status === null || status >= EXIT.input || output === undefined || !streams[3]) {
     const [error] = (output?.["errors"] ?? []) as { problem?: string }[];

@@ -1,4 +1,9 @@
-export { findBadKeys, checkLinearizable, type BadKeys, type LinearizableResult } from "./linearizability/linearizable.ts";
+export {
+  findBadKeys,
+  checkLinearizable,
+  type BadKeys,
+  type LinearizableResult,
+} from "./linearizability/linearizable.ts";
 export { Budget, type BudgetExceeded, type BudgetOptions } from "./budget.ts";
 export {
   checkLevelsWithTimeLimit,
@@ -26,7 +31,13 @@ export { explainLinearizable } from "./objects/linearizable-level.ts";
 export { findModel, modelNames, models } from "./models/index.ts";
 export { historyPrefix } from "./linearizability/partition.ts";
 export type { Witness } from "./linearizability/witness.ts";
-export { checkBoundedStaleness, type StalenessBound, countSuccessfulReads, measureStaleness, type Staleness } from "./staleness.ts";
+export {
+  checkBoundedStaleness,
+  type StalenessBound,
+  countSuccessfulReads,
+  measureStaleness,
+  type Staleness,
+} from "./staleness.ts";
 export { describeConvergence } from "./convergence.ts";
 export { describeElements, type ElementsReport, type ElementHistory } from "./sets/describe-elements.ts";
 export {

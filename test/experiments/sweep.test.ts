@@ -121,6 +121,13 @@ run: { until: 1s }
     ["clients.users.timeout", "50ms"],
     ["faults[0].for", "300ms"],
     ["services.api", "{ concurrency: 3 }"],
+    ["services.api.concurrency", "7"],
+    ["network.loss", "0.25"],
+    ["faults", "[{ at: 1ms, crash: api }, { at: 5ms, restart: api }]"],
+    [
+      "faults",
+      `[${Array.from({ length: 30 }, (_, at) => `{ at: ${at}ms, pause: api, for: 500us }`).join(", ")}]`,
+    ],
   ])("equals the one from edited text: %s=%s", (...setting) => {
     const [base, edited] = [[], [setting]].map((set) => unwrap(parseScenario(shop, "shop.yaml", { set })));
     const variant = varyScenario(base!, [setting])!;
@@ -131,6 +138,50 @@ run: { until: 1s }
       edited!.set,
     ]);
     expect(variant.written).not.toEqual(base!.written);
+  });
+
+  const anchored = shop.replace(
+    "{ api: { concurrency: 2 } }",
+    "{ a: &server { concurrency: &size 2, policy: &policy { timeout: 1s } }, b: *server, api: { concurrency: *size, policy: *policy, calls: [a, b] } }",
+  );
+
+  it.each<[string, [string, string][]]>([
+    ["an unrelated value", [["load", "80/s"]]],
+    ["a value inside nested anchors", [["services.a.policy.timeout", "2s"]]],
+    ["a new key of an anchored map", [["services.a.serviceTime", "5ms"]]],
+    [
+      "an alias, and then its former anchor",
+      [
+        ["services.b", "{ concurrency: 9 }"],
+        ["services.a.serviceTime", "5ms"],
+      ],
+    ],
+  ])("equals the one from edited text with anchors: %s", (_, set) => {
+    const variant = varyScenario(unwrap(parseScenario(anchored, "shop.yaml")), set);
+    expect(variant?.document).toEqual(unwrap(parseScenario(anchored, "shop.yaml", { set })).document);
+  });
+
+  it.each<[string, string]>([
+    ["services.a.concurrency", "3"],
+    ["services.b.serviceTime", "5ms"],
+    ["services.api.serviceTime", "[".repeat(70) + "]".repeat(70)],
+  ])("is not made if the edited text is invalid: %s", (...setting) => {
+    expect(parseScenario(anchored, "shop.yaml", { set: [setting] }).ok).toBe(false);
+    expect(varyScenario(unwrap(parseScenario(anchored, "shop.yaml")), [setting])).toBeUndefined();
+  });
+
+  it("does not depend on the variants before it", () => {
+    const base = unwrap(parseScenario(shop, "shop.yaml"));
+    for (const load of ["10/s", "20/s", "10/s"])
+      for (const concurrency of ["1", "3"]) {
+        const set = [
+          ["load", load],
+          ["services.api.concurrency", concurrency],
+        ] as const;
+        expect(varyScenario(base, set)?.document).toEqual(
+          unwrap(parseScenario(shop, "shop.yaml", { set })).document,
+        );
+      }
   });
 
   it("changes the aliases of an anchored value too", () => {

@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { ping } from "../../src/protocols/ping/ping.ts";
-import { createRun, ENGINE, evaluateRun, InternalError, checkDeterminism } from "../../src/scenario/index.ts";
+import {
+  createRun,
+  ENGINE,
+  evaluateRun,
+  findExceededLimit,
+  InternalError,
+  checkDeterminism,
+} from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
 
 const PING =
@@ -192,6 +199,23 @@ run: { until: 1s, record: metrics }
     const run = createRun(open(text));
     expect(run.advance()).toBe("done");
     expect(run.cluster.kernel.queue.count).toBeGreaterThan(100_000);
+  });
+
+  it.each([
+    { events: 20_000_000, started: 0, seconds: 0, limit: "20000000 events" },
+    // An hour of 100,000 requests per second, and a month of heartbeats.
+    { events: 3_240_000_000, started: 360_000_000, seconds: 3_600, limit: undefined },
+    { events: 270_000_000, started: 0, seconds: 2_592_000, limit: undefined },
+    // A loop that takes no more than a microsecond per event. The scenario has five nodes.
+    { events: 20_120_000, started: 40, seconds: 16, limit: "20120000 events" },
+    { events: 20_118_000, started: 40, seconds: 16, limit: undefined },
+  ])("on events grows by default with the work: $events events", ({ events, started, seconds, limit }) => {
+    const { scenario, cluster } = createRun(open(RAFT));
+    const position = { events, nowUs: seconds * 1e6, recorder: { started } };
+    const later = new Proxy(cluster, {
+      get: (_, key) => Reflect.get(key in position ? position : cluster, key),
+    });
+    expect(findExceededLimit(scenario, later)).toBe(limit);
   });
 
   it("counts node state as memory", () => {

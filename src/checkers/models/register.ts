@@ -20,7 +20,12 @@ export const keyValue = createRegister(
 );
 
 /** Creates a register model whose state is the canonical text of its value. */
-function createRegister(name: string, description: string, hasCas: boolean, initial: Value = null): Model<string> {
+function createRegister(
+  name: string,
+  description: string,
+  hasCas: boolean,
+  initial: Value = null,
+): Model<string> {
   const init = toCanonicalJson(initial);
   const operations = [...READS, ...WRITES, ...(hasCas ? ["cas"] : [])];
   return {

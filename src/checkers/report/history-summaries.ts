@@ -150,8 +150,18 @@ export function reportStaleness({ measured, fresh }: Reads, isTimed: boolean): S
   return {
     reads,
     stale: measured.filter(({ versions }) => versions > 0).length,
-    versions: toPercentiles(measured.map(({ versions }) => versions), fresh),
-    ...(isTimed ? { us: toPercentiles(measured.map(({ us }) => us), fresh) } : {}),
+    versions: toPercentiles(
+      measured.map(({ versions }) => versions),
+      fresh,
+    ),
+    ...(isTimed
+      ? {
+          us: toPercentiles(
+            measured.map(({ us }) => us),
+            fresh,
+          ),
+        }
+      : {}),
   };
 }
 

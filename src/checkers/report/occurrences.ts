@@ -45,7 +45,10 @@ export function countObjectViolations(
   if (badKeys === undefined || badKeys.keys.length === 0) return found;
   const { partitions, witness } = linearization!;
   const of = partitions - badKeys.undecided.length;
-  return [...found, { name: "key not linearizable", count: badKeys.keys.length, of, first: witness!.culprit }];
+  return [
+    ...found,
+    { name: "key not linearizable", count: badKeys.keys.length, of, first: witness!.culprit },
+  ];
 }
 
 function countReads(name: string, reads: readonly Operation[], of: number): FoundOccurrence[] {
@@ -61,7 +64,11 @@ function countReads(name: string, reads: readonly Operation[], of: number): Foun
 }
 
 /** Counts reads of values that no operation attempted to write to that key. */
-function countUnwritten(operations: readonly Operation[], initial: Initial, fresh: number): FoundOccurrence[] {
+function countUnwritten(
+  operations: readonly Operation[],
+  initial: Initial,
+  fresh: number,
+): FoundOccurrence[] {
   if (operations.some(({ f }) => f === "append")) return [];
   const written = new Map<string | undefined, Set<string>>();
   const initialValues = (key: string | undefined): Set<string> =>

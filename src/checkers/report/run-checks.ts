@@ -108,7 +108,14 @@ export function runLevelChecks({
   const hints = isInvalid
     ? findHints(operations, model, suggested, recheck, checkOptions.formatInitial)
     : findVacuity(operations);
-  return { levels, ...(linearization === undefined ? {} : { linearization }), badKeys, suspects, hints, limits };
+  return {
+    levels,
+    ...(linearization === undefined ? {} : { linearization }),
+    badKeys,
+    suspects,
+    hints,
+    limits,
+  };
 }
 
 function findSuspects(

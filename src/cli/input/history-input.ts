@@ -1,5 +1,6 @@
 import { closeSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import type { Readable } from "node:stream";
+import { StringDecoder } from "node:string_decoder";
 import { join, sep } from "node:path";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { cannotBeHistory, historyFilesOf, type HistoryFile, type TextChunks } from "../../history/index.ts";
@@ -94,9 +95,15 @@ function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
  * error later.
  */
 function* decode(parts: Iterable<Uint8Array>): Generator<string> {
-  const decoder = new TextDecoder("utf-8");
-  for (const part of parts) yield decoder.decode(part, { stream: true });
-  yield decoder.decode();
+  // A streaming `TextDecoder` would drop the byte order mark by itself, but is several times slower.
+  const decoder = new StringDecoder("utf8");
+  let isAtStart = true;
+  for (const part of parts) {
+    const text = decoder.write(part);
+    yield isAtStart ? text.replace(/^\ufeff/, "") : text;
+    isAtStart &&= text === "";
+  }
+  yield decoder.end();
 }
 
 /** Reads a file in chunks. Each chunk is overwritten by the next. */

@@ -62,7 +62,9 @@ export class Progress {
 
 function formatTimeLeft(seconds: number): string {
   if (seconds <= 120) return `${Math.ceil(seconds)} s`;
-  return seconds <= 7_200 ? `${Math.round(seconds / 60)} min` : `${formatThousands(Math.round(seconds / 3_600))} h`;
+  return seconds <= 7_200
+    ? `${Math.round(seconds / 60)} min`
+    : `${formatThousands(Math.round(seconds / 3_600))} h`;
 }
 
 /** The fields of a `Cluster` that indicate the progress of its run. */
@@ -83,7 +85,8 @@ export class RunProgress {
   update({ nowUs, events, spec }: RunPosition): void {
     const isStalled = nowUs === this.#lastUs;
     this.#lastUs = nowUs;
-    if (isStalled) this.#progress.showStatus(`${formatThousands(events)} events  virtual time is not advancing`);
+    if (isStalled)
+      this.#progress.showStatus(`${formatThousands(events)} events  virtual time is not advancing`);
     else this.#progress.update(nowUs, spec.untilUs, "events", events);
   }
 

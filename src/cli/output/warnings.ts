@@ -128,7 +128,8 @@ function warningsOfVariants(
   let common: readonly string[] | undefined;
   const metricWarnings: string[] = [];
   for (const set of variants) {
-    const parse = (all: Settings) => parseVariant({ text: source.value.text, file: source.value.file, set: [] }, all);
+    const parse = (all: Settings) =>
+      parseVariant({ text: source.value.text, file: source.value.file, set: [] }, all);
     const plain = parse(set);
     const scenario =
       plain.ok && metrics.length > 0 ? parse([...set, metricsSetting(plain.value, metrics)]) : plain;

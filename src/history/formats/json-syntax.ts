@@ -21,9 +21,7 @@ export interface Cursor {
  * across engines. Numbers that a double cannot represent remain strings; see `decimalValue`.
  */
 export function parseJsonValue(cursor: Cursor, depth = 0): Value {
-  skipJsonSpace(cursor);
-  const { text, offset } = cursor;
-  switch (text.charCodeAt(offset)) {
+  switch (skipJsonSpace(cursor)) {
     case 0x22:
       return readString(cursor);
     case 0x5b:
@@ -58,16 +56,18 @@ export const JSON_STEPS: StepSyntax = {
   readValue: parseJsonValue,
 };
 
-export function skipJsonSpace(cursor: Cursor): void {
+/** The result of `skipJsonSpace` at the end of the text. */
+const END = -1;
+
+/** Skips whitespace, and returns the code of the next character, or `END`. */
+export function skipJsonSpace(cursor: Cursor): number {
   const { text } = cursor;
-  let { offset } = cursor;
   // Reading past the end even once makes V8 stop inlining `charCodeAt` here.
-  while (offset < text.length) {
-    const code = text.charCodeAt(offset);
-    if (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09) break;
-    offset++;
+  for (; cursor.offset < text.length; cursor.offset++) {
+    const code = text.charCodeAt(cursor.offset);
+    if (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09) return code;
   }
-  cursor.offset = offset;
+  return END;
 }
 
 function readObject(cursor: Cursor, depth: number): Value {
@@ -83,22 +83,21 @@ export function parseJsonFields(cursor: Cursor, depth: number, onField: (name: s
   const start = cursor.offset;
   checkDepth(cursor, depth);
   cursor.offset++;
-  skipJsonSpace(cursor);
-  if (skipIf(cursor, "}")) return;
-  for (;;) {
-    skipJsonSpace(cursor);
-    if (cursor.text.charCodeAt(cursor.offset) !== 0x22)
-      throw unexpected(cursor, start, "object", ['a name in double quotes, such as "type"']);
-    const name = readString(cursor);
-    skipJsonSpace(cursor);
-    if (!skipIf(cursor, ":")) throw unexpected(cursor, start, "object", [":"]);
-    skipJsonSpace(cursor);
-    if (cursor.offset >= cursor.text.length) throw unexpected(cursor, start, "object", ["a value"]);
-    onField(name);
-    skipJsonSpace(cursor);
-    if (skipIf(cursor, "}")) return;
-    if (!skipIf(cursor, ",")) throw unexpected(cursor, start, "object", [", or }"]);
-  }
+  if (skipJsonSpace(cursor) !== 0x7d)
+    for (;;) {
+      if (skipJsonSpace(cursor) !== 0x22)
+        throw unexpected(cursor, start, "object", ['a name in double quotes, such as "type"']);
+      const name = readString(cursor);
+      if (skipJsonSpace(cursor) !== 0x3a) throw unexpected(cursor, start, "object", [":"]);
+      cursor.offset++;
+      if (skipJsonSpace(cursor) === END) throw unexpected(cursor, start, "object", ["a value"]);
+      onField(name);
+      const next = skipJsonSpace(cursor);
+      if (next === 0x7d) break;
+      if (next !== 0x2c) throw unexpected(cursor, start, "object", [", or }"]);
+      cursor.offset++;
+    }
+  cursor.offset++;
 }
 
 function readArray(cursor: Cursor, depth: number): Value {

@@ -59,7 +59,7 @@ export function readField(
   read: (cursor: Cursor, depth: number) => Value,
 ): void {
   const { offset } = cursor;
-  if (cursor.steps !== undefined && withoutColon(name) === "value" && isNamedTransaction(entry))
+  if (cursor.steps !== undefined && (name === "value" || name === ":value") && isNamedTransaction(entry))
     entry.steps = cursor.steps.read(cursor);
   const isRead = cursor.offset > offset;
   setField(entry, name, isRead ? null : read(cursor, 1), offset);

@@ -87,7 +87,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const total = groups.reduce((sum, { clients }) => sum + clients.length, 0);
   let before = 0;
   const callerCounts = new Map<System, number>();
-  const roundLimits = timeLimitRounding(groups);
+  const roundLimits = groups.length > 1 ? timeLimitRounding(groups) : undefined;
   const workloadIds = new Map<string, number>();
   const systemsByName = new Map(systems.map((system) => [system.name, system]));
   const idsOf = idLookup(replicas);
@@ -111,7 +111,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
         : { discovery: [...idsOf(directory).values()] }),
     };
     const clients = workloadOf(group.workload).build(group.workload, environment);
-    const key = workloadKey(group, roundLimits);
+    const key = roundLimits === undefined ? "" : workloadKey(group, roundLimits);
     const workloadId = workloadIds.get(key) ?? workloadIds.size;
     workloadIds.set(key, workloadId);
     return clients.map(({ name, program, options }): NodeSpec => ({

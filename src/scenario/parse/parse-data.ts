@@ -31,7 +31,11 @@ export function scenarioFromData(source: ScenarioData): Scenario | undefined {
 }
 
 /** Validates the data of one top-level section against its schema. */
-export type SectionParser = (name: SectionName, schema: z.ZodType, data: unknown) => z.ZodSafeParseResult<unknown>;
+export type SectionParser = (
+  name: SectionName,
+  schema: z.ZodType,
+  data: unknown,
+) => z.ZodSafeParseResult<unknown>;
 
 /** Validates a scenario's data. The result includes the scenario only if there are no diagnostics. */
 export function validateScenarioData(
@@ -56,7 +60,10 @@ export function validateScenarioData(
 type Checked = ReturnType<typeof checkNames>;
 
 /** Parses each section separately, so that an error in one does not hide errors in the others. */
-function parseSections(data: Record<string, unknown>, parseSection: SectionParser): {
+function parseSections(
+  data: Record<string, unknown>,
+  parseSection: SectionParser,
+): {
   readonly values: Sections;
   readonly problems: readonly Diagnostic[];
 } {

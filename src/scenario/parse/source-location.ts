@@ -77,6 +77,7 @@ export function parsePath(text: string): Path | undefined {
     const match = /^([^[\]]*)((?:\[\d+\])*)$/.exec(part);
     if (match === null || (match[1] === "" && (index > 0 || match[2] === ""))) return undefined;
     if (match[1] !== "") path.push(/^(0|[1-9]\d*)$/.test(match[1]!) ? Number(match[1]) : match[1]!);
+    if (match[2] === "") continue;
     for (const [, digits] of match[2]!.matchAll(/\[(\d+)\]/g)) path.push(Number(digits));
   }
   return path;

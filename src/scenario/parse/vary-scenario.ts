@@ -32,7 +32,8 @@ const sharedByBase = new WeakMap<Scenario, Shared>();
  */
 export function varyScenario(base: Scenario, set: readonly SettingText[]): Scenario | undefined {
   const { file, text, original } = base;
-  if (!sharedByBase.has(base)) sharedByBase.set(base, { links: findLinks(base), parseSection: cachedParser() });
+  if (!sharedByBase.has(base))
+    sharedByBase.set(base, { links: findLinks(base), parseSection: cachedParser(base) });
   const shared = sharedByBase.get(base)!;
   let { links } = shared;
   let data = base.written;
@@ -81,10 +82,15 @@ function findLinks({ text, file }: Scenario): AliasLink[] {
 const MAX_CACHED_LENGTH = 1_000_000;
 
 /** Returns a parser that validates equal sections once. Variants share most sections, and the cells of a grid repeat the rest. */
-function cachedParser(): SectionParser {
+function cachedParser({ written }: Scenario): SectionParser {
   const cache = new Map<string, ReturnType<SectionParser>>();
   let length = 0;
+  const unchanged = new Map<string, ReturnType<SectionParser>>();
   return (name, schema, data) => {
+    if (data === valueAtPath(written, [name])) {
+      if (!unchanged.has(name)) unchanged.set(name, schema.safeParse(data));
+      return unchanged.get(name)!;
+    }
     const key = `${name} ${JSON.stringify(data)}`;
     const known = cache.get(key);
     if (known !== undefined) return known;

@@ -72,6 +72,9 @@ export function findExceededLimit(
 function estimateBytes(cluster: Cluster): number {
   const { kernel, history, notes, recorder } = cluster;
   const recordedBytes =
-    kernel.trace.sizeBytes() + history.length * HISTORY_ENTRY_BYTES + notes.length * 150 + (recorder.spans?.count ?? 0) * 500;
+    kernel.trace.sizeBytes() +
+    history.length * HISTORY_ENTRY_BYTES +
+    notes.length * 150 +
+    (recorder.spans?.count ?? 0) * 500;
   return recordedBytes + cluster.samples.sizeBytes + kernel.queue.count * 150 + stateBytes(cluster);
 }

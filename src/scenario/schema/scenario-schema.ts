@@ -290,7 +290,11 @@ const run = z.strictObject({
   until: positiveDuration.describe("Virtual time at which the run ends."),
   limits: z
     .strictObject({
-      events: wholeNumber(1).optional().describe("Maximum number of events. By default, the limit grows with the run, so that only a runaway reaches it: 20 million, plus 1,000 for each operation started, plus 1,000 for each node and simulated second."),
+      events: wholeNumber(1)
+        .optional()
+        .describe(
+          "Maximum number of events. By default, the limit grows with the run, so that only a runaway reaches it: 20 million, plus 1,000 for each operation started, plus 1,000 for each node and simulated second.",
+        ),
       memory: bytes
         .prefault("1GB")
         .describe(

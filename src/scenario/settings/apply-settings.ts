@@ -62,7 +62,9 @@ export function applyToData(
   const errors: InputError[] = [];
   let { data } = yaml;
   for (const text of texts) {
-    for (const [name, value] of [migrateSetting(text, data), ...impliedSettings(text, data)]) {
+    const migrated = migrateSetting(text, data);
+    const implied = migrated[0] === text[0] ? [] : impliedSettings(text, data);
+    for (const [name, value] of [migrated, ...implied]) {
       const path = findSetting({ ...yaml, data }, name);
       const problem = "problem" in path ? path : onSet?.(path, value);
       if (problem !== undefined) {

@@ -72,7 +72,14 @@ export function sparesOf({ replicas, settings: { initiallyDown } }: System): rea
   return typeof initiallyDown === "number" ? replicas.slice(replicas.length - initiallyDown) : initiallyDown;
 }
 
-export function clientGroupsOf({ workload, clients = {} }: TopologySections): readonly ClientGroup[] {
+const clientGroupsCache = new WeakMap<TopologySections, readonly ClientGroup[]>();
+
+export function clientGroupsOf(document: TopologySections): readonly ClientGroup[] {
+  if (!clientGroupsCache.has(document)) clientGroupsCache.set(document, listClientGroups(document));
+  return clientGroupsCache.get(document)!;
+}
+
+function listClientGroups({ workload, clients = {} }: TopologySections): readonly ClientGroup[] {
   const shorthand = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
   const groups = Object.keys(clients).map((name) => {
     const { count, calls, discovery, ...rest } = clients[name]!;
