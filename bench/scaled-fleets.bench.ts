@@ -5,8 +5,8 @@ import { scaled } from "./measure.ts";
 import { FEATURE_NAMES, generateFleet } from "./models/fleets.ts";
 import { reportFigure } from "./row.ts";
 
-/** Loads as fractions of the capacity: well below, near and above it. */
-const LOADS = [0.4, 0.8, 1.2];
+/** Loads as fractions of the capacity. An unprotected fleet recovers at the first and collapses at the second. */
+const LOADS = { protected: [0.4, 0.8, 1.2], unprotected: [0.25, 0.8] };
 
 await compareRuns(FEATURE_NAMES.slice(0, scaled(FEATURE_NAMES.length)));
 await compareThresholds(scaled(30));
@@ -15,8 +15,8 @@ async function compareRuns(features: readonly string[]): Promise<void> {
   const misses: string[] = [];
   let [compared, unknown] = [0, 0];
   for (const feature of features) {
-    const { scenario, loadPath, loadAt } = generateFleet(feature, 0);
-    for (const load of LOADS) {
+    const { scenario, loadPath, loadAt, isProtected } = generateFleet(feature, 0);
+    for (const load of isProtected ? LOADS.protected : LOADS.unprotected) {
       const { metrics } = await runScaled(scenario, { set: { [loadPath]: loadAt(load) }, confirm: true });
       for (const [name, { value, error, fullSize }] of Object.entries(metrics)) {
         if (value === undefined) unknown++;

@@ -67,6 +67,19 @@ test("applies a different load to the rate, or to the number of closed-loop clie
   });
 });
 
+test("a metric of a group that shares a node selects all clients of the smaller group", () => {
+  const scaled = scale(
+    [
+      ["clients.users.count", "3000"],
+      ["metrics", "[goodput of users]"],
+    ],
+    { size: 0.005 },
+  );
+  expect(scaled.ok && scaled.value.metrics[0]!.of).toEqual(
+    Array.from({ length: 15 }, (_, index) => `users${index + 1}`),
+  );
+});
+
 test.each([
   [
     "services.api",

@@ -53,7 +53,11 @@ function addLinks(links: (Uint8Array | undefined)[], from: readonly NodeId[], to
   const merged = new Map<Uint8Array | undefined, Uint8Array>([[undefined, receivers]]);
   for (const node of from) {
     const known = links[node];
-    if (!merged.has(known)) merged.set(known, known!.map((has, other) => has | receivers[other]!));
+    if (!merged.has(known))
+      merged.set(
+        known,
+        known!.map((has, other) => has | receivers[other]!),
+      );
     links[node] = merged.get(known);
   }
 }

@@ -123,7 +123,7 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
   // The number of open-loop clients matters only if each one counts its own requests.
   const isFleet = "thinkTime" in keys || statefulLayers(clientPolicies(workload).group).length > 0;
   return {
-    fleet: isFleet ? { name, path: sizeAt, size: writtenSize(group, scenario) } : undefined,
+    fleet: isFleet ? { name, path: sizeAt, size: group.count } : undefined,
     problems: Object.entries(keys).flatMap(([key, value]) => {
       const reason = reasonFor(key, value);
       return reason === false ? [] : [refusal([...path, key], reason)];
@@ -134,12 +134,6 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
 /** Returns the path of the key that sets the number of clients in a group. */
 export function sizePathOf({ name, path }: ClientGroup): Path {
   return [...path, name === undefined ? "clients" : "count"];
-}
-
-/** Returns the number of clients in a group. */
-export function writtenSize(group: ClientGroup, { written }: Scenario): number {
-  const size = valueAtPath(written, sizePathOf(group));
-  return typeof size === "number" ? size : group.clients.length;
 }
 
 /** Returns the layers of a policy whose behavior depends on the number of requests that one caller sends. */

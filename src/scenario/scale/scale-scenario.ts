@@ -7,8 +7,9 @@ import { copyFaultLines } from "../compile/fault-lines.ts";
 import type { Scenario } from "../scenario.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 import { clientGroupsOf } from "../topology/systems.ts";
-import { findFleets, refusal, sizePathOf, writtenSize, type Fleet } from "./fleets.ts";
-import { atFullSize, whyClaimDoesNotScale, whyMetricDoesNotScale } from "./scaled-metrics.ts";
+import { findFleets, refusal, sizePathOf, type Fleet } from "./fleets.ts";
+import type { MetricRequest } from "../metrics/metric-request.ts";
+import { atFullSize, nodeGroupsOf, whyClaimDoesNotScale, whyMetricDoesNotScale } from "./scaled-metrics.ts";
 
 /** The size of a scaled run. Both numbers are fractions of the scenario's own figures. */
 export interface RunScale {
@@ -73,7 +74,7 @@ export function scaleScenario(
     ...fleets.value.map((fleet) => [fleet.path, scaledSize(fleet.size, size)] as const),
     ...clientGroupsOf(document).flatMap((group): (readonly [Path, unknown])[] => {
       const { rate: perUs } = group.workload as { rate?: number | [number, number][] };
-      const count = writtenSize(group, scenario);
+      const count = group.count;
       if (perUs === undefined) return [[sizePathOf(group), scaledSize(count, load)]];
       const scaled = Array.isArray(perUs)
         ? perUs.map(([us, one]) => [formatDuration(us), rate(one)])
@@ -101,12 +102,16 @@ export function scaleScenario(
   );
   if (small === undefined) return err(locate(problems, scenario));
   copyFaultLines(scenario, small);
-  // Metrics refer to the nodes of the full-size fleets, whose names include those of the smaller ones.
+  const [before, after] = [nodeGroupsOf(scenario), nodeGroupsOf(small)];
+  const select = <Request extends MetricRequest>(request: Request): Request =>
+    request.of === undefined
+      ? request
+      : { ...request, of: after.filter((_, index) => request.of!.includes(before[index]![0]!)).flat() };
   const claims = scenario.claims.map((claim) => ({
     ...claim,
-    expression: atFullSize(claim.expression, 1 / load),
+    expression: atFullSize(claim.expression, 1 / size, select),
   }));
-  return ok({ ...small, metrics: scenario.metrics, claims, params: scenario.params });
+  return ok({ ...small, metrics: scenario.metrics.map(select), claims, params: scenario.params });
 }
 
 function locate(problems: readonly Diagnostic[], { text, file }: Scenario): readonly InputError[] {

@@ -23,17 +23,13 @@ export function isProportionalMetric(name: string): boolean {
 /** Returns why the value of a metric at full size does not follow from a scaled run, or undefined if it does. */
 export function whyMetricDoesNotScale(
   { name, of, number }: MetricRequest,
-  { document }: Scenario,
+  scenario: Scenario,
 ): string | undefined {
   const { isFraction, needsHistory } = knownMetric(name)!;
   if (needsHistory || !(isFraction === true || SIZE_INDEPENDENT.test(name) || isProportionalMetric(name)))
     return `${name} is neither independent of the size of the system nor proportional to it`;
   const selected = new Set(of);
-  const members = [
-    ...systemsOf(document).map(({ replicas }) => replicas),
-    ...clientGroupsOf(document).map(({ clients }) => clients),
-  ];
-  const isPartial = members.some(
+  const isPartial = nodeGroupsOf(scenario).some(
     (nodes) => nodes.some((node) => selected.has(node)) && !nodes.every((node) => selected.has(node)),
   );
   return isPartial || number !== undefined ? `${name} is limited to single nodes or operations` : undefined;
@@ -48,24 +44,40 @@ export function whyClaimDoesNotScale({ expression }: Claim, scenario: Scenario):
     .find((reason) => reason !== undefined);
 }
 
-/** Returns an expression in which each total and rate is multiplied by `factor`. */
-export function atFullSize(expression: Expression<Call>, factor: number): Expression<Call> {
+/** Returns the node names of each system and each client group. */
+export function nodeGroupsOf({ document }: Scenario): (readonly string[])[] {
+  return [
+    ...systemsOf(document).map(({ replicas }) => replicas),
+    ...clientGroupsOf(document).map(({ clients }) => clients),
+  ];
+}
+
+/**
+ * Returns an expression in which each total and rate is multiplied by `factor`.
+ *
+ * @param select - Adapts a metric to the nodes of the scaled run.
+ */
+export function atFullSize(
+  expression: Expression<Call>,
+  factor: number,
+  select: (metric: MetricRequest) => MetricRequest,
+): Expression<Call> {
+  const inner = (part: Expression<Call>): Expression<Call> => atFullSize(part, factor, select);
   switch (expression.kind) {
     case "literal":
       return expression;
     case "reference": {
-      if (!isProportionalMetric(expression.target.metric!.name)) return expression;
+      const metric = select(expression.target.metric!);
+      const left = { ...expression, target: { ...expression.target, metric } };
       const right = { kind: "literal", type: "number", value: factor } as const;
-      return { kind: "binary", type: expression.type, operator: "*", left: expression, right };
+      return isProportionalMetric(metric.name)
+        ? { kind: "binary", type: left.type, operator: "*", left, right }
+        : left;
     }
     case "not":
     case "negate":
-      return { ...expression, of: atFullSize(expression.of, factor) };
+      return { ...expression, of: inner(expression.of) };
     case "binary":
-      return {
-        ...expression,
-        left: atFullSize(expression.left, factor),
-        right: atFullSize(expression.right, factor),
-      };
+      return { ...expression, left: inner(expression.left), right: inner(expression.right) };
   }
 }

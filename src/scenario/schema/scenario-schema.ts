@@ -145,7 +145,10 @@ const network = z.strictObject({
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
 const commonCluster = {
-  nodes: z.union([wholeNumber(1, MAX_PROTOCOL_NODES), z.array(name).min(1).max(MAX_PROTOCOL_NODES)]).prefault(3).describe("Number of replicas, named n1 to nN, or a list of their names."),
+  nodes: z
+    .union([wholeNumber(1, MAX_PROTOCOL_NODES), z.array(name).min(1).max(MAX_PROTOCOL_NODES)])
+    .prefault(3)
+    .describe("Number of replicas, named n1 to nN, or a list of their names."),
   nodeOptions: z
     .record(name, z.record(z.string(), z.unknown()))
     .default({})
@@ -290,13 +293,15 @@ function clientsForm(schema: z.ZodType): ClientsForm {
   }) as unknown as ClientsForm;
 }
 
-const DEFAULT_EVENTS = 20_000_000;
-
 const run = z.strictObject({
   until: positiveDuration.describe("Virtual time at which the run ends."),
   limits: z
     .strictObject({
-      events: wholeNumber(1).prefault(DEFAULT_EVENTS).describe("Maximum number of events."),
+      events: wholeNumber(1)
+        .optional()
+        .describe(
+          "Maximum number of events. By default, the limit grows with the run, so that only a runaway reaches it: 20 million, plus 1,000 for each operation started, plus 1,000 for each node and simulated second.",
+        ),
       memory: bytes
         .prefault("1GB")
         .describe(

@@ -3,8 +3,31 @@ import { hashText } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import { ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
-import { allLeastLoaded, createPool, earliestLeastLoaded, findBySum, includes, listOf, MEMBERS, nextLeastLoaded, OPEN, setMember, totalOf, WARMING, WEIGHT, type Pool } from "./pool.ts";
-import { loadOf, MAX_SCANNED_BACKENDS, memberOf, updateMember, warmUp, type Fleet, type Server } from "./servers.ts";
+import {
+  allLeastLoaded,
+  createPool,
+  earliestLeastLoaded,
+  findBySum,
+  includes,
+  listOf,
+  MEMBERS,
+  nextLeastLoaded,
+  OPEN,
+  setMember,
+  totalOf,
+  WARMING,
+  WEIGHT,
+  type Pool,
+} from "./pool.ts";
+import {
+  loadOf,
+  MAX_SCANNED_BACKENDS,
+  memberOf,
+  updateMember,
+  warmUp,
+  type Fleet,
+  type Server,
+} from "./servers.ts";
 import { shardOf, type Shard } from "./shards.ts";
 import type { BalancerState } from "./state.ts";
 
@@ -44,7 +67,11 @@ export function chooseBackend(state: BalancerState, routed: Routed, ctx: Context
  * For a request for which a hash algorithm has chosen a full backend, returns the backends of which one must release a
  * connection before the request can be sent, unless the rotation changes. Returns undefined if other events matter too.
  */
-export function blockersOf(state: BalancerState, routed: Routed, ctx: Context): readonly number[] | undefined {
+export function blockersOf(
+  state: BalancerState,
+  routed: Routed,
+  ctx: Context,
+): readonly number[] | undefined {
   const { pool } = state.servers;
   const excluded = excludedBy(state.options, routed);
   const fallbacks = avoidedBy(state.options, routed).filter((backend) => !excluded.includes(backend));

@@ -60,9 +60,14 @@ export function headOf({ byId }: ConnectionQueues, queue: number): Waiter | unde
 }
 
 /** Takes the queue at a position out of `ready` until one of `backends` is passed to `unblock`. */
-export function block({ ready, blocked }: ConnectionQueues, position: number, backends: readonly number[]): void {
+export function block(
+  { ready, blocked }: ConnectionQueues,
+  position: number,
+  backends: readonly number[],
+): void {
   const [queue] = ready.splice(position, 1);
-  for (const backend of backends) blocked.set(backend, (blocked.get(backend) ?? new Set<number>()).add(queue!));
+  for (const backend of backends)
+    blocked.set(backend, (blocked.get(backend) ?? new Set<number>()).add(queue!));
 }
 
 /** Marks the queues that wait for a backend as ready. */

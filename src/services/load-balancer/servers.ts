@@ -143,7 +143,8 @@ function updateWeight(fleet: Fleet, index: number, nowUs: number): void {
   const server = servers.all[index]!;
   const elapsedUs = nowUs - server.inRotationSinceUs;
   // The backend keeps the fraction of a stride that remains until its next turn.
-  const strides = server.pass < servers.pass ? phaseOf(index) : (server.pass - servers.pass) * server.effectiveWeight;
+  const strides =
+    server.pass < servers.pass ? phaseOf(index) : (server.pass - servers.pass) * server.effectiveWeight;
   server.isWarming = elapsedUs < options.slowStart;
   server.effectiveWeight =
     server.weight * (server.isWarming ? Math.max(MIN_WEIGHT_FRACTION, elapsedUs / options.slowStart) : 1);

@@ -22,7 +22,11 @@ it("sends one request to each of 12,000 backends", () => {
 
 describe.each(["round-robin", "least-connections"])("%s among 100 backends", (algorithm) => {
   it("follows the weights to within one request", () => {
-    const [heavy, light, ...others] = counts(`algorithm: ${algorithm}, weights: { s1: 5.5, s2: 0.5 }`, 100, 2_080);
+    const [heavy, light, ...others] = counts(
+      `algorithm: ${algorithm}, weights: { s1: 5.5, s2: 0.5 }`,
+      100,
+      2_080,
+    );
     expect(Math.abs(heavy! - 110)).toBeLessThanOrEqual(1);
     expect(Math.abs(light! - 10)).toBeLessThanOrEqual(1);
     for (const count of others) expect(Math.abs(count - 20)).toBeLessThanOrEqual(1);
