@@ -40,7 +40,8 @@ run: { until: 20s }`,
     'import { setFlagsFromString } from "node:v8"; setFlagsFromString("--max-old-space-size=64");',
     ...`sweep large.yaml --vary clients.p.rate=1/s,100000/s --workers ${workers} --json`.split(" "),
   );
-  expect([code, out.includes("MB of JavaScript heap")]).toEqual([2, true]);
+  const { cells } = JSON.parse(out) as { cells: { stoppedEarly: number }[] };
+  expect([code, cells.map(({ stoppedEarly }) => stoppedEarly)]).toEqual([2, [0, 10]]);
 });
 
 it.each([
@@ -57,9 +58,9 @@ clients: { p: { calls: s, rate: 5000/s } }
 run: { until: ${until} }`,
   );
   vi.stubEnv("NODE_OPTIONS", "--max-old-space-size=64");
-  const { code, out, err } = runAlone(command, "long.yaml");
+  const { code, out } = runAlone(command, "long.yaml");
   vi.unstubAllEnvs();
-  expect([code, (out + err).includes("MB of JavaScript heap")]).toEqual([expected, expected === 2]);
+  expect([code, out.includes("Stopped early")]).toEqual([expected, expected === 2]);
 });
 
 function withoutWallTime(text: string): string {
