@@ -26,7 +26,15 @@ const TWO_32 = 4294967296;
 const MAX_OVERFLOW = 128;
 
 export function createHistogram(): Histogram {
-  return { count: 0, sum: 0, squares: 0, min: Infinity, max: -Infinity, counts: new Float64Array(0), overflow: [] };
+  return {
+    count: 0,
+    sum: 0,
+    squares: 0,
+    min: Infinity,
+    max: -Infinity,
+    counts: new Float64Array(0),
+    overflow: [],
+  };
 }
 
 export function recordValue(histogram: Histogram, value: number): void {

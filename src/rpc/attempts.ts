@@ -17,6 +17,7 @@ import {
 import {
   copiesOf,
   edgeOf,
+  indexAttempt,
   retriesOf,
   selectorOf,
   type Attempt,
@@ -187,7 +188,10 @@ export function sendAttempt(caller: Caller, call: Call, attempt: Attempt, node: 
     if (call.context.isResent === true) edge.redelivered++;
   }
   if (call.isReadOnly) edge.readsSent++;
+  // After a redirect, the attempt leaves its previous node.
+  indexAttempt(caller.rpc, call, attempt, -1);
   call.node = attempt.node = node;
+  indexAttempt(caller.rpc, call, attempt, 1);
   attempt.sentUs = nowUs;
   attempt.dueUs = (policy.timeoutIncludesQueue ? attempt.startedUs : nowUs) + attemptTimeoutUs(policy, call);
   sendRequest(edge, call, attempt, caller.ctx);
@@ -221,6 +225,7 @@ export function closeAttempt(
   const { ctx } = caller;
   const { options, layers } = edgeOf(caller, call);
   unlink(call, attempt);
+  indexAttempt(caller.rpc, call, attempt, -1);
   leaveLayers(layers, options.policy, attempt, result, ctx.monotonicTime());
   if (attempt.awaitsConnection) caller.selector!.onWaitEnded(call, result === "rejected");
   if (attempt.number > 0) selectorOf(caller, call)?.release(attempt.node);

@@ -1,15 +1,16 @@
 /** The state of an RPC client: its edges, sessions, calls and attempts. All of it is plain data. */
 import type { Failure } from "./policy/retry.ts";
 import type { Fifo, Slab } from "../base/index.ts";
-import type {
-  CallId,
-  ClientResponse,
-  Context,
-  ErrorCode,
-  NodeId,
-  Operation,
-  SessionTokens,
-  Value,
+import {
+  NO_NODE,
+  type CallId,
+  type ClientResponse,
+  type Context,
+  type ErrorCode,
+  type NodeId,
+  type Operation,
+  type SessionTokens,
+  type Value,
 } from "../runtime/index.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
 import type { Permit, PolicyState } from "./policy/layers.ts";
@@ -38,6 +39,11 @@ export interface RpcClient {
   timely: number;
   /** The number of successful responses that no call was waiting for, up to the number of timeouts. */
   late: number;
+  /**
+   * For each node, the slots of the calls that have attempts in flight there, with the number of those attempts. Built
+   * by the first `callsAt` that would have to scan many calls.
+   */
+  slotsByNode: Map<NodeId, Map<number, number>> | undefined;
   /** Set if several users share the client. */
   users: Users | undefined;
 }
@@ -339,7 +345,41 @@ export function openAttempts({ open }: Call): Attempt[] {
 
 /** Returns the calls in flight that satisfy `matches`, by edge and then oldest first. */
 export function callsInFlight({ calls }: RpcClient, matches: (call: Call) => boolean = () => true): Call[] {
-  return calls.items
-    .filter((call): call is Call => call !== undefined && matches(call))
-    .sort((a, b) => a.edge - b.edge || a.sinceUs - b.sinceUs || a.id - b.id);
+  return calls.items.filter((call): call is Call => call !== undefined && matches(call)).sort(byEdgeAndAge);
+}
+
+/** The most slots that `callsAt` scans. An index slows down every attempt, so a small client has none. */
+const MAX_SCANNED_SLOTS = 64;
+
+/** Returns the calls with an attempt in flight at a node, in the order of `callsInFlight`. */
+export function callsAt(rpc: RpcClient, node: NodeId): Call[] {
+  const { items } = rpc.calls;
+  if (rpc.slotsByNode === undefined) {
+    if (items.length <= MAX_SCANNED_SLOTS)
+      return callsInFlight(rpc, (call) => openAttempts(call).some((attempt) => attempt.node === node));
+    rpc.slotsByNode = new Map();
+    for (const call of callsInFlight(rpc))
+      for (const attempt of openAttempts(call)) indexAttempt(rpc, call, attempt, 1);
+  }
+  const calls = Array.from(rpc.slotsByNode.get(node)?.keys() ?? [], (slot) => items[slot]!);
+  return calls.sort((a, b) => byEdgeAndAge(a, b) || a.slot - b.slot);
+}
+
+/** Adds an attempt to `RpcClient.slotsByNode`, or removes it. Ignores an attempt that has not been sent. */
+export function indexAttempt(
+  { slotsByNode }: RpcClient,
+  { slot }: Call,
+  { node }: Attempt,
+  by: 1 | -1,
+): void {
+  if (slotsByNode === undefined || node === NO_NODE) return;
+  const slots = slotsByNode.get(node) ?? new Map<number, number>();
+  const count = (slots.get(slot) ?? 0) + by;
+  if (count === 0) slots.delete(slot);
+  else slots.set(slot, count);
+  slotsByNode.set(node, slots);
+}
+
+function byEdgeAndAge(a: Call, b: Call): number {
+  return a.edge - b.edge || a.sinceUs - b.sinceUs || a.id - b.id;
 }

@@ -85,6 +85,7 @@ export function createRpcClient(
     results: createFifo(),
     timely: 0,
     late: 0,
+    slotsByNode: undefined,
     users: undefined,
   };
 }

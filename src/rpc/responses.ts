@@ -9,15 +9,7 @@ import {
   saveTiming,
   sendAttempt,
 } from "./attempts.ts";
-import {
-  edgeOf,
-  openAttempts,
-  retriesOf,
-  selectorOf,
-  type Attempt,
-  type Call,
-  type Caller,
-} from "./call.ts";
+import { edgeOf, openAttempts, retriesOf, selectorOf, type Attempt, type Call, type Caller } from "./call.ts";
 import { recordSuccess } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { setLeaderHint } from "./target.ts";
@@ -47,12 +39,7 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
   return isAwaited;
 }
 
-function onCallResponse(
-  caller: Caller,
-  call: Call,
-  from: NodeId,
-  response: ClientResponse,
-): boolean {
+function onCallResponse(caller: Caller, call: Call, from: NodeId, response: ClientResponse): boolean {
   const edge = edgeOf(caller, call);
   const { policy, to = "" } = edge.options;
   const { outcome, error, token, tokens } = response;

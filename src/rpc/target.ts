@@ -59,7 +59,9 @@ export function nextNode(
   const index = positionOf(replicas, call.node);
   // The distances of the excluded replicas from the one that follows the latest node, in ascending order.
   const positions = excluded.map((id) => positionOf(replicas, id)).filter((at) => at >= 0);
-  const skipped = Array.from(new Set(positions), (at) => (at - index - 1 + length) % length).sort((a, b) => a - b);
+  const skipped = Array.from(new Set(positions), (at) => (at - index - 1 + length) % length).sort(
+    (a, b) => a - b,
+  );
   if (excluded.length > 0 && skipped.length < length) {
     let distance = target === "random" ? Math.floor(random * (length - skipped.length)) : 0;
     for (const one of skipped) if (one <= distance) distance++;

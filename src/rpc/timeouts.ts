@@ -13,7 +13,7 @@ import {
   sendHedge,
 } from "./attempts.ts";
 import {
-  callsInFlight,
+  callsAt,
   copiesOf,
   edgeOf,
   isHedgeDue,
@@ -139,20 +139,13 @@ export function onDisconnect(
   const { rpc, ctx } = caller;
   const error = reason === "refused" ? "unreachable" : "disconnected";
   for (const edge of rpc.edges) forgetNode(edge, node, ctx);
-  const affected = callsInFlight(
-    rpc,
-    (call) => hasAttemptAt(call, node) && isRetransmitted?.(call) !== true,
-  ).flatMap((call) =>
-    openAttempts(call)
-      .filter((attempt) => attempt.node === node)
-      .map((attempt) => [call, attempt] as const),
-  );
+  const affected = callsAt(rpc, node)
+    .filter((call) => isRetransmitted?.(call) !== true)
+    .flatMap((call) =>
+      openAttempts(call)
+        .filter((attempt) => attempt.node === node)
+        .map((attempt) => [call, attempt] as const),
+    );
   for (const [call, attempt] of affected) if (!call.hasEnded) failAttempt(caller, call, attempt, error);
   for (const edge of rpc.edges) admit(caller, edge);
-}
-
-function hasAttemptAt({ open }: Call, node: NodeId): boolean {
-  for (let attempt = open; attempt !== undefined; attempt = attempt.next)
-    if (attempt.node === node) return true;
-  return false;
 }

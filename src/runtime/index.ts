@@ -22,7 +22,14 @@ export * from "./program/errors.ts";
 export * from "./program/fields.ts";
 export type { FaultPayload } from "./faults/fault-schedule.ts";
 export { Groups, replicasByGroup } from "./groups.ts";
-export { eachLink, hasLink, linksAcross, linksBetween, type LinkSet } from "./network/link-set.ts";
+export {
+  eachLink,
+  hasLink,
+  linksAcross,
+  linksBetween,
+  representativeLinks,
+  type LinkSet,
+} from "./network/link-set.ts";
 export { unmetCondition } from "./monitors.ts";
 export type { LinkSpec, NetworkSpec } from "./network/network.ts";
 export { countClients, untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";

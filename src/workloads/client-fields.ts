@@ -79,7 +79,9 @@ export const clientFields = {
   clients: z
     .union([wholeNumber(1, MAX_CLIENTS), z.array(name).min(1)])
     .prefault(1)
-    .describe("Number of clients, named c1 to cN, or a list of client names. More than 2,000 counted clients share one node."),
+    .describe(
+      "Number of clients, named c1 to cN, or a list of client names. More than 2,000 counted clients share one node.",
+    ),
   rate: z
     .union([
       rate,
@@ -380,7 +382,10 @@ function targetOf(
 }
 
 /** Returns the names of a group's nodes. A shared node is named after the range of its clients, such as c1-100000. */
-export function clientNamesOf({ clients, prefix = "c" }: Pick<ClientFields, "clients" | "prefix">): readonly string[] {
+export function clientNamesOf({
+  clients,
+  prefix = "c",
+}: Pick<ClientFields, "clients" | "prefix">): readonly string[] {
   if (typeof clients !== "number") return clients;
   if (isShared({ clients })) return [`${prefix}1-${clients}`];
   return Array.from({ length: clients }, (_, index) => `${prefix}${index + 1}`);
@@ -396,7 +401,10 @@ function isShared({ clients }: Pick<ClientFields, "clients">): boolean {
 }
 
 /** Returns a function that maps a random number in [0, 1) to a key. It does not store the names of counted keys. */
-export function createKeyPicker(keys: number | readonly string[], popularity: KeyDistribution): (random: number) => string {
+export function createKeyPicker(
+  keys: number | readonly string[],
+  popularity: KeyDistribution,
+): (random: number) => string {
   const choose = createKeyChooser(typeof keys === "number" ? keys : keys.length, popularity);
   return (random) => (typeof keys === "number" ? keyName(choose(random), keys) : keys[choose(random)]!);
 }

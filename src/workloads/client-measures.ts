@@ -65,7 +65,9 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     rpc.late,
     countLocalRejections(counts),
     load,
-    edge.layers.limit === undefined ? 0 : userPolicies(rpc).reduce((sum, user) => sum + callerBurst(user, nowUs), 0),
+    edge.layers.limit === undefined
+      ? 0
+      : userPolicies(rpc).reduce((sum, user) => sum + callerBurst(user, nowUs), 0),
     time[0]!,
     time[1]!,
     time[2]!,

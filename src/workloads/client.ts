@@ -1,11 +1,4 @@
-import {
-  BugError,
-  countBetween,
-  DenseMap,
-  rateAt,
-  timeUntilCount,
-  type RateCurve,
-} from "../base/index.ts";
+import { BugError, countBetween, DenseMap, rateAt, timeUntilCount, type RateCurve } from "../base/index.ts";
 import {
   addCallLatency,
   beginCall,
@@ -493,12 +486,7 @@ class Client {
     ctx.record(entry);
     if (hasRead) {
       const fresh = this.#workload.generator.freshValue!(this.#memoryOf(state, update.user));
-      this.#sendUpdateRequest(
-        state,
-        update,
-        { f: "cas", key: update.key, value: [value, fresh] },
-        ctx,
-      );
+      this.#sendUpdateRequest(state, update, { f: "cas", key: update.key, value: [value, fresh] }, ctx);
     } else if (waitUs >= 0) {
       update.lastBackoffUs = waitUs;
       state.updates!.set(call.id, update);
@@ -513,14 +501,16 @@ class Client {
     if (isSuccess) state.requests.succeeded++;
     else if (type === "info") state.requests.unknown++;
     else state.requests.failed++;
-    if (call.handle === GENERATED && this.#workload.arrivals.kind === "closed") this.#armNext(state, 0, ctx, userOf(state.rpc, call));
+    if (call.handle === GENERATED && this.#workload.arrivals.kind === "closed")
+      this.#armNext(state, 0, ctx, userOf(state.rpc, call));
   }
 
   #armNext(state: ClientState, waitUs: number, ctx: Context, user = 0): void {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || state.drawn >= state.options.limit) return;
     if (arrivals.kind === "closed") {
-      if (hasOperationsLeft(state, user)) ctx.setTimer("next", waitUs + ctx.sampleUs(arrivals.thinkTime), user);
+      if (hasOperationsLeft(state, user))
+        ctx.setTimer("next", waitUs + ctx.sampleUs(arrivals.thinkTime), user);
       return;
     }
     const { gap } = arrivals;
@@ -579,7 +569,11 @@ function arrivingUser({ options: { users }, drawn }: ClientState, gap: Distribut
 }
 
 /** Returns the context of a user's requests. Without a `tenant` setting, each user is its own tenant. */
-function contextOf({ options, context }: ClientState, user: number, ctx: Context): RequestContext | undefined {
+function contextOf(
+  { options, context }: ClientState,
+  user: number,
+  ctx: Context,
+): RequestContext | undefined {
   const { users, tenant, priority, to } = options;
   if (users === undefined || tenant !== undefined || (to !== undefined && ctx.isStore(to))) return context;
   return { untilUs: Infinity, tenant: `${users.prefix}${user + 1}`, priority };
@@ -726,7 +720,8 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
   const completed = ["completed", `${ok} ok, ${fail} fail, ${info} unknown`] as const;
   const { users } = state.options;
   // A target or a circuit breaker belongs to one user, so it does not describe a shared node.
-  if (users !== undefined) return { rows: [["clients", String(users.count)], ...calls.slice(0, 8), completed] };
+  if (users !== undefined)
+    return { rows: [["clients", String(users.count)], ...calls.slice(0, 8), completed] };
   const obstacles = describeOpenBreakers(state.rpc.edges, nowUs);
   return {
     ...(obstacles.length > 0 && { obstacles }),

@@ -12,7 +12,13 @@ import {
 } from "./client-fields.ts";
 import { createWeightedChooser, type KeyDistribution } from "./key-distribution.ts";
 import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
-import { freshNumber, lastSeen, type ClientMemory, type OperationGenerator, type WorkloadKind } from "./workload.ts";
+import {
+  freshNumber,
+  lastSeen,
+  type ClientMemory,
+  type OperationGenerator,
+  type WorkloadKind,
+} from "./workload.ts";
 
 const value: z.ZodType<Value> = z.union([z.string(), z.number(), z.boolean(), z.null()]);
 
@@ -135,13 +141,7 @@ function choicesOf({
 }: Options): OperationGenerator {
   const choices = endpointMix ?? KEY_VALUE_OPERATIONS.map((f) => ({ f, weight: mix[f] ?? 0 }));
   const hasUpdates = mix.update !== undefined;
-  return createChoices(
-    choices,
-    hasUpdates,
-    keys,
-    distribution,
-    largestNumber(script.map(toOperation)),
-  );
+  return createChoices(choices, hasUpdates, keys, distribution, largestNumber(script.map(toOperation)));
 }
 
 /** Returns the largest number in the script. Generated values start above it to stay unique. */

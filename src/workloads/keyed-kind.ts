@@ -144,8 +144,9 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
     },
     isReadOnly: ({ f }) => f === "read",
     ...(kind.resultOf && {
- resultOf: (operation: Operation, result: Value) => (operation.f === "read" ? result : kind.resultOf!(operation, result)),
-}),
+      resultOf: (operation: Operation, result: Value) =>
+        operation.f === "read" ? result : kind.resultOf!(operation, result),
+    }),
   };
 }
 

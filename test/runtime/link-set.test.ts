@@ -1,6 +1,12 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { eachLink, linksAcross, linksBetween } from "../../src/runtime/network/link-set.ts";
+import {
+  eachLink,
+  hasLink,
+  linksAcross,
+  linksBetween,
+  representativeLinks,
+} from "../../src/runtime/network/link-set.ts";
 
 const COUNT = 6;
 const nodes = fc.uniqueArray(fc.nat(COUNT - 1));
@@ -34,4 +40,15 @@ it("a large partition stores one row per side, not one per node", () => {
   const half = Array.from({ length: 400 }, (_, index) => index);
   const links = linksBetween([half, half.map((node) => node + 400)], 800);
   expect(new Set(links).size).toBe(2);
+});
+
+it("representativeLinks yields a link for each combination of other sets that any link is in", () => {
+  const linkSet = fc.tuple(nodes, nodes).map(([from, to]) => linksAcross(from, to, COUNT));
+  fc.assert(
+    fc.property(linkSet, fc.array(linkSet, { maxLength: 2 }), (links, others) => {
+      const combinations = (all: Iterable<readonly [number, number]>): string[] =>
+        sorted(Array.from(all, ([from, to]) => others.map((one) => hasLink(one, from, to)).join()));
+      expect(combinations(representativeLinks(links, others))).toEqual(combinations(eachLink(links)));
+    }),
+  );
 });

@@ -57,22 +57,36 @@ describe("closed-loop users on one node", () => {
 
 // With constant times, nothing depends on random numbers, so a shared node must reproduce separate nodes exactly.
 describe.each([
-  ["retry budgets", "policy: { timeout: 100ms, retry: { maxAttempts: 3, initialBackoff: 10ms, jitter: 100% }, retryBudget: { maxTokens: 12 } }"],
+  [
+    "retry budgets",
+    "policy: { timeout: 100ms, retry: { maxAttempts: 3, initialBackoff: 10ms, jitter: 100% }, retryBudget: { maxTokens: 12 } }",
+  ],
   ["rate limits", "policy: { rateLimit: 1/s }"],
-  ["circuit breakers", "policy: { timeout: 100ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 1s } }"],
+  [
+    "circuit breakers",
+    "policy: { timeout: 100ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 1s } }",
+  ],
   ["operation limits", "maxOperations: 2, policy: { timeout: 100ms }"],
 ])("users with their own %s", (_, settings) => {
   it("record the same history as clients on separate nodes", () => {
     const historyOf = (groups: Readonly<Record<string, number>>): string[] => {
       const clients = Object.entries(groups).map(
-        ([name, count]) => `${name}: { calls: s, count: ${count}, thinkTime: 400ms, target: sticky, mix: { write: 1 }, ${settings} }`,
+        ([name, count]) =>
+          `${name}: { calls: s, count: ${count}, thinkTime: 400ms, target: sticky, mix: { write: 1 }, ${settings} }`,
       );
       const to = "{ policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 1 } } }";
       const changes = Object.keys(groups).map((name) => `{ at: 1820ms, reconfigure: ${name}, to: ${to} }`);
       const faults = `faults: [{ at: 0s, crash: s1 }, { at: 700ms, crash: s2, for: 800ms }, ${changes.join(", ")}]`;
-      const { cluster } = runOf("s: { replicas: 3, concurrency: 9999, serviceTime: 30ms }", clients.join("\n"), faults, "2500ms");
+      const { cluster } = runOf(
+        "s: { replicas: 3, concurrency: 9999, serviceTime: 30ms }",
+        clients.join("\n"),
+        faults,
+        "2500ms",
+      );
       return valuesOf(cluster.history)
-        .map(({ timeUs, process, type, value, error }) => JSON.stringify([timeUs, process, type, value, error]))
+        .map(({ timeUs, process, type, value, error }) =>
+          JSON.stringify([timeUs, process, type, value, error]),
+        )
         .sort();
     };
     const shared = historyOf({ p: USERS });
@@ -95,7 +109,10 @@ it.each(["poisson", "constant"])("spreads %s arrivals over the users", (arrivals
     "s: { serviceTime: 0 }",
     `p: { calls: s, count: ${USERS}, rate: 4000/s, arrivals: ${arrivals}, maxOperations: 2, mix: { read: 1 } }`,
   );
-  const byProcess = groupBy(valuesOf(cluster.history).filter(({ type }) => type === "ok"), ({ process }) => process % USERS);
+  const byProcess = groupBy(
+    valuesOf(cluster.history).filter(({ type }) => type === "ok"),
+    ({ process }) => process % USERS,
+  );
   expect(Array.from(byProcess.values(), ({ length }) => length)).toEqual(new Array(USERS).fill(2));
 });
 

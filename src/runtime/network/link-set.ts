@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/index.ts";
 import type { NodeId } from "../program/program.ts";
 
 /**
@@ -35,6 +36,28 @@ export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to:
   }
 }
 
+/**
+ * Yields enough of the links to represent all: for each omitted link, it yields one that is in exactly the same sets of
+ * `others`. A partition of a large fleet has millions of links, but only a few kinds of node.
+ */
+export function* representativeLinks(
+  links: LinkSet,
+  others: readonly LinkSet[],
+): Generator<readonly [from: NodeId, to: NodeId]> {
+  const sets = [links, ...others];
+  const rows = Array.from(new Set(sets.flat())).filter((row) => row !== undefined);
+  const rowIds = new Map<Uint8Array | undefined, number>(rows.map((row, id) => [row, id]));
+  const kinds = groupBy(Array.from(links.keys()), (node) =>
+    [...sets.map((set) => rowIds.get(set[node])), ...rows.map((row) => row[node])].join(),
+  );
+  // Two nodes of each kind are needed for the links within that kind.
+  const nodes = Array.from(kinds.values())
+    .flatMap((kind) => kind.slice(-2))
+    .sort((a, b) => a - b);
+  for (const from of nodes)
+    for (const to of nodes) if (from !== to && hasLink(links, from, to)) yield [from, to];
+}
+
 /** Returns the nodes at either end of the links, in ID order. */
 export function endsOf(links: LinkSet): NodeId[] {
   const rows = new Set(links.filter((row) => row !== undefined));
@@ -53,7 +76,11 @@ function addLinks(links: (Uint8Array | undefined)[], from: readonly NodeId[], to
   const merged = new Map<Uint8Array | undefined, Uint8Array>([[undefined, receivers]]);
   for (const node of from) {
     const known = links[node];
-    if (!merged.has(known)) merged.set(known, known!.map((has, other) => has | receivers[other]!));
+    if (!merged.has(known))
+      merged.set(
+        known,
+        known!.map((has, other) => has | receivers[other]!),
+      );
     links[node] = merged.get(known);
   }
 }

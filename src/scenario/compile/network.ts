@@ -25,8 +25,13 @@ export function networkOf(scenario: Scenario): NetworkSpec {
  * Returns the link settings that override the network's defaults. Each entry applies in one direction, from one set of
  * nodes to another. Later entries take precedence.
  */
-export function linkOverrides({ document, replicas, clients }: Pick<Scenario, "replicas" | "clients"> & {
- readonly document: TopologySections & Pick<ScenarioDocument, "network"> }): LinkOverride[] {
+export function linkOverrides({
+  document,
+  replicas,
+  clients,
+}: Pick<Scenario, "replicas" | "clients"> & {
+  readonly document: TopologySections & Pick<ScenarioDocument, "network">;
+}): LinkOverride[] {
   const { network } = document;
   const systems = systemsOf(document);
   const groups = clientGroupsOf(document);

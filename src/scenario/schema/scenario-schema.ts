@@ -145,7 +145,10 @@ const network = z.strictObject({
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
 const commonCluster = {
-  nodes: z.union([wholeNumber(1, MAX_PROTOCOL_NODES), z.array(name).min(1).max(MAX_PROTOCOL_NODES)]).prefault(3).describe("Number of replicas, named n1 to nN, or a list of their names."),
+  nodes: z
+    .union([wholeNumber(1, MAX_PROTOCOL_NODES), z.array(name).min(1).max(MAX_PROTOCOL_NODES)])
+    .prefault(3)
+    .describe("Number of replicas, named n1 to nN, or a list of their names."),
   nodeOptions: z
     .record(name, z.record(z.string(), z.unknown()))
     .default({})

@@ -50,7 +50,9 @@ export interface ClientGroup {
 }
 
 /** The sections that define systems and clients. A section is absent if it failed to parse. */
-export type TopologySections = Partial<Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">>;
+export type TopologySections = Partial<
+  Pick<ScenarioDocument, "cluster" | "workload" | "services" | "clients">
+>;
 
 /** Cached per scenario, because every run of a sweep repeats the query. */
 const systemsCache = new WeakMap<TopologySections, readonly System[]>();

@@ -76,11 +76,15 @@ function statefulLinks({ clients, calls }: ClientGroup, sections: Sections, node
   const overrides = linkOverrides({ ...nodes, document: { ...sections, network } });
   const pathOf = (link: object): Path => {
     if (link === network) return ["network"];
-    return link === network.clients ? ["network", "clients"] : ["network", "links", network.links.indexOf(link as never)];
+    return link === network.clients
+      ? ["network", "clients"]
+      : ["network", "links", network.links.indexOf(link as never)];
   };
   return STATEFUL_LINK_KEYS.flatMap((key) => {
     const sources = (["from", "to"] as const).flatMap((end) => {
-      const byReplica = new Map<number, (typeof overrides)[number]["link"]>(replicas.map((id) => [id, network]));
+      const byReplica = new Map<number, (typeof overrides)[number]["link"]>(
+        replicas.map((id) => [id, network]),
+      );
       for (const override of overrides)
         if (override.link[key] !== undefined && override[end].includes(node))
           for (const id of override[end === "from" ? "to" : "from"])

@@ -408,7 +408,8 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
         Object.values(overrides).some((own) => "session" in own)
       );
     }),
-    hasTenant: (tenant) => flows.some((flow) => flow.contextFields.has("tenant") && tenantsOf(flow).includes(tenant)),
+    hasTenant: (tenant) =>
+      flows.some((flow) => flow.contextFields.has("tenant") && tenantsOf(flow).includes(tenant)),
     tenantProblem: tenantProblem(flows),
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:

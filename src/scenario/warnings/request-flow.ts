@@ -137,7 +137,9 @@ export function tenantsOf({ group, via, contextFields }: Flow, limit = Infinity)
   if (!contextFields.has("tenant")) return via!.replicas;
   const { tenant } = settingsOf(group);
   if (tenant !== undefined) return [tenant];
-  return group.count > group.clients.length ? numberedNames(group.name ?? "c", Math.min(limit, group.count)) : group.clients;
+  return group.count > group.clients.length
+    ? numberedNames(group.name ?? "c", Math.min(limit, group.count))
+    : group.clients;
 }
 
 export function priorityOf({ group, contextFields }: Flow): number {

@@ -9,8 +9,16 @@ import {
 } from "../../rpc/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { blockersOf, candidatesFor, chooseBackend, hasCandidate, isHashed, type Routed } from "./choose.ts";
-import { addWaiter, block, headOf, removeWaiter, unblock, type Waiter } from "./connection-queues.ts";
-import { MEMBERS, OPEN, totalOf } from "./pool.ts";
+import {
+  addWaiter,
+  block,
+  headOf,
+  nextReady,
+  removeWaiter,
+  unblock,
+  type Waiter,
+} from "./connection-queues.ts";
+import { findBySum, MEMBERS, OPEN, totalOf } from "./pool.ts";
 import { addInFlight, indexOf, isFull, onFailure } from "./servers.ts";
 import { EDGES, type BalancerState } from "./state.ts";
 
@@ -105,29 +113,40 @@ export class Backends implements Caller, Selector {
 
   /** Sends queued attempts while connections are free. */
   admit(): void {
-    const { state, ctx } = this;
-    const { queues } = state;
-    let position = 0;
-    while (position < queues.ready.length && totalOf(state.servers.pool, OPEN) > 0) {
-      const waiter = headOf(queues, queues.ready[position]!);
-      if (waiter === undefined) {
-        block(queues, position, NONE);
-        continue;
-      }
-      const call = this.rpc.calls.items[waiter.slot]!;
-      const routed = this.#routed(call);
-      const server = chooseBackend(state, routed, ctx);
-      if (typeof server === "number" && !this.#isFull(server)) {
-        this.#endWait(call, waiter);
-        resumeCall(this, call, this.#take(server));
-        continue;
-      }
-      // The eligible backends of a hedged call can change while it waits, so its queue stays ready.
-      const canBlock = isHashed(state.options) && server !== "none" && call.hedges === undefined;
-      const blockers = canBlock ? blockersOf(state, routed, ctx) : undefined;
-      if (blockers === undefined) position++;
-      else block(queues, position, blockers);
+    const {
+      queues,
+      servers: { pool },
+    } = this.state;
+    let from = 0;
+    while (totalOf(pool, OPEN) > 0) {
+      // A retry may return to the backend where it failed once no other has a free connection.
+      if (totalOf(pool, OPEN) === 1) unblock(queues, findBySum(pool, OPEN, 0));
+      const queue = nextReady(queues, from);
+      if (queue === undefined) return;
+      from = this.#admitHead(queue) ? queue : queue + 1;
     }
+  }
+
+  /** Sends the oldest attempt in a queue if it can get a connection. Returns whether it did. */
+  #admitHead(queue: number): boolean {
+    const { state, ctx } = this;
+    const waiter = headOf(state.queues, queue);
+    if (waiter === undefined) {
+      block(state.queues, queue, NONE);
+      return false;
+    }
+    const call = this.rpc.calls.items[waiter.slot]!;
+    const routed = this.#routed(call);
+    const server = chooseBackend(state, routed, ctx);
+    if (typeof server === "number" && !this.#isFull(server)) {
+      this.#endWait(call, waiter);
+      resumeCall(this, call, this.#take(server));
+      return true;
+    }
+    // The eligible backends of a hedged call can change while it waits, so its queue stays ready.
+    if (isHashed(state.options) && call.hedges === undefined)
+      block(state.queues, queue, blockersOf(state, routed, ctx));
+    return false;
   }
 
   #isFull(server: number): boolean {

@@ -3,8 +3,30 @@ import { hashText } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import { ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
-import { allLeastLoaded, createPool, earliestLeastLoaded, findBySum, includes, listOf, MEMBERS, nextLeastLoaded, OPEN, setMember, totalOf, WARMING, WEIGHT, type Pool } from "./pool.ts";
-import { loadOf, MAX_SCANNED_BACKENDS, memberOf, updateMember, warmUp, type Fleet, type Server } from "./servers.ts";
+import {
+  allLeastLoaded,
+  createPool,
+  earliestLeastLoaded,
+  findBySum,
+  listOf,
+  MEMBERS,
+  nextLeastLoaded,
+  OPEN,
+  setMember,
+  totalOf,
+  WARMING,
+  WEIGHT,
+  type Pool,
+} from "./pool.ts";
+import {
+  loadOf,
+  MAX_SCANNED_BACKENDS,
+  memberOf,
+  updateMember,
+  warmUp,
+  type Fleet,
+  type Server,
+} from "./servers.ts";
 import { shardOf, type Shard } from "./shards.ts";
 import type { BalancerState } from "./state.ts";
 
@@ -41,18 +63,16 @@ export function chooseBackend(state: BalancerState, routed: Routed, ctx: Context
 }
 
 /**
- * For a request for which a hash algorithm has chosen a full backend, returns the backends of which one must release a
- * connection before the request can be sent, unless the rotation changes. Returns undefined if other events matter too.
+ * Returns the backends on which the choice of a hash algorithm depends: the one that it prefers for a request, and those
+ * at which the request has failed.
  */
-export function blockersOf(state: BalancerState, routed: Routed, ctx: Context): readonly number[] | undefined {
-  const { pool } = state.servers;
-  const excluded = excludedBy(state.options, routed);
-  const fallbacks = avoidedBy(state.options, routed).filter((backend) => !excluded.includes(backend));
-  if (fallbacks.some((backend) => includes(pool, OPEN, backend))) return undefined;
-  const preferred = without(state, pool, [...excluded, ...fallbacks], () =>
-    choose(state, pool, state.servers, routed.incoming.request.key, ctx),
+export function blockersOf(state: BalancerState, routed: Routed, ctx: Context): readonly number[] {
+  const { servers, options } = state;
+  const skipped = [...excludedBy(options, routed), ...avoidedBy(options, routed)];
+  const preferred = without(state, servers.pool, skipped, () =>
+    choose(state, servers.pool, servers, routed.incoming.request.key, ctx),
   );
-  return typeof preferred === "number" ? [preferred, ...fallbacks] : fallbacks;
+  return typeof preferred === "number" ? [preferred, ...skipped] : skipped;
 }
 
 /**

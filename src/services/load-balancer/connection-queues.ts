@@ -59,10 +59,20 @@ export function headOf({ byId }: ConnectionQueues, queue: number): Waiter | unde
   return fifo?.items[fifo.head];
 }
 
-/** Takes the queue at a position out of `ready` until one of `backends` is passed to `unblock`. */
-export function block({ ready, blocked }: ConnectionQueues, position: number, backends: readonly number[]): void {
-  const [queue] = ready.splice(position, 1);
-  for (const backend of backends) blocked.set(backend, (blocked.get(backend) ?? new Set<number>()).add(queue!));
+/** Returns the first ready queue whose ID is at least `from`, if any. */
+export function nextReady({ ready }: ConnectionQueues, from: number): number | undefined {
+  return ready[positionIn(ready, from)];
+}
+
+/** Takes a queue out of `ready` until one of `backends` is passed to `unblock`. */
+export function block(
+  { ready, blocked }: ConnectionQueues,
+  queue: number,
+  backends: readonly number[],
+): void {
+  ready.splice(positionIn(ready, queue), 1);
+  for (const backend of backends)
+    blocked.set(backend, (blocked.get(backend) ?? new Set<number>()).add(queue));
 }
 
 /** Marks the queues that wait for a backend as ready. */
@@ -74,8 +84,12 @@ export function unblock(queues: ConnectionQueues, backend: number): void {
 }
 
 function markReady({ ready }: ConnectionQueues, queue: number): void {
-  const position = countLeading(ready.length, (at) => ready[at]! < queue);
+  const position = positionIn(ready, queue);
   if (ready[position] !== queue) ready.splice(position, 0, queue);
+}
+
+function positionIn(ready: readonly number[], queue: number): number {
+  return countLeading(ready.length, (at) => ready[at]! < queue);
 }
 
 function isWaiting({ bySlot }: ConnectionQueues, { slot, ticket }: Waiter): boolean {

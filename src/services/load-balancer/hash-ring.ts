@@ -3,7 +3,7 @@ import type { Context, NodeId } from "../../runtime/index.ts";
 import { includes, listOf, MEMBERS, totalOf, type Pool } from "./pool.ts";
 
 /** The number of points per backend. */
-const RING_POINTS = 160;
+export const RING_POINTS = 160;
 
 /** Packs a 32-bit point and a backend's index into one number that sorts by both. */
 const INDEX_RANGE = 65_536;
@@ -26,6 +26,11 @@ export class HashRing {
     const members = totalOf(pool, MEMBERS);
     const isSparse = members * members < this.#names.length;
     return isSparse ? this.#nearest(point, listOf(pool, MEMBERS)) : this.#walk(point, pool);
+  }
+
+  /** Returns the members of a pool that would lose keys to a backend if it joined. The pool must have a member. */
+  successorsOf(backend: number, pool: Pool): number[] {
+    return Array.from(this.#pointsOf(backend), (point) => this.lookup(point, pool));
   }
 
   #walk(point: number, pool: Pool): number {

@@ -1,8 +1,9 @@
 import { matchesFailure, type Failure } from "../../rpc/index.ts";
 import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
 import { unblock } from "./connection-queues.ts";
+import { RING_POINTS, ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
-import { createPool, includes, MEMBERS, setMember, type Member, type Pool } from "./pool.ts";
+import { createPool, includes, MEMBERS, setMember, totalOf, type Member, type Pool } from "./pool.ts";
 import type { BalancerState } from "./state.ts";
 
 /** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
@@ -143,7 +144,8 @@ function updateWeight(fleet: Fleet, index: number, nowUs: number): void {
   const server = servers.all[index]!;
   const elapsedUs = nowUs - server.inRotationSinceUs;
   // The backend keeps the fraction of a stride that remains until its next turn.
-  const strides = server.pass < servers.pass ? phaseOf(index) : (server.pass - servers.pass) * server.effectiveWeight;
+  const strides =
+    server.pass < servers.pass ? phaseOf(index) : (server.pass - servers.pass) * server.effectiveWeight;
   server.isWarming = elapsedUs < options.slowStart;
   server.effectiveWeight =
     server.weight * (server.isWarming ? Math.max(MIN_WEIGHT_FRACTION, elapsedUs / options.slowStart) : 1);
@@ -165,8 +167,7 @@ function updateRotation(fleet: BalancerState, index: number, ctx: Context): void
   const server = servers.all[index]!;
   const isMember = isInRotation(server);
   if (isMember === includes(servers.pool, MEMBERS, index)) return;
-  // A hash algorithm may now map any key to another backend.
-  for (const backend of Array.from(fleet.queues.blocked.keys())) unblock(fleet.queues, backend);
+  for (const backend of remappedBy(fleet, index, isMember, ctx)) unblock(fleet.queues, backend);
   countWeight(servers.weightCounts, server, isMember ? 1 : -1);
   if (!isMember) {
     updateMember(fleet, index);
@@ -175,6 +176,21 @@ function updateRotation(fleet: BalancerState, index: number, ctx: Context): void
   const wasWarming = server.isWarming;
   updateWeight(fleet, index, ctx.monotonicTime());
   if (server.isWarming && !wasWarming) servers.warming.push(index);
+}
+
+/** Returns the backends whose waiting requests may get another backend when one joins or leaves the rotation. */
+function remappedBy(
+  { servers, options, queues }: BalancerState,
+  index: number,
+  joins: boolean,
+  ctx: Context,
+): number[] {
+  const { pool } = servers;
+  const isLocal = options.algorithm === "consistent-hash" && totalOf(pool, MEMBERS) > 0;
+  if (isLocal && !joins) return [index];
+  if (isLocal && queues.blocked.size > RING_POINTS)
+    return [index, ...ringOf(options.calls, ctx).successorsOf(index, pool)];
+  return Array.from(queues.blocked.keys());
 }
 
 function countWeight(counts: Map<number, number>, { weight }: Server, by: 1 | -1): void {

@@ -23,7 +23,9 @@ describe("a hash ring with 160 points per node", () => {
         const arcs = Array.from({ length: nodes }, () => 0);
         const name = `ring ${ring} node `;
         const ownerOf = ringOf(nodes, name);
-        const points = Array.from({ length: 160 * nodes }, (_, at) => hashText(`${name}${at % nodes}-${Math.floor(at / nodes)}`)).sort((a, b) => a - b);
+        const points = Array.from({ length: 160 * nodes }, (_, at) =>
+          hashText(`${name}${at % nodes}-${Math.floor(at / nodes)}`),
+        ).sort((a, b) => a - b);
         points.forEach((point, index) => {
           const before = index === 0 ? points.at(-1)! - 2 ** 32 : points[index - 1]!;
           arcs[ownerOf(point)]! += (point - before) / 2 ** 32;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { shardOf } from "../../../src/services/load-balancer/shards.ts";
-import { runOf } from "../harness.ts";
+import { runOf, WITH_CONNECTIONS } from "../harness.ts";
 
 /** Returns the number of requests that each backend received. */
 function counts(front: string, replicas: number, rate: number, more = "", serviceTime = "0"): number[] {
@@ -22,7 +22,11 @@ it("sends one request to each of 12,000 backends", () => {
 
 describe.each(["round-robin", "least-connections"])("%s among 100 backends", (algorithm) => {
   it("follows the weights to within one request", () => {
-    const [heavy, light, ...others] = counts(`algorithm: ${algorithm}, weights: { s1: 5.5, s2: 0.5 }`, 100, 2_080);
+    const [heavy, light, ...others] = counts(
+      `algorithm: ${algorithm}, weights: { s1: 5.5, s2: 0.5 }`,
+      100,
+      2_080,
+    );
     expect(Math.abs(heavy! - 110)).toBeLessThanOrEqual(1);
     expect(Math.abs(light! - 10)).toBeLessThanOrEqual(1);
     for (const count of others) expect(Math.abs(count - 20)).toBeLessThanOrEqual(1);
@@ -57,4 +61,13 @@ it("draws uniform shuffle shards from a large fleet, without backends of weight 
   expect([tenants.pop(), sum(tenants)]).toEqual([0, 20_000]);
   // The 99.9th percentile of χ² with 99 degrees of freedom is 148.
   expect(sum(tenants.map((count) => (count - 200) ** 2 / 200))).toBeLessThan(148);
+});
+
+it("fails exactly the requests at a backend that crashes, among many in flight", () => {
+  const { cluster } = runOf(
+    "front: { program: load-balancer, calls: s }\ns: { replicas: 100, concurrency: 9, serviceTime: 1s }",
+    "p: { calls: front, rate: 1000/s, arrivals: constant, maxOperations: 300, mix: { read: 1 }, policy: {} }",
+    `faults: [{ at: 150ms, crash: s1 }, { at: 500ms, crash: s2 }] ${WITH_CONNECTIONS}`,
+  );
+  expect(valuesOf(cluster.history).filter(({ type }) => type === "ok")).toHaveLength(294);
 });

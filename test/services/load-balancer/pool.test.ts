@@ -2,15 +2,39 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { hashText } from "../../../src/base/index.ts";
 import { HashRing } from "../../../src/services/load-balancer/hash-ring.ts";
-import { allLeastLoaded, createPool, earliestLeastLoaded, findBySum, includes, listOf, MEMBERS, nextLeastLoaded, OPEN, setMember, totalOf, WARMING, WEIGHT, type Member } from "../../../src/services/load-balancer/pool.ts";
+import {
+  allLeastLoaded,
+  createPool,
+  earliestLeastLoaded,
+  findBySum,
+  includes,
+  listOf,
+  MEMBERS,
+  nextLeastLoaded,
+  OPEN,
+  setMember,
+  totalOf,
+  WARMING,
+  WEIGHT,
+  type Member,
+} from "../../../src/services/load-balancer/pool.ts";
 
 const member = fc.option(
-  fc.record({ isOpen: fc.boolean(), isWarming: fc.boolean(), weight: fc.integer({ min: 1, max: 3 }), load: fc.nat(2), pass: fc.nat(2) }),
+  fc.record({
+    isOpen: fc.boolean(),
+    isWarming: fc.boolean(),
+    weight: fc.integer({ min: 1, max: 3 }),
+    load: fc.nat(2),
+    pass: fc.nat(2),
+  }),
   { nil: undefined },
 );
 
 it("answers every query as a scan does, after any updates", () => {
-  const initial = fc.uniqueArray(fc.tuple(fc.nat(20), member), { minLength: 1, selector: ([index]) => index });
+  const initial = fc.uniqueArray(fc.tuple(fc.nat(20), member), {
+    minLength: 1,
+    selector: ([index]) => index,
+  });
   fc.assert(
     fc.property(initial, fc.array(fc.tuple(fc.nat(20), member)), (entries, updates) => {
       const model = new Map<number, Member | undefined>(entries);
@@ -31,7 +55,9 @@ it("answers every query as a scan does, after any updates", () => {
         const tied = open.filter((one) => model.get(one)!.load === least);
         expect(allLeastLoaded(pool)).toEqual(tied);
         expect(nextLeastLoaded(pool, backend)).toBe(tied.find((one) => one >= backend) ?? tied[0]);
-        expect(earliestLeastLoaded(pool)).toBe(tied.toSorted((a, b) => model.get(a)!.pass - model.get(b)!.pass)[0]);
+        expect(earliestLeastLoaded(pool)).toBe(
+          tied.toSorted((a, b) => model.get(a)!.pass - model.get(b)!.pass)[0],
+        );
       }
     }),
   );
@@ -41,13 +67,17 @@ it("finds the same owner on a hash ring as a scan does, with few or many members
   const names = Array.from({ length: 30 }, (_, index) => `s${index}`);
   const ring = new HashRing(names);
   const points = names
-    .flatMap((name, index) => Array.from({ length: 160 }, (_, at) => [hashText(`${name}-${at}`), index] as const))
+    .flatMap((name, index) =>
+      Array.from({ length: 160 }, (_, at) => [hashText(`${name}-${at}`), index] as const),
+    )
     .sort(([a], [b]) => a - b);
   const point = fc.oneof(fc.nat(2 ** 32 - 1), fc.constantFrom(...points.map(([at]) => at)));
   fc.assert(
     fc.property(fc.uniqueArray(fc.nat(29), { minLength: 1 }), point, (members, key) => {
       const idle = { isOpen: true, isWarming: false, weight: 1, load: 0, pass: 0 };
-      const pool = createPool(Array.from(names.keys()), (index) => (members.includes(index) ? idle : undefined));
+      const pool = createPool(Array.from(names.keys()), (index) =>
+        members.includes(index) ? idle : undefined,
+      );
       const own = points.filter(([, index]) => members.includes(index));
       expect(ring.lookup(key, pool)).toBe((own.find(([at]) => at >= key) ?? own[0]!)[1]);
     }),

@@ -10,6 +10,7 @@ import {
   isUnitFactor,
   linksAcross,
   linksBetween,
+  representativeLinks,
   type Cluster,
   type Fault,
   type LinkSet,
@@ -261,7 +262,10 @@ function joinOverlapping(
     const links = linksIn(note);
     if (links === undefined) return others.find((one) => linksIn(one.note) === undefined);
     let first: Hold | undefined;
-    for (const [from, to] of eachLink(links)) {
+    for (const [from, to] of representativeLinks(
+      links,
+      others.map((one) => linksIn(one.note) ?? []),
+    )) {
       const other = others.find((one) => hasLink(linksIn(one.note) ?? [], from, to));
       if (other === undefined) return undefined;
       if (other.endUs <= (first?.endUs ?? Infinity)) first = other;
