@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/index.ts";
 import type { NodeId } from "../program/program.ts";
 
 /**
@@ -33,6 +34,28 @@ export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to:
     if (links[from] === undefined) continue;
     for (let to = 0; to < links.length; to++) if (from !== to && hasLink(links, from, to)) yield [from, to];
   }
+}
+
+/**
+ * Yields enough of the links to represent all: for each omitted link, it yields one that is in exactly the same sets of
+ * `others`. A partition of a large fleet has millions of links, but only a few kinds of node.
+ */
+export function* representativeLinks(
+  links: LinkSet,
+  others: readonly LinkSet[],
+): Generator<readonly [from: NodeId, to: NodeId]> {
+  const sets = [links, ...others];
+  const rows = Array.from(new Set(sets.flat())).filter((row) => row !== undefined);
+  const rowIds = new Map<Uint8Array | undefined, number>(rows.map((row, id) => [row, id]));
+  const kinds = groupBy(Array.from(links.keys()), (node) =>
+    [...sets.map((set) => rowIds.get(set[node])), ...rows.map((row) => row[node])].join(),
+  );
+  // Two nodes of each kind are needed for the links within that kind.
+  const nodes = Array.from(kinds.values())
+    .flatMap((kind) => kind.slice(-2))
+    .sort((a, b) => a - b);
+  for (const from of nodes)
+    for (const to of nodes) if (from !== to && hasLink(links, from, to)) yield [from, to];
 }
 
 /** Returns the nodes at either end of the links, in ID order. */
