@@ -1,6 +1,8 @@
+import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runJobs, type SweepRow, type SweepSet } from "../../src/experiments/index.ts";
+import { advanceToVerdict, createRun, parseScenario } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
 
 /** By default, the service has a capacity of 200/s, and stands still for long enough to start a retry storm. */
@@ -135,6 +137,18 @@ describe("a search for recovery", () => {
     expect(runSearchJob({}, "recovered", set).events).toBe(
       runSearchJob({}, "recovered, goodput", set).events,
     );
+  });
+
+  it("does not mistake bursts of retries at a full queue for divergence", () => {
+    // Three attempts at this rate are about the capacity. With this seed, the storm ends by chance after minutes.
+    const file = "scenarios/overload/metastable-failure.yaml";
+    const set: SweepSet = [
+      ["load", "86/s"],
+      ["run.until", "80s"],
+    ];
+    const scenario = parseScenario(readFileSync(file, "utf8"), file, { set });
+    if (!scenario.ok) throw new Error(scenario.error[0]!.problem);
+    expect(advanceToVerdict(createRun(scenario.value, { seed: "394", record: "least" }))).toBeUndefined();
   });
 
   it("agrees with complete runs of generated systems", () => {

@@ -46,7 +46,7 @@ export interface EarlyVerdict {
   readonly requests: Outcomes;
 }
 
-/** The required margin. A queue overcomes it about once in ten million attempts. */
+/** The required margin. A queue with independent arrivals overcomes it about once in ten million excursions. */
 const MIN_MARGIN = 16;
 /** Measured rates are moved this many standard deviations toward a smaller margin. */
 const [UTILIZATION_DEVIATIONS, GROWTH_DEVIATIONS] = [2, 4];
@@ -260,21 +260,24 @@ function upstreamTimeoutsUs({ nodes }: Cluster, { models }: Reading): Map<string
 function hasDiverged(cluster: Cluster, window: Window): boolean {
   const { first, last } = window;
   const clients = cluster.nodes.filter(({ isReplica }) => !isReplica);
+  const groups = completedByGroup(cluster, window);
   if (
     clients.some((node) => loadOf(node)?.thinkTime !== undefined) ||
-    completedByGroup(cluster, window).some(({ succeeded, failed }) => succeeded > 0 || failed < MIN_REQUESTS)
+    groups.some(({ succeeded, failed }) => succeeded > 0 || failed < MIN_REQUESTS)
   )
     return false;
+  const requests = sum(groups.map(({ failed }) => failed));
   const timeoutUs = clients.reduce((us, { id }) => Math.max(us, last.models[id]!.maxTimeoutUs), 0);
   const systems = Array.from(groupBy(cluster.nodes, ({ spec }) => spec.group).values(), (nodes) => {
     const queues = nodes.flatMap(({ id }) => changeOf(window, id) ?? []);
     const total = (name: keyof (typeof queues)[number]): number => sum(queues.map((queue) => queue[name]));
     const [arrived, growth] = [total("arrived"), total("growth")];
-    const noise = GROWTH_DEVIATIONS * Math.sqrt(arrived);
+    // Retries are not independent arrivals. Their number varies as much, relatively, as that of the original requests.
+    const noise = GROWTH_DEVIATIONS * Math.max(Math.sqrt(arrived), arrived / Math.sqrt(requests));
     const excess = growth + total("rejected");
     const distance = total("waiting") - ((arrived - excess) * timeoutUs) / (last.timeUs - first.timeUs);
     const isOverloaded = distance > 0 && (distance * (excess - noise)) / arrived >= MIN_MARGIN;
-    return { isOverloaded, isDraining: growth < -noise / 2 };
+    return { isOverloaded, isDraining: growth < -(GROWTH_DEVIATIONS / 2) * Math.sqrt(arrived) };
   });
   return systems.some(({ isOverloaded }) => isOverloaded) && !systems.some(({ isDraining }) => isDraining);
 }
