@@ -242,6 +242,17 @@ export class EventQueue {
     return this.time[this.#run[this.#runHead]!]!;
   }
 
+  /** Returns the slot of a node's first event that is due at `nowUs`, if any. It visits only the events due then. */
+  firstDueNow(node: number): number | undefined {
+    // The events due at `nowUs` are at the front of `#run`.
+    for (let index = this.#runHead; index < this.#runTail; index++) {
+      const slot = this.#run[index]!;
+      if (this.time[slot] !== this.nowUs) break;
+      if (this.node[slot] === node) return slot;
+    }
+    return undefined;
+  }
+
   /** Visits every pending slot in unspecified order. The visitor must not modify the queue. */
   forEachPending(visit: (slot: number) => void): void {
     for (let index = this.#runHead; index < this.#runTail; index++) visit(this.#run[index]!);

@@ -134,6 +134,24 @@ describe("event queue", () => {
     fc.assert(fc.property(denseSteps, replay), { numRuns: scaledRuns(10) });
   });
 
+  it("finds a node's first event that is due now, as a scan of all events does", () => {
+    const events = fc.array(fc.tuple(fc.nat(40), fc.nat(2)), { minLength: 150, maxLength: 200 });
+    fc.assert(
+      fc.property(events, (all) => {
+        const queue = new EventQueue();
+        for (const [index, [delayUs, node]] of all.entries()) {
+          queue.schedule(queue.nowUs + delayUs, 1, node, 0, 0, 0, 0, null);
+          if (index % 3 === 0) queue.release(queue.pop(Infinity));
+          const [first] = queue.pendingSlots(
+            (slot) => queue.node[slot] === node && queue.time[slot] === queue.nowUs,
+          );
+          expect(queue.firstDueNow(node)).toBe(first);
+        }
+      }),
+      { numRuns: scaledRuns(20) },
+    );
+  });
+
   it("pops an event at exactly untilUs, but not a later one", () => {
     const queue = new EventQueue();
     const due = queue.schedule(100, 1, 0, 0, 0, 0, 0, null);

@@ -62,7 +62,7 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
   const cpuUs = eventCpuUs(node);
   // Preserve the order of arrival. If another event for this node is already due at the current time, insert the
   // requeued events that are also due now ahead of it.
-  const [tied] = queue.pendingSlots((slot) => queue.node[slot] === node.id && queue.time[slot] === nowUs);
+  const tied = queue.firstDueNow(node.id);
   const tiedRank = tied === undefined ? undefined : queue.sequence[tied]!;
   events.forEach((event, index) => {
     const { kind, peer, tag, extra, cause, dueUs, remainingCpuUnits = 0 } = event;
