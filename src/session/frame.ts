@@ -1,6 +1,7 @@
 import { take } from "../base/index.ts";
 import {
   eachLink,
+  representativeLinks,
   EventKind,
   wasHeld,
   kindOf,
@@ -189,8 +190,16 @@ function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {
   return messages;
 }
 
-function linkFrames(cluster: Cluster): LinkFrame[] {
-  return cluster.network.conditions.flatMap(({ links, kind }) =>
-    Array.from(eachLink(links), ([from, to]) => ({ from, to, kind })),
+/** A larger cluster can have too many faulty links to list. */
+const MAX_NODES_WITH_ALL_LINKS = 2_000;
+
+/** Lists the faulty links. In a large cluster, lists only a few for each fault and each pair of systems or client groups. */
+function linkFrames({ network, spec: { nodes } }: Cluster): LinkFrame[] {
+  const groups = nodes.map(({ group }) => group);
+  return network.conditions.flatMap(({ links, kind }) =>
+    Array.from(
+      nodes.length > MAX_NODES_WITH_ALL_LINKS ? representativeLinks(links, [], groups) : eachLink(links),
+      ([from, to]) => ({ from, to, kind }),
+    ),
   );
 }

@@ -39,16 +39,19 @@ export function* eachLink(links: LinkSet): Generator<readonly [from: NodeId, to:
 /**
  * Yields enough of the links to represent all: for each omitted link, it yields one that is in exactly the same sets of
  * `others`. A partition of a large fleet has millions of links, but only a few kinds of node.
+ *
+ * @param labels - A label for each node. A node represents only nodes with the same label.
  */
 export function* representativeLinks(
   links: LinkSet,
   others: readonly LinkSet[],
+  labels: readonly (string | undefined)[] = [],
 ): Generator<readonly [from: NodeId, to: NodeId]> {
   const sets = [links, ...others];
   const rows = Array.from(new Set(sets.flat())).filter((row) => row !== undefined);
   const rowIds = new Map<Uint8Array | undefined, number>(rows.map((row, id) => [row, id]));
   const kinds = groupBy(Array.from(links.keys()), (node) =>
-    [...sets.map((set) => rowIds.get(set[node])), ...rows.map((row) => row[node])].join(),
+    [labels[node], ...sets.map((set) => rowIds.get(set[node])), ...rows.map((row) => row[node])].join(),
   );
   // Two nodes of each kind are needed for the links within that kind.
   const nodes = Array.from(kinds.values())
