@@ -80,9 +80,10 @@ browserTest(
     const fleet = `lightcone: 2
 title: A fleet
 services: { shop: { replicas: 40, concurrency: 4, serviceTime: exponential(100ms) } }
-clients: { people: { calls: shop, rate: 800/s, policy: { timeout: 1s, retry: { maxAttempts: 3 } } } }
+clients: { people: { calls: shop, rate: 600/s, mix: { read: 1 }, policy: { timeout: 1s, retry: { maxAttempts: 3 } } } }
 faults: [{ at: 1s, pause: shop, for: 1500ms }]
 run: { until: 12s }
+params: { load: { path: clients.people.rate, range: [400/s, 1100/s] } }
 `;
     const { page, problems } = await visit(await scenarioUrl("fleet.yaml", fleet, 11_000_000));
     await waitForRun(page);

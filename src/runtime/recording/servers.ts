@@ -34,6 +34,8 @@ export class ServerRecorder {
    */
   #buckets = createBuckets(INITIAL_BUCKETS);
   #count = 0;
+  /** The crashed nodes whose requests are still in the table. Removing them together takes one scan for a whole fleet. */
+  readonly #crashed = new Set<NodeId>();
   /** For each node and session, the latest request that is executed at most once. See `ClientRequest.process`. */
   #latest = new Map<string, ClientRequest>();
   readonly #kernel: Kernel;
@@ -50,11 +52,13 @@ export class ServerRecorder {
 
   /** The number of open requests. */
   get count(): number {
+    this.#removeCrashed();
     return this.#count;
   }
 
   onRequest(node: NodeId, from: NodeId, request: ClientRequest): void {
     if (isProbe(request) || this.#isDuplicate(node, request)) return;
+    this.#removeCrashed();
     // A request that one replica forwards to another stays open at the first. A cache or load balancer also relays a
     // write under its caller's ID, but that write is a new request to another system.
     if (this.#nodes[from]!.group === this.#nodes[node]!.group)
@@ -68,6 +72,7 @@ export class ServerRecorder {
 
   /** Ends the request that a response answers. A response without an attempt number answers all attempts at its node. */
   onResponse(node: NodeId, to: NodeId, reply: ClientReply): void {
+    this.#removeCrashed();
     const { attempt, outcome } = reply;
     const error = outcome === "redirect" ? "redirected" : reply.error;
     const isError = error !== undefined || outcome === "info";
@@ -90,6 +95,7 @@ export class ServerRecorder {
   }
 
   onCanceled(node: NodeId, request: ClientRequest): void {
+    this.#removeCrashed();
     for (let open = this.#firstOf(request); open !== undefined; open = open.next) {
       const { attempt, copy } = open.request;
       if (open.node !== node || !isSameCall(open.request, request)) continue;
@@ -98,9 +104,15 @@ export class ServerRecorder {
   }
 
   onCrash(node: NodeId): void {
-    for (const open of this.#all()) if (open.node === node) this.#remove(open);
+    this.#crashed.add(node);
     this.#spans?.onCrash(node);
     this.#calls?.resources.onCrash(this.#kernel.queue.nowUs, node);
+  }
+
+  #removeCrashed(): void {
+    if (this.#crashed.size === 0) return;
+    for (const open of this.#all()) if (this.#crashed.has(open.node)) this.#remove(open);
+    this.#crashed.clear();
   }
 
   #isDuplicate(node: NodeId, request: ClientRequest): boolean {
@@ -165,10 +177,12 @@ export class ServerRecorder {
   }
 
   checkpoint(): ServersCheckpoint {
+    this.#removeCrashed();
     return { open: this.#all().map(unlinked), latest: new Map(this.#latest) };
   }
 
   restore({ open, latest }: ServersCheckpoint): void {
+    this.#crashed.clear();
     this.#fill(open.map(unlinked), Math.max(INITIAL_BUCKETS, 1 << (32 - Math.clz32(open.length))));
     this.#latest = new Map(latest);
   }
