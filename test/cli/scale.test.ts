@@ -25,8 +25,16 @@ it("labels a scaled run, confirms it at full size, and reruns it", async () => {
 
 it("reports a scaled threshold in full-size figures, without a safe value", async () => {
   const { code, out } = await run(
-    ...["threshold", write("fleet.yaml", text), "--vary", "clients.people.rate=1000/s..3000/s"],
-    ...["--condition", "metric(request-rate) < 2000/s", "--precision", "5%", "--scale", "auto"],
+    "threshold",
+    write("fleet.yaml", text),
+    "--vary",
+    "clients.people.rate=1000/s..3000/s",
+    "--condition",
+    "metric(request-rate) < 2000/s",
+    "--precision",
+    "5%",
+    "--scale",
+    "auto",
   );
   expect(out).toMatch(/Median threshold .* at about (19|20)\d\d\/s \(between 1\d{3}\/s and 2\d{3}\/s\)/);
   expect(out).toMatch(/Estimated error: ±[\d.]+%/);

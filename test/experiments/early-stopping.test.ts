@@ -5,7 +5,7 @@ import { runJobs, type SweepRow, type SweepSet } from "../../src/experiments/ind
 import { advanceToVerdict, createRun, parseScenario } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
 
-/** By default, the service has a capacity of 200/s, and stands still for long enough to start a retry storm. */
+/** By default, the service has a capacity of 200/s, and stalls for long enough to start a retry storm. */
 const DEFAULTS = {
   service: "concurrency: 8, serviceTime: exponential(40ms)",
   others: "",
@@ -35,7 +35,7 @@ metrics: [${metrics}]`;
 }
 
 /** Runs a system as a search does, and again to its end, which a second metric requires. */
-function compare(system: System) {
+function expectSameVerdict(system: System) {
   const [early, complete] = [runSearchJob(system, "recovered"), runSearchJob(system, "recovered, goodput")];
   expect(early.metrics["recovered"], JSON.stringify(system)).toBe(complete.metrics["recovered"]);
   return { early, complete, recovered: early.metrics["recovered"], isEarly: early.events < complete.events };
@@ -74,7 +74,7 @@ describe("a search for recovery", () => {
       1,
     ],
   ])("ends early with %s", (_, system, recovered) => {
-    const { early, complete, ...outcome } = compare(system);
+    const { early, complete, ...outcome } = expectSameVerdict(system);
     expect(outcome).toEqual({ recovered, isEarly: true });
     const failureRate = ({ requests }: SweepRow) =>
       requests!.failed / (requests!.failed + requests!.succeeded);
@@ -128,7 +128,7 @@ describe("a search for recovery", () => {
     ],
     ["a repeating fault", { faults: "{ at: 3s, every: 20s, pause: s, for: 200ms }" }],
   ])("runs to the end with %s", (_, system) => {
-    const { early, complete } = compare(system);
+    const { early, complete } = expectSameVerdict(system);
     expect(early.fingerprint).toBe(complete.fingerprint);
   });
 
@@ -173,7 +173,7 @@ describe("a search for recovery", () => {
         seed: String(one.seed),
       }));
     fc.assert(
-      fc.property(systems, (system) => void compare(system)),
+      fc.property(systems, (system) => void expectSameVerdict(system)),
       { numRuns: scaledRuns(80), endOnFailure: true },
     );
   });

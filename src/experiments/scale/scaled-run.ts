@@ -169,9 +169,9 @@ export class ScaledRun implements Experiment {
     ];
     const whyUnknown = rows.length < count ? "not all scaled runs finished" : this.#whyUnreliable(rows);
     const metrics = this.#plan.metrics.map((metric) => {
-      const estimate = whyUnknown === undefined ? this.#estimate(metric, rows) : { whyUnknown };
+      const estimate: ScaledMetric = whyUnknown === undefined ? this.#estimate(metric, rows) : { whyUnknown };
       const fullSize = full && { fullSize: observedValue(full, { kind: "metric", name: metric.text }) };
-      return [metric.text, { ...estimate, ...fullSize } as ScaledMetric] as const;
+      return [metric.text, { ...estimate, ...fullSize }] as const;
     });
     const claims = this.#plan.claims.map((name) => {
       const verdicts = new Set(rows.map((row) => row.claims[name] as Verdict));

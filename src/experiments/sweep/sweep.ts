@@ -524,7 +524,8 @@ function canEndEarly(scenario: Scenario, { isSearch, set }: SweepJob): boolean {
 }
 
 /** Completes the result of a run that ended early. */
-function withEarlyVerdict({ whyUnknown: _, ...result }: RunResult, early: EarlyVerdict): RunResult {
+function withEarlyVerdict(partial: RunResult, early: EarlyVerdict): RunResult {
+  const { whyUnknown: _, ...result } = partial;
   const recovered = Number(early.recovery.kind === "recovered");
   return { ...result, ...early, metrics: { recovered }, verdict: "valid" };
 }

@@ -100,8 +100,19 @@ function examineSystem(system: System): Findings {
 
 /** The keys of a client group that scale with any value. */
 const CLIENT_KEYS = new Set([
-  ...["kind", "calls", "rate", "thinkTime", "from", "until", "policy"],
-  ...["tenant", "priority", "slo", "mix", "keys", "keyDistribution"],
+  "kind",
+  "calls",
+  "rate",
+  "thinkTime",
+  "from",
+  "until",
+  "policy",
+  "tenant",
+  "priority",
+  "slo",
+  "mix",
+  "keys",
+  "keyDistribution",
 ]);
 
 function examineClients(group: ClientGroup, scenario: Scenario): Findings {
@@ -164,8 +175,17 @@ function networkProblems({ document: { network } }: Scenario, wholes: ReadonlySe
 
 /** The faults that scale if they affect whole systems or client groups. */
 const FAULT_KINDS = [
-  ...["crash", "restart", "pause", "resume", "slow-node", "slow-link"],
-  ...["packet-loss", "cut", "heal", "load", "reconfigure"],
+  "crash",
+  "restart",
+  "pause",
+  "resume",
+  "slow-node",
+  "slow-link",
+  "packet-loss",
+  "cut",
+  "heal",
+  "load",
+  "reconfigure",
 ];
 const RECONFIGURABLE = [
   "concurrency",

@@ -26,7 +26,7 @@ export function whyMetricDoesNotScale(
   scenario: Scenario,
 ): string | undefined {
   const { isFraction, needsHistory } = knownMetric(name)!;
-  if (needsHistory || !(isFraction === true || SIZE_INDEPENDENT.test(name) || isProportionalMetric(name)))
+  if (needsHistory || !(isFraction || SIZE_INDEPENDENT.test(name) || isProportionalMetric(name)))
     return `${name} is neither independent of the size of the system nor proportional to it`;
   const selected = new Set(of);
   const isPartial = nodeGroupsOf(scenario).some(

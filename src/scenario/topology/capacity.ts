@@ -191,7 +191,7 @@ class FlowModel {
       duplicate,
     });
     document.faults.forEach((fault, index) =>
-      this.#omit(`faults[${index}]`, { load: "load" in fault && fault.disabled !== true }),
+      this.#omit(`faults[${index}]`, { load: "load" in fault && !fault.disabled }),
     );
     const groups = clientGroupsOf(document).map((group) => ({
       arrivals: this.#arrivalsOf(group),
