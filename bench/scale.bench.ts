@@ -2,6 +2,7 @@
  * Measures the targets for production scale through the CLI, next to the CLI of version 0.6.0 where a target refers to
  * it. See docs/benchmarks.md.
  */
+import type { ScaledThresholdResult } from "../src/experiments/index.ts";
 import { mkdirSync, rmSync } from "node:fs";
 import { BALANCING_ALGORITHMS } from "../src/services/load-balancer/options.ts";
 import { isQuick, isServing, measure, scaled } from "./measure.ts";
@@ -25,8 +26,6 @@ const ROWS: Readonly<Record<string, () => void | Promise<void>>> = {
 };
 
 const FOLDER = "bench/scenarios/scale";
-/** The recovery threshold of fleet-storm.yaml at full size, in requests per second and replica. */
-const FLEET_THRESHOLD = 207;
 const formerRoot = flagValue("--former-cli");
 
 const selected = flagValue("--rows")?.split(",") ?? Object.keys(ROWS);
@@ -45,18 +44,22 @@ function scaledThreshold(): void {
     ...set(`services.api.replicas=${count}`, `clients.users.rate=${200 * count}/s`),
   ];
   const vary = ["--vary", `clients.users.rate=${100 * count}/s..${300 * count}/s`];
-  const { search, run } = measureCommands({
-    search: current("threshold", ...file, ...vary, "--condition", "recovered", "--scale", "auto"),
+  const flags = [...file, ...vary, "--condition", "recovered", "--scale", "auto"];
+  const { search, confirmed, run } = measureCommands({
+    search: current("threshold", ...flags),
+    confirmed: current("threshold", ...flags, "--confirm"),
     run: current("run", ...file),
   });
   reportRatio("scaled threshold search ÷ one full-size run", "seconds", search, run, 2);
-  const found = thresholdOf(search);
+  const { error = Infinity, confirmation } = confirmed.output["scaled"] as ScaledThresholdResult["scaled"];
+  const trials = confirmation?.trials.map(({ at, passed, runs }) => `${passed} of ${runs} at ${at}/s`) ?? [];
   reportFigure({
-    what: "  error of the threshold",
-    value: 100 * Math.abs(found / (FLEET_THRESHOLD * count) - 1),
+    what: "  stated error, confirmed at full size",
+    value: 100 * error,
     unit: "%",
     atMost: 3,
-    comparison: `${formatFigure(found)}/s; full size ${formatFigure(FLEET_THRESHOLD * count)}/s`,
+    comparison: `${formatFigure(thresholdOf(confirmed))}/s; full-size runs that recover: ${trials.join(", ")}`,
+    comparisonMet: confirmation?.isConfirmed === true,
   });
 }
 

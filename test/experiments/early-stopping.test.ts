@@ -49,6 +49,13 @@ describe("a search for recovery", () => {
     ["an unbounded queue that drains", { faults: BRIEF_PAUSE }, 1],
     ["an unbounded queue that diverges", {}, 0],
     ["a bounded queue that stays full", { service: withOption("maxInFlight: 250") }, 0],
+    [
+      "shared cores that diverge",
+      { service: "concurrency: 32, cores: 8, serviceTime: exponential(40ms)" },
+      0,
+    ],
+    ["contention that diverges", { service: withOption("contention: { halfSpeedAt: 24 }") }, 0],
+    ["random errors and a queue that diverges", { service: withOption("errorRate: 0.05") }, 0],
     ["a fault that leaves no baseline to measure", { faults: "{ at: 500ms, pause: s, for: 2s }" }, 0],
     ["a temporary load spike", { faults: "{ at: 3s, load: users, to: 600/s, for: 1s }" }, 0],
     ["a crash that empties the queue", { faults: "{ at: 3s, crash: s, for: 500ms }" }, 1],
@@ -93,6 +100,7 @@ describe("a search for recovery", () => {
         faults: BRIEF_PAUSE,
       },
     ],
+    ["shared cores that recover", { service: withOption("cores: 6"), faults: BRIEF_PAUSE }],
     ["a short queue", { service: withOption("maxInFlight: 16") }],
     ["a LIFO queue", { service: withOption("queueDiscipline: lifo") }],
     [

@@ -1,4 +1,4 @@
-# The fleet can serve 160,000 requests/s. At full size, it recovers at 102,000/s and does not at 105,000/s.
+# The fleet can serve 160,000 requests/s. Its recovery threshold is close to the load below.
 lightcone: 2
 title: A retry storm in a fleet of 500 replicas
 services:

@@ -170,6 +170,11 @@ export interface QueueModel {
     readonly departed: number;
     /** The total time for which slots have been in use, in microseconds. */
     readonly busyUs: number;
+    /**
+     * Whether the counters predict the future only while all slots are busy, because the speed of a slot depends on the
+     * others, or requests fail at random. The model can then establish divergence, but not recovery.
+     */
+    readonly isOnlyValidWhenFull?: boolean;
   };
 }
 

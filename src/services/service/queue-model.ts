@@ -10,8 +10,6 @@ const UNMODELED_OPTIONS = [
   "loadShedding",
   "rateLimit",
   "queueTimeout",
-  "cores",
-  "contention",
   "pauses",
   "coldStart",
   "warmUp",
@@ -25,7 +23,6 @@ export function serviceQueueModel(state: ServiceState, nowUs: number): QueueMode
     UNMODELED_OPTIONS.every((name) => options[name] === undefined) &&
     options.queueDiscipline === "fifo" &&
     options.blocking &&
-    errorRate === 0 &&
     isLightTailed(options.serviceTime) &&
     plan.steps.every((step) =>
       step.kind === "work" ? step.isCommon : ["call", "sequence", "parallel"].includes(step.kind),
@@ -42,6 +39,7 @@ export function serviceQueueModel(state: ServiceState, nowUs: number): QueueMode
       rejected: state.refused,
       departed: state.sojourn.count,
       busyUs: areaUntil(state.inUse, nowUs),
+      isOnlyValidWhenFull: errorRate > 0 || (options.cores ?? options.contention) !== undefined,
     },
   };
 }

@@ -229,6 +229,7 @@ function isStable(cluster: Cluster, window: Window): boolean {
   return cluster.nodes.every(({ id, spec }) => {
     const queue = changeOf(window, id);
     if (queue === undefined || queue.arrived + queue.busyUs === 0) return true;
+    if (queue.isOnlyValidWhenFull === true) return false;
     const { slots, maxWaiting, waiting, departed, busyUs } = queue;
     const utilization = (busyUs / (slots * spanUs)) * (1 + UTILIZATION_DEVIATIONS / Math.sqrt(departed));
     const timeoutUs = timeoutsUs.get(spec.group) ?? Infinity;
