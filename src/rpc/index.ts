@@ -16,7 +16,7 @@ export { onResponse } from "./responses.ts";
 export { handleDuplicate, respondAndStore, type LastRequests } from "./retransmissions.ts";
 export * from "./server.ts";
 export * from "./timeouts.ts";
-export { selectUser, shareClient, userOf, userPolicies } from "./users.ts";
+export { selectUser, shareClient, statefulLayers, userOf, userPolicies } from "./users.ts";
 export {
   callerBurst,
   cooldownsOf,

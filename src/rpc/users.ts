@@ -42,7 +42,7 @@ export function selectUser(rpc: RpcClient, user: number): void {
   if (users === undefined || users.current === user) return;
   const edge = rpc.edges[0]!;
   const { layers, options } = edge;
-  const isStateful = hasState(options.policy);
+  const isStateful = statefulLayers(options.policy).length > 0;
   const previous = (users.saved[users.current] ??= createUser(users, users.current, edge));
   previous.idle = edge.idle;
   previous.hint = edge.hint;
@@ -73,7 +73,7 @@ export function resetUserPolicies({ users }: RpcClient, nowUs: number): void {
 export function userPolicies({ users, edges }: RpcClient): Pick<Edge, "options" | "layers">[] {
   const edge = edges[0]!;
   const { options } = edge;
-  if (users === undefined || !hasState(options.policy)) return [edge];
+  if (users === undefined || statefulLayers(options.policy).length === 0) return [edge];
   const unused = { options, layers: createPolicyState(options.policy, users.policySinceUs) };
   return users.saved.map((user, index) => {
     if (index === users.current) return edge;
@@ -86,6 +86,7 @@ function createUser({ firstSession, replicas }: Users, user: number, { options }
   return { idle: [], hint: undefined, home, nextSession: firstSession + user, layers: undefined };
 }
 
-function hasState({ retryBudget, outerGates, innerGates }: CallPolicy): boolean {
-  return retryBudget !== undefined || outerGates.length + innerGates.length > 0;
+/** Returns the layers of a policy that keep state between calls, by their key. */
+export function statefulLayers({ retryBudget, outerGates, innerGates }: CallPolicy): readonly string[] {
+  return [...(retryBudget === undefined ? [] : ["retryBudget"]), ...outerGates, ...innerGates];
 }

@@ -169,6 +169,13 @@ export {
 export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";
 export type { Fleet } from "./scale/fleets.ts";
 export { fleetsOf, scaledSize, scaleScenario, type RunScale } from "./scale/scale-scenario.ts";
-export { isProportionalMetric, whyClaimDoesNotScale, whyMetricDoesNotScale } from "./scale/scaled-metrics.ts";
+export {
+  decideWithin,
+  metricsOfClaim,
+  rarestEvents,
+  isProportionalMetric,
+  whyClaimDoesNotScale,
+  whyMetricDoesNotScale,
+} from "./scale/scaled-metrics.ts";
 export { describeCapacity, type CapacityText } from "./topology/capacity-text.ts";
 export { withSimulatedValues } from "./metrics/simulated-capacity.ts";

@@ -45,6 +45,7 @@ export function burstInUse(limiter: RateLimiter, limit: RateLimit | undefined, n
 
 /** Adds a rate limit to a demand. A limit of n requests per interval is like n slots that are each held for the interval. */
 export function withRateLimit(body: Demand, limit: RateLimit | undefined, context: DemandContext): Demand {
+  if (limit !== undefined) context.rejectsAbove(0);
   context.omit({ rateLimit: limit?.per === "tenant" });
   return limit?.per === "all" ? holding(body, "rateLimit", limit.calls, limit.perUs) : body;
 }

@@ -14,17 +14,18 @@ const DEFAULTS = {
   faults: "{ at: 3s, pause: s, for: 2s }",
   seed: "1",
   until: "16s",
+  network: "latency: 500us",
 };
 
 type System = Partial<typeof DEFAULTS>;
 
 function runSearchJob(system: System, metrics: string, set: SweepSet = []): SweepRow {
-  const { service, others, clients, policy, faults, seed, until } = { ...DEFAULTS, ...system };
+  const { service, others, clients, policy, faults, seed, until, network } = { ...DEFAULTS, ...system };
   const text = `lightcone: 2
 title: A service
 services: { s: { ${service} }, ${others} }
 clients: { users: { mix: { read: 1 }, ${clients}, policy: { ${policy} } } }
-network: { latency: 500us }
+network: { ${network} }
 faults: [${faults}]
 run: { until: ${until} }
 checks: []
@@ -101,6 +102,7 @@ describe("a search for recovery", () => {
       },
     ],
     ["shared cores that recover", { service: withOption("cores: 6"), faults: BRIEF_PAUSE }],
+    ["a lossy link", { network: "latency: 500us, loss: 0.0001", faults: BRIEF_PAUSE }],
     ["a short queue", { service: withOption("maxInFlight: 16") }],
     ["a LIFO queue", { service: withOption("queueDiscipline: lifo") }],
     [

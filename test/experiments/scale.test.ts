@@ -1,5 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { chooseScales, parseScale, sizeError, type ScaleRequest } from "../../src/experiments/index.ts";
+import {
+  chooseScales,
+  parseScale,
+  RECOVERED_CONDITION,
+  ScaledThresholdSearch,
+  sizeError,
+  type ScalePair,
+  type ScaleRequest,
+} from "../../src/experiments/index.ts";
 import { findThreshold, runScaled } from "../../src/index.ts";
 
 function choose(sizes: readonly number[], request: ScaleRequest, concurrency = 8): unknown {
@@ -87,6 +95,17 @@ describe("a scaled run", () => {
     expect(Object.keys(omitted)).toEqual(["latency max"]);
   });
 
+  test("does not decide a claim about failures that are too rare for its runs", async () => {
+    const api = { replicas: 1_000, concurrency: 4, serviceTime: "10ms", errorRate: 1e-7 };
+    const claims = [{ description: "No failures", expect: "metric(error-rate, to=1s) == 0" }];
+    const result = await runScaled(
+      { ...lossSystem, services: { api }, run: { until: "2s" }, claims },
+      { seeds: 2 },
+    );
+    expect(result.metrics["error-rate to 1s"]!.value).toBe(0);
+    expect(result.claims["No failures"]!.verdict).toBe("unknown");
+  });
+
   test("gives no result close to a recovery threshold", async () => {
     const { whyUnknown, metrics } = await runScaled(
       {
@@ -132,6 +151,55 @@ describe("a scaled threshold search", () => {
       trials: [{ runs: 3 }, { runs: 3 }],
     });
     expect([result.safe, result.noSafeValue]).toEqual([undefined, undefined]);
+  });
+
+  test.each([
+    "metric(operations-fail) == 0",
+    "metric(operations-fail) < 20",
+    "metric(availability) > 0.9999",
+  ])("is inconclusive for %s, which depends on rare events", async (condition) => {
+    const result = await findThreshold(lossSystem, { ...search, set: small, condition, maxRuns: 8 });
+    expect([result.kind, result.scaled!.isTooRare]).toEqual(["undecided", true]);
+  });
+
+  test("adds the size and rounding to the error, and reports full-size runs that contradict it", () => {
+    const scales = [0.04, 0.16].map((size) => ({ size, fleets: [], rounding: 0.01 })) as unknown as ScalePair;
+    const plan = {
+      parameter: "rate",
+      range: { low: 0, high: 2_000, unit: "" },
+      isInteger: false,
+      condition: RECOVERED_CONDITION,
+      probability: 0.5,
+      confidence: 0.95,
+      precision: 0.002,
+      maxRuns: 2_000,
+    };
+    const experiment = new ScaledThresholdSearch(
+      plan,
+      { scales, variesClients: false, claim: undefined, untilUs: 1 },
+      true,
+    );
+    const thresholds = new Map([
+      [0.04, 900],
+      [0.16, 1_000],
+      [undefined, 1_500],
+    ]);
+    for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next())
+      experiment.take(
+        jobs.map((job) => ({
+          ...job,
+          fingerprint: "",
+          events: 0,
+          metrics: { recovered: Number(Number(job.set[0]![1]) < thresholds.get(job.scale?.size)!) },
+          verdicts: {},
+          claims: {},
+          verdict: "valid",
+        })),
+      );
+    const { scaled } = experiment.result();
+    // The size adds 100 × (2.5 - 1) / (5 - 2.5) = 60, and rounding adds 10.
+    expect(scaled.error).toBeCloseTo(0.072, 2);
+    expect(scaled.confirmation!.isConfirmed).toBe(false);
   });
 
   test.each([

@@ -92,6 +92,27 @@ it.each([
   });
 });
 
+it("slows down only the closed-loop groups that use the saturated resource", () => {
+  const estimate = estimateOf(
+    "x: { serviceTime: 10ms }, y: { serviceTime: 10ms }",
+    "a: { calls: x, count: 1000, thinkTime: 1s }, b: { calls: y, count: 80, thinkTime: 988ms }",
+  );
+  expect(percentsOf(estimate)).toEqual({ "x concurrency": "100", "y concurrency": "80" });
+});
+
+it.each([
+  ["rateLimit: 100/s", "1000"],
+  ["maxInFlight: 5", "1000"],
+  ["queueSize: 5", "1000"],
+  ["queueSize: 5000", "100"],
+])("slows closed-loop clients down only if %s cannot reject them", (limit, percent) => {
+  const estimate = estimateOf(
+    `x: { serviceTime: 10ms, ${limit} }`,
+    "a: { calls: x, count: 1000, thinkTime: 988ms }",
+  );
+  expect(percentsOf(estimate)["x concurrency"]).toBe(percent);
+});
+
 it("lists the settings that it does not account for", () => {
   const services =
     "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: quorum, nodes: 3 }";

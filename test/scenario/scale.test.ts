@@ -80,6 +80,14 @@ test("a metric of a group that shares a node selects all clients of the smaller 
   );
 });
 
+test("refuses a load fault that several groups share", () => {
+  const scaled = scale([
+    ["clients.bots", "{ calls: api, rate: 100/s }"],
+    ["faults[0].load", "[users, bots]"],
+  ]);
+  expect(scaled.ok || scaled.error[0]!.problem).toContain("Use one fault for each group");
+});
+
 test.each([
   [
     "services.api",

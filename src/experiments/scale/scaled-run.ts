@@ -1,6 +1,9 @@
 import { ok, recordOf, sum, type InputError, type Result } from "../../base/index.ts";
 import {
   columnsOf,
+  decideWithin,
+  metricsOfClaim,
+  maxOfMetric,
   fleetsOf,
   isBooleanMetric,
   isProportionalMetric,
@@ -28,7 +31,8 @@ export interface ScaledRunPlan {
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
   readonly metrics: readonly { readonly text: string; readonly isProportional: boolean }[];
-  readonly claims: readonly string[];
+  /** The claims, by the name that `SweepRow.claims` uses. */
+  readonly claims: readonly (readonly [name: string, claim: Scenario["claims"][number]])[];
   /** The metrics and claims of the scenario that do not scale, each with the reason. */
   readonly omitted: Readonly<Record<string, string>>;
 }
@@ -45,7 +49,7 @@ export interface ScaledMetric {
 export interface ScaledRunResult extends Pick<ScaledRunPlan, "scales" | "omitted"> {
   readonly runs: number;
   readonly metrics: Readonly<Record<string, ScaledMetric>>;
-  /** A claim is decided only if all scaled runs agree. */
+  /** A claim is decided only if all scaled runs agree, and the errors of its metrics cannot change the verdict. */
   readonly claims: Readonly<Record<string, { readonly verdict: Verdict; readonly fullSize?: Verdict }>>;
   /** Why no result carries over to full size. Absent if they do. */
   readonly whyUnknown?: string;
@@ -79,7 +83,16 @@ export function planScaledRun(
   const keptClaims = claims.filter((claim) => whyClaimDoesNotScale(claim, full.value) === undefined);
   const set = [
     ["checks", "[]"],
-    ["metrics", JSON.stringify([...new Set([...keptMetrics.map(({ text }) => text), ...STANDARD_METRICS])])],
+    [
+      "metrics",
+      JSON.stringify([
+        ...new Set([
+          ...keptMetrics.map(({ text }) => text),
+          ...keptClaims.flatMap(metricsOfClaim),
+          ...STANDARD_METRICS,
+        ]),
+      ]),
+    ],
     ["claims", JSON.stringify(keptClaims.map(({ description, expect }) => ({ description, expect })))],
   ] as const;
   const measured = parseCombination(source, set);
@@ -103,13 +116,11 @@ export function planScaledRun(
       text,
       isProportional: isProportionalMetric(name),
     })),
-    claims: claimNamesOf(measured.value),
+    claims: columnsOf(measured.value)
+      .filter(({ kind }) => kind === "claim")
+      .map(({ name }, index) => [name, measured.value.claims[index]!]),
     omitted,
   });
-}
-
-function claimNamesOf(scenario: Scenario): string[] {
-  return columnsOf(scenario).flatMap(({ kind, name }) => (kind === "claim" ? [name] : []));
 }
 
 /**
@@ -173,9 +184,15 @@ export class ScaledRun implements Experiment {
       const fullSize = full && { fullSize: observedValue(full, { kind: "metric", name: metric.text }) };
       return [metric.text, { ...estimate, ...fullSize }] as const;
     });
-    const claims = this.#plan.claims.map((name) => {
-      const verdicts = new Set(rows.map((row) => row.claims[name] as Verdict));
-      const verdict = whyUnknown === undefined && verdicts.size === 1 ? [...verdicts][0]! : "unknown";
+    const boundsOf = (text: string) => {
+      const { value, error = 0 } = metrics.find(([name]) => name === text)![1];
+      return value === undefined
+        ? undefined
+        : { low: Math.max(0, value - error), high: Math.min(maxOfMetric(text), value + error) };
+    };
+    const claims = this.#plan.claims.map(([name, claim]) => {
+      const decided = decideWithin(claim, boundsOf);
+      const verdict = rows.every((row) => row.claims[name] === decided) ? decided : "unknown";
       return [name, { verdict, ...(full && { fullSize: full.claims[name] as Verdict }) }] as const;
     });
     const isConfirmed =

@@ -1,5 +1,12 @@
 import { err, formatPercent, ok, type InputError, type Result } from "../../base/index.ts";
-import { clientGroupsOf, findParam, fleetsOf, formatPath, type Scenario } from "../../scenario/index.ts";
+import {
+  clientGroupsOf,
+  findParam,
+  fleetsOf,
+  formatPath,
+  rarestEvents,
+  type Scenario,
+} from "../../scenario/index.ts";
 import type { Experiment } from "../experiment.ts";
 import { parseCombination, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
 import { isSatisfied } from "../threshold/condition.ts";
@@ -29,6 +36,8 @@ export interface ScaledThresholdResult extends ThresholdResult {
     readonly searches: readonly (Pick<ThresholdResult, "kind" | "point" | "low" | "high" | "runs"> & {
       readonly scale: Scale;
     })[];
+    /** Set if the condition counts events that are too rare for the scaled runs to see. The kind is then `undecided`. */
+    readonly isTooRare?: true;
     /** The estimated error of `point`, relative to it. Absent unless both searches found the threshold in the range. */
     readonly error?: number;
     /** The full-size runs, if they were requested and there is a result to confirm. */
@@ -40,9 +49,20 @@ export interface ScaledThresholdResult extends ThresholdResult {
   };
 }
 
+export interface ThresholdScales {
+  readonly scales: ScalePair;
+  /** Whether the varied parameter is a number of closed-loop clients, which each scaled run rounds. */
+  readonly variesClients: boolean;
+  /** The condition of the search, unless it is a boolean metric. */
+  readonly claim: Scenario["claims"][number] | undefined;
+  readonly untilUs: number;
+}
+
+/** A scaled run must be able to see this many of the events, such as failures, that the condition counts. */
+const MIN_EVENTS = 10;
 /** If the varied parameter is not the load, the effect of rounding is unknown, so it must be negligible. */
 const NEGLIGIBLE_ROUNDING = 0.002;
-/** The second search starts within this fraction of the first one's result, beyond that result's interval. */
+/** The range of the second search is the interval of the first, widened by this fraction on each side. */
 const MARGIN = 0.1;
 /** The number of full-size runs at each end of the interval. */
 const CONFIRMATION_RUNS = 3;
@@ -67,7 +87,7 @@ export function planThresholdScales(
   source: SweepSource,
   { parameter, range, probability }: Pick<ThresholdPlan, "parameter" | "range" | "probability">,
   request: ScaleRequest,
-): Result<ScalePair, readonly InputError[]> {
+): Result<ThresholdScales, readonly InputError[]> {
   const fail = (file: string, problem: string): Result<never, InputError[]> =>
     err([{ file, line: 0, column: 0, problem }]);
   if (probability !== DEFAULT_THRESHOLD_PROBABILITY)
@@ -92,12 +112,10 @@ export function planThresholdScales(
       `a scaled search cannot vary the size of ${varied.name}, because rounding would hide the threshold. Vary the load instead`,
     );
   const scales = chooseScales(constant, request, isLoad ? undefined : NEGLIGIBLE_ROUNDING);
-  if (!scales.ok || varied === undefined) return scales;
-  const withRounding = (scale: Scale): Scale => ({
-    ...scale,
-    rounding: scale.rounding + 0.5 / (varied.size * scale.size),
-  });
-  return ok([withRounding(scales.value[0]), withRounding(scales.value[1])]);
+  const { claims, untilUs } = first!.value;
+  return scales.ok
+    ? ok({ scales: scales.value, variesClients: varied !== undefined, claim: claims[0], untilUs })
+    : scales;
 }
 
 /** Returns whether the parameter is the rate of the only client group, or its number of closed-loop clients. */
@@ -117,19 +135,22 @@ function variesWholeLoad({ document, params }: Scenario, parameter: string): boo
  */
 export class ScaledThresholdSearch implements Experiment {
   readonly #plan: ThresholdPlan;
+  readonly #scaling: ThresholdScales;
   readonly #scales: ScalePair;
   readonly #confirms: boolean;
   readonly #smaller: ThresholdSearch;
   #larger: ThresholdSearch | undefined;
   #isNarrowed = false;
+  #isTooRare = false;
   #runs = 0;
   /** The full-size runs: the value of each, and whether the condition is predicted to hold there. */
   #checks: readonly { readonly at: number; readonly holds: boolean }[] | undefined;
   #outcomes: readonly (boolean | undefined)[] = [];
 
-  constructor(plan: ThresholdPlan, scales: ScalePair, confirms = false) {
+  constructor(plan: ThresholdPlan, scaling: ThresholdScales, confirms = false) {
     this.#plan = plan;
-    this.#scales = scales;
+    this.#scaling = scaling;
+    this.#scales = scaling.scales;
     this.#confirms = confirms;
     this.#smaller = this.#search(plan.range, Math.ceil(plan.maxRuns / 2));
   }
@@ -145,7 +166,7 @@ export class ScaledThresholdSearch implements Experiment {
   }
 
   next(): SweepJob[] {
-    if (this.#checks !== undefined) return [];
+    if (this.#checks !== undefined || this.#isTooRare) return [];
     const { size } = this.#scales[this.#larger === undefined ? 0 : 1];
     const jobs = (this.#larger ?? this.#smaller).next();
     if (jobs.length > 0)
@@ -168,6 +189,13 @@ export class ScaledThresholdSearch implements Experiment {
 
   take(rows: readonly SweepRow[]): void {
     this.#runs += rows.length;
+    const { claim, untilUs } = this.#scaling;
+    if (claim !== undefined && this.#larger === undefined) {
+      const { size } = this.#scales[0];
+      const requests = Math.max(...rows.map((row) => row.requests?.started ?? Infinity)) / size;
+      this.#isTooRare =
+        rows.length > 0 && rarestEvents(claim.expression, requests, untilUs) * size < MIN_EVENTS;
+    }
     if (this.#checks === undefined) (this.#larger ?? this.#smaller).take(rows);
     else this.#outcomes = rows.map((row) => isSatisfied(this.#plan.condition, row));
   }
@@ -185,7 +213,11 @@ export class ScaledThresholdSearch implements Experiment {
     }));
     const [first, second] = [results[0]!, results[1]];
     const { point, low, high, ...common } = { ...results.at(-1)!, runs: this.#runs };
-    const scaled = { searches, ...this.#confirmation() };
+    const scaled = {
+      searches,
+      ...(this.#isTooRare && { isTooRare: true as const }),
+      ...this.#confirmation(),
+    };
     if (second?.kind !== first.kind || (first.kind === "found" && second.holds !== first.holds))
       return { ...common, kind: "undecided", isPrecise: false, scaled };
     if (point === undefined) return { ...common, scaled };
@@ -194,7 +226,8 @@ export class ScaledThresholdSearch implements Experiment {
     const error =
       Math.max(point - low, high - point) +
       sizeError(this.#scales, point - first.point!) +
-      this.#scales[1].rounding * Math.abs(point);
+      this.#scales[1].rounding * Math.abs(point) +
+      (this.#scaling.variesClients ? 0.5 / this.#scales[1].size : 0);
     const floor = this.#plan.range.low < 0 ? -Infinity : 0;
     const interval = { low: Math.max(floor, point - error), high: point + error };
     return { ...common, point, ...interval, scaled: { ...scaled, error: error / Math.abs(point) } };
@@ -266,9 +299,13 @@ function predictionsOf({ kind, holds, low, high }: ThresholdResult, { range, isI
  * @param show - Formats a value of the varied parameter.
  */
 export function describeScaling(
-  { kind, scaled: { searches, error, confirmation } }: ScaledThresholdResult,
+  { kind, scaled: { searches, error, confirmation, isTooRare } }: ScaledThresholdResult,
   show: (value: number) => string,
 ): string[] {
+  if (isTooRare)
+    return [
+      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Compare a count or a fraction with a less strict limit, or use a larger scale or full size.`,
+    ];
   const findings = searches.map(
     (search) =>
       `${search.point === undefined ? KIND_TEXT[search.kind] : show(search.point)} at ${describeScale(search.scale)}`,
@@ -291,7 +328,7 @@ export function describeScaling(
         ? ["The error is unknown, because the threshold may lie outside the range. Use a wider range."]
         : []
       : [
-          `Estimated error: ±${formatPercent(error, 1, Math.ceil)}, from the confidence interval and the difference between the scales.`,
+          `Estimated error: ±${formatPercent(error, 1, Math.ceil)}, from the confidence interval, the difference between the scales, and rounding.`,
         ]),
     ...(confirmation === undefined
       ? []

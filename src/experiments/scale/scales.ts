@@ -24,7 +24,7 @@ const MIN_MEMBERS = 3;
 /** The minimum number of replicas of a service with `auto`, and of requests that they serve at a time. */
 const AUTO_REPLICAS = 5;
 const AUTO_SLOTS = 16;
-/** The ratio of the two scales, and the ratio to use if that would save too little. */
+/** The ratio of the two scales. The second is used if the first would exceed `MAX_SIZE`. */
 const RATIOS = [3, 2];
 const MAX_SIZE = 0.6;
 /** A scale may be enlarged by up to this factor to keep the fleets in proportion. */
@@ -45,7 +45,7 @@ export function formatScale(size: number): string {
   return `1/${Number((1 / size).toPrecision(1 / size < 1_000 ? 3 : 6))}`;
 }
 
-/** Formats a scale with its fleets, such as `1/100 (5 of 500 orders)`. */
+/** Formats a scale with its fleets, such as `1/100 (orders: 5 of 500)`. */
 export function describeScale({ size, fleets }: Scale): string {
   const sizes = fleets.map((one) => `${one.name}: ${groupDigits(one.size)} of ${groupDigits(one.fullSize)}`);
   return `${formatScale(size)} (${sizes.slice(0, 3).join(", ")}${sizes.length > 3 ? ", …" : ""})`;

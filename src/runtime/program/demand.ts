@@ -46,6 +46,8 @@ export interface DemandContext {
   replicasOf(system: string): number;
   /** Whether to assume that caches hit and that requests share batches. The estimate is made with both values. */
   readonly isBestCase: boolean;
+  /** Reports that a replica can reject requests once it holds more than `inFlight` of them. */
+  rejectsAbove(inFlight: number): void;
   /** Reports the options in `options` that are set, but that the estimate does not account for. */
   omit(options: Readonly<Record<string, unknown>>): void;
   /** Reports events that cost `cpuPerEvent` regardless of the load, such as `heartbeats`. */

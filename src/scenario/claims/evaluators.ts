@@ -183,7 +183,7 @@ function checkOf({ args }: Call, { checks }: ClaimContext): CheckResult | undefi
 }
 
 /** Converts a metric's value to the units of expressions: microseconds, or events per microsecond. */
-function toClaimUnits(request: MetricRequest, value: number): number {
+export function toClaimUnits(request: MetricRequest, value: number): number {
   const { unit } = knownMetric(request.name)!;
   if (unit === "ms") return value * 1000;
   return unit === "per s" ? value / 1e6 : value;

@@ -197,7 +197,10 @@ const CLAUSE_OF: Readonly<Record<string, string>> = {
  * Rewrites named arguments as clauses, such as `availability, client=c1` to `availability of c1`. Pads with spaces so
  * that the values keep their offsets for error messages. Throws a `parseError` for an unknown argument.
  */
-export function argumentsToClauses({ argumentText, argumentOffset }: CallToken): string {
+export function argumentsToClauses({
+  argumentText,
+  argumentOffset,
+}: Pick<CallToken, "argumentText" | "argumentOffset">): string {
   return argumentText
     .replaceAll(/["',]/g, " ")
     .replaceAll(/(\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {

@@ -80,7 +80,7 @@ export function findExceededLimit(
   const live = pendingBytes(cluster) + stateBytes(cluster);
   if (recorded + live + otherBytes > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
-  // The evaluation derives operations from the history, and continues a copy of the state, made through a checkpoint.
+  // The evaluation derives operations from the history, and copies the state twice to simulate beyond the end.
   if (BASE_HEAP_BYTES + 2 * recorded + 3 * live + otherBytes > heapBytes)
     return `${Math.round(heapBytes / 1e6)} MB of JavaScript heap`;
   return undefined;

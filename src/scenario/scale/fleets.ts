@@ -2,7 +2,7 @@
  * Decides whether a scenario can be scaled down. Scaling must leave the load on each replica, and on each caller that
  * keeps state about its calls, as it is at full size. See docs/scaling.md.
  */
-import type { CallPolicy } from "../../rpc/index.ts";
+import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { mapSelectors } from "../compile/fault-plan.ts";
@@ -46,6 +46,16 @@ export function findFleets(scenario: Scenario): {
       ...findings.flatMap(({ problems }) => problems),
       ...networkProblems(scenario, wholes),
       ...document.faults.flatMap((fault, index) => faultProblems(fault, ["faults", index], wholes)),
+      ...document.faults.flatMap((fault, index) =>
+        refuseIf(
+          "load" in fault &&
+            !fault.disabled &&
+            groups.filter(({ name }) => fault.load.includes(name ?? "") || fault.load.includes("all"))
+              .length > 1,
+          ["faults", index],
+          "its rate is divided among groups by their number of clients. Use one fault for each group",
+        ),
+      ),
       ...refuseIf(document.nemesis !== undefined, ["nemesis"], "its faults affect single nodes"),
       ...refuseIf(document.run.scheduling === "manual", ["run", "scheduling"], "it orders single events"),
     ],
@@ -78,7 +88,7 @@ function examineSystem(system: System): Findings {
   const isSet = (value: number | object): boolean =>
     value !== 0 && (typeof value === "number" || Object.keys(value).length > 0);
   const sharedLayers = (isFleet ? [] : entry.calls(settings.options)).flatMap(({ policy, policyAt = [] }) =>
-    statefulLayers(policy as CallPolicy | undefined).map((layer) =>
+    (policy === undefined ? [] : statefulLayers(policy as CallPolicy)).map((layer) =>
       refusal([...optionsAt, ...policyAt, layer], "its counts apply to the total load"),
     ),
   );
@@ -145,13 +155,6 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
 /** Returns the path of the key that sets the number of clients in a group. */
 export function sizePathOf({ name, path }: ClientGroup): Path {
   return [...path, name === undefined ? "clients" : "count"];
-}
-
-/** Returns the layers of a policy whose behavior depends on the number of requests that one caller sends. */
-function statefulLayers(policy: CallPolicy | undefined): string[] {
-  return (["retryBudget", "adaptiveThrottling", "circuitBreaker", "rateLimit", "bulkhead"] as const).filter(
-    (layer) => policy?.[layer] !== undefined,
-  );
 }
 
 function networkProblems({ document: { network } }: Scenario, wholes: ReadonlySet<string>): Diagnostic[] {

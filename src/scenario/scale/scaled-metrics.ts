@@ -1,10 +1,13 @@
 /** Decides which results of a scaled run carry over to full size. */
-import { referencesIn, type Expression } from "../expressions/expression.ts";
+import { literalNumber, referencesIn, type Expression } from "../expressions/expression.ts";
+import { evaluate } from "../expressions/evaluate.ts";
+import { toClaimUnits } from "../claims/evaluators.ts";
+import type { Bounds } from "../metrics/metric.ts";
 import type { Claim } from "../claims/claim.ts";
 import type { Call } from "../claims/functions.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
-import type { MetricRequest } from "../metrics/metric-request.ts";
-import type { Scenario } from "../scenario.ts";
+import { argumentsToClauses, type MetricRequest } from "../metrics/metric-request.ts";
+import type { Scenario, Verdict } from "../scenario.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
 
 /** Durations that describe a typical request or the whole fleet. Minimums and maximums depend on the sample size. */
@@ -80,4 +83,62 @@ export function atFullSize(
     case "binary":
       return { ...expression, left: inner(expression.left), right: inner(expression.right) };
   }
+}
+
+/** Returns the metrics in a claim that scales, as they would be written under `metrics`. */
+export function metricsOfClaim({ expression }: Claim): string[] {
+  return referencesIn(expression).map(metricTextOf);
+}
+
+function metricTextOf({ text }: Call): string {
+  const argumentText = text.slice(text.indexOf("(") + 1, -1);
+  return argumentsToClauses({ argumentText, argumentOffset: 0 }).trim().replaceAll(/\s+/g, " ");
+}
+
+/** Returns the verdict of a claim that is the same for all values of its metrics within their bounds, or `unknown`. */
+export function decideWithin(
+  { expression }: Claim,
+  boundsOf: (metric: string) => Bounds | undefined,
+): Verdict {
+  const holds = evaluate(expression, {
+    read({ target }) {
+      const bounds = boundsOf(metricTextOf(target));
+      return (
+        bounds && {
+          low: toClaimUnits(target.metric!, bounds.low),
+          high: toClaimUnits(target.metric!, bounds.high),
+        }
+      );
+    },
+  });
+  return holds === undefined ? "unknown" : holds === true ? "valid" : "invalid";
+}
+
+/**
+ * Returns the smallest number of events on which a condition depends in a full-size run that starts `requests` requests.
+ * For example, `metric(availability) > 0.999` depends on one failure per 1,000 requests. The result is 0 if a count or a
+ * fraction is used in any other way than in a comparison with a number, and Infinity if there is none.
+ */
+export function rarestEvents(expression: Expression<Call>, requests: number, untilUs: number): number {
+  const isCounted = ({ metric }: Call): boolean => {
+    const { isFraction, unit } = knownMetric(metric!.name)!;
+    return isFraction || (unit === "" && isProportionalMetric(metric!.name));
+  };
+  if (expression.kind === "not") return rarestEvents(expression.of, requests, untilUs);
+  if (expression.kind === "binary" && (expression.operator === "and" || expression.operator === "or"))
+    return Math.min(
+      ...[expression.left, expression.right].map((side) => rarestEvents(side, requests, untilUs)),
+    );
+  const counted = referencesIn(expression).find(isCounted);
+  if (counted === undefined) return Infinity;
+  const sides =
+    expression.kind === "binary" && /^[<>]/.test(expression.operator)
+      ? [expression.left, expression.right]
+      : [];
+  const [bound] = sides.flatMap((side) => literalNumber(side) ?? []);
+  if (bound === undefined || !sides.some(({ kind }) => kind === "reference")) return 0;
+  const { name, fromUs = 0, toUs = untilUs } = counted.metric!;
+  return knownMetric(name)!.isFraction
+    ? (Math.min(bound, 1 - bound) * requests * (toUs - fromUs)) / untilUs
+    : bound;
 }

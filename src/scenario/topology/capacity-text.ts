@@ -42,7 +42,8 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
       "A range extends from the best case (cache hits, full batches, the fastest replica) to the worst case.",
     resources.some(({ isLowerBound }) => isLowerBound) &&
       "≥ marks a resource that is held while requests wait for another one. Queueing raises its utilization.",
-    hasClosedLoop && "The load of closed-loop clients is an upper bound, because queueing slows them down.",
+    hasClosedLoop &&
+      "The total load of closed-loop clients is an upper bound, because queueing slows them down.",
     omitted.length > 0 && `Not included: ${formatList(omitted)}.`,
   ];
   return {

@@ -171,6 +171,8 @@ class FlowModel {
   /** Callees are finished before their callers. The value is undefined until then. */
   readonly #visits = new Map<string, Visit | undefined>();
   readonly #finished: Visit[] = [];
+  /** For each system that can reject requests, the number of concurrent requests that it always admits. */
+  readonly #admitted = new Map<System, number>();
   readonly #callees = new Map<Demand["calls"][number]["request"], Visit>();
 
   constructor(scenario: Scenario, isBestCase: boolean, omitted: Set<string>) {
@@ -193,22 +195,44 @@ class FlowModel {
     document.faults.forEach((fault, index) =>
       this.#omit(`faults[${index}]`, { load: "load" in fault && !fault.disabled }),
     );
-    const groups = clientGroupsOf(document).map((group) => ({
-      arrivals: this.#arrivalsOf(group),
-      isClosed: settingsOf(group).thinkTime !== undefined,
-    }));
-    const [open, closed] = [false, true].map((isClosed) =>
-      groups.flatMap((one) => (one.isClosed === isClosed ? one.arrivals : [])),
-    );
-    const fixed = this.#flowsOf(open!);
-    // Closed-loop clients slow down so that they use at most the capacity that the others leave.
-    let factor = 1;
-    for (const [system, { resources }] of this.#flowsOf(closed!))
+    const groups = clientGroupsOf(document).map((group) => ({ group, arrivals: this.#arrivalsOf(group) }));
+    const closed = groups.filter(({ group }) => settingsOf(group).thinkTime !== undefined);
+    const population = sum(closed.map(({ group }) => group.count));
+    // A rejection returns immediately, so a system that rejects requests does not slow its clients down.
+    let waiting = closed
+      .map(({ arrivals }) => ({ arrivals, flows: this.#flowsOf(arrivals) }))
+      .filter(({ flows }) =>
+        Array.from(flows).every(
+          ([system, { load }]) => load === 0 || population <= (this.#admitted.get(system) ?? Infinity),
+        ),
+      );
+    const unsettled = new Set(waiting.map(({ arrivals }) => arrivals));
+    const settled = groups.flatMap(({ arrivals }) => (unsettled.has(arrivals) ? [] : arrivals));
+    // The other closed-loop groups slow down to fit the capacity that is left, starting at the scarcest resource.
+    while (waiting.length > 0) {
+      const { factor, system, resource } = this.#scarcest(
+        settled,
+        waiting.flatMap(({ arrivals }) => arrivals),
+      );
+      const isSlowed = ({ flows }: (typeof waiting)[number]): boolean =>
+        system === undefined || (flows.get(system)?.resources.get(resource)?.utilization ?? 0) > 0;
+      for (const { arrivals } of waiting.filter(isSlowed))
+        for (const [visit, rate] of arrivals) settled.push([visit, factor * rate]);
+      waiting = waiting.filter((one) => !isSlowed(one));
+    }
+    return this.#flowsOf(settled);
+  }
+
+  /** Returns the largest fraction of `added` that fits next to `fixed`, and the resource that limits it, if any. */
+  #scarcest(fixed: Arrivals, added: Arrivals): { factor: number; system?: System; resource: string } {
+    const used = this.#flowsOf(fixed);
+    let scarcest: { factor: number; system?: System; resource: string } = { factor: 1, resource: "" };
+    for (const [system, { resources }] of this.#flowsOf(added))
       for (const [resource, { utilization }] of resources) {
-        const left = Math.max(0, 1 - (fixed.get(system)?.resources.get(resource)?.utilization ?? 0));
-        if (utilization > 0) factor = Math.min(factor, left / utilization);
+        const left = Math.max(0, 1 - (used.get(system)?.resources.get(resource)?.utilization ?? 0));
+        if (left < scarcest.factor * utilization) scarcest = { factor: left / utilization, system, resource };
       }
-    return this.#flowsOf([...open!, ...closed!.map(([visit, rate]) => [visit, factor * rate] as const)]);
+    return scarcest;
   }
 
   #arrivalsOf(group: ClientGroup): Arrivals {
@@ -284,6 +308,11 @@ class FlowModel {
       replicas: runningReplicas(system),
       roundTripUs: this.#roundTripUs,
       isBestCase: this.#isBestCase,
+      rejectsAbove: (inFlight) =>
+        void this.#admitted.set(
+          system,
+          Math.min(inFlight * runningReplicas(system), this.#admitted.get(system) ?? Infinity),
+        ),
       event,
       sync: () => {
         // At best, many writes share an fsync. At worst, a write waits for the one in progress and then for its own.

@@ -26,6 +26,9 @@ export function serviceDemand(
   const { endpoints, concurrency, blocking, maxInFlight, contention, pauses, warmUp, coldStart } = options;
   const isAdaptive = typeof maxInFlight === "object";
   context.omit({ contention, pauses, warmUp, coldStart, maxInFlight: isAdaptive });
+  const { loadShedding, queueTimeout, queueSize = Infinity } = options;
+  const sheds = isAdaptive || (loadShedding ?? queueTimeout) !== undefined;
+  context.rejectsAbove(sheds ? 0 : Math.min(maxInFlight ?? Infinity, concurrency + queueSize));
   const root = planOf(options).endpoints.get(
     endpoints === undefined ? DEFAULT_ENDPOINT : (request.endpoint ?? ""),
   );

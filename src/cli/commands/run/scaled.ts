@@ -99,7 +99,7 @@ function describe(
       ]),
     ),
     ...section(
-      "Claims: decided only if all scaled runs agree, also with slightly less and more load",
+      "Claims: decided only if the errors, and slightly less or more load, do not change the verdict",
       Object.entries(claims).map(([name, { verdict, fullSize }]) => [
         verdict,
         name,

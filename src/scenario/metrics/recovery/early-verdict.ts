@@ -271,9 +271,10 @@ function hasDiverged(cluster: Cluster, window: Window): boolean {
   const timeoutUs = clients.reduce((us, { id }) => Math.max(us, last.models[id]!.maxTimeoutUs), 0);
   const systems = Array.from(groupBy(cluster.nodes, ({ spec }) => spec.group).values(), (nodes) => {
     const queues = nodes.flatMap(({ id }) => changeOf(window, id) ?? []);
-    const total = (name: keyof (typeof queues)[number]): number => sum(queues.map((queue) => queue[name]));
+    const total = (name: "arrived" | "growth" | "rejected" | "waiting"): number =>
+      sum(queues.map((queue) => queue[name]));
     const [arrived, growth] = [total("arrived"), total("growth")];
-    // Retries are not independent arrivals. Their number varies as much, relatively, as that of the original requests.
+    // Retries are not independent arrivals. Their relative variation equals that of the original requests.
     const noise = GROWTH_DEVIATIONS * Math.max(Math.sqrt(arrived), arrived / Math.sqrt(requests));
     const excess = growth + total("rejected");
     const distance = total("waiting") - ((arrived - excess) * timeoutUs) / (last.timeUs - first.timeUs);
