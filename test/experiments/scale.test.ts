@@ -99,10 +99,19 @@ describe("a scaled run", () => {
     const api = { replicas: 1_000, concurrency: 4, serviceTime: "10ms", errorRate: 1e-7 };
     const claims = [{ description: "No failures", expect: "metric(error-rate, to=1s) == 0" }];
     const result = await runScaled(
-      { ...lossSystem, services: { api }, run: { until: "2s" }, claims },
+      {
+        ...lossSystem,
+        services: { api },
+        clients: { ...lossSystem.clients, idle: { calls: "api", rate: "0.001/s" } },
+        metrics: ["goodput of idle"],
+        run: { until: "2s" },
+        claims,
+      },
       { seeds: 2 },
     );
     expect(result.metrics["error-rate to 1s"]!.value).toBe(0);
+    // Two runs of 2 s at 1.5% of the size could miss 3 events.
+    expect(result.metrics["goodput of idle"]).toEqual({ value: 0, error: 3 / (2 * 0.015 * 2) });
     expect(result.claims["No failures"]!.verdict).toBe("unknown");
   });
 

@@ -113,6 +113,14 @@ it.each([
   expect(percentsOf(estimate)["x concurrency"]).toBe(percent);
 });
 
+it("leaves out a group that starts after the end of the run", () => {
+  const estimate = estimateOf(
+    DB,
+    "u: { calls: db, rate: 100/s }, late: { calls: db, rate: 500/s, from: 30s }",
+  );
+  expect(percentsOf(estimate)).toEqual({ "db concurrency": "50" });
+});
+
 it("lists the settings that it does not account for", () => {
   const services =
     "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: quorum, nodes: 3 }";

@@ -114,6 +114,8 @@ test.each([
     "{ replicas: 200, endpoints: { read: { call: api, cache: 1s } } }",
     "the hit ratio of a `cache` step",
   ],
+  ["services.web.calls", "[[api, api]]", "web does not scale: its parallel calls to api"],
+  ["clients.users.policy", "{ hedging: { maxAttempts: 9 } }", "more than 3 copies"],
   ["clients.users.target", "sticky", "clients.users.target does not scale"],
   ["clients.users.maxOperations", "5", "clients.users.maxOperations does not scale"],
   ["faults[1].disabled", "false", 'shop.yaml:11:5: faults[1] does not scale: it affects only "api400"'],

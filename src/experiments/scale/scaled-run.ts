@@ -30,7 +30,12 @@ export interface ScaledRunPlan {
   readonly scales: ScalePair;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
-  readonly metrics: readonly { readonly text: string; readonly isProportional: boolean }[];
+  readonly metrics: readonly {
+    readonly text: string;
+    readonly isProportional: boolean;
+    /** The length of the time span that the metric covers, in seconds. */
+    readonly spanS: number;
+  }[];
   /** The claims, by the name that `SweepRow.claims` uses. */
   readonly claims: readonly (readonly [name: string, claim: Scenario["claims"][number]])[];
   /** The metrics and claims of the scenario that do not scale, each with the reason. */
@@ -112,7 +117,8 @@ export function planScaledRun(
     title,
     scales: scales.value,
     loadMargin,
-    metrics: measured.value.metrics.map(({ name, text }) => ({
+    metrics: measured.value.metrics.map(({ name, text, fromUs = 0, toUs = full.value.untilUs }) => ({
+      spanS: (toUs - fromUs) / 1e6,
       text,
       isProportional: isProportionalMetric(name),
     })),
@@ -149,6 +155,11 @@ export class ScaledRun implements Experiment {
       ...[1 - loadMargin, 1 + loadMargin].map((factor) => ({ size, load: size * factor })),
       ...(confirms ? [undefined] : []),
     ];
+  }
+
+  /** The work of the scaled runs, in full-size runs. */
+  get cost(): number {
+    return sum(this.#scales.map((scale) => scale?.size ?? 0));
   }
 
   get progress(): Experiment["progress"] {
@@ -222,7 +233,7 @@ export class ScaledRun implements Experiment {
   }
 
   #estimate(
-    { text, isProportional }: ScaledRunPlan["metrics"][number],
+    { text, isProportional, spanS }: ScaledRunPlan["metrics"][number],
     rows: readonly SweepRow[],
   ): ScaledMetric {
     const { scales, loadMargin } = this.#plan;
@@ -248,18 +259,24 @@ export class ScaledRun implements Experiment {
       (high - value) * Math.sqrt(1 + seeds * size) +
       sizeError(scales, value - smaller!.value) +
       sensitivity * rounding;
-    return { value, error: Math.max(error, this.#resolution(text, value, rows.slice(seeds, 2 * seeds))) };
+    return {
+      value,
+      error: Math.max(error, this.#resolution(text, spanS, value, rows.slice(seeds, 2 * seeds))),
+    };
   }
 
   /** Returns the smallest difference in a metric that the runs at the larger scale could detect. */
-  #resolution(metric: string, value: number, rows: readonly SweepRow[]): number {
+  #resolution(metric: string, spanS: number, value: number, rows: readonly SweepRow[]): number {
     const name = metricNameOf(metric);
     if (knownMetric(name)!.isEstimated) return value * HISTOGRAM_ERROR;
     // An event that no run saw may just be rare. By the rule of three, a mean of up to 3 events is plausible.
-    const requests = sum(rows.map((row) => row.coverage?.["availability"]?.requests ?? 0));
+    const requests = sum(
+      rows.map((row) => (row.coverage?.[metric] ?? row.coverage?.["availability"])?.requests ?? 0),
+    );
     if (isFractionMetric(name)) return 3 / Math.max(3, requests);
-    const isCount = isProportionalMetric(name) && knownMetric(name)!.unit === "";
-    return isCount ? 3 / (rows.length * this.#plan.scales[1].size) : 0;
+    if (!isProportionalMetric(name)) return 0;
+    const count = 3 / (rows.length * this.#plan.scales[1].size);
+    return knownMetric(name)!.unit === "per s" ? count / spanS : count;
   }
 }
 

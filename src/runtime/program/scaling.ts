@@ -8,6 +8,8 @@ export interface Scaling {
   readonly replicas: "divided" | "kept";
   /** The number of requests that one replica serves at a time. Default: 1. */
   readonly concurrency?: number;
+  /** The system that each call goes to, for the calls that one request can make at the same time. */
+  readonly parallelCalls?: readonly string[];
   /** The options in use that do not scale. If there are any, a scaled run is refused. */
   readonly obstacles: readonly ScalingObstacle[];
 }

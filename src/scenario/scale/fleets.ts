@@ -11,7 +11,14 @@ import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts"
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
-import { clientGroupsOf, isStore, systemsOf, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  clientGroupsOf,
+  isStore,
+  systemsBehind,
+  systemsOf,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
 
 /** Interchangeable replicas or clients, whose number must stay in proportion to the load. */
 export interface Fleet {
@@ -38,7 +45,10 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
-  const findings = [...systems.map(examineSystem), ...groups.map((group) => examineClients(group, scenario))];
+  const findings = [
+    ...systems.map((system) => examineSystem(system, systems)),
+    ...groups.map((group) => examineClients(group, scenario)),
+  ];
   const wholes = new Set(["all", ...[...systems, ...groups].flatMap(({ name }) => name ?? [])]);
   return {
     fleets: findings.flatMap(({ fleet }) => fleet ?? []),
@@ -71,7 +81,7 @@ function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] 
   return condition ? [refusal(path, reason)] : [];
 }
 
-function examineSystem(system: System): Findings {
+function examineSystem(system: System, systems: readonly System[]): Findings {
   const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
   const entry = programs[settings.program]!;
   if (entry.scaling === undefined || "reason" in entry.scaling) {
@@ -99,6 +109,12 @@ function examineSystem(system: System): Findings {
     problems: [
       ...scaling.obstacles.map(({ at, reason }) => refusal([...optionsAt, ...at], reason)),
       ...sharedLayers,
+      ...fanOutProblems(system, scaling.parallelCalls ?? [], systems),
+      ...entry
+        .calls(settings.options)
+        .flatMap(({ policy, policyAt = [] }) =>
+          hedgingProblems(policy as CallPolicy | undefined, [...optionsAt, ...policyAt]),
+        ),
       ...refuseIf(isFleet && typeof nodes !== "number", nodesAt, "it must be a number, not a list of names"),
       ...Object.entries({ nodeOptions, initiallyDown, clocks }).flatMap(([key, value]) =>
         refuseIf(isSet(value), [...path, key], NOT_UNIFORM),
@@ -106,6 +122,34 @@ function examineSystem(system: System): Findings {
       ...refuseIf(isSet(cpuPerEvent), [...path, "cpuPerEvent"], NOT_VALIDATED),
     ],
   };
+}
+
+/** Refuses parallel calls that reach the same system, directly or not. */
+function fanOutProblems(
+  { name, path }: System,
+  targets: readonly string[],
+  systems: readonly System[],
+): Diagnostic[] {
+  const reached = new Set<System>();
+  for (const target of targets) {
+    const callee = systems.find((system) => system.name === target)!;
+    for (const system of [callee, ...systemsBehind(callee, systems)]) {
+      if (reached.has(system))
+        return [
+          refusal(path, `its parallel calls to ${system.name} would concentrate on fewer replicas`, name),
+        ];
+      reached.add(system);
+    }
+  }
+  return [];
+}
+
+/** The smallest scaled fleet has this many replicas. */
+const MAX_HEDGED_ATTEMPTS = 3;
+
+function hedgingProblems(policy: CallPolicy | undefined, path: Path): Diagnostic[] {
+  const reason = `more than ${MAX_HEDGED_ATTEMPTS} copies of a request would concentrate on fewer replicas`;
+  return refuseIf((policy?.hedging?.maxAttempts ?? 0) > MAX_HEDGED_ATTEMPTS, [...path, "hedging"], reason);
 }
 
 /** The keys of a client group that scale with any value. */
@@ -141,14 +185,18 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
     if (key === "kind") return kind !== "key-value" && NOT_VALIDATED;
     return !CLIENT_KEYS.has(key) && NOT_VALIDATED;
   };
+  const policy = clientPolicies(workload).group;
   // The number of open-loop clients matters only if each one counts its own requests.
-  const isFleet = "thinkTime" in keys || statefulLayers(clientPolicies(workload).group).length > 0;
+  const isFleet = "thinkTime" in keys || statefulLayers(policy).length > 0;
   return {
     fleet: isFleet ? { name, path: sizeAt, size: group.count } : undefined,
-    problems: Object.entries(keys).flatMap(([key, value]) => {
-      const reason = reasonFor(key, value);
-      return reason === false ? [] : [refusal([...path, key], reason)];
-    }),
+    problems: [
+      ...Object.entries(keys).flatMap(([key, value]) => {
+        const reason = reasonFor(key, value);
+        return reason === false ? [] : [refusal([...path, key], reason)];
+      }),
+      ...hedgingProblems(policy, [...path, "policy"]),
+    ],
   };
 }
 

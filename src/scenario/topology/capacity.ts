@@ -145,6 +145,8 @@ interface LoadSettings {
   readonly overrides?: object;
   readonly script?: readonly unknown[];
   readonly maxOperations?: number;
+  readonly from?: number;
+  readonly until?: number;
 }
 
 const settingsOf = ({ workload }: ClientGroup): LoadSettings => workload;
@@ -237,7 +239,7 @@ class FlowModel {
 
   #arrivalsOf(group: ClientGroup): Arrivals {
     const { rate = 0, thinkTime, mix = {}, endpointMix, maxOperations } = settingsOf(group);
-    const { target, readTarget, overrides = {}, script = [] } = settingsOf(group);
+    const { target, readTarget, overrides = {}, script = [], from = 0, until = Infinity } = settingsOf(group);
     const system = this.#systems.get(group.calls)!;
     const operations =
       endpointMix ?? Object.entries(mix).map(([f, weight = 0]) => ({ f, weight, endpoint: undefined }));
@@ -259,6 +261,7 @@ class FlowModel {
       maxOperations,
       script: script.length > 0,
     });
+    if (from >= Math.min(until, this.#scenario.untilUs)) return [];
     const latencyUs = sum(
       shares.map(([{ demand }, share]) => share * (this.#roundTripUs + demand.latencyUs)),
     );

@@ -107,6 +107,9 @@ function demandOfStep(
     case "lease":
       context.omit({ [`locks.${step.name}`]: true });
       return inner(step.body);
+    case "fallback":
+      context.omit({ "endpoints (fallback steps)": step.fallback !== undefined });
+      return inner(step.body);
     case "renew":
       return NO_DEMAND;
     default:

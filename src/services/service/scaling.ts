@@ -29,10 +29,12 @@ const STEP_OBSTACLES: Record<Step["kind"], string | false> = {
 /** A service is a fleet. Limits and policies apply to each replica, so they carry over as they are. */
 export function serviceScaling(options: ServiceOptions): Scaling {
   const { concurrency, cores = Infinity, pools, locks, tenantWeights, rateLimit } = options;
-  const [endpoints = false] = planOf(options).steps.flatMap(({ kind }) => STEP_OBSTACLES[kind] || []);
+  const { steps, sites, edges } = planOf(options);
+  const [endpoints = false] = steps.flatMap(({ kind }) => STEP_OBSTACLES[kind] || []);
   return {
     replicas: "divided",
     concurrency: Math.min(concurrency, cores, ...Object.values(pools).map(({ size }) => size)),
+    parallelCalls: sites.flatMap(({ hasSiblings, edge }) => (hasSiblings ? edges[edge]!.to : [])),
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,

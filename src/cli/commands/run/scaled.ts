@@ -1,3 +1,4 @@
+import { formatNumber } from "../../../base/index.ts";
 import {
   asMetricErrors,
   describeScale,
@@ -32,6 +33,11 @@ export async function runScaled(name: string, options: RepeatOptions & ScaleFlag
   const timeLimitMs = parseTimeLimit(options.timeLimit);
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const experiment = new ScaledRun(plan.value, { ...(seeds !== undefined && { seeds }), confirms });
+  if (experiment.cost > 1)
+    printLine(
+      `Warning: this fleet is small, so the scaled runs cost as much as ${formatNumber(experiment.cost)} full-size runs.`,
+      true,
+    );
   const outcome = await executeRuns(experiment, plan.value.source, options, {
     timeLimitMs: timeLimitMs.value,
   });
