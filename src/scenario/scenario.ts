@@ -36,6 +36,8 @@ export interface Scenario {
      * operation started, in addition to a fixed allowance.
      */
     readonly pendingEventsPerOperation: number;
+    /** The pending events that health checks add to that allowance. Absent if there are none. */
+    readonly pendingChecks?: number;
   };
   /** Replica names. A node's ID is its index in `replicas` followed by `clients`. */
   readonly replicas: readonly string[];

@@ -7,6 +7,7 @@ import { isPlainValue } from "../edit/flow-text.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { schemasAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
+import { checkBackendMemory, countPendingChecks } from "../validate/backends.ts";
 import { checkNames } from "../validate/names.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import type { ParseOptions } from "./parse-scenario.ts";
@@ -52,6 +53,7 @@ export function validateScenarioData(
   const named = isRemeasured ? { ...values, pair: undefined } : values;
   const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
   const all = [...problems, ...linked.problems, ...checked.problems];
+  if (all.length === 0) pushAll(all, checkBackendMemory(values as ScenarioDocument));
   return all.length > 0
     ? { problems: all }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
@@ -99,6 +101,7 @@ function toScenario(
   options: ParseOptions,
 ): Scenario {
   const { limits, until } = document.run;
+  const pendingChecks = countPendingChecks(document);
   const { faults: writtenFaults = [] } = yaml.data as {
     readonly faults?: Scenario["writtenFaults"];
   };
@@ -119,6 +122,7 @@ function toScenario(
       events: limits.events ?? Infinity,
       memoryBytes: limits.memory,
       pendingEventsPerOperation: limits.pendingEventsPerOperation,
+      ...(pendingChecks > 0 && { pendingChecks }),
     },
     replicas: checked.replicas,
     clients: checked.clients,

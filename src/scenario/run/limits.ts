@@ -71,7 +71,8 @@ export function findExceededLimit(
     const maxEvents = BASE_EVENTS + EVENTS_PER_OPERATION * started + EVENTS_PER_NODE_SECOND * nodeSeconds;
     if (events >= maxEvents) return `${maxEvents} events`;
   }
-  const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * started;
+  const maxPending =
+    BASE_PENDING_EVENTS + (limits.pendingChecks ?? 0) + limits.pendingEventsPerOperation * started;
   // The clients of a shared node can exceed the base limit with just their think timers, so those do not count.
   const excess = events % LIMIT_CHECK_INTERVAL === 0 ? cluster.kernel.queue.count - maxPending : 0;
   if (excess > 0 && excess > countClients(cluster.nodes.filter(({ spec }) => spec.users !== undefined)))

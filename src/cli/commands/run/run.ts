@@ -494,7 +494,8 @@ export function formatStopCause(limit: string): string {
   if (limit === LIVELOCK_LIMIT)
     return `virtual time is not advancing: ${limit}. A repeating event requires a delay greater than 0, and so does a step with a very large \`repeat\``;
   if (limit === WALL_TIME) return "the wall time limit was reached (--time-limit)";
-  const setting = limit.endsWith("heap") ? "--max-old-space-size in NODE_OPTIONS" : "run.limits";
+  const key = limit.includes(" pending events ") ? "run.limits.pendingEventsPerOperation" : "run.limits";
+  const setting = limit.endsWith("heap") ? "--max-old-space-size in NODE_OPTIONS" : key;
   return `the limit of ${limit} was reached (${setting})`;
 }
 

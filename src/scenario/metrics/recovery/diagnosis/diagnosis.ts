@@ -857,6 +857,8 @@ function withOtherCauses(
         describeBlocking(components, evidence.active) ??
         describeLoss(evidence))
       : describeLateWithoutLimits(resources, next, components, evidence, controls));
+  // Requests that are still in flight at the end of the control run have not failed.
+  if ((cause ?? next) === undefined && !(failureRatio(control.components, window) > 0)) return found;
   const [before, after] = [succeeded, relieved].map((fraction) => formatPercent(fraction, 0));
   const outcome = `${after!} of the requests succeed${before === after ? ", as in this run" : ` instead of ${before!}`}`;
   const limit = next && (next.kind === "work" ? `the capacity of ${nameOf(next)}` : nameOf(next));
