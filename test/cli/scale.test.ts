@@ -14,7 +14,7 @@ it("labels a scaled run, confirms it at full size, and reruns it", async () => {
   const flags = [write("fleet.yaml", text), "--scale", "1/20", "--confirm"];
   const { code, out } = await run("run", ...flags);
   expect(out).toContain("1/20 (shop: 5 of 100) and 1/6.67 (shop: 15 of 100)");
-  expect(out).toMatch(/goodput +[12],\d{3} \S+ +± \S+ \S+ +full size: [12],\d{3}/);
+  expect(out).toMatch(/goodput +[12],\d{3} per s +± \d+ per s +full size: [12],\d{3}/);
   expect([code, out]).toEqual([0, expect.stringContaining("Confirmed")]);
   const saved = write("scaled.json", (await run("run", ...flags, "--json")).out);
   expect(await run("rerun", saved)).toMatchObject({
