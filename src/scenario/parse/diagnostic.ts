@@ -1,3 +1,4 @@
+import type * as z from "zod";
 import { nearestName, type InputError } from "../../base/index.ts";
 import { formatPath, locatePath, type Path } from "./source-location.ts";
 import type { Setting } from "../settings/settings.ts";
@@ -24,6 +25,27 @@ export interface Diagnostic {
    * name to suggest. It is a function because it is expensive and many diagnostics are never reported.
    */
   readonly getHint?: () => string | undefined;
+  /** Returns the detailed diagnostics that replace this one in a report. See `schemaViolation`. */
+  readonly explain?: (explainer: SchemaExplainer) => readonly Diagnostic[];
+}
+
+/** Describes how data violates the scenario's schema. */
+export interface SchemaExplainer {
+  readonly toProblems: (issues: readonly z.core.$ZodIssue[], prefix: Path, data: unknown) => Diagnostic[];
+  readonly unknownKey: (path: Path, data: unknown) => Diagnostic;
+}
+
+/**
+ * Returns a diagnostic that is described only if it is reported. The web app can then open a valid scenario without
+ * loading the code that describes invalid ones.
+ */
+export function schemaViolation(path: Path, explain: NonNullable<Diagnostic["explain"]>): Diagnostic {
+  return { path, problem: "the value does not match the schema", explain };
+}
+
+export function missing(path: Path): Diagnostic {
+  const key = String(path.at(-1));
+  return { path: path.slice(0, -1), atKey: true, problem: `"${key}" is missing`, missing: key };
 }
 
 /** An error in a string, with its character offset. */

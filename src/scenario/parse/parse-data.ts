@@ -9,10 +9,9 @@ import { schemasAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
 import { checkBackendMemory, countPendingChecks } from "../validate/backends.ts";
 import { checkNames } from "../validate/names.ts";
-import type { Diagnostic } from "./diagnostic.ts";
+import { missing, schemaViolation, type Diagnostic } from "./diagnostic.ts";
 import type { ParseOptions } from "./parse-scenario.ts";
 import type { Sections } from "./parsed-sections.ts";
-import { missing, toProblems, unknownKey } from "./schema-diagnostics.ts";
 import { parsePath, valueAtPath } from "./source-location.ts";
 import type { ScenarioData, ValueParser } from "./yaml-text.ts";
 
@@ -73,12 +72,16 @@ function parseSections(
   const problems: Diagnostic[] = [];
   const { sections } = scenarioFormat();
   for (const key of Object.keys(data))
-    if (!Object.hasOwn(sections, key)) problems.push(unknownKey([key], data));
+    if (!Object.hasOwn(sections, key))
+      problems.push(schemaViolation([key], ({ unknownKey }) => [unknownKey([key], data)]));
   for (const name of Object.keys(sections) as SectionName[]) {
     const parsed = parseSection(name, sections[name], data[name]);
     if (parsed.success) values[name] = parsed.data;
     else if (data[name] === undefined) problems.push(missing([name]));
-    else pushAll(problems, toProblems(parsed.error.issues, [name], data));
+    else
+      problems.push(
+        schemaViolation([name], ({ toProblems }) => toProblems(parsed.error.issues, [name], data)),
+      );
     if (!parsed.success && name === "faults") values[name] = parseValidFaults(data[name]);
   }
   return { values, problems };

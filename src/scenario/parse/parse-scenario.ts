@@ -8,6 +8,7 @@ import type { SettingText } from "../settings/settings.ts";
 import { explainOldNames, migrateScenario } from "../migrate/migrate.ts";
 import { isCourseFile } from "../migrate/v1-web-app.ts";
 import { readYaml, type YamlText } from "./yaml-text.ts";
+import { schemaExplainer } from "./schema-diagnostics.ts";
 import { validateScenarioData } from "./parse-data.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 
@@ -106,8 +107,10 @@ function parseCurrentVersion(yaml: YamlText, options: ParseOptions): Result<Scen
   if (!applied.ok) return applied;
   const { edited, settings } = applied.value;
   const { scenario, problems } = validateScenarioData({ ...edited, original }, options, parseSettingValue);
-  if (scenario === undefined)
-    return err(explainOldNames(toInputErrors(problems, yaml, settings).slice(0, MAX_REPORTED_ERRORS), yaml));
+  if (scenario === undefined) {
+    const explained = problems.flatMap((problem) => problem.explain?.(schemaExplainer) ?? problem);
+    return err(explainOldNames(toInputErrors(explained, yaml, settings).slice(0, MAX_REPORTED_ERRORS), yaml));
+  }
   recordFaultLines(scenario, edited);
   return ok(scenario);
 }

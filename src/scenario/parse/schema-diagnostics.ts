@@ -4,7 +4,7 @@ import { NAME } from "../../runtime/index.ts";
 import { keysAt, schemasAt } from "../schema/json-schema.ts";
 import { findTermAlias } from "../schema/aliases.ts";
 import { programs } from "../programs.ts";
-import type { Diagnostic } from "./diagnostic.ts";
+import { missing, type Diagnostic, type SchemaExplainer } from "./diagnostic.ts";
 import { valueAtPath, type Path } from "./source-location.ts";
 import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
@@ -30,8 +30,10 @@ const DEFAULT_UNION_MESSAGE = "Invalid input";
 
 type Issue = z.core.$ZodIssue;
 
+export const schemaExplainer: SchemaExplainer = { toProblems, unknownKey };
+
 /** Converts Zod issues for the data at `prefix` into diagnostics. */
-export function toProblems(issues: readonly Issue[], prefix: Path, data: unknown): Diagnostic[] {
+function toProblems(issues: readonly Issue[], prefix: Path, data: unknown): Diagnostic[] {
   return issues.flatMap((issue) => issueToDiagnostics(issue, [...prefix, ...(issue.path as Path)], data));
 }
 
@@ -84,7 +86,7 @@ function toName(text: string): string | undefined {
   return NAME.test(name) && !NAME.test(text) ? name : undefined;
 }
 
-export function unknownKey(path: Path, data: unknown): Diagnostic {
+function unknownKey(path: Path, data: unknown): Diagnostic {
   const key = String(path.at(-1));
   const map = path.slice(0, -1);
   const accepted = reconfigureTargets("clients", map, data) === undefined ? keysAt(map, data) : ["policy"];
@@ -227,11 +229,6 @@ function optionsWith(key: string, program: string): string[] {
     .flatMap((option) => [[option], [option, "NAME"]])
     .filter((path) => keysAt([...at, ...path], data).includes(key))
     .map((path) => path.join("."));
-}
-
-export function missing(path: Path): Diagnostic {
-  const key = String(path.at(-1));
-  return { path: path.slice(0, -1), atKey: true, problem: `"${key}" is missing`, missing: key };
 }
 
 const NOUNS: Readonly<Record<string, string>> = {

@@ -7,9 +7,14 @@ import {
   type ProgramEntry,
 } from "../../runtime/index.ts";
 import { LINK_KEYWORDS } from "./network.ts";
-import { toProblems } from "../parse/schema-diagnostics.ts";
 import { valueAtPath, type Path } from "../parse/source-location.ts";
-import { unknownItems, unknownKeys, unknownValue, type Diagnostic } from "../parse/diagnostic.ts";
+import {
+  schemaViolation,
+  unknownItems,
+  unknownKeys,
+  unknownValue,
+  type Diagnostic,
+} from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
@@ -93,9 +98,13 @@ function checkOptionsOf(
         : entry.link!(parsed.data, linked, Object.keys({ ...common, ...own }));
     }
     const merged = { cluster: { program, options: { ...common, ...own } } };
-    const found = toProblems(parsed.error.issues, OPTIONS_PATH, merged);
     problems.push(
-      ...found.map((one) => ({ ...one, path: [...path, ...one.path.slice(OPTIONS_PATH.length)] })),
+      schemaViolation(path, ({ toProblems }) =>
+        toProblems(parsed.error.issues, OPTIONS_PATH, merged).map((one) => ({
+          ...one,
+          path: [...path, ...one.path.slice(OPTIONS_PATH.length)],
+        })),
+      ),
     );
     return undefined;
   });

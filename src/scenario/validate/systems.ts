@@ -1,11 +1,10 @@
 import { reachable } from "../../base/index.ts";
 import type { Program, SystemCall } from "../../runtime/index.ts";
 import { optionProblem } from "./nodes.ts";
-import { missing } from "../parse/schema-diagnostics.ts";
 import { programServesClients } from "./program.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
-import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import { missing, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { systemsBehind, callersOf, type ClientGroup, type System } from "../topology/systems.ts";
