@@ -147,8 +147,8 @@ export function toInputErrors(
   );
   return errors
     .filter((_, index) => {
-      const { path, missing } = located[index]!;
-      return missing === undefined || !misspelled.has(formatPath([...path, missing]));
+      const { path, missing: key } = located[index]!;
+      return key === undefined || !misspelled.has(formatPath([...path, key]));
     })
     .sort((a, b) => a.line - b.line || a.column - b.column);
 }
