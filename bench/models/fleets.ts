@@ -28,8 +28,8 @@ const MEAN_MS = 50;
 const THINK_S = 5;
 const RETRIES = { timeout: "500ms", retry: { maxAttempts: 3 } };
 
-const balanced = (algorithm: string): Feature => ({
-  others: { proxy: { program: "load-balancer", replicas: 2, calls: "api", algorithm } },
+const balanced = (algorithm: string, replicas = 1): Feature => ({
+  others: { proxy: { program: "load-balancer", replicas, calls: "api", algorithm } },
   clients: { calls: "proxy" },
 });
 const limited = (service: Settings): Feature => ({ service, isProtected: true });
@@ -56,8 +56,8 @@ const FEATURES: Readonly<Record<string, (shape: Shape) => Feature>> = {
   }),
   crash: ({ faultMs }) => ({ fault: { crash: "api", for: `${faultMs}ms` }, isProtected: true }),
   "round robin": () => balanced("round-robin"),
-  "random balancer": () => balanced("random"),
-  "two choices": () => balanced("power-of-two-choices"),
+  "random balancer": () => balanced("random", 2),
+  "two choices": () => balanced("power-of-two-choices", 2),
   "least connections": () => balanced("least-connections"),
   "two tiers": (shape) => frontend(shape, { calls: "api", policy: RETRIES }),
   "pool and fallback": (shape) => ({

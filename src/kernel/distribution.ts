@@ -116,8 +116,12 @@ export function meanUs(distribution: Distribution): number {
     case "uniform":
       return (distribution.lowUs + distribution.highUs) / 2;
     case "exponential":
-    case "normal":
       return distribution.meanUs;
+    case "normal":
+      return (
+        distribution.meanUs +
+        distribution.deviationUs * normalLoss(distribution.meanUs / distribution.deviationUs)
+      );
     case "lognormal":
       return distribution.medianUs * exp((distribution.sigma * distribution.sigma) / 2);
     case "pareto":
@@ -129,8 +133,21 @@ export function meanUs(distribution: Distribution): number {
     case "mix":
       return distribution.parts.reduce((total, [weight, part]) => total + weight * meanUs(part), 0);
     case "sum":
-      return distribution.parts.reduce((total, part) => total + meanUs(part), 0);
+      return distribution.parts.reduce(
+        (total, part) => total + (part.kind === "normal" ? part.meanUs : meanUs(part)),
+        0,
+      );
   }
+}
+
+/**
+ * Returns E[max(0, Z - z)] for a standard normal Z, to within 0.0001. It is what the mean gains, in standard deviations,
+ * because a negative sample counts as 0. In a sum, that applies only to the total.
+ */
+function normalLoss(z: number): number {
+  let loss = 0;
+  for (let t = z + 0.005; t < 4.5; t += 0.01) loss += (t - z) * exp((-t * t) / 2);
+  return (0.01 * loss) / Math.sqrt(2 * Math.PI);
 }
 
 function choose(parts: readonly (readonly [number, Distribution])[], random: number): Distribution {

@@ -173,6 +173,7 @@ export {
   decideWithin,
   metricsOfClaim,
   rarestEvents,
+  tailFraction,
   isProportionalMetric,
   whyClaimDoesNotScale,
   whyMetricDoesNotScale,

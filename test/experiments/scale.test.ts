@@ -103,7 +103,7 @@ describe("a scaled run", () => {
         ...lossSystem,
         services: { api },
         clients: { ...lossSystem.clients, idle: { calls: "api", rate: "0.001/s" } },
-        metrics: ["goodput of idle"],
+        metrics: ["goodput of idle", "latency p99.9"],
         run: { until: "2s" },
         claims,
       },
@@ -112,6 +112,7 @@ describe("a scaled run", () => {
     expect(result.metrics["error-rate to 1s"]!.value).toBe(0);
     // Two runs of 2 s at 1.5% of the size could miss 3 events.
     expect(result.metrics["goodput of idle"]).toEqual({ value: 0, error: 3 / (2 * 0.015 * 2) });
+    expect(result.metrics["latency p99.9"]!.whyUnknown).toContain("too few for this percentile");
     expect(result.claims["No failures"]!.verdict).toBe("unknown");
   });
 
@@ -166,6 +167,7 @@ describe("a scaled threshold search", () => {
     "metric(operations-fail) == 0",
     "metric(operations-fail) < 20",
     "metric(availability) > 0.9999",
+    "metric(latency p99.9) < 1s",
   ])("is inconclusive for %s, which depends on rare events", async (condition) => {
     const result = await findThreshold(lossSystem, { ...search, set: small, condition, maxRuns: 8 });
     expect([result.kind, result.scaled!.isTooRare]).toEqual(["undecided", true]);

@@ -193,3 +193,11 @@ describe("random streams", () => {
     ]);
   });
 });
+
+it.each([
+  ["normal(20ms, 30ms)", 24_534],
+  ["normal(0ms, 10ms)", 3_989],
+  ["normal(500ms, 50ms)", 500_000],
+])("the mean of %s counts negative samples as 0", (text, expectedUs) => {
+  expect(meanUs(parsed(text))).toBeCloseTo(expectedUs, -1);
+});

@@ -113,6 +113,11 @@ it.each([
   expect(percentsOf(estimate)["x concurrency"]).toBe(percent);
 });
 
+it("ignores the part of a load profile after the end of the run", () => {
+  const estimate = estimateOf(DB, "u: { calls: db, rate: [[0s, 0/s], [40s, 200/s]] }");
+  expect(percentsOf(estimate)).toEqual({ "db concurrency": "50" });
+});
+
 it("leaves out a group that starts after the end of the run", () => {
   const estimate = estimateOf(
     DB,

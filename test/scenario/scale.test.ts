@@ -5,7 +5,7 @@ import { parseScenario, scaleScenario, type RunScale, type SettingText } from ".
 const text = `lightcone: 2
 title: A large shop
 services:
-  proxy: { program: load-balancer, replicas: 2, calls: web }
+  proxy: { program: load-balancer, replicas: 2, calls: web, algorithm: random }
   web: { replicas: 200, concurrency: 8, serviceTime: 5ms, calls: api }
   api: { replicas: 500, concurrency: 16, serviceTime: 50ms, rateLimit: 300/s }
 clients:
@@ -99,6 +99,11 @@ test.each([
     "services.proxy.algorithm",
     "consistent-hash",
     "services.proxy.algorithm does not scale: the load of a hot key",
+  ],
+  [
+    "services.proxy.algorithm",
+    "round-robin",
+    "several load balancers visit the replicas of web in the same order",
   ],
   ["services.proxy.preset", "nginx", "services.proxy.passiveHealthCheck does not scale"],
   [

@@ -3,6 +3,7 @@ import {
   columnsOf,
   decideWithin,
   metricsOfClaim,
+  tailFraction,
   maxOfMetric,
   fleetsOf,
   isBooleanMetric,
@@ -65,6 +66,8 @@ export interface ScaledRunResult extends Pick<ScaledRunPlan, "scales" | "omitted
 /** Always measured. `availability` also reveals a collapse. */
 const STANDARD_METRICS = ["goodput", "availability", "latency p50", "latency p99"];
 export const DEFAULT_SCALED_SEEDS = 5;
+/** Each run at the larger scale must have this many requests beyond a percentile to measure it. */
+const MIN_TAIL_REQUESTS = 3;
 const MIN_LOAD_MARGIN = 0.05;
 const MAX_LOAD_MARGIN = 0.25;
 /** The relative error of a percentile that is estimated from a histogram. See `Metric.isEstimated`. */
@@ -249,6 +252,12 @@ export class ScaledRun implements Experiment {
     }
     if (isBooleanMetric(text))
       return new Set(values).size === 1 ? { value: values[0]!, error: 0 } : { whyUnknown: NEAR_THRESHOLD };
+    const tail = tailFraction(metricNameOf(text)) ?? Infinity;
+    const covered = Math.min(
+      ...rows.slice(seeds, 2 * seeds).map((row) => row.coverage?.[text]?.covered ?? Infinity),
+    );
+    if (tail * covered < MIN_TAIL_REQUESTS)
+      return { whyUnknown: `a scaled run has only ${covered} requests, too few for this percentile` };
     const [smaller, larger] = [0, seeds].map((from) =>
       meanInterval(createTally(values.slice(from, from + seeds)), CONFIDENCE)!,
     );

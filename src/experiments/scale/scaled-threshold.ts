@@ -304,7 +304,7 @@ export function describeScaling(
 ): string[] {
   if (isTooRare)
     return [
-      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Compare a count or a fraction with a less strict limit, or use a larger scale or full size.`,
+      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Use a lower percentile or a less strict limit on a count or fraction, or a larger scale or full size.`,
     ];
   const findings = searches.map(
     (search) =>

@@ -10,6 +10,8 @@ export interface Scaling {
   readonly concurrency?: number;
   /** The system that each call goes to, for the calls that one request can make at the same time. */
   readonly parallelCalls?: readonly string[];
+  /** The system whose replicas each node visits in a fixed order, if any. */
+  readonly rotatesOver?: string | undefined;
   /** The options in use that do not scale. If there are any, a scaled run is refused. */
   readonly obstacles: readonly ScalingObstacle[];
 }

@@ -2,6 +2,7 @@
  * Decides whether a scenario can be scaled down. Scaling must leave the load on each replica, and on each caller that
  * keeps state about its calls, as it is at full size. See docs/scaling.md.
  */
+import { sum } from "../../base/index.ts";
 import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -109,6 +110,11 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
     problems: [
       ...scaling.obstacles.map(({ at, reason }) => refusal([...optionsAt, ...at], reason)),
       ...sharedLayers,
+      ...refuseIf(
+        scaling.rotatesOver !== undefined && countRotating(scaling.rotatesOver, systems) > 1,
+        nodesAt,
+        `several load balancers visit the replicas of ${scaling.rotatesOver} in the same order, and how often they collide depends on the size of the fleet. Use one, or a random algorithm`,
+      ),
       ...fanOutProblems(system, scaling.parallelCalls ?? [], systems),
       ...entry
         .calls(settings.options)
@@ -122,6 +128,18 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
       ...refuseIf(isSet(cpuPerEvent), [...path, "cpuPerEvent"], NOT_VALIDATED),
     ],
   };
+}
+
+/** Returns the number of nodes that visit the replicas of a system in a fixed order. */
+function countRotating(target: string, systems: readonly System[]): number {
+  return sum(
+    systems.map(({ settings, replicas }) => {
+      const { scaling } = programs[settings.program]!;
+      return typeof scaling === "function" && scaling(settings.options).rotatesOver === target
+        ? replicas.length
+        : 0;
+    }),
+  );
 }
 
 /** Refuses parallel calls that reach the same system, directly or not. */

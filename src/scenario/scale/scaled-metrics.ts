@@ -10,9 +10,9 @@ import { argumentsToClauses, type MetricRequest } from "../metrics/metric-reques
 import type { Scenario, Verdict } from "../scenario.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
 
-/** Durations that describe a typical request or the whole fleet. Minimums and maximums depend on the sample size. */
+/** Durations that describe a typical request or the whole fleet. Extremes and the standard deviation depend on rare requests. */
 const SIZE_INDEPENDENT =
-  /^((\w+-)?latency (mean|sd|p[\d.]+)|(queue|service|network|backoff|pool-wait|retry|recovery)-time|recovered)$/;
+  /^((\w+-)?latency (mean|p[\d.]+)|(queue|service|network|backoff|pool-wait|retry|recovery)-time|recovered)$/;
 
 /** Totals over all requests. */
 const TOTALS =
@@ -114,9 +114,15 @@ export function decideWithin(
   return holds === undefined ? "unknown" : holds === true ? "valid" : "invalid";
 }
 
+/** Returns the fraction of requests beyond a percentile, such as 0.01 for `latency p99`. Undefined for other metrics. */
+export function tailFraction(name: string): number | undefined {
+  const percentile = / p([\d.]+)$/.exec(name)?.[1];
+  return percentile === undefined ? undefined : 1 - Number(percentile) / 100;
+}
+
 /**
  * Returns the smallest number of events on which a condition depends in a full-size run that starts `requests` requests.
- * For example, `metric(availability) > 0.999` depends on one failure per 1,000 requests. The result is 0 if a count or a
+ * For example, `metric(availability) > 0.999` depends on one failure per 1,000 requests, and so does `latency p99.9` on one slow request. The result is 0 if a count or a
  * fraction is used in any other way than in a comparison with a number, and Infinity if there is none.
  */
 export function rarestEvents(expression: Expression<Call>, requests: number, untilUs: number): number {
@@ -129,16 +135,22 @@ export function rarestEvents(expression: Expression<Call>, requests: number, unt
     return Math.min(
       ...[expression.left, expression.right].map((side) => rarestEvents(side, requests, untilUs)),
     );
+  const within = ({ fromUs = 0, toUs = untilUs }: MetricRequest): number =>
+    (requests * (toUs - fromUs)) / untilUs;
   const counted = referencesIn(expression).find(isCounted);
-  if (counted === undefined) return Infinity;
+  if (counted === undefined)
+    return Math.min(
+      ...referencesIn(expression).map(
+        ({ metric }) => (tailFraction(metric!.name) ?? Infinity) * within(metric!),
+      ),
+    );
   const sides =
     expression.kind === "binary" && /^[<>]/.test(expression.operator)
       ? [expression.left, expression.right]
       : [];
   const [bound] = sides.flatMap((side) => literalNumber(side) ?? []);
   if (bound === undefined || !sides.some(({ kind }) => kind === "reference")) return 0;
-  const { name, fromUs = 0, toUs = untilUs } = counted.metric!;
-  return knownMetric(name)!.isFraction
-    ? (Math.min(bound, 1 - bound) * requests * (toUs - fromUs)) / untilUs
+  return knownMetric(counted.metric!.name)!.isFraction
+    ? Math.min(bound, 1 - bound) * within(counted.metric!)
     : bound;
 }

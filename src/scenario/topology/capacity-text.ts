@@ -43,7 +43,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     resources.some(({ isLowerBound }) => isLowerBound) &&
       "≥ marks a resource that is held while requests wait for another one. Queueing raises its utilization.",
     hasClosedLoop &&
-      "The total load of closed-loop clients is an upper bound, because queueing slows them down.",
+      "Queueing lowers the load of closed-loop clients. Rejections and timeouts raise it, because those requests return sooner.",
     omitted.length > 0 && `Not included: ${formatList(omitted)}.`,
   ];
   return {

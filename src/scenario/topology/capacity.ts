@@ -2,7 +2,7 @@
  * Estimates the utilization of every resource without a simulation, from the operational laws (Denning & Buzen 1978):
  * the forced flow law gives each system's load, and the utilization law each resource's utilization.
  */
-import { sum } from "../../base/index.ts";
+import { rateAt, sum, type RateCurve } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
 import {
   holding,
@@ -102,6 +102,14 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
     ),
     omitted: Array.from(omitted),
   };
+}
+
+/** Returns the highest rate of a load profile up to `untilUs`. */
+function peakRate(curve: RateCurve, untilUs: number): number {
+  return curve.reduce(
+    (peak, [timeUs, rate]) => (timeUs <= untilUs ? Math.max(peak, rate) : peak),
+    rateAt(curve, untilUs),
+  );
 }
 
 const nameOf = ({ name = "cluster" }: System): string => name;
@@ -271,7 +279,7 @@ class FlowModel {
         ? group.count / Math.max(1, meanUs(thinkTime) + latencyUs)
         : typeof rate === "number"
           ? rate
-          : rate.reduce((peak, [, one]) => Math.max(peak, one), 0);
+          : peakRate(rate, this.#scenario.untilUs);
     return shares.map(([visit, share]) => [visit, share * perUs]);
   }
 

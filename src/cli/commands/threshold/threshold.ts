@@ -296,6 +296,9 @@ function scaledFindings(
   return [
     ...headline,
     ...describeScaling(result, show),
+    ...(options.confirm === true && scaled.confirmation === undefined
+      ? ["Not confirmed: there is no interval to test at full size."]
+      : []),
     `A safe value needs full-size runs, because a small fleet is noisier.${options.confirm === true ? "" : " To test this result at full size, add --confirm."}`,
   ];
 }
