@@ -70,7 +70,7 @@ export function runExtra(
     const exceeded = limits && findExceededLimit({ limits }, cluster);
     if (exceeded !== undefined) return stop(`exceeded the limit of ${exceeded}`, RAISE_LIMITS_ADVICE);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
-    onProgress?.(name, cluster, untilUs);
+    if (cluster.events >= nextCheckAt) onProgress?.(name, cluster, untilUs);
   }
 }
 
