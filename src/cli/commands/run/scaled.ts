@@ -45,11 +45,12 @@ export async function runScaled(name: string, options: RepeatOptions & ScaleFlag
   const result = experiment.result();
   const { ended, wallMs } = outcome;
   const { title } = plan.value;
+  const digest = digestResult(result, ended === undefined);
   if (json)
     printJson({
       title,
       ...resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`),
-      digest: digestResult(result, ended === undefined),
+      digest,
       ...result,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
