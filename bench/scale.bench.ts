@@ -39,16 +39,13 @@ for (const [name, row] of Object.entries(ROWS))
 
 function scaledThreshold(): void {
   const count = size(500);
-  const file = [
-    `${FOLDER}/fleet-storm.yaml`,
-    ...set(`services.api.replicas=${count}`, `clients.users.rate=${200 * count}/s`),
-  ];
+  const file = [`${FOLDER}/fleet-storm.yaml`, ...set(`services.api.replicas=${count}`)];
   const vary = ["--vary", `clients.users.rate=${100 * count}/s..${300 * count}/s`];
   const flags = [...file, ...vary, "--condition", "recovered", "--scale", "auto"];
   const { search, confirmed, run } = measureCommands({
     search: current("threshold", ...flags),
     confirmed: current("threshold", ...flags, "--confirm"),
-    run: current("run", ...file),
+    run: current("run", ...file, ...set(`clients.users.rate=${200 * count}/s`)),
   });
   reportRatio("scaled threshold search ÷ one full-size run", "seconds", search, run, 2);
   const { error = Infinity, confirmation } = confirmed.output["scaled"] as ScaledThresholdResult["scaled"];
