@@ -24,11 +24,10 @@ import { observedBounds, observedValue } from "../sweep/cell.ts";
 import { parseCombination, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
 import { chooseScales, sizeError, type ScalePair, type ScaleRequest } from "./scales.ts";
 
-export interface ScaledRunPlan {
+export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted"> {
   /** The source to run. It has only the metrics and claims that scale. */
   readonly source: SweepSource;
   readonly title: string;
-  readonly scales: ScalePair;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
   readonly metrics: readonly {
@@ -39,8 +38,6 @@ export interface ScaledRunPlan {
   }[];
   /** The claims, by the name that `SweepRow.claims` uses. */
   readonly claims: readonly (readonly [name: string, claim: Scenario["claims"][number]])[];
-  /** The metrics and claims of the scenario that do not scale, each with the reason. */
-  readonly omitted: Readonly<Record<string, string>>;
 }
 
 /** A metric at full size, in the metric's unit. It has either a `value` and an absolute `error`, or `whyUnknown`. */
@@ -52,7 +49,10 @@ export interface ScaledMetric {
   readonly fullSize?: number | null;
 }
 
-export interface ScaledRunResult extends Pick<ScaledRunPlan, "scales" | "omitted"> {
+export interface ScaledRunResult {
+  readonly scales: ScalePair;
+  /** The metrics and claims of the scenario that do not scale, each with the reason. */
+  readonly omitted: Readonly<Record<string, string>>;
   readonly runs: number;
   readonly metrics: Readonly<Record<string, ScaledMetric>>;
   /** A claim is decided only if all scaled runs agree, and the errors of its metrics cannot change the verdict. */
