@@ -7,6 +7,7 @@ import {
   estimateCapacity as estimate,
   isDeclaredVariant,
   singleRunRecording,
+  type RunOptions,
   untriggeredSettings,
   warningsOf,
   withRegistry,
@@ -201,7 +202,7 @@ export async function estimateCapacity(
   if (parsed.seed !== undefined && !parsed.simulate) throw invalid("seed", "this option requires simulate");
   return withScenario(scenario, parsed, function* (source) {
     if (!parsed.simulate) return estimate(parseSource(source));
-    const run = startRun(source, parsed.seed);
+    const run = startRun(source, parsed.seed, { recordsCalls: true });
     const outcome = yield* runToEnd(run);
     return withSimulatedValues(estimate(run.scenario), run.cluster, outcome === "done");
   });
@@ -231,9 +232,9 @@ function parseWithSeed(source: SweepSource, seed: string | undefined): Scenario 
   );
 }
 
-function startRun(source: SweepSource, seed: string | undefined): Run {
+function startRun(source: SweepSource, seed: string | undefined, options?: RunOptions): Run {
   const scenario = parseWithSeed(source, seed);
-  return createRun(scenario, { seed: seed ?? scenario.seed, ...singleRunRecording(scenario) });
+  return createRun(scenario, { seed: seed ?? scenario.seed, ...singleRunRecording(scenario), ...options });
 }
 
 function* runToEnd(run: Run): Task<Advance> {

@@ -36,6 +36,7 @@ import {
   type Recording,
 } from "./recording/recorder.ts";
 import { countOffered, Samples, type Sampling, type SavedSamples } from "./recording/samples.ts";
+import type { NodeRange } from "./recording/series-table.ts";
 import { LivelockDetector, type LivelockCheckpoint } from "./livelock-detector.ts";
 import { TagTable } from "./tag-table.ts";
 import { registerAll } from "./node/timers.ts";
@@ -62,6 +63,8 @@ export interface ClusterSpec {
   readonly suppression?: Suppression;
   /** Sampling options. They affect neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
+  /** The systems whose samples hold only the totals over their replicas. Their replicas must have the same options. */
+  readonly summedFleets?: readonly NodeRange[];
   /**
    * The gauges, such as a queue length, to read after every event and not only at periodic samples. Applies only if the
    * run samples all counters and gauges of its nodes (see `Sampling`). Does not affect the run.
@@ -148,7 +151,7 @@ export class Cluster {
     this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;
     this.nodes = this.#createNodes(streamSource);
     this.contexts = this.nodes.map(({ context }) => context);
-    this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges);
+    this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges, spec.summedFleets);
     this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
     this.monitors = new Monitors(spec, this.#names, template?.monitors);
     this.checksInvariants = this.monitors.count > 0;

@@ -49,7 +49,7 @@ async function estimateFile(
   let result = estimateCapacity(scenario);
   let isComplete = true;
   if (simulate) {
-    const run = createRun(scenario, { ...limits, ...singleRunRecording(scenario) });
+    const run = createRun(scenario, { ...limits, ...singleRunRecording(scenario), recordsCalls: true });
     isComplete = (await complete(run, limits.shouldStop, cancellation)).outcome === "done";
     result = withSimulatedValues(result, run.cluster, isComplete);
     if (run.exceededLimit !== undefined)

@@ -1,7 +1,7 @@
 import { createAppendList, forkList, pushTo, withFields, type AppendList } from "../../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
-import { SeriesTable, type SavedSeries } from "./series-table.ts";
+import { SeriesTable, type NodeRange, type SavedSeries } from "./series-table.ts";
 import type { Network } from "../network/network.ts";
 import type { Node } from "../node/node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
@@ -94,6 +94,12 @@ export interface SampleColumn {
    *   does not exist if the program has its own `waited` counter.
    */
   readonly name: string;
+  /**
+   * Set if the column holds the total of a fleet (see `ClusterSpec.summedFleets`): the index of that fleet. `node` is
+   * then its first member. The members' own columns are 0 except while they are paused, so the sum of all columns of a
+   * system is always its total.
+   */
+  readonly fleet?: number;
 }
 
 /**
@@ -135,6 +141,8 @@ export class Samples {
   #offGridUs: number;
   /** What is sampled, by node ID. */
   readonly #plans: readonly SamplingPlan[];
+  /** The index of each node's fleet, or -1 if the node is sampled individually. */
+  readonly #fleetOf: Int32Array;
   readonly #series: SeriesTable;
   /** The off-grid readings, stored under the time of the regular sample that follows them. */
   readonly #offGridSeries: SeriesTable;
@@ -147,7 +155,12 @@ export class Samples {
   /** The estimated memory use of `#taken`, in bytes. */
   #takenBytes = 0;
 
-  constructor(nodes: readonly Node[], sampling?: Sampling, tracked: readonly TrackedGauge[] = []) {
+  constructor(
+    nodes: readonly Node[],
+    sampling?: Sampling,
+    tracked: readonly TrackedGauge[] = [],
+    fleets: readonly NodeRange[] = [],
+  ) {
     const isService = hasServices(nodes);
     const isMeasured = sampling === "all" || (sampling === undefined && isService);
     let plan: SamplingPlan;
@@ -161,9 +174,20 @@ export class Samples {
     this.#plans.forEach(({ names }, node) => {
       for (const name of names) columns.push({ node, name });
     });
+    this.#fleetOf = new Int32Array(nodes.length).fill(-1);
+    fleets.forEach(({ first, count }, fleet) => {
+      this.#fleetOf.fill(fleet, first, first + count);
+      for (const name of this.#plans[first]!.names) columns.push({ node: first, name, fleet });
+    });
     this.columns = columns;
-    this.#series = new SeriesTable(this.#plans.map(({ names }) => names.length));
-    this.#offGridSeries = new SeriesTable(this.#plans.map(({ offGrid }) => offGrid.length));
+    this.#series = new SeriesTable(
+      this.#plans.map(({ names }) => names.length),
+      fleets,
+    );
+    this.#offGridSeries = new SeriesTable(
+      this.#plans.map(({ offGrid }) => offGrid.length),
+      fleets,
+    );
     this.#fields = new Float64Array(
       2 * this.#plans.reduce((max, { names }) => Math.max(max, names.length), 0),
     );
@@ -188,10 +212,13 @@ export class Samples {
     return this.#taken;
   }
 
-  /** Returns the index in `columns` of a node's measure, or undefined if it is not sampled. */
-  columnOf(node: NodeId, name: string): number | undefined {
+  /** Returns the indexes of the `columns` with the given node and name. There are none if the measure is not sampled. */
+  columnsOf(node: NodeId, name: string): number[] {
     const at = this.#plans[node]!.names.indexOf(name);
-    return at < 0 ? undefined : this.#series.firstColumn(node) + at;
+    if (at < 0) return [];
+    const [own, fleet] = [this.#series.firstColumn(node) + at, this.#fleetOf[node]!];
+    const isFirst = fleet >= 0 && this.#fleetOf[node - 1] !== fleet;
+    return isFirst ? [own, this.#series.firstColumn(node, fleet) + at] : [own];
   }
 
   /** Returns the sum of some columns in each of `samples`, which must be in time order. */
@@ -204,9 +231,9 @@ export class Samples {
   /** Like `sumOf`, but for the off-grid readings. The columns must have the role `backlog` or `in-flight`. */
   offGridSumOf(columns: readonly number[], samples: readonly Sample[]): number[] {
     const own = columns.map((column) => {
-      const { node, name } = this.columns[column]!;
+      const { node, name, fleet } = this.columns[column]!;
       const at = this.#plans[node]!.offGrid.findIndex((gauge) => gauge.name === name);
-      return this.#offGridSeries.firstColumn(node) + at;
+      return this.#offGridSeries.firstColumn(node, fleet) + at;
     });
     const sums = samples.map(() => 0);
     this.#offGridSeries.addTo(sums, own, samples);
@@ -265,10 +292,11 @@ export class Samples {
           fields[at] = offGrid[at]!.read(nodes[id]!, this.#offGridUs);
           fields[offGrid.length + at] = 0;
         }
-        this.#offGridSeries.record(id, this.nextUs, false, fields);
+        this.#record(this.#offGridSeries, nodes[id]!, false);
       }
       if (isSteady(nodes[id]!, this.#offGridUs)) this.#due[id]! &= ~POLL.offGrid;
     }
+    this.#offGridSeries.recordFleets(this.nextUs, false);
     this.#dropSettled();
     this.#offGrid = {
       cpuQueues: measureCpuQueues(nodes, this.#active),
@@ -316,8 +344,16 @@ export class Samples {
       const plan = this.#plans[id]!;
       if (plan.names.length === 0) continue;
       readFields(nodes[id]!, plan, this.nextUs, this.#fields);
-      this.#series.record(id, this.nextUs, this.#hasBefore, this.#fields);
+      this.#record(this.#series, nodes[id]!, this.#hasBefore);
     }
+    this.#series.recordFleets(this.nextUs, this.#hasBefore);
+  }
+
+  /** Stores `#fields`. The recovery analysis examines a paused node individually, even if it belongs to a fleet. */
+  #record(series: SeriesTable, { id, status }: Node, isAfterEvents: boolean): void {
+    const fleet = this.#fleetOf[id]!;
+    if (fleet < 0) series.record(id, this.nextUs, isAfterEvents, this.#fields);
+    else series.recordInFleet(fleet, id, this.nextUs, isAfterEvents, this.#fields, status === "paused");
   }
 
   #dropSettled(): void {

@@ -8,6 +8,7 @@ import {
   valueAt,
   type AppendList,
 } from "../../base/index.ts";
+import { FleetTotal } from "./fleet-total.ts";
 import type { NodeId } from "../program/program.ts";
 
 /** The values of one node's columns from `timeUs` until the node's next reading. */
@@ -35,6 +36,12 @@ export interface SavedSeries {
   readonly sizeBytes: number;
 }
 
+/** Consecutive nodes that have the same columns. */
+export interface NodeRange {
+  readonly first: NodeId;
+  readonly count: number;
+}
+
 type Timed = readonly { readonly timeUs: number }[];
 
 const READING_BYTES = 110;
@@ -42,6 +49,9 @@ const READING_BYTES = 110;
 /**
  * Piecewise linear time series, one per column. Each node owns consecutive columns. A node's values are stored only
  * when they differ from the extrapolation of its previous reading, so an idle node takes no space.
+ *
+ * A fleet has columns of its own, which follow those of all nodes. They hold the sum of the values that its members
+ * report with `recordInFleet`, so a busy fleet takes as little space as one node.
  */
 export class SeriesTable {
   readonly width: number;
@@ -53,8 +63,19 @@ export class SeriesTable {
   /** Nodes with the same number of columns share a layout. */
   #layouts = new Map<number, Layout>();
 
-  /** @param widths - The number of columns of each node. */
-  constructor(widths: readonly number[]) {
+  readonly #fleets: readonly (NodeRange & { readonly row: number; readonly total: FleetTotal })[];
+  readonly #zeros: Float64Array;
+
+  /** @param nodeWidths - The number of columns of each node. */
+  constructor(nodeWidths: readonly number[], fleets: readonly NodeRange[]) {
+    const widths = [...nodeWidths, ...fleets.map(({ first }) => nodeWidths[first]!)];
+    this.#fleets = fleets.map(({ first, count }, index) => ({
+      first,
+      count,
+      row: nodeWidths.length + index,
+      total: new FleetTotal(count, nodeWidths[first]!),
+    }));
+    this.#zeros = new Float64Array(2 * Math.max(0, ...fleets.map(({ first }) => nodeWidths[first]!)));
     for (const width of widths) {
       this.#starts.push(this.#starts.at(-1)! + width);
       if (!this.#layouts.has(width))
@@ -64,8 +85,32 @@ export class SeriesTable {
     this.#readings = widths.map(() => undefined);
   }
 
-  firstColumn(node: NodeId): number {
-    return this.#starts[node]!;
+  /** Returns the first column of a node, or of the fleet with the given index. */
+  firstColumn(node: NodeId, fleet?: number): number {
+    return this.#starts[fleet === undefined ? node : this.#fleets[fleet]!.row]!;
+  }
+
+  /**
+   * Like `record`, but for a member of a fleet. Call `recordFleets` after the last member.
+   *
+   * @param isSeparate - Whether to store the values in the node's own columns instead of the fleet's.
+   */
+  recordInFleet(
+    fleet: number,
+    node: NodeId,
+    timeUs: number,
+    isAfterEvents: boolean,
+    current: Float64Array,
+    isSeparate: boolean,
+  ): void {
+    const { first, total } = this.#fleets[fleet]!;
+    total.update(node - first, timeUs, isSeparate ? this.#zeros : current);
+    if (isSeparate || this.#readings[node] !== undefined)
+      this.record(node, timeUs, isAfterEvents, isSeparate ? current : this.#zeros);
+  }
+
+  recordFleets(timeUs: number, isAfterEvents: boolean): void {
+    for (const { row, total } of this.#fleets) this.record(row, timeUs, isAfterEvents, total.at(timeUs));
   }
 
   /**

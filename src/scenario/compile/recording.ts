@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/index.ts";
 import type { CallWindow, ClusterSpec, Recording, TrackedGauge } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
@@ -90,6 +91,39 @@ export function requiresSamples(scenario: Scenario): boolean {
  */
 export function samplingOf(scenario: Scenario): "all" | undefined {
   return requiresSamples(scenario) || isQueueingCluster(scenario) ? "all" : undefined;
+}
+
+/**
+ * The largest services whose replicas are sampled individually in a run that draws no charts. If all measures are
+ * sampled, the diagnosis compares the replicas, so the limit is higher and applies only with `run.record: metrics`.
+ */
+export const MAX_SAMPLED_REPLICAS = { recovery: 100, all: 1_000 };
+
+/**
+ * Returns the services for which samples of the totals are enough: those that are large and uniform, and of which no
+ * metric selects a part. Their samples then take the same memory for any number of replicas.
+ */
+export function summedFleetsOf(
+  scenario: Scenario,
+  nodes: ClusterSpec["nodes"],
+): NonNullable<ClusterSpec["summedFleets"]> {
+  const sampling = requiresSamples(scenario) ? "all" : "recovery";
+  const maxSize = MAX_SAMPLED_REPLICAS[sampling];
+  if (nodes.length <= maxSize || (sampling === "all" && scenario.document.run.record !== "metrics"))
+    return [];
+  const selections = requestedMetrics(scenario)
+    .filter(({ name }) => knownMetric(name)!.isSampled)
+    .map(({ of }) => new Set(of));
+  return Array.from(groupBy(nodes.keys(), (id) => nodes[id]!.group).values()).flatMap((ids) => {
+    const first = nodes[ids[0]!]!;
+    const isLike = ({ options, name }: typeof first): boolean =>
+      options === first.options && selections.every((names) => names.has(name) === names.has(first.name));
+    const isSummed =
+      ids.length > maxSize &&
+      first.program.display.kind === "service" &&
+      ids.every((id) => isLike(nodes[id]!));
+    return isSummed ? { first: ids[0]!, count: ids.length } : [];
+  });
 }
 
 /** Returns whether open-loop clients call a single node that has a limited CPU. Its load is shown like a service's. */

@@ -520,7 +520,8 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   for (const group of new Set(producers.map(({ spec }) => spec.group ?? "")))
     for (const series of requestLog(cluster).get(group)?.values() ?? [])
       counts.queued += inFlightAt(series, [timeUs])[0]!;
-  columns.forEach(({ node: id, name }, column) => {
+  columns.forEach(({ node: id, name, fleet }, column) => {
+    if (isEnd && fleet !== undefined) return;
     const node = cluster.nodes[id]!;
     const { outcome, role } = node.program.metrics?.measures?.[name] ?? {};
     const valueOf = (): number =>

@@ -270,9 +270,11 @@ function counterIncrease(view: RunView, measure: string, nodeIds = view.replicas
     return latest?.timeUs === timeUs ? latest.before : latest?.values;
   });
   let sum: number | null = null;
-  columns.forEach(({ node, name }, column) => {
+  columns.forEach(({ node, name, fleet }, column) => {
     if (name !== measure || nodeIds?.has(node) === false) return;
-    const last = untilUs === endUs ? measureAt(cluster.nodes[node]!, measure, endUs) : (to?.[column] ?? 0);
+    // At the end of the run, every member of a fleet reports its own value.
+    const atEnd = (): number => (fleet === undefined ? measureAt(cluster.nodes[node]!, measure, endUs) : 0);
+    const last = untilUs === endUs ? atEnd() : (to?.[column] ?? 0);
     sum = (sum ?? 0) + last - (from?.[column] ?? 0);
   });
   return sum;

@@ -16,6 +16,7 @@ import {
   requiresRecovery,
   requiresSamples,
   samplingOf,
+  summedFleetsOf,
 } from "../compile/recording.ts";
 import { callTotalsOf, type EdgeTotals, type EndpointTotals } from "../metrics/call-totals.ts";
 import { resourceTotalsOf, type ResourceTotals } from "../metrics/resource-metrics.ts";
@@ -26,6 +27,7 @@ import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
 import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
 import type { Summary } from "../evaluate/summary.ts";
+import { systemsOf } from "../topology/systems.ts";
 import { withoutOverridden } from "../settings/setting-conflicts.ts";
 
 export interface RunOptions {
@@ -118,8 +120,8 @@ export interface RunResult {
    */
   readonly diagnosis?: Diagnosis;
   /**
-   * Requests, errors and latency for each endpoint, measured at its server. Always present for a single run. In an
-   * experiment, present only if an endpoint or edge metric is requested.
+   * Requests, errors and latency for each endpoint, measured at its server. Present for a single run, unless it
+   * has `run.record: metrics` and no named endpoints. Otherwise, present only if an endpoint or edge metric is requested.
    */
   readonly endpoints?: readonly EndpointTotals[];
   /**
@@ -207,6 +209,7 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
   const spec: ClusterSpec = {
     ...compiled,
     sampling: isMinimal ? "recovery" : samplingOf(scenario),
+    summedFleets: options.record === "least" ? summedFleetsOf(scenario, compiled.nodes) : [],
     callWindows: compiled.callWindows ?? (options.recordsCalls === true ? [] : undefined),
   };
   const level = traceLevel(scenario, options.trace);
@@ -226,15 +229,17 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
  * Returns the recording options for a caller that needs a complete `RunResult` but draws no charts.
  *
  * If the scenario sets `run.record: metrics`, the options skip the time series that only the web app's charts use, but
- * keep the recovery analysis. Otherwise, the run records its history.
+ * keep the recovery analysis. They also skip the totals of endpoints and edges, unless a service has named endpoints.
+ * Otherwise, the run records its history.
  */
 export function singleRunRecording({
   document,
 }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery" | "recordsCalls"> {
-  return {
-    recordsCalls: true,
-    ...(document.run.record === "metrics" && { record: "least", analyzesRecovery: true }),
-  };
+  if (document.run.record !== "metrics") return { recordsCalls: true };
+  const recordsCalls = systemsOf(document).some(
+    ({ program, settings }) => program.server?.endpoints?.(settings.options) !== undefined,
+  );
+  return { record: "least", analyzesRecovery: true, recordsCalls };
 }
 
 /** Returns a copy of a finished run that can advance to `untilUs`, within the scenario's limits. The run must have

@@ -10,17 +10,20 @@ import { argumentsToClauses, type MetricRequest } from "../metrics/metric-reques
 import type { Scenario, Verdict } from "../scenario.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
 
-/** Durations that describe a typical request or the whole fleet. Extremes and the standard deviation depend on rare requests. */
+/**
+ * Fractions, and durations that describe a typical request or the whole fleet. Extremes and the standard deviation
+ * depend on rare requests. A metric that matches neither this nor `PROPORTIONAL` does not scale.
+ */
 const SIZE_INDEPENDENT =
-  /^((\w+-)?latency (mean|p[\d.]+)|(queue|service|network|backoff|pool-wait|retry|recovery)-time|recovered)$/;
+  /^(((read|write|cas|server|call)-)?latency (mean|p[\d.]+)|(queue|service|network|backoff|pool-wait|retry|recovery)-time|recovered|availability|((server|call)-)?(error|degraded)-rate|((cpu|resource)-)?utilization|wasted-work)$/;
 
-/** Totals over all requests. */
-const TOTALS =
-  /^((operations|reads|writes|cas)(-(ok|fail|info))?|requests(-(retried|queued|rejected|throttled|expired|shed|served|failed|degraded))?|attempts|late-responses|server-(requests|errors)|calls|call-(attempts|errors)|acquire-(waits|timeouts))$/;
+/** Totals and rates over all requests. */
+const PROPORTIONAL =
+  /^((operations|reads|writes|cas)(-(ok|fail|info))?|requests(-(retried|queued|rejected|throttled|expired|shed|served|failed|degraded))?|attempts|late-responses|server-(requests|errors)|calls|call-(attempts|errors)|acquire-(waits|timeouts)|goodput|throughput|offered-load|(request|server-request|call)-rate)$/;
 
 /** Returns whether a metric is a total or a rate, which is proportional to the size of the system. */
 export function isProportionalMetric(name: string): boolean {
-  return knownMetric(name)!.unit === "per s" || TOTALS.test(name);
+  return PROPORTIONAL.test(name);
 }
 
 /** Returns why the value of a metric at full size does not follow from a scaled run, or undefined if it does. */
@@ -28,8 +31,7 @@ export function whyMetricDoesNotScale(
   { name, of, number }: MetricRequest,
   scenario: Scenario,
 ): string | undefined {
-  const { isFraction, needsHistory } = knownMetric(name)!;
-  if (needsHistory || !(isFraction || SIZE_INDEPENDENT.test(name) || isProportionalMetric(name)))
+  if (!SIZE_INDEPENDENT.test(name) && !isProportionalMetric(name))
     return `${name} is neither independent of the size of the system nor proportional to it`;
   const selected = new Set(of);
   const isPartial = nodeGroupsOf(scenario).some(

@@ -896,7 +896,7 @@ function collectSystemEvidence(
     values.forEach((value, row) => (sums[row]! += value));
   // The columns of one series are summed together, which is much faster in a large fleet.
   const [summed, summedOffGrid] = [new Map<number[], number[]>(), new Map<number[], number[]>()];
-  samples.columns.forEach(({ node, name }, column) => {
+  samples.columns.forEach(({ node, name, fleet }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
@@ -921,7 +921,7 @@ function collectSystemEvidence(
     // Ignore a paused replica's backlog only if callers have stopped sending to it, for example after a failover. To
     // detect that, check whether its gauge has the same value at the start and the end of the last quarter of the
     // pause.
-    const pausedRow = abandoned?.get(node) ?? taken.length;
+    const pausedRow = (fleet === undefined ? abandoned?.get(node) : undefined) ?? taken.length;
     const quarter = taken[Math.floor((pausedRow + 3 * taken.length) / 4)];
     const [before, atEnd] = quarter === undefined ? [] : samples.sumOf([column], [quarter, taken.at(-1)!]);
     const counted = quarter !== undefined && before === atEnd ? taken.slice(0, pausedRow) : taken;
@@ -935,7 +935,7 @@ function collectSystemEvidence(
     }
     // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
     // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
-    if (role === "backlog" && whilePaused === "requests" && withCpuQueue.has(node))
+    if (role === "backlog" && whilePaused === "requests" && fleet === undefined && withCpuQueue.has(node))
       counted.forEach(({ cpuQueues, offGrid }, row) => {
         sums[row]! += cpuQueues.get(node) ?? 0;
         others[row]! += offGrid.cpuQueues.get(node) ?? 0;

@@ -7,6 +7,7 @@ import {
   formatNumber,
   formatPercent,
   formatTime,
+  groupDigits,
   mean,
   pluralize,
   reachable,
@@ -14,6 +15,7 @@ import {
 } from "../../../../base/index.ts";
 import { sumBins, type Recovery, type RequestSeries } from "../../../../metrics/index.ts";
 import { describeFault, hasServices, UNNAMED, type Cluster, type NodeId } from "../../../../runtime/index.ts";
+import { MAX_SAMPLED_REPLICAS } from "../../../compile/recording.ts";
 import { requestLog } from "../../request-log.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { disturbancesOf, type Disturbance } from "../disturbances.ts";
@@ -240,7 +242,8 @@ function diagnosePart(
   const finalQueues = ending && findQueues(system.components, ending).map(({ name }) => name);
   const endsIdle = endUs < untilUs - MIN_FINAL_US && finalQueues?.length === 0;
   const services = system.components.filter(({ kind }) => kind === "service");
-  const isSampled = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
+  const hasUtilization = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
+  const isSampled = hasUtilization && (cluster.spec.summedFleets ?? []).length === 0;
   const evidenceOf = (window: LoadWindow): Evidence => ({
     window,
     faults,
@@ -396,7 +399,9 @@ function diagnosePart(
           : `No bottleneck${scope}, but ${cause}`,
     detail: isSampled
       ? describeSpareCapacity(services, final, failed, scope) + describeFaults(isHealthy ? [] : lasting)
-      : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
+      : hasUtilization
+        ? `With \`run.record: metrics\`, a service with more than ${groupDigits(MAX_SAMPLED_REPLICAS.all)} replicas is sampled only as a whole.`
+        : "With `run.record: metrics`, utilization is not sampled unless a metric such as `utilization` requests it.",
     fromUs: final.fromUs,
     toUs: final.toUs,
     isOngoing: false,

@@ -46,10 +46,11 @@ export class MeasuredSystem {
     this.#series = {
       sumOf: (columns, rows) => samples.sumOf(columns, rows),
       // The offered load includes the requests that the network loses, but those put no load on their receiver.
-      columnOf: (id, name) =>
-        (isLossy && name.startsWith("offered") && part?.has(id) !== false
-          ? samples.columnOf(id, name.replace("offered", "arrived"))
-          : undefined) ?? samples.columnOf(id, name),
+      columnsOf(id, name) {
+        const isReplaced = isLossy && name.startsWith("offered") && part?.has(id) !== false;
+        const arrived = isReplaced ? samples.columnsOf(id, name.replace("offered", "arrived")) : [];
+        return arrived.length > 0 ? arrived : samples.columnsOf(id, name);
+      },
     };
   }
 
@@ -60,7 +61,7 @@ export class MeasuredSystem {
   }
 }
 
-type Series = Pick<Cluster["samples"], "columnOf" | "sumOf">;
+type Series = Pick<Cluster["samples"], "columnsOf" | "sumOf">;
 
 const MIN_SAMPLES = 5;
 
@@ -156,7 +157,7 @@ export class LoadWindow {
   }
 
   #columnsOf(nodes: readonly Node[], measures: readonly string[]): number[] {
-    return nodes.flatMap(({ id }) => measures.flatMap((name) => this.#series.columnOf(id, name) ?? []));
+    return nodes.flatMap(({ id }) => measures.flatMap((name) => this.#series.columnsOf(id, name)));
   }
 }
 
