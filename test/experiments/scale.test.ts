@@ -8,6 +8,7 @@ import {
   type ScalePair,
   type ScaleRequest,
 } from "../../src/experiments/index.ts";
+import { Confirmation } from "../../src/experiments/scale/confirmation.ts";
 import { findThreshold, runScaled } from "../../src/index.ts";
 
 function choose(sizes: readonly number[], request: ScaleRequest, concurrency = 8): unknown {
@@ -211,6 +212,29 @@ describe("a scaled threshold search", () => {
     // The size adds 100 × (2.5 - 1) / (5 - 2.5) = 60, and rounding adds 10.
     expect(scaled.error).toBeCloseTo(0.072, 2);
     expect(scaled.confirmation!.isConfirmed).toBe(false);
+  });
+
+  test.each([
+    ["+++", "---", true],
+    ["+-+++", "+-+----", true],
+    ["+++", "++++", false],
+    ["+-".repeat(10), "---", undefined],
+    ["???", "---", undefined],
+  ])("with the full-size outcomes %s below and %s above, confirms: %s", (below, above, isConfirmed) => {
+    const confirmation = new Confirmation([
+      { at: 0, holds: true },
+      { at: 1, holds: false },
+    ]);
+    const outcomes = [below.split(""), above.split("")];
+    for (let values = confirmation.next(); values.length > 0; values = confirmation.next())
+      confirmation.take(
+        values.map((at) => {
+          const outcome = outcomes[at]!.shift();
+          expect(outcome).toBeDefined();
+          return outcome === "?" ? undefined : outcome === "+";
+        }),
+      );
+    expect([confirmation.result().isConfirmed, outcomes.flat()]).toEqual([isConfirmed, []]);
   });
 
   test.each([

@@ -17,7 +17,8 @@ import {
   type ThresholdPlan,
 } from "../threshold/threshold-plan.ts";
 import { ThresholdSearch, type ThresholdResult } from "../threshold/threshold-search.ts";
-import { addTrial, type Trials } from "../threshold/trials.ts";
+import type { Trials } from "../threshold/trials.ts";
+import { Confirmation, type Prediction } from "./confirmation.ts";
 import {
   chooseScales,
   describeScale,
@@ -42,7 +43,7 @@ export interface ScaledThresholdResult extends ThresholdResult {
     readonly error?: number;
     /** The full-size runs, if they were requested and there is a result to confirm. */
     readonly confirmation?: {
-      /** Whether most runs at each value gave the predicted outcome. Undefined if too many were inconclusive. */
+      /** Whether the runs at each value clearly favor the predicted outcome. Undefined if they are inconclusive. */
       readonly isConfirmed: boolean | undefined;
       readonly trials: readonly Trials[];
     };
@@ -64,8 +65,8 @@ const MIN_EVENTS = 10;
 const NEGLIGIBLE_ROUNDING = 0.002;
 /** The range of the second search is the interval of the first, widened by this fraction on each side. */
 const MARGIN = 0.1;
-/** The number of full-size runs at each end of the interval. */
-const CONFIRMATION_RUNS = 3;
+/** The usual number of full-size runs in a confirmation. */
+const CONFIRMATION_RUNS = 6;
 
 /**
  * Creates a threshold search, which is scaled if `scale` is set.
@@ -143,9 +144,8 @@ export class ScaledThresholdSearch implements Experiment {
   #isNarrowed = false;
   #isTooRare = false;
   #runs = 0;
-  /** The full-size runs: the value of each, and whether the condition is predicted to hold there. */
-  #checks: readonly { readonly at: number; readonly holds: boolean }[] | undefined;
-  #outcomes: readonly (boolean | undefined)[] = [];
+  #hasSearched = false;
+  #confirmation: Confirmation | undefined;
 
   constructor(plan: ThresholdPlan, scaling: ThresholdScales, confirms = false) {
     this.#plan = plan;
@@ -157,16 +157,22 @@ export class ScaledThresholdSearch implements Experiment {
 
   get progress(): Experiment["progress"] {
     const { runs, expected } = (this.#larger ?? this.#smaller).progress;
-    const searching =
-      this.#checks === undefined ? expected - runs + (this.#larger === undefined ? expected / 2 : 0) : 0;
-    const confirming = this.#confirms
-      ? (this.#checks?.length ?? 2 * CONFIRMATION_RUNS) - this.#outcomes.length
-      : 0;
-    return { runs: this.#runs, expected: this.#runs + Math.ceil(searching) + confirming };
+    const searching = expected - runs + (this.#larger === undefined ? expected / 2 : 0);
+    const remaining = this.#hasSearched
+      ? (this.#confirmation?.next().length ?? 0)
+      : Math.ceil(searching) + (this.#confirms ? CONFIRMATION_RUNS : 0);
+    return { runs: this.#runs, expected: this.#runs + remaining };
   }
 
   next(): SweepJob[] {
-    if (this.#checks !== undefined || this.#isTooRare) return [];
+    if (this.#isTooRare) return [];
+    if (this.#hasSearched)
+      return (this.#confirmation?.next() ?? []).map((at, index) => ({
+        index,
+        seed: this.#seedOf(index),
+        set: [[this.#plan.parameter, rangeValue(this.#plan.range, at)]],
+        isSearch: true,
+      }));
     const { size } = this.#scales[this.#larger === undefined ? 0 : 1];
     const jobs = (this.#larger ?? this.#smaller).next();
     if (jobs.length > 0)
@@ -178,13 +184,10 @@ export class ScaledThresholdSearch implements Experiment {
       this.#larger = this.#search(range, remaining);
       return this.next();
     }
-    this.#checks = this.#confirms ? predictionsOf(this.result(), this.#plan) : [];
-    return this.#checks.map(({ at }, index) => ({
-      index,
-      seed: this.#seedOf(index),
-      set: [[this.#plan.parameter, rangeValue(this.#plan.range, at)]],
-      isSearch: true,
-    }));
+    const predictions = this.#confirms ? predictionsOf(this.result(), this.#plan) : [];
+    this.#hasSearched = true;
+    if (predictions.length > 0) this.#confirmation = new Confirmation(predictions);
+    return this.next();
   }
 
   take(rows: readonly SweepRow[]): void {
@@ -196,8 +199,8 @@ export class ScaledThresholdSearch implements Experiment {
       this.#isTooRare =
         rows.length > 0 && rarestEvents(claim.expression, requests, untilUs) * size < MIN_EVENTS;
     }
-    if (this.#checks === undefined) (this.#larger ?? this.#smaller).take(rows);
-    else this.#outcomes = rows.map((row) => isSatisfied(this.#plan.condition, row));
+    if (this.#confirmation === undefined) (this.#larger ?? this.#smaller).take(rows);
+    else this.#confirmation.take(rows.map((row) => isSatisfied(this.#plan.condition, row)));
   }
 
   /** Returns the current result. Until both searches agree, its kind is `undecided`. */
@@ -216,7 +219,7 @@ export class ScaledThresholdSearch implements Experiment {
     const scaled = {
       searches,
       ...(this.#isTooRare && { isTooRare: true as const }),
-      ...this.#confirmation(),
+      ...(this.#confirmation && { confirmation: this.#confirmation.result() }),
     };
     if (second?.kind !== first.kind || (first.kind === "found" && second.holds !== first.holds))
       return { ...common, kind: "undecided", isPrecise: false, scaled };
@@ -257,39 +260,23 @@ export class ScaledThresholdSearch implements Experiment {
       high: Math.min(range.high, Math.ceil((high + margin) / step) * step),
     };
   }
-
-  #confirmation(): Pick<ScaledThresholdResult["scaled"], "confirmation"> {
-    if (this.#checks === undefined || this.#checks.length === 0) return {};
-    const checks = this.#checks;
-    const groups = Array.from(new Set(checks.map(({ at }) => at)), (at) => {
-      const outcomes = checks.flatMap((check, index) => (check.at === at ? [this.#outcomes[index]] : []));
-      const { holds } = checks.find((check) => check.at === at)!;
-      const isMajority = (value: boolean): boolean =>
-        2 * outcomes.filter((outcome) => outcome === value).length > outcomes.length;
-      const trials = outcomes.reduce<Trials>(addTrial, { at, passed: 0, runs: 0, undecided: 0 });
-      return { trials, agrees: isMajority(holds), disagrees: isMajority(!holds) };
-    });
-    const isConfirmed = groups.some(({ disagrees }) => disagrees)
-      ? false
-      : groups.every(({ agrees }) => agrees) || undefined;
-    return { confirmation: { isConfirmed, trials: groups.map(({ trials }) => trials) } };
-  }
 }
 
-/** Returns the full-size runs that test a result, with the outcome that it predicts for each. */
-function predictionsOf({ kind, holds, low, high }: ThresholdResult, { range, isInteger }: ThresholdPlan) {
-  const repeat = (at: number, isHolding: boolean) =>
-    Array.from({ length: CONFIRMATION_RUNS }, () => ({ at, holds: isHolding }));
+/** Returns the two values at which full-size runs test a result, with the outcome that it predicts for each. */
+function predictionsOf(
+  { kind, holds, low, high }: ThresholdResult,
+  { range, isInteger }: ThresholdPlan,
+): Prediction[] {
   if (kind === "everywhere" || kind === "nowhere")
-    return [range.low, range.high].flatMap((at) => repeat(at, kind === "everywhere"));
+    return [range.low, range.high].map((at) => ({ at, holds: kind === "everywhere" }));
   if (kind !== "found" || low === undefined || high === undefined) return [];
   // The scenario is known to be valid only within the range.
   const step = Math.max(isInteger ? 1 : 0, roundStep((high - low) / 20));
   const within = (value: number): number =>
     Math.min(range.high, Math.max(range.low, Number(value.toPrecision(12))));
   return [
-    ...repeat(within(Math.floor(low / step) * step), holds === "up-to"),
-    ...repeat(within(Math.ceil(high / step) * step), holds !== "up-to"),
+    { at: within(Math.floor(low / step) * step), holds: holds === "up-to" },
+    { at: within(Math.ceil(high / step) * step), holds: holds !== "up-to" },
   ];
 }
 

@@ -487,10 +487,16 @@ function planSampling(
 /** Writes the values of a node's columns to `fields`, followed by their increases per microsecond. */
 function readFields(node: Node, plan: SamplingPlan, nowUs: number, fields: Float64Array): void {
   const { measures, builtIn, names } = plan;
-  const values = measures.length === 0 ? NONE : measureNode(node, nowUs);
+  // Computing all measures is wasteful if only a few are sampled, but it accounts for restarts and pauses.
+  const isPlain =
+    node.status === "up" && node.state !== undefined && (node.pastTotals ?? node.held) === undefined;
+  let values: readonly number[] | undefined;
   for (let at = 0; at < measures.length; at++) {
     const { index, measure } = measures[at]!;
-    fields[at] = values[index]!;
+    fields[at] =
+      isPlain && measure.of !== undefined
+        ? measure.of(node.state, nowUs)
+        : (values ??= measureNode(node, nowUs))[index]!;
     fields[names.length + at] = measure.slope === undefined ? 0 : slopeOf(node, measure);
   }
   for (let at = measures.length; at < names.length; at++) {
@@ -784,7 +790,6 @@ export interface SavedSamples {
   readonly gauges: SavedGauges | undefined;
 }
 
-const NONE: readonly number[] = [];
 const POLL = { regular: 1, offGrid: 2 } as const;
 const GOLDEN_RATIO = 1.618033988749895;
 const FIRST_STEP_US = 100_000;

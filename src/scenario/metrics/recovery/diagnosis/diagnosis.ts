@@ -176,10 +176,14 @@ function partsOf(cluster: Cluster): ReadonlySet<NodeId>[] {
   const system = new MeasuredSystem(cluster);
   const window = system.window(0.75 * cluster.spec.untilUs, cluster.spec.untilUs);
   const seen = new Set<Component>();
-  const parts = system.components.flatMap((group) => {
-    if (group.kind !== "clients" || window === undefined || seen.has(group)) return [];
+  const connected = system.components.flatMap((group) => {
+    if (group.kind !== "clients" || seen.has(group)) return [];
     const members = Array.from(reachable([group], ({ callers, callees }) => [...callers, ...callees]));
     for (const one of members) seen.add(one);
+    return [members];
+  });
+  if (window === undefined || connected.length < 2) return [];
+  const parts = connected.map((members) => {
     const failing = members
       .filter((one) => failureRatio([one], window) >= MARGIN)
       .flatMap(({ nodes }) => nodes);
@@ -190,7 +194,7 @@ function partsOf(cluster: Cluster): ReadonlySet<NodeId>[] {
     };
   });
   parts.sort((a, b) => b.failures - a.failures || b.queues - a.queues);
-  return parts.length > 1 && parts[0]!.failures > 0 ? parts.map(({ ids }) => ids) : [];
+  return parts[0]!.failures > 0 ? parts.map(({ ids }) => ids) : [];
 }
 
 /** @param part - The IDs of the nodes to diagnose. Default: all. */
