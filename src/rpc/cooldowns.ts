@@ -2,6 +2,7 @@ import type { Cooldown, Countdown, QueueModel, Reaction } from "../runtime/index
 import { callsInFlight, type Edge, type RpcClient } from "./call.ts";
 import { borrowedRequests, isWindowFull, type RateLimitPolicy, type RateLimitState } from "./policy/limit.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./policy/breaker.ts";
+import { statefulLayers } from "./users.ts";
 
 type EdgePolicy = Pick<Edge, "options" | "layers">;
 
@@ -16,10 +17,7 @@ export function isAdaptiveCaller({ options: { policy } }: EdgePolicy): boolean {
 /** Returns the queue model of a caller, or undefined if any of its policies has more than timeouts and retries. */
 export function queueModelOf(edges: readonly Edge[]): QueueModel | undefined {
   const policies = edges.map(({ options }) => options.policy);
-  if (
-    edges.some(isAdaptiveCaller) ||
-    policies.some(({ hedging, bulkhead }) => (hedging ?? bulkhead) !== undefined)
-  )
+  if (policies.some((policy) => policy.hedging !== undefined || statefulLayers(policy).length > 0))
     return undefined;
   const limitsUs = policies.flatMap(({ timeoutUs, timeoutMultipliers, deadlineUs, acceptLateResponses }) =>
     [...timeoutMultipliers, ...(acceptLateResponses ? [Infinity] : [])].map((multiplier) =>

@@ -2,28 +2,48 @@
 import { queueModelOf } from "../../rpc/index.ts";
 import { isLightTailed, type QueueModel } from "../../runtime/index.ts";
 import { areaUntil } from "../occupancy.ts";
+import type { ServiceOptions } from "./options.ts";
 import type { ServiceState } from "./state.ts";
 
-/** The options that make the capacity of a service change, or its requests differ widely in cost. */
-const UNMODELED_OPTIONS = [
-  "endpoints",
-  "loadShedding",
-  "rateLimit",
-  "queueTimeout",
-  "pauses",
-  "coldStart",
-  "warmUp",
-] as const;
+/** Whether the model covers the value of each option. The compiler requires a decision for a new option. */
+function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOptions, "linked">, boolean> {
+  return {
+    concurrency: true,
+    serviceTime: isLightTailed(options.serviceTime),
+    errorRate: true,
+    endpoints: options.endpoints === undefined,
+    // Only endpoints use these.
+    pools: true,
+    locks: true,
+    idempotencyTtl: true,
+    forwardSession: true,
+    queueDiscipline: options.queueDiscipline === "fifo",
+    tenantWeights: true,
+    maxInFlight: typeof options.maxInFlight !== "object",
+    queueSize: true,
+    loadShedding: options.loadShedding === undefined,
+    rateLimit: options.rateLimit === undefined,
+    queueTimeout: options.queueTimeout === undefined,
+    // See `queueModelOf`.
+    calls: true,
+    policy: true,
+    policies: true,
+    blocking: options.blocking,
+    cancellable: true,
+    cores: true,
+    contention: true,
+    pauses: options.pauses === undefined,
+    coldStart: options.coldStart === undefined,
+    warmUp: options.warmUp === undefined,
+  };
+}
 
 /** See `RecoveryCapability.queueModel`. */
 export function serviceQueueModel(state: ServiceState, nowUs: number): QueueModel | undefined {
   const { options, plan, rpc } = state;
   const { concurrency, maxInFlight = Infinity, queueSize = Infinity, errorRate = 0 } = options;
   const isPlain =
-    UNMODELED_OPTIONS.every((name) => options[name] === undefined) &&
-    options.queueDiscipline === "fifo" &&
-    options.blocking &&
-    isLightTailed(options.serviceTime) &&
+    Object.values(modeledOptions(options)).every(Boolean) &&
     plan.steps.every((step) =>
       step.kind === "work" ? step.isCommon : ["call", "sequence", "parallel"].includes(step.kind),
     );
