@@ -59,6 +59,8 @@ export interface Linked {
   readonly targets: Readonly<Record<string, LinkedTarget>>;
   /** Whether each of the program's own endpoints reads or writes. Undefined for an endpoint that accesses no data. */
   readonly endpoints: Readonly<Record<string, "read" | "write" | undefined>>;
+  /** Set if an earlier system in the scenario runs the same program and calls the same systems. */
+  readonly isLaterCaller?: true;
   /** Set only if the program is a cache. */
   readonly cached?: CachedReads;
 }

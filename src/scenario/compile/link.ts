@@ -66,6 +66,8 @@ class Linker {
   readonly #graph: EndpointGraph;
   readonly #data: unknown;
   readonly #sections: Sections;
+  /** The program and callees of each system that has been linked. */
+  readonly #callers = new Set<string>();
 
   constructor(graph: EndpointGraph, data: unknown, sections: Sections) {
     this.#graph = graph;
@@ -86,8 +88,10 @@ class Linker {
     if (link === undefined) return settings;
     pushAll(this.problems, checkCachedWrites(system, graph));
     const initialEntries = system.program.forwarding?.initialEntries?.(settings.options);
+    const caller = [settings.program, ...calls.map((call) => call.system)].join();
     const linked: Linked = {
       system: system.name,
+      ...(this.#callers.has(caller) && { isLaterCaller: true }),
       targets: Object.fromEntries(
         calls.map(({ system: name, endpoint }) => {
           const callee = graph.system(name)!;
@@ -104,6 +108,7 @@ class Linker {
         cached: cachedReads(system, initialEntries, graph, this.#sections),
       }),
     };
+    this.#callers.add(caller);
     return { ...settings, options: link(settings.options, linked, this.#keysAt(optionsAt)) };
   }
 

@@ -113,7 +113,7 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
       ...refuseIf(
         scaling.rotatesOver !== undefined && countRotating(scaling.rotatesOver, systems) > 1,
         nodesAt,
-        `several load balancers visit the replicas of ${scaling.rotatesOver} in the same order, and how often they collide depends on the size of the fleet. Use one, or a random algorithm`,
+        `several load balancers visit the replicas of ${scaling.rotatesOver} in the same order. Two that start close together stay so for much longer in a large fleet than in a small one. Use one, or a random algorithm`,
       ),
       ...fanOutProblems(system, scaling.parallelCalls ?? [], systems),
       ...entry

@@ -110,7 +110,13 @@ function shardFor(
 ): Shard | undefined {
   if (options.shuffleShardSize === undefined) return undefined;
   // Hash the name, because node ids change when systems are added.
-  return shardOf(shards, request.tenant ?? ctx.nameOf(client), options.shuffleShardSize, servers.all);
+  return shardOf(
+    shards,
+    request.tenant ?? ctx.nameOf(client),
+    options.shuffleShardSize,
+    servers.all,
+    servers.start,
+  );
 }
 
 /** Returns the pool of a shard, or of all backends. A shard's pool is built for each request, because shards overlap. */

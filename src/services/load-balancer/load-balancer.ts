@@ -233,6 +233,7 @@ export const entry = createProgramEntry({
         "Times that a balancer took a backend out of rotation because its `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
     },
   ],
+  link: (options, linked) => ({ ...options, linked }),
   isFlat: true,
   scaling: balancerScaling,
 });

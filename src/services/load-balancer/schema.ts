@@ -21,6 +21,7 @@ import {
   type Demand,
   type DemandContext,
   type Ineffective,
+  type Linked,
   type OptionProblem,
   type RequestClass,
   type SystemCall,
@@ -126,7 +127,7 @@ export const balancerOptions = z.strictObject({
     .describe("Time that a request spends in the load balancer. Default: none."),
 });
 
-export type BalancerConfig = z.output<typeof balancerOptions>;
+export type BalancerConfig = z.output<typeof balancerOptions> & { readonly linked?: Linked | undefined };
 
 export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig): BalancerOptions {
   const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;

@@ -1,3 +1,4 @@
+import { mean } from "../../base/index.ts";
 import { matchesFailure, type Failure } from "../../rpc/index.ts";
 import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
 import { unblock } from "./connection-queues.ts";
@@ -16,6 +17,8 @@ export interface Servers {
    * candidates changes.
    */
   turn: number;
+  /** The fraction of a round at which this load balancer starts, in [0, 1). */
+  readonly start: number;
   /** The number of backends in rotation, by weight. Has no entries of 0. */
   readonly weightCounts: Map<number, number>;
   /** The backends in slow start. */
@@ -67,15 +70,20 @@ const SLOW_START_STEPS = 100;
 /** The fraction of its weight with which a backend begins slow start. */
 const MIN_WEIGHT_FRACTION = 0.01;
 
+/** @param start - See `Servers.start`. At 0, the first request goes to the first backend, or to the heaviest one. */
 export function createServers(
   nodes: readonly NodeId[],
   names: readonly string[],
   options: BalancerOptions,
   isDown: (node: NodeId) => boolean,
+  start: number,
 ): Servers {
+  const weights = names.map((name) => (Object.hasOwn(options.weights, name) ? options.weights[name]! : 1));
+  // The credit that a backend pays for a turn is the total weight of the backends with which it competes.
+  const turnCredit = mean(weights) * Math.min(nodes.length, options.shuffleShardSize ?? Infinity);
   const all = nodes.map((node, index): Server => {
-    const name = names[index]!;
-    const weight = Object.hasOwn(options.weights, name) ? options.weights[name]! : 1;
+    const weight = weights[index]!;
+    const phase = phaseOf(index, start);
     return {
       node,
       weight,
@@ -88,14 +96,15 @@ export function createServers(
       inRotationSinceUs: -Infinity,
       isWarming: false,
       effectiveWeight: weight,
-      credit: 0,
-      pass: phaseOf(index) / weight,
+      credit: start === 0 ? 0 : (0.5 - phase) * turnCredit,
+      pass: phase / weight,
     };
   });
   const weightCounts = new Map<number, number>();
   for (const server of all) if (isInRotation(server)) countWeight(weightCounts, server, 1);
   const pool = createPool(Array.from(all.keys()), (index) => memberOf(all[index]!, options));
-  return { all, pool, turn: 0, weightCounts, warming: [], warmedUs: 0, pass: 0 };
+  const turn = Math.floor(start * all.length);
+  return { all, pool, turn, start, weightCounts, warming: [], warmedUs: 0, pass: 0 };
 }
 
 /** Returns a pool's view of a backend, or undefined if the backend is not in rotation. */
@@ -145,7 +154,9 @@ function updateWeight(fleet: Fleet, index: number, nowUs: number): void {
   const elapsedUs = nowUs - server.inRotationSinceUs;
   // The backend keeps the fraction of a stride that remains until its next turn.
   const strides =
-    server.pass < servers.pass ? phaseOf(index) : (server.pass - servers.pass) * server.effectiveWeight;
+    server.pass < servers.pass
+      ? phaseOf(index, servers.start)
+      : (server.pass - servers.pass) * server.effectiveWeight;
   server.isWarming = elapsedUs < options.slowStart;
   server.effectiveWeight =
     server.weight * (server.isWarming ? Math.max(MIN_WEIGHT_FRACTION, elapsedUs / options.slowStart) : 1);
@@ -157,8 +168,8 @@ function updateWeight(fleet: Fleet, index: number, nowUs: number): void {
  * Returns the fraction of a stride before a backend's first turn. Multiples of the golden ratio spread the turns of any
  * range of backends evenly.
  */
-function phaseOf(index: number): number {
-  return ((index + 1) * 0.618_033_988_749_895) % 1;
+function phaseOf(index: number, start: number): number {
+  return (start + (index + 1) * 0.618_033_988_749_895) % 1;
 }
 
 /** Must be called whenever a backend may have left or entered rotation. */

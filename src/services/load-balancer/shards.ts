@@ -21,10 +21,19 @@ interface Weighted {
 /** Maps each tenant to its shuffle shard, which is the subset of backends that serves the tenant. */
 export type Shards = Map<string, Shard>;
 
-export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {
+/** @param start - The fraction of a round at which the round robin of a new shard starts, in [0, 1). */
+export function shardOf(
+  shards: Shards,
+  tenant: string,
+  size: number,
+  nodes: readonly Weighted[],
+  start = 0,
+): Shard {
   let shard = shards.get(tenant);
-  if (shard === undefined)
-    shards.set(tenant, (shard = { backends: selectBackends(tenant, size, nodes), turn: 0 }));
+  if (shard === undefined) {
+    const backends = selectBackends(tenant, size, nodes);
+    shards.set(tenant, (shard = { backends, turn: backends[Math.floor(start * backends.length)] ?? 0 }));
+  }
   return shard;
 }
 

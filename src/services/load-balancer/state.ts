@@ -1,4 +1,4 @@
-import { createSlab, type Slab } from "../../base/index.ts";
+import { createSlab, hashText, type Slab } from "../../base/index.ts";
 import {
   callPolicy,
   createRpcClient,
@@ -99,6 +99,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
       nodes.map((node) => ctx.nameOf(node)),
       options,
       startsDown,
+      startOf(config, ctx),
     ),
     rpc: createRpcClient(
       [edge, { ...edge, isProbe: true }, { ...edge, policy: checkPolicy, target: "random", isProbe: true }],
@@ -121,4 +122,13 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
     responded: 0,
     ejections: 0,
   };
+}
+
+/**
+ * Returns the fraction of a round at which a load balancer starts. As in Envoy and gRPC, it is random, because balancers
+ * that start together keep sending their requests to the same few backends. One balancer per fleet starts at 0.
+ */
+function startOf({ linked }: BalancerConfig, ctx: Context): number {
+  if (ctx.index === 0 && linked?.isLaterCaller !== true) return 0;
+  return hashText(`${ctx.seedHash} ${ctx.nameOf(ctx.self)}`) / 0x1_0000_0000;
 }

@@ -41,6 +41,37 @@ describe.each(["round-robin", "least-connections"])("%s among 100 backends", (al
   });
 });
 
+describe.each(["round-robin", "least-connections"])("many load balancers with %s", (algorithm) => {
+  // If 40 balancers choose independently among 50 or more backends, 8 pick the same one with a probability below 0.01%.
+  it.each([
+    ["equal weights", "", 1_000],
+    ["smooth weighted round robin", ", weights: { s1: 2 }", 50],
+    ["stride scheduling", ", weights: { s1: 2 }", 1_000],
+    ["one shard", ", shuffleShardSize: 50", 100],
+  ])("start at different backends: %s", (_, more, backends) => {
+    const { cluster } = runOf(
+      `front: { program: load-balancer, replicas: 40, calls: s, algorithm: ${algorithm}${more} }\ns: { replicas: ${backends} }`,
+      `p: { calls: front, rate: 1000/s, maxOperations: 40, mix: { read: 1 }${more.includes("Shard") ? ", tenant: t" : ""} }`,
+    );
+    const offered = cluster.nodes.filter(({ spec }) => spec.group === "s").map((node) => node.offered);
+    expect(sum(offered)).toBe(40);
+    expect(Math.max(...offered)).toBeLessThan(8);
+  });
+
+  it("start at the first backend only in the first system that serves a fleet", () => {
+    const balancer = (calls: string): string =>
+      `{ program: load-balancer, calls: ${calls}, algorithm: ${algorithm} }`;
+    const { cluster } = runOf(
+      `a: ${balancer("s")}\nb: ${balancer("s")}\nc: ${balancer("t")}\ns: { replicas: 1000 }\nt: { replicas: 1000 }`,
+      ["a", "b", "c"]
+        .map((name) => `to-${name}: { calls: ${name}, rate: 1000/s, maxOperations: 1 }`)
+        .join("\n"),
+    );
+    const used = cluster.nodes.filter(({ name, offered }) => /^[st]\d/.test(name) && offered > 0);
+    expect(used.map(({ name }) => name)).toEqual(["s1", expect.stringMatching(/^s/), "t1"]);
+  });
+});
+
 it.each(["hash", "consistent-hash"])("serves every queued request under %s", (algorithm) => {
   const { cluster } = runOf(
     `front: { program: load-balancer, calls: s, algorithm: ${algorithm}, connections: 1 }\ns: { replicas: 100, concurrency: 9, serviceTime: 10ms }`,
