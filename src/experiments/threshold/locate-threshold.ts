@@ -44,6 +44,9 @@ export interface ThresholdEstimate extends ThresholdInterval {
   readonly isSettled: boolean;
 }
 
+/** From this tolerance on, an integer parameter such as a number of clients is treated as continuous. */
+const MIN_INTEGER_TOLERANCE = 5;
+
 export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan): ThresholdEstimate {
   const { range, isInteger, confidence } = plan;
   const isFalling = isDecreasing(trials);
@@ -51,9 +54,11 @@ export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan):
   const probability = isFalling ? plan.probability : 1 - plan.probability;
   const { middle, width } = fitCurve(falling, range.low, range.high);
   const fitted = middle - width * logitOf(probability);
-  const curve = isInteger
-    ? undefined
-    : curveInterval(falling, { point: fitted, width }, confidence, probability);
+  // A curve cannot resolve a step between two integers, which matters only if the tolerance is about as small.
+  const curve =
+    isInteger && toleranceAt(fitted, plan) < MIN_INTEGER_TOLERANCE
+      ? undefined
+      : curveInterval(falling, { point: fitted, width }, confidence, probability);
   const interval = curve ?? thresholdInterval(falling, confidence, probability);
   const { low = range.low, high = range.high } = interval;
   const point = Math.min(high, Math.max(low, fitted));

@@ -162,6 +162,15 @@ describe("the threshold of an unknown monotonic response", () => {
     expect(Math.abs(point! - 640)).toBeLessThan(14);
   });
 
+  it("treats a number in the thousands like a continuous parameter", () => {
+    const range = { low: 3_000, high: 15_000, unit: "" };
+    const [whole, continuous] = [true, false].map((isInteger) =>
+      search(logistic(6_800, 250), "1", { range, isInteger, isMedianOnly: true }),
+    );
+    expect(whole).toEqual(continuous);
+    expect(whole!.assumes).toBe("logistic");
+  });
+
   it("lies between two consecutive integers for an integer parameter", () => {
     const range = { low: 1, high: 40, unit: "" };
     const { low, high, trials, safe } = search((at) => (at <= 7 ? 1 : 0), "1", { range, isInteger: true });
