@@ -143,6 +143,8 @@ export function meanUs(distribution: Distribution): number {
 /**
  * Returns E[max(0, Z - z)] for a standard normal Z, to within 0.0001. It is what the mean gains, in standard deviations,
  * because a negative sample counts as 0. In a sum, that applies only to the total.
+ *
+ * The closed form needs `erfc`, whose coefficients would add over 1 kB to the first load of the web app.
  */
 function normalLoss(z: number): number {
   let loss = 0;

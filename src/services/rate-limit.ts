@@ -43,9 +43,9 @@ export function burstInUse(limiter: RateLimiter, limit: RateLimit | undefined, n
   return sum;
 }
 
-/** Adds a rate limit to a demand. A limit of n requests per interval is like n slots that are each held for the interval. */
+/** Adds a rate limit to a demand. At n requests per second, each request uses up 1/n s of the limit. */
 export function withRateLimit(body: Demand, limit: RateLimit | undefined, context: DemandContext): Demand {
   if (limit !== undefined) context.rejectsAbove(0);
   context.omit({ rateLimit: limit?.per === "tenant" });
-  return limit?.per === "all" ? holding(body, "rateLimit", limit.calls, limit.perUs) : body;
+  return limit?.per === "all" ? holding(body, "rateLimit", 1, limit.perUs / limit.calls) : body;
 }

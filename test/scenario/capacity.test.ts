@@ -128,7 +128,7 @@ it("leaves out a group that starts after the end of the run", () => {
 
 it("lists the settings that it does not account for", () => {
   const services =
-    "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: quorum, nodes: 3 }";
+    "api: { contention: { halfSpeedAt: 4 }, calls: store }, store: { program: chain, nodes: 3 }";
   expect(estimateOf(services, "u: { calls: api, rate: 10/s }").omitted).toEqual([
     "services.api.contention",
     "the latency and capacity of store",
@@ -176,6 +176,10 @@ const STEADY = "rate: 20/s, arrivals: constant, keys: 1000";
 const RAFT =
   "program: raft, nodes: 3, cpuPerEvent: 1ms, options: { initialLeader: s1, heartbeatInterval: 30s, electionTimeout: 60s..90s";
 
+const PAXOS = RAFT.replace("raft", "multi-paxos");
+const PRIMARY =
+  "program: primary-backup, nodes: 3, cpuPerEvent: 1ms, options: { heartbeatInterval: 30s, failoverTimeout: 60s";
+
 // At 20 requests per second, each event per request adds 2%.
 it.each([
   ["s: { program: single-node, nodes: 2, cpuPerEvent: 1ms }", "read", "2"],
@@ -183,6 +187,13 @@ it.each([
   [`s: { ${RAFT} } }`, "write", "6..8"],
   [`s: { ${RAFT} } }`, "read", "2..6"],
   [`s: { ${RAFT}, reads: log } }`, "read", "6..8"],
+  [`s: { ${PAXOS} } }`, "read", "8"],
+  [`s: { ${PRIMARY} } }`, "write", "6..8"],
+  [`s: { ${PRIMARY} } }`, "read", "2..6"],
+  [`s: { ${PRIMARY}, mode: async } }`, "read", "2"],
+  ["s: { program: abd, nodes: 3, cpuPerEvent: 1ms }", "write", "8"],
+  ["s: { program: quorum, nodes: 5, cpuPerEvent: 1ms }", "read", "2.3"],
+  ["s: { program: quorum, nodes: 5, cpuPerEvent: 1ms }", "write", "2.3..3.5"],
   [`s: { replicas: 2, cpuPerEvent: 1ms, serviceTime: constant(5ms), calls: [db, db] }, ${DB}`, "read", "4"],
   [`s: { program: load-balancer, cpuPerEvent: 1ms, calls: db }, ${DB}`, "read", "4"],
   [`s: { program: cache, cpuPerEvent: 1ms, serviceTime: 1ms, calls: db }, ${DB}`, "write", "6"],
@@ -194,6 +205,63 @@ it.each([
   expect(cpu.simulated!.utilization).toBeCloseTo(cpu.utilization![1], 2);
 });
 
+it.each(["abd", "multi-paxos"])("limits the throughput of %s to one request per fsync", (program) => {
+  const { bottleneck } = simulated(
+    `s: { program: ${program}, nodes: 3, disk: { fsyncLatency: 10ms } }`,
+    "u: { calls: s, count: 6, thinkTime: 1ms, keys: 1000, mix: { read: 1, write: 1 } }",
+  );
+  expect(bottleneck).toMatchObject({ resource: "disk", load: [expect.closeTo(100), expect.closeTo(100)] });
+  expect(bottleneck!.simulated!.load / 100).toBeCloseTo(1, 1);
+});
+
+// The mean of min(latency, 100 ms), including 2 ms in the network.
+it.each([
+  ["1s", 100],
+  ["exponential(100ms)", 2 + 100 * (1 - Math.exp(-0.98))],
+  ["uniform(48ms, 148ms)", 87.5],
+  ["percentiles(p0=48ms, p50=98ms, p100=148ms)", 87.5],
+  ["mix(99% 8ms, 1% 5s)", 10.9],
+  ["pareto(10ms, 1)", 12 + 10 * Math.log(9.8)],
+])("bounds the time for which a call of %s with a timeout holds a slot", (time, expectedMs) => {
+  const { resources, omitted } = estimateOf(
+    `api: { serviceTime: 0, calls: db, policy: { timeout: 100ms } }, db: { serviceTime: "${time}" }`,
+    "u: { calls: api, rate: 1/s }",
+  );
+  const [lowUs, highUs] = resources[0]!.demandUs!;
+  expect(lowUs).toBeLessThanOrEqual(expectedMs * 1e3);
+  expect(highUs).toBeGreaterThanOrEqual(expectedMs * 1e3);
+  expect(highUs).toBeLessThanOrEqual(100_000);
+  expect(omitted).toEqual(["the retries and failures after calls from api to db time out"]);
+});
+
+it("applies each endpoint's own timeout, and the default policy to the others", () => {
+  const services =
+    "api: { endpoints: { a: { call: db, policy: { timeout: 100ms } }, b: { call: db } } }, db: { serviceTime: 1s }";
+  const demandOf = (endpoint: string) =>
+    estimateOf(services, `u: { calls: api.${endpoint}, rate: 1/s }`).resources[0]!.demandUs![0];
+  expect([demandOf("a"), demandOf("b")]).toEqual([expect.closeTo(100_000), expect.closeTo(500_000)]);
+});
+
+it.each(["rate: 5/s", "count: 5, thinkTime: 1s, policy: {}"])(
+  "has no utilization for an infinite mean: %s",
+  (load) => {
+    const estimate = estimateOf('s: { serviceTime: "pareto(1ms, 1)" }', `u: { calls: s, ${load} }`);
+    expect(estimate.bottleneck).toBeUndefined();
+    expect(estimate.resources[0]).toMatchObject({ load: [expect.any(Number), expect.closeTo(5)] });
+    const text = describeCapacity(estimate);
+    expect(text.rows[0]!.utilization).toBe("unknown");
+    expect(JSON.stringify(text)).not.toMatch(/Infinity|NaN/);
+  },
+);
+
+it("gives the inverse of its rate as the demand of a rate limit", () => {
+  const services = `lb: { program: load-balancer, calls: db, rateLimit: 500/s }, ${DB}`;
+  expect(describeCapacity(estimateOf(services, "u: { calls: lb, rate: 100/s }")).rows[0]).toMatchObject({
+    demand: "2",
+    utilization: "20%",
+  });
+});
+
 it("gives a range from the fastest to the slowest replica", () => {
   const services = "s: { program: single-node, nodes: 2, cpuPerEvent: { s1: 3ms, s2: 1ms } }";
   expect(percentsOf(estimateOf(services, `u: { calls: s, ${STEADY}, mix: { read: 1 } }`))).toEqual({
@@ -201,15 +269,19 @@ it("gives a range from the fastest to the slowest replica", () => {
   });
 });
 
-it("names no bottleneck if a store with a limited CPU has no estimate", () => {
-  const services = "api: { calls: store }, store: { program: quorum, nodes: 3, cpuPerEvent: 1ms }";
-  const estimate = estimateOf(services, "u: { calls: api, rate: 10/s }");
-  expect(estimate.bottleneck).toBeUndefined();
-  expect(describeCapacity(estimate).rows.map(({ utilization }) => utilization)).toEqual([
-    expect.stringMatching(/^≥ /),
-    "unknown",
-  ]);
-});
+it.each(["cpuPerEvent: 1ms", "disk: { fsyncLatency: 1ms }"])(
+  "names no bottleneck if a store with %s has no estimate",
+  (limit) => {
+    const services = `api: { calls: store }, store: { program: chain, nodes: 3, ${limit} }`;
+    const estimate = estimateOf(services, "u: { calls: api, rate: 10/s }");
+    expect(estimate.bottleneck).toBeUndefined();
+    expect(describeCapacity(estimate).notes.join()).toContain('the program "chain" has no model');
+    expect(describeCapacity(estimate).rows.map(({ utilization }) => utilization)).toEqual([
+      expect.stringMatching(/^≥ /),
+      "unknown",
+    ]);
+  },
+);
 
 it("measures the resources of services, load balancers and brokers in a run", () => {
   const { resources } = simulated(

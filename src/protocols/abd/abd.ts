@@ -18,6 +18,7 @@ import {
   onUpdateReply,
   RESEND,
 } from "./coordinator.ts";
+import { abdDemand } from "./demand.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
 import { abdOptions, INITIAL_VERSION, type AbdOptions, type AbdState, type Version } from "./state.ts";
@@ -126,7 +127,7 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   },
 };
 
-export const entry = createProgramEntry({ program: abd, options: abdOptions });
+export const entry = createProgramEntry({ program: abd, options: abdOptions, demand: abdDemand });
 
 function createState(options: AbdOptions): AbdState {
   return {

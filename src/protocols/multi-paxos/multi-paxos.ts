@@ -8,6 +8,7 @@ import {
 } from "../../runtime/index.ts";
 import { triggersBug, untriggeredBug } from "../bug.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";
+import { paxosDemand } from "./demand.ts";
 import { invariants } from "./invariants.ts";
 import { onChosen, onLearn } from "./learner.ts";
 import {
@@ -132,6 +133,7 @@ export const entry = createProgramEntry({
   program: multiPaxos,
   options: paxosOptions,
   problems: paxosProblems,
+  demand: paxosDemand,
 });
 
 function start(state: PaxosState, ctx: Context): PaxosState {

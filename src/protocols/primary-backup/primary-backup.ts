@@ -18,6 +18,7 @@ import {
 } from "../replicated-log/log.ts";
 import { triggersBug, untriggeredBug } from "../bug.ts";
 import { acknowledge, applyUpTo, sendHeartbeats, shipTo, skipCountdowns } from "./replication.ts";
+import { primaryBackupDemand } from "./demand.ts";
 import { describe, describeCell, describeMessage, displayedState } from "./describe.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, sizeBytes, type AnyMessage, type Append, type AppendReply } from "./messages.ts";
@@ -183,6 +184,7 @@ export const entry = createProgramEntry({
   program: primaryBackup,
   options: primaryBackupOptions,
   problems: primaryBackupProblems,
+  demand: primaryBackupDemand,
 });
 
 function onMessage(state: PrimaryBackupState, from: NodeId, message: AnyMessage, ctx: Context): void {

@@ -10,6 +10,7 @@ import {
 } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAntiEntropyTimer, onDigests, onLeaves } from "./anti-entropy.ts";
+import { quorumDemand } from "./demand.ts";
 import {
   acknowledgeLater,
   contents,
@@ -161,6 +162,7 @@ export const entry = createProgramEntry({
   program: quorum,
   options: quorumOptions,
   problems: quorumProblems,
+  demand: quorumDemand,
 });
 
 function onMessage(state: QuorumState, from: NodeId, message: AnyMessage, ctx: Context): void {

@@ -1,4 +1,5 @@
 /** Describes what one request costs a program, for capacity estimates that need no simulation. */
+import type { Distribution } from "../../kernel/index.ts";
 
 /** The properties of a request on which its cost can depend. */
 export interface RequestClass {
@@ -11,6 +12,8 @@ export interface RequestClass {
 /** The mean cost of a request, or of a part of one, if it never waits in a queue. Times are in microseconds. */
 export interface Demand {
   readonly latencyUs: number;
+  /** The variance of the latency, in square microseconds. Default: 0. */
+  readonly variance?: number;
   readonly uses: readonly ResourceUse[];
   /** The calls that it causes, with their mean number. */
   readonly calls: readonly {
@@ -41,8 +44,12 @@ export interface DemandContext {
   call(system: string, request: RequestClass): Demand;
   /** Returns the demand of handling a timer or message that arrives after `delayUs` microseconds. */
   event(delayUs?: number): Demand;
-  /** Returns the demand of making a write durable with group commit. */
+  /** Returns the demand of waiting for a random time, without the event that ends the wait. */
+  delay(time: Distribution | undefined): Demand;
+  /** Returns the demand of making a write durable with group commit, which never saturates the disk. */
   sync(): Demand;
+  /** Returns the demand of an fsync that serves only this request. A disk executes one fsync at a time. */
+  unbatchedSync(): Demand;
   replicasOf(system: string): number;
   /** Whether to assume that caches hit and that requests share batches. The estimate is made with both values. */
   readonly isBestCase: boolean;
@@ -59,16 +66,18 @@ export const NO_DEMAND: Demand = { latencyUs: 0, uses: [], calls: [] };
 export function inSequence(parts: readonly Demand[]): Demand {
   return {
     latencyUs: parts.reduce((total, { latencyUs }) => total + latencyUs, 0),
+    variance: parts.reduce((total, { variance = 0 }) => total + variance, 0),
     uses: parts.flatMap(({ uses }) => uses),
     calls: parts.flatMap(({ calls }) => calls),
   };
 }
 
-/** Returns the demand of a part that runs `factor` times on average. */
-export function scaleDemand({ latencyUs, uses, calls }: Demand, factor: number): Demand {
+/** Returns the demand of a part that runs `factor` times, or with that probability if it is less than 1. */
+export function scaleDemand({ latencyUs, variance = 0, uses, calls }: Demand, factor: number): Demand {
   if (factor === 0) return NO_DEMAND;
   return {
     latencyUs: factor * latencyUs,
+    variance: factor * (variance + (factor < 1 ? (1 - factor) * latencyUs * latencyUs : 0)),
     uses: uses.map((one) => ({ ...one, timeUs: factor * one.timeUs })),
     calls: calls.map((one) => ({ ...one, count: factor * one.count })),
   };
@@ -87,5 +96,5 @@ export function holding(body: Demand, resource: string, units: number | undefine
 
 /** Returns the demand of work for which the request's caller does not wait. */
 export function inBackground(body: Demand): Demand {
-  return { ...body, latencyUs: 0 };
+  return { ...body, latencyUs: 0, variance: 0 };
 }

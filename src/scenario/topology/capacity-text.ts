@@ -39,9 +39,16 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     "Estimates are for each client group's highest rate, spread evenly over replicas, without faults, retries, queueing or the limits in call policies.",
     "Headroom is the growth in load at which a resource saturates.",
     hasRange &&
-      "A range extends from the best case (cache hits, full batches, the fastest replica) to the worst case.",
+      "A range extends from the best case (cache hits, full batches, the fastest replica, calls that timeouts cut short) to the worst case.",
     resources.some(({ isLowerBound }) => isLowerBound) &&
       "≥ marks a resource that is held while requests wait for another one. Queueing raises its utilization.",
+    resources.some(({ resource }) => resource === "rateLimit") &&
+      "The demand of a rate limit is the time in which it admits one request: 1 divided by its rate.",
+    ...resources.map(
+      ({ system, resource, whyUnknown }) =>
+        whyUnknown !== undefined &&
+        `The utilization of ${system} (${resource!}) is unknown, because ${whyUnknown}.`,
+    ),
     hasClosedLoop &&
       "Queueing lowers the load of closed-loop clients. Rejections and timeouts raise it, because those requests return sooner.",
     omitted.length > 0 && `Not included: ${formatList(omitted)}.`,
@@ -75,14 +82,16 @@ function formatRow(row: ResourceEstimate): CapacityRow {
   const { system, resource, load, demandUs, utilization, isLowerBound = false, simulated } = row;
   const headroom = (used: number): string =>
     1 / used - 1 > MAX_HEADROOM ? `> ${percent(MAX_HEADROOM)}` : percent(1 / used - 1);
-  const used = `${isLowerBound ? "≥ " : ""}${formatBounds(utilization, percent)}`;
+  // The mean of a narrow range is not a lower bound.
+  const shown = isLowerBound && !isRange(utilization) ? utilization?.slice(0, 1) : utilization;
+  const used = `${isLowerBound ? "≥ " : ""}${formatBounds(shown, percent)}`;
   return {
     system,
     resource: resource ?? NONE,
     load: formatBounds(load, formatNumber),
     demand: formatBounds(demandUs, (us) => formatNumber(us / 1e3)),
     utilization: resource !== undefined && utilization === undefined ? "unknown" : used,
-    headroom: formatBounds(utilization?.toReversed(), headroom),
+    headroom: formatBounds(shown?.toReversed(), headroom),
     simulatedLoad: simulated === undefined ? NONE : formatNumber(simulated.load),
     simulatedUtilization: simulated?.utilization === undefined ? NONE : percent(simulated.utilization),
     peak: resource === undefined ? undefined : (utilization?.[1] ?? Infinity),

@@ -4,19 +4,24 @@
  */
 import { rateAt, sum, type RateCurve } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
+import { DEFAULT_POLICY, type CallPolicy } from "../../rpc/index.ts";
 import {
   holding,
   inSequence,
   NO_DEMAND,
+  scaleDemand,
   type Demand,
   type DemandContext,
   type RequestClass,
+  type SystemCall,
 } from "../../runtime/index.ts";
+import { clientPolicies } from "../../workloads/index.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import { clientGroupsOf, sparesOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
+import { latencyOf, mayOftenExceed, attemptLimitUs, truncate } from "./timeouts.ts";
 
-/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio or on batching. */
+/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio, batching or timeouts. */
 export type Bounds = readonly [low: number, high: number];
 
 /** The estimate for one resource, over all replicas of its system. */
@@ -32,6 +37,8 @@ export interface ResourceEstimate {
   readonly demandUs?: Bounds;
   /** Above 1, the resource is overloaded. Absent, like `demandUs`, if it is unknown. */
   readonly utilization?: Bounds;
+  /** Why the utilization of the resource is unknown, as a clause without a final period. */
+  readonly whyUnknown?: string;
   /** Whether the resource is held while requests wait for another one, so that queueing adds to its utilization. */
   readonly isLowerBound?: boolean;
   /** The means over a run, including its faults and retries. Some resources have no measured utilization. */
@@ -53,6 +60,7 @@ export interface CapacityEstimate {
 
 /** The resource that stands for a node's time for handling events. */
 export const CPU = "cpuPerEvent";
+const DISK = "disk";
 
 /**
  * Estimates the utilization at the highest configured load of all client groups together. It assumes that requests
@@ -70,19 +78,21 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
     };
     const common = { system: nameOf(system), load: boundsOf(({ load }) => load * 1e6) };
     if (loaded.length === 0) return [common];
-    const isUnknown = programs[system.settings.program]!.demand === undefined;
-    if (isUnknown && cpuBoundsUs(system)[1] > 0) return [{ ...common, resource: CPU, units: 1 }];
     const used = new Map(loaded.flatMap((flow) => Array.from(flow!.resources)));
-    return used.size === 0
-      ? [common]
-      : Array.from(used, ([resource, { units, isLowerBound }]) => ({
+    const rows = Array.from(used, ([resource, { units, isLowerBound }]): ResourceEstimate => {
+      const utilization = boundsOf(({ resources: own }) => own.get(resource)?.utilization);
+      if (utilization[1] === Infinity)
+        return {
           ...common,
           resource,
           units,
-          isLowerBound,
-          demandUs: boundsOf(({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load, loaded),
-          utilization: boundsOf(({ resources: own }) => own.get(resource)?.utilization),
-        }));
+          whyUnknown: "requests hold it for a time whose mean is infinite",
+        };
+      const demandUs = boundsOf(({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load, loaded);
+      return { ...common, resource, units, isLowerBound, demandUs, utilization };
+    });
+    rows.push(...unmodeledResources(system).map((row) => ({ ...common, ...row })));
+    return rows.length === 0 ? [common] : rows;
   });
   const busiest = busiestOf(worst!);
   const atBest = busiestOf(best!) ?? busiest;
@@ -102,6 +112,18 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
     ),
     omitted: Array.from(omitted),
   };
+}
+
+/** Returns the limited resources of a system whose program has no `demand`. */
+function unmodeledResources(system: System): Pick<ResourceEstimate, "resource" | "units" | "whyUnknown">[] {
+  const { program, disk } = system.settings;
+  if (programs[program]!.demand !== undefined) return [];
+  const usesDisk = system.program.disk !== undefined && meanUs(disk.fsyncLatency) > 0;
+  return [...(cpuBoundsUs(system)[1] > 0 ? [CPU] : []), ...(usesDisk ? [DISK] : [])].map((resource) => ({
+    resource,
+    units: 1,
+    whyUnknown: `the program "${program}" has no model of the ${resource === CPU ? "events" : "fsyncs"} that a request causes`,
+  }));
 }
 
 /** Returns the highest rate of a load profile up to `untilUs`. */
@@ -183,6 +205,7 @@ class FlowModel {
   readonly #finished: Visit[] = [];
   /** For each system that can reject requests, the number of concurrent requests that it always admits. */
   readonly #admitted = new Map<System, number>();
+  readonly #calls = new Map<System, readonly SystemCall[]>();
   readonly #callees = new Map<Demand["calls"][number]["request"], Visit>();
 
   constructor(scenario: Scenario, isBestCase: boolean, omitted: Set<string>) {
@@ -240,7 +263,8 @@ class FlowModel {
     for (const [system, { resources }] of this.#flowsOf(added))
       for (const [resource, { utilization }] of resources) {
         const left = Math.max(0, 1 - (used.get(system)?.resources.get(resource)?.utilization ?? 0));
-        if (left < scarcest.factor * utilization) scarcest = { factor: left / utilization, system, resource };
+        if (utilization < Infinity && left < scarcest.factor * utilization)
+          scarcest = { factor: left / utilization, system, resource };
       }
     return scarcest;
   }
@@ -270,21 +294,49 @@ class FlowModel {
       script: script.length > 0,
     });
     if (from >= Math.min(until, this.#scenario.untilUs)) return [];
+    const policies = [clientPolicies(group.workload).group];
     const latencyUs = sum(
-      shares.map(([{ demand }, share]) => share * (this.#roundTripUs + demand.latencyUs)),
+      shares.map(
+        ([visit, share]) => share * this.#wait(group.name ?? "the workload", visit, policies).latencyUs,
+      ),
     );
+    // A time with an infinite mean can slow the clients down to any degree.
+    const bounded = (us: number): number => (us === Infinity && !this.#isBestCase ? 0 : us);
     // The interactive response time law gives the rate of closed-loop clients.
     const perUs =
       thinkTime !== undefined
-        ? group.count / Math.max(1, meanUs(thinkTime) + latencyUs)
+        ? group.count / Math.max(1, bounded(meanUs(thinkTime)) + bounded(latencyUs))
         : typeof rate === "number"
           ? rate
           : peakRate(rate, this.#scenario.untilUs);
     return shares.map(([visit, share]) => [visit, share * perUs]);
   }
 
-  get #roundTripUs(): number {
-    return 2 * meanUs(this.#scenario.document.network.latency);
+  get #roundTrip(): Demand {
+    return scaleDemand(delay(this.#scenario.document.network.latency), 2);
+  }
+
+  /** Returns the demand of waiting for a callee's response, under one of several policies. */
+  #wait(caller: string, { system, demand }: Visit, policies: readonly (CallPolicy | undefined)[]): Demand {
+    const latency = inSequence([this.#roundTrip, demand]);
+    const limitsUs = policies.map((policy) => attemptLimitUs(policy, this.#isBestCase));
+    const limitUs = this.#isBestCase ? Math.min(...limitsUs) : Math.max(...limitsUs);
+    if (!this.#isBestCase && mayOftenExceed(latency, Math.min(...limitsUs)))
+      this.#omitted.add(`the retries and failures after calls from ${caller} to ${nameOf(system)} time out`);
+    return { ...NO_DEMAND, ...truncate(latency, limitUs, this.#isBestCase) };
+  }
+
+  /** Returns the policies with which a system can call another one while it serves a request. */
+  #policiesOf([system, { endpoint }]: Target, callee: string): (CallPolicy | undefined)[] {
+    const { program, options } = system.settings;
+    if (!this.#calls.has(system)) this.#calls.set(system, programs[program]!.calls(options));
+    return this.#calls
+      .get(system)!
+      .filter(({ system: name, from = endpoint }) => name === callee && from === endpoint)
+      .map(
+        ({ policy, retriesByDefault }) =>
+          (policy as CallPolicy | undefined) ?? (retriesByDefault && DEFAULT_POLICY),
+      );
   }
 
   /** Evaluates a visit after its callees. It uses a stack, because a long chain of services would overflow a recursion. */
@@ -317,7 +369,7 @@ class FlowModel {
       holding({ ...NO_DEMAND, latencyUs: delayUs + cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);
     const context: DemandContext = {
       replicas: runningReplicas(system),
-      roundTripUs: this.#roundTripUs,
+      roundTripUs: this.#roundTrip.latencyUs,
       isBestCase: this.#isBestCase,
       rejectsAbove: (inFlight) =>
         void this.#admitted.set(
@@ -325,10 +377,17 @@ class FlowModel {
           Math.min(inFlight * runningReplicas(system), this.#admitted.get(system) ?? Infinity),
         ),
       event,
+      delay,
+      unbatchedSync: () => {
+        const fsync = delay(disk.fsyncLatency);
+        return inSequence([holding(fsync, DISK, fsync.latencyUs > 0 ? 1 : undefined), event()]);
+      },
       sync: () => {
         // At best, many writes share an fsync. At worst, a write waits for the one in progress and then for its own.
-        const fsyncUs = meanUs(disk.fsyncLatency);
-        return this.#isBestCase ? { ...NO_DEMAND, latencyUs: fsyncUs + cpuUs } : event(2 * fsyncUs);
+        const fsync = delay(disk.fsyncLatency);
+        return this.#isBestCase
+          ? { ...fsync, latencyUs: fsync.latencyUs + cpuUs }
+          : inSequence([fsync, fsync, event()]);
       },
       call: (name, sent) => {
         const target: Target = [this.#systems.get(name)!, sent];
@@ -341,7 +400,10 @@ class FlowModel {
         const own = { ...sent };
         this.#callees.set(own, callee);
         return {
-          ...event(this.#roundTripUs + callee.demand.latencyUs),
+          ...inSequence([
+            this.#wait(nameOf(system), callee, this.#policiesOf([system, request], name)),
+            event(),
+          ]),
           calls: [{ system: name, request: own, count: 1 }],
         };
       },
@@ -372,7 +434,7 @@ class FlowModel {
       const replicas = demand.isOnLeader ? 1 : runningReplicas(system);
       for (const use of demand.uses.filter((one) => one.units < Infinity)) {
         const before = flow.resources.get(use.resource);
-        const [busy, units] = [(before?.busy ?? 0) + rate * use.timeUs, use.units * replicas];
+        const [busy, units] = [(before?.busy ?? 0) + (rate && rate * use.timeUs), use.units * replicas];
         const isLowerBound = use.isLowerBound || before?.isLowerBound === true;
         flow.resources.set(use.resource, { busy, units, utilization: busy / units, isLowerBound });
       }
@@ -383,6 +445,10 @@ class FlowModel {
   #omit(path: string, settings: Readonly<Record<string, unknown>>): void {
     for (const [key, value] of Object.entries(settings)) if (value) this.#omitted.add(`${path}.${key}`);
   }
+}
+
+function delay(time: Distribution | undefined): Demand {
+  return time === undefined ? NO_DEMAND : { ...NO_DEMAND, ...latencyOf(time) };
 }
 
 /** Returns at least 1, so that a system whose replicas all start later still has a finite utilization. */

@@ -5,7 +5,6 @@ import {
   duration,
   inBackground,
   inSequence,
-  meanUs,
   NEVER_APPLIES,
   NO_DEMAND,
   positiveDuration,
@@ -178,7 +177,8 @@ export function cacheDemand(
   request: RequestClass,
   context: DemandContext,
 ): Demand {
-  const own = serviceTime === undefined ? NO_DEMAND : context.event(meanUs(serviceTime));
+  const own =
+    serviceTime === undefined ? NO_DEMAND : inSequence([context.delay(serviceTime), context.event()]);
   // A write-behind cache can merge writes to the same key.
   const isDeferred = request.f === "write" && writePolicy === "write-behind";
   if ((request.f === "read" || isDeferred) && context.isBestCase) return own;

@@ -14,7 +14,6 @@ import {
   distribution,
   holding,
   inSequence,
-  meanUs,
   NEVER_APPLIES,
   NO_DEMAND,
   wholeNumber,
@@ -359,7 +358,8 @@ export function balancerDemand(
     weights: Object.keys(weights).length > 0,
     algorithm: algorithm.endsWith("hash"),
   });
-  const own = serviceTime === undefined ? NO_DEMAND : context.event(meanUs(serviceTime));
+  const own =
+    serviceTime === undefined ? NO_DEMAND : inSequence([context.delay(serviceTime), context.event()]);
   const call = holding(
     context.call(calls, request),
     "connections",

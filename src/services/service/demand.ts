@@ -3,7 +3,6 @@ import { sum } from "../../base/index.ts";
 import {
   holding,
   inSequence,
-  meanUs,
   NO_DEMAND,
   scaleDemand,
   type Demand,
@@ -56,10 +55,8 @@ function demandOfStep(
     case "work": {
       const { serviceTime, errorRate } = step.isCommon ? options : step;
       context.omit({ errorRate });
-      const perItemUs = step.serviceTimePerItem === undefined ? 0 : meanUs(step.serviceTimePerItem);
-      const workUs =
-        (serviceTime === undefined ? 0 : meanUs(serviceTime)) + perItemUs * (request.batchSize ?? 1);
-      const work = context.event(workUs);
+      const items = scaleDemand(context.delay(step.serviceTimePerItem), request.batchSize ?? 1);
+      const work = inSequence([context.delay(serviceTime), items, context.event()]);
       return holding(work, CORES, options.cores ?? Infinity, work.latencyUs);
     }
     case "call": {
@@ -81,7 +78,8 @@ function demandOfStep(
       return inSequence(step.steps.map(({ action }) => inner(action)));
     case "parallel": {
       const branches = step.branches.map((one) => inner(one));
-      return { ...inSequence(branches), latencyUs: Math.max(...branches.map(({ latencyUs }) => latencyUs)) };
+      const { latencyUs, variance = 0 } = branches.reduce((a, b) => (b.latencyUs > a.latencyUs ? b : a));
+      return { ...inSequence(branches), latencyUs, variance };
     }
     case "repeat": {
       const { items, batch, concurrency, body } = step;
