@@ -1,14 +1,7 @@
-import {
-  inBackground,
-  inSequence,
-  NO_DEMAND,
-  type Demand,
-  type DemandContext,
-  type RequestClass,
-} from "../../runtime/index.ts";
-import { confirmedReadDemand, roundDemand } from "../replicated-log/demand.ts";
+import { inBackground, type Demand, type DemandContext, type RequestClass } from "../../runtime/index.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 
+/** Returns the mean cost of a request to the primary, which handles more events than any backup. */
 export function primaryBackupDemand(
   { mode, fencing, reads }: PrimaryBackupOptions,
   { f }: RequestClass,
@@ -16,8 +9,8 @@ export function primaryBackupDemand(
 ): Demand {
   context.omit({ reads: reads === "any" });
   context.omitEvents("heartbeats");
-  const round = roundDemand(context);
-  const write = inSequence([context.sync(), mode === "async" ? inBackground(round) : round]);
-  const read = fencing && mode !== "async" ? confirmedReadDemand(context) : NO_DEMAND;
-  return { ...(f === "write" ? write : read), isOnLeader: true };
+  const isAsync = mode === "async";
+  if (f === "write")
+    return context.onLeader(context.sync(), isAsync ? inBackground(context.round()) : context.round());
+  return fencing && !isAsync ? context.onLeader(context.sharedRound()) : context.onLeader();
 }

@@ -1,21 +1,10 @@
-import {
-  inSequence,
-  NO_DEMAND,
-  type Demand,
-  type DemandContext,
-  type RequestClass,
-} from "../../runtime/index.ts";
-import { confirmedReadDemand, roundDemand } from "../replicated-log/demand.ts";
+import type { Demand, DemandContext, RequestClass } from "../../runtime/index.ts";
 import type { RaftOptions } from "./options.ts";
 
+/** Returns the mean cost of a request to the leader, which handles more events than any follower. */
 export function raftDemand({ reads }: RaftOptions, { f }: RequestClass, context: DemandContext): Demand {
   context.omit({ reads: reads === "local" });
   context.omitEvents("heartbeats");
-  const demand =
-    f === "write" || reads === "log"
-      ? inSequence([context.sync(), roundDemand(context)])
-      : reads === "read-index"
-        ? confirmedReadDemand(context)
-        : NO_DEMAND;
-  return { ...demand, isOnLeader: true };
+  if (f === "write" || reads === "log") return context.onLeader(context.sync(), context.round());
+  return reads === "read-index" ? context.onLeader(context.sharedRound()) : context.onLeader();
 }

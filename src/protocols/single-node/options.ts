@@ -3,8 +3,6 @@ import { callPolicy, type CallPolicy } from "../../rpc/index.ts";
 import {
   holding,
   inBackground,
-  inSequence,
-  NO_DEMAND,
   positiveDuration,
   splitTarget,
   wholeNumber,
@@ -91,7 +89,7 @@ export function singleNodeDemand(
   { f }: RequestClass,
   context: DemandContext,
 ): Demand {
-  if (f === "read") return { ...NO_DEMAND, isOnLeader: true };
+  if (f === "read") return context.onLeader();
   const parts = [context.sync()];
   if (cdc !== undefined) {
     if (cdc.pollInterval !== undefined) context.omitEvents("polls");
@@ -99,7 +97,7 @@ export function singleNodeDemand(
     // Changes are published one at a time.
     parts.push(inBackground(holding(context.call(system, { f, endpoint }), "cdc", 1)));
   }
-  return { ...inSequence(parts), isOnLeader: true };
+  return context.onLeader(...parts);
 }
 
 export function singleNodeProblems({

@@ -42,14 +42,20 @@ export interface DemandContext {
   readonly roundTripUs: number;
   /** Returns the demand of one call, including the network and the CPU time for its response. */
   call(system: string, request: RequestClass): Demand;
-  /** Returns the demand of handling a timer or message that arrives after `delayUs` microseconds. */
-  event(delayUs?: number): Demand;
+  /** Returns the demand of handling a timer or message. */
+  event(): Demand;
   /** Returns the demand of waiting for a random time, without the event that ends the wait. */
   delay(time: Distribution | undefined): Demand;
   /** Returns the demand of making a write durable with group commit, which never saturates the disk. */
   sync(): Demand;
   /** Returns the demand of an fsync that serves only this request. A disk executes one fsync at a time. */
   unbatchedSync(): Demand;
+  /** Returns the demand on a leader of sending a message to every follower and handling the replies. */
+  round(): Demand;
+  /** Returns the demand of waiting for a `round` that concurrent requests share, such as one that confirms leadership. */
+  sharedRound(): Demand;
+  /** Returns the demand of a whole request that only the leader can serve, from its steps in sequence. */
+  onLeader(...steps: Demand[]): Demand;
   replicasOf(system: string): number;
   /** Whether to assume that caches hit and that requests share batches. The estimate is made with both values. */
   readonly isBestCase: boolean;

@@ -365,8 +365,12 @@ class FlowModel {
     const optionsPath = system.optionsAt.join(".");
     this.#omit(system.path.join("."), { nodeOptions: Object.keys(nodeOptions).length > 0 });
     const cpuUs = cpuBoundsUs(system)[this.#isBestCase ? 0 : 1];
-    const event = (delayUs = 0): Demand =>
-      holding({ ...NO_DEMAND, latencyUs: delayUs + cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);
+    const event = (): Demand =>
+      holding({ ...NO_DEMAND, latencyUs: cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);
+    const followers = runningReplicas(system) - 1;
+    // A follower handles the message, and the leader handles the reply.
+    const roundUs = followers === 0 ? 0 : this.#roundTrip.latencyUs + 2 * cpuUs;
+    const round = (): Demand => ({ ...scaleDemand(event(), followers), latencyUs: roundUs });
     const context: DemandContext = {
       replicas: runningReplicas(system),
       roundTripUs: this.#roundTrip.latencyUs,
@@ -389,6 +393,11 @@ class FlowModel {
           ? { ...fsync, latencyUs: fsync.latencyUs + cpuUs }
           : inSequence([fsync, fsync, event()]);
       },
+      round,
+      // At best, many requests share a round. At worst, a request waits for the one in progress and then for its own.
+      sharedRound: () =>
+        this.#isBestCase ? { ...NO_DEMAND, latencyUs: roundUs } : { ...round(), latencyUs: 2 * roundUs },
+      onLeader: (...steps) => ({ ...inSequence(steps), isOnLeader: true }),
       call: (name, sent) => {
         const target: Target = [this.#systems.get(name)!, sent];
         const callee = this.#visits.get(keyOf(target));
