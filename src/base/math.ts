@@ -1,3 +1,4 @@
+import stdlibErfc from "@stdlib/math-base-special-erfc";
 import stdlibExp from "@stdlib/math-base-special-exp";
 import stdlibLn from "@stdlib/math-base-special-ln";
 import stdlibPow from "@stdlib/math-base-special-pow";
@@ -13,6 +14,9 @@ export const ln: (x: number) => number = stdlibLn;
 
 /** Returns e raised to the power x. */
 export const exp: (x: number) => number = stdlibExp;
+
+/** Returns the complementary error function of x. */
+export const erfc: (x: number) => number = stdlibErfc;
 
 /** Returns x raised to the power y. */
 export const pow: (x: number, y: number) => number = stdlibPow;

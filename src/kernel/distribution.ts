@@ -1,4 +1,5 @@
 import {
+  erfc,
   err,
   exp,
   formatPercent,
@@ -141,15 +142,11 @@ export function meanUs(distribution: Distribution): number {
 }
 
 /**
- * Returns E[max(0, Z - z)] for a standard normal Z, to within 0.0001. It is what the mean gains, in standard deviations,
- * because a negative sample counts as 0. In a sum, that applies only to the total.
- *
- * The closed form needs `erfc`, whose coefficients would add over 1 kB to the first load of the web app.
+ * Returns E[max(0, Z - z)] for a standard normal Z. It is what the mean gains, in standard deviations, because a
+ * negative sample counts as 0. In a sum, that applies only to the total.
  */
 function normalLoss(z: number): number {
-  let loss = 0;
-  for (let t = z + 0.005; t < 4.5; t += 0.01) loss += (t - z) * exp((-t * t) / 2);
-  return (0.01 * loss) / Math.sqrt(2 * Math.PI);
+  return Number.isFinite(z) ? exp((-z * z) / 2) / Math.sqrt(2 * Math.PI) - (z * erfc(z / Math.SQRT2)) / 2 : 0;
 }
 
 function choose(parts: readonly (readonly [number, Distribution])[], random: number): Distribution {

@@ -33,7 +33,6 @@ export {
   isFractionMetric,
   maxOfMetric,
   metricNameOf,
-  nearestMetric,
   unitOfMetric,
 } from "./metrics/metric-request.ts";
 export { callPolicy, DEFAULT_POLICY, policyPresets, retryBackoffUs, type CallPolicy } from "../rpc/index.ts";
@@ -87,6 +86,7 @@ export { splitClauses, validateClauses } from "./expressions/tokens.ts";
 export { evaluate, type Environment } from "./expressions/evaluate.ts";
 export { literalNumber, referencesIn, type Expression, type Operation } from "./expressions/expression.ts";
 export { parseError, parseExpression } from "./expressions/parse-expression.ts";
+export { nearestMetric } from "./parse/suggestions.ts";
 export { errorInFlag, type TextDiagnostic } from "./parse/diagnostic.ts";
 export { delayClaim, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {

@@ -1,4 +1,4 @@
-import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
+import { err, formatDuration, ok, parseDuration, type Result } from "../../base/index.ts";
 import {
   splitClauses,
   validateClauses,
@@ -7,12 +7,11 @@ import {
   type Word,
 } from "../expressions/tokens.ts";
 import { parseError } from "../expressions/parse-expression.ts";
-import { migrateMetricName } from "../migrate/v1-names.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import { stepAt, type NodeId } from "../../runtime/index.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
-import { findTermAlias } from "../schema/aliases.ts";
+import type { Suggestions } from "../parse/yaml-text.ts";
 import { type TallyScope } from "../../metrics/index.ts";
 
 /** A metric for a set of nodes over a time span. Defaults to all nodes and the whole run. */
@@ -64,6 +63,7 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
   readonly edges?: readonly string[];
   /** The end of the run. */
   readonly untilUs: number;
+  readonly suggestions?: Suggestions | undefined;
 }
 
 /** The text that describes metric clauses (`of`, `from`, `to` and so on) in the reference documentation. */
@@ -104,7 +104,7 @@ type Draft = { -readonly [key in keyof MetricRequest]: MetricRequest[key] };
  */
 export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextDiagnostic> {
   const name = metricNameOf(text);
-  if (!metricNames().includes(name)) return err(unknownMetric(name));
+  if (!metricNames().includes(name)) return err(unknownMetric(name, names));
   const { clauses } = splitClauses(text, KEYWORDS);
   const malformed = validateClauses(clauses, KEYWORDS);
   if (malformed !== undefined) return err(malformed);
@@ -132,15 +132,8 @@ export function isClauseKeyword(word: string): boolean {
   return CLAUSES.includes(word);
 }
 
-/** Returns the metric that an unknown name most likely refers to. */
-export function nearestMetric(name: string): string | undefined {
-  const renamed = migrateMetricName(name);
-  if (renamed !== name) return renamed;
-  return findTermAlias(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames());
-}
-
-function unknownMetric(name: string): TextDiagnostic {
-  const nearest = nearestMetric(name);
+function unknownMetric(name: string, { suggestions }: MetricNames): TextDiagnostic {
+  const nearest = suggestions?.nearestMetric(name);
   return {
     problem: `unknown metric "${name}"${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
     offset: 0,

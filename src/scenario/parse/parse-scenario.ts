@@ -8,6 +8,7 @@ import type { SettingText } from "../settings/settings.ts";
 import { explainOldNames, migrateScenario } from "../migrate/migrate.ts";
 import { isCourseFile } from "../migrate/v1-web-app.ts";
 import { readYaml, type YamlText } from "./yaml-text.ts";
+import { suggestions } from "./suggestions.ts";
 import { schemaExplainer } from "./schema-diagnostics.ts";
 import { validateScenarioData } from "./parse-data.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
@@ -106,7 +107,11 @@ function parseCurrentVersion(yaml: YamlText, options: ParseOptions): Result<Scen
   const applied = applySettings(yaml, set);
   if (!applied.ok) return applied;
   const { edited, settings } = applied.value;
-  const { scenario, problems } = validateScenarioData({ ...edited, original }, options, parseSettingValue);
+  const { scenario, problems } = validateScenarioData(
+    { ...edited, original, suggestions },
+    options,
+    parseSettingValue,
+  );
   if (scenario === undefined) {
     const explained = problems.flatMap((problem) => problem.explain?.(schemaExplainer) ?? problem);
     return err(explainOldNames(toInputErrors(explained, yaml, settings).slice(0, MAX_REPORTED_ERRORS), yaml));

@@ -22,6 +22,14 @@ export interface ScenarioData {
   readonly data: unknown;
   /** The scenario's parsed data before `--set` overrides and edits in the web app were applied. Default: `data`. */
   readonly original?: unknown;
+  /** Set if errors are reported. Without it, they suggest no metric or path. */
+  readonly suggestions?: Suggestions;
+}
+
+/** Each function returns undefined if nothing is similar. */
+export interface Suggestions {
+  readonly nearestMetric: (name: string) => string | undefined;
+  readonly nearestPath: (text: string, data: unknown) => string | undefined;
 }
 
 /** Parses the text of a setting, such as `3` or `{ timeout: 1s }`, into plain data. */

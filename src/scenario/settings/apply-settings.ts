@@ -5,6 +5,7 @@ import { formatPath, parsePath, withValueAt, type Path } from "../parse/source-l
 import { MAX_REPORTED_ERRORS } from "../parse/diagnostic.ts";
 import { impliedSettings, migrateSetting } from "../migrate/migrate.ts";
 import { parseSettingValue } from "./setting-value.ts";
+import { suggestions } from "../parse/suggestions.ts";
 import {
   findSetting,
   isKnownPath,
@@ -65,7 +66,7 @@ export function applyToData(
     const migrated = migrateSetting(text, data);
     const implied = migrated[0] === text[0] ? [] : impliedSettings(text, data);
     for (const [name, value] of [migrated, ...implied]) {
-      const path = findSetting({ ...yaml, data }, name);
+      const path = findSetting({ ...yaml, data, suggestions }, name);
       const problem = "problem" in path ? path : onSet?.(path, value);
       if (problem !== undefined) {
         errors.push({ file: `--set ${text.join("=")}`, line: 0, column: 0, ...problem });

@@ -1,8 +1,7 @@
 import { nearestName, isRecord, type InputError } from "../../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "../schema/json-schema.ts";
-import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
+import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
-import { findTermAlias } from "../schema/aliases.ts";
 import { findParam } from "../migrate/v1-params.ts";
 
 /** A `path=value` argument: a parameter name or scenario path, and the value as YAML. */
@@ -72,48 +71,13 @@ export function findParamPath(data: unknown, name: string): string | undefined {
 
 function unknownPath(yaml: ScenarioData, name: string): SettingError {
   const params = [...paramPaths(yaml.data).keys()];
-  const nearest = nearestName(name, params) ?? nearestPath(name, yaml.data);
+  const nearest = nearestName(name, params) ?? yaml.suggestions?.nearestPath(name, yaml.data);
   return {
     problem: `unknown parameter or scenario path "${name}"`,
     found: name,
     accepted: [...params, "a path such as network.loss, cluster.options.… or faults[0].at"],
     ...(nearest === undefined ? {} : { nearest }),
   };
-}
-
-/**
- * Suggests the path that was probably meant, correcting one key at a time. Comparing whole paths would be misleading, because a long
- * common prefix makes unrelated keys look similar. Returns undefined if some key has no plausible correction.
- */
-export function nearestPath(text: string, data: unknown): string | undefined {
-  const path: Path[number][] = [];
-  for (const part of parsePath(text) ?? []) {
-    const next =
-      typeof part === "number" ? nearestIndex(part, valueAtPath(data, path)) : nearestKeys(part, path, data);
-    if (next === undefined) return undefined;
-    path.push(...next);
-  }
-  return formatPath(path) !== text && isKnownPath({ data }, path) ? formatPath(path) : undefined;
-}
-
-function nearestIndex(index: number, list: unknown): Path | undefined {
-  return Array.isArray(list) && list.length > 0 ? [Math.min(index, list.length - 1)] : undefined;
-}
-
-/**
- * Finds the key that `key` probably means in the map at `path`. Tries, in order: `key` itself, a synonym, a similar
- * spelling, and the same key one level down.
- */
-function nearestKeys(key: string, path: Path, data: unknown): Path | undefined {
-  const map = valueAtPath(data, path);
-  const known = [...Object.keys(isRecord(map) ? map : {}), ...keysAt(path, data)];
-  if (known.includes(key)) return [key];
-  const isKnown = (name: string): boolean =>
-    known.includes(name.split(".")[0]!) && isKnownPath({ data }, [...path, ...name.split(".")]);
-  const suggestion = findTermAlias(key, isKnown) ?? nearestName(key, known);
-  if (suggestion !== undefined) return suggestion.split(".");
-  const parent = known.find((name) => keysAt([...path, name], data).includes(key));
-  return parent === undefined ? undefined : [parent, key];
 }
 
 /** Returns paths to suggest: the keys of the format, and those of the scenario's systems, client groups and faults. */

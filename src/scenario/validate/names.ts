@@ -21,7 +21,7 @@ import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
-import { isKnownPath, nearestPath } from "../settings/settings.ts";
+import { isKnownPath } from "../settings/settings.ts";
 import { callersOf, idLookup, tokenReceivers, type ClientGroup, type System } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
@@ -66,6 +66,7 @@ export function checkNames(
     resources: resourcesOf(nodes),
     edges: edgesOf(nodes),
     untilUs: sections.run?.until ?? Infinity,
+    suggestions: yaml.suggestions,
   };
   const metrics = checkMetrics(sections, names);
   const claims = validateClaims(sections, yaml, {
@@ -239,7 +240,7 @@ function checkParams({ params = {} }: Sections, yaml: DataToValidate): Diagnosti
         problem: `unknown scenario path "${params[name]!.path}"`,
         found: params[name]!.path,
         accepted,
-        nearest: nearestPath(params[name]!.path, yaml.data),
+        nearest: yaml.suggestions?.nearestPath(params[name]!.path, yaml.data),
       },
     ];
   });

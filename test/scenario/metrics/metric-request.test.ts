@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseScenario } from "../../../src/scenario/index.ts";
 import { parseMetric } from "../../../src/scenario/metrics/metric-request.ts";
+import { suggestions } from "../../../src/scenario/parse/suggestions.ts";
 import { open, resultOf } from "../open.ts";
 
 const names = { replicas: ["n1", "n2", "to"], clients: ["c1", "c2"], untilUs: 10_000_000 };
@@ -44,7 +45,7 @@ describe("a metric request", () => {
     ["availability to 11s", "0: 11s is after the end of the run at 10s"],
     ["availability from 10s", "0: 10s is after the end of the run at 10s"],
   ])("rejects %s", (text, problem) => {
-    const parsed = parseMetric(text, names);
+    const parsed = parseMetric(text, { ...names, suggestions });
     expect(parsed.ok ? "fine" : `${parsed.error.offset}: ${parsed.error.problem}`).toBe(problem);
   });
 
