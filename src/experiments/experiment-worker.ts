@@ -27,6 +27,7 @@ import {
 } from "./rare-event/rare-job.ts";
 import { BatchRunner, type JobBatch } from "./runner/jobs.ts";
 import type { BatchResult } from "./runner/run-experiment.ts";
+import { planScaledRun } from "./scale/scaled-run.ts";
 import { planThresholdScales } from "./scale/scaled-threshold.ts";
 import {
   prepareSweep,
@@ -57,6 +58,8 @@ export interface ExperimentWorker {
   planLoadSearch(source: SweepSource, range?: string): Result<LoadSearchPlan, string>;
   /** Chooses the scales of a threshold search, or says what does not scale. */
   readonly planThresholdScales: typeof planThresholdScales;
+  /** Plans a scaled run, or says what does not scale. */
+  readonly planScaledRun: typeof planScaledRun;
   readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, readonly InputError[]>;
   /** Prepares a sweep that measures `metrics` in addition to the scenario's own. */
   prepareSweep(
@@ -109,6 +112,7 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
   return {
     planLoadSearch,
     planThresholdScales,
+    planScaledRun,
     readSweepFormInfo,
     resolveFactors,
     prepareSweep(source, vary, metrics) {

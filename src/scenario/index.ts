@@ -134,6 +134,7 @@ export {
 } from "./topology/cycles.ts";
 export { namesInUse, systemsInUse } from "./topology/call-graph.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
+export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { decodeScenarioFile } from "./parse/yaml-text.ts";

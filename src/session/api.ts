@@ -81,6 +81,8 @@ export interface SessionApi {
   remove(branch: number): Promise<RunInfo>;
   /** Returns the time series (`RunInfo.measures`) computed so far, starting at sample index `from`. */
   samples(from: number, branch?: number): Promise<SampleRows>;
+  /** Returns what is known about the active branch before it has run. */
+  forecast(): Promise<RunForecast>;
   /** Evaluates checks, claims and metrics on the run so far. The results are final once the run is done. */
   evaluate(branch?: number): Promise<RunReport>;
   /**
@@ -118,6 +120,13 @@ export interface SessionApi {
    */
   capacity(text: string, addsSimulated: boolean): Promise<CapacityText | undefined>;
   exportRun(format: ExportFormat, branch?: number): Promise<ExportedFile>;
+}
+
+export interface RunForecast {
+  /** The part of `RunReport.warnings` that follows from the scenario alone. */
+  readonly warnings: readonly string[];
+  /** If the load makes the run slow, a sentence that says so. */
+  readonly largeRun: string | undefined;
 }
 
 /** An edit. `fault` is an index into the `faults:` list of the active branch's scenario. */

@@ -3,6 +3,7 @@ import { formatDuration } from "../base/index.ts";
 import type { Cluster } from "../runtime/index.ts";
 import {
   describeChecks,
+  describeLargeRun,
   endOfBaseline,
   evaluateRun,
   labelOfCheck,
@@ -14,7 +15,7 @@ import {
   untriggeredSettings,
   warningsOf,
 } from "../scenario/index.ts";
-import type { RunReport } from "./api.ts";
+import type { RunForecast, RunReport } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import { formatMetric } from "./format-metric.ts";
 
@@ -89,6 +90,11 @@ export function evaluateBranch(
     ...(skippedFaultIds.length === 0 ? {} : { skippedFaultIds }),
     ...(untriggered.length === 0 ? {} : { untriggered }),
   };
+}
+
+/** Implements `SessionApi.forecast`. */
+export function forecast({ scenario }: Branch): RunForecast {
+  return { warnings: warningsOf(scenario), largeRun: describeLargeRun(scenario) };
 }
 
 const PLACEHOLDER = /\{(.*?)\}/g;

@@ -37,4 +37,5 @@ export {
   formatMetric,
   formatWallTime,
 } from "./format-metric.ts";
+export { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "./scaled-run-text.ts";
 export { formatRequestCounts } from "./request-counts.ts";

@@ -116,6 +116,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     rename: (branch, name) => enqueue(() => rename(current(), shownBranch(branch), name)),
     remove: (branch) => enqueue(() => remove(current(), shownBranch(branch))),
     samples: (from, branch) => enqueue(() => samplesFrom(current(), shownBranch(branch), from)),
+    forecast: () => enqueue(async () => (await import("./evaluate.ts")).forecast(shownBranch(undefined))),
     evaluate: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
     evaluateOrDefer: (branch) => enqueue(() => evaluateOrDefer(current(), shownBranch(branch))),
     async evaluateDeferred({ deferred, events }, onProgress) {

@@ -35,6 +35,9 @@ const PAGES: { readonly [Name in SiteRoute["page"]]: FunctionComponent<SiteRoute
   "rare-event": onDemand(
     async () => (await import("./pages/form-experiments/rare-event-page.tsx")).RareEventPage,
   ),
+  "scaled-run": onDemand(
+    async () => (await import("./pages/form-experiments/scaled-run-page.tsx")).ScaledRunPage,
+  ),
   "model-check": onDemand(
     async () => (await import("./pages/form-experiments/model-check-page.tsx")).ModelCheckPage,
   ),

@@ -165,6 +165,11 @@ export class ScaledRun implements Experiment {
     return sum(this.#scales.map((scale) => scale?.size ?? 0));
   }
 
+  /** Returns the share of `cost` that the scaled runs among `rows` account for. */
+  shareOf(rows: readonly SweepRow[]): number {
+    return sum(rows.map(({ index }) => this.#scales[index]?.size ?? 0)) / this.cost;
+  }
+
   get progress(): Experiment["progress"] {
     return { runs: this.#rows?.length ?? 0, expected: this.#scales.length };
   }

@@ -1,5 +1,6 @@
 import { err, formatFaultLabel, ok, type InputError, type Result } from "../../base/index.ts";
 import {
+  describeLargeRun,
   ENGINE,
   isBooleanMetric,
   metricNames,
@@ -38,6 +39,8 @@ export interface SweepFormInfo {
   readonly untilUs: number;
   /** If the scenario is a pair, the name of its first side, which is the one that experiments run. */
   readonly side?: string | undefined;
+  /** If the load makes a run slow, a sentence that says so. */
+  readonly largeRun?: string | undefined;
 }
 
 export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, readonly InputError[]> {
@@ -54,6 +57,7 @@ export function readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, re
     faults: faults.map(({ text }) => formatFaultLabel(text)),
     untilUs,
     side: document.pair?.sides[0].name,
+    largeRun: describeLargeRun(read.value),
   });
 }
 

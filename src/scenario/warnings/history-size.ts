@@ -17,10 +17,21 @@ interface Load {
 /** The response time that is assumed for a closed loop. It is long, so that the load is rarely overestimated. */
 const RESPONSE_US = 1_000_000;
 
+/** From this many operations, a run takes several seconds. */
+const LARGE_RUN_OPERATIONS = 250_000;
+
+/** Returns a sentence that states the size of a run, or undefined if its load is too small to make it slow. */
+export function describeLargeRun(scenario: Scenario): string | undefined {
+  const operations = expectedOperations(scenario);
+  if (!(operations >= LARGE_RUN_OPERATIONS && operations < Infinity)) return undefined;
+  return `A full-size run is slow: it simulates about ${groupDigits(Number(operations.toPrecision(2)))} requests.`;
+}
+
 /** Warns if the history of the stated load cannot fit in the memory limit, so that the run would stop early. */
-export function historySizeWarnings({ document, untilUs, limits }: Scenario): string[] {
+export function historySizeWarnings(scenario: Scenario): string[] {
+  const { document, limits } = scenario;
   if (document.run.record === "metrics") return [];
-  const operations = sum(clientGroupsOf(document).map(({ workload }) => countOperations(workload, untilUs)));
+  const operations = expectedOperations(scenario);
   const bytes = 2 * operations * HISTORY_ENTRY_BYTES;
   if (!(bytes > limits.memoryBytes)) return [];
   return [
@@ -30,6 +41,10 @@ export function historySizeWarnings({ document, untilUs, limits }: Scenario): st
 
 function megabytes(bytes: number): string {
   return `${formatNumber(bytes / 1e6)} MB`;
+}
+
+function expectedOperations({ document, untilUs }: Scenario): number {
+  return sum(clientGroupsOf(document).map(({ workload }) => countOperations(workload, untilUs)));
 }
 
 function countOperations(load: Load, endUs: number): number {

@@ -1,17 +1,14 @@
-import { formatNumber } from "../../../base/index.ts";
 import {
   asMetricErrors,
-  describeScale,
   parseScale,
   planScaledRun,
   resultRecordOf,
   ScaledRun,
   withMetrics,
-  type ScaledMetric,
   type ScaledRunResult,
 } from "../../../experiments/index.ts";
-import { isBooleanMetric, worstVerdict } from "../../../scenario/index.ts";
-import { formatMetric, formatWallTime } from "../../../session/index.ts";
+import { worstVerdict } from "../../../scenario/index.ts";
+import { describeScaledRun, describeScaledRunCost, formatWallTime } from "../../../session/index.ts";
 import { startUp, STOP_REASON_TEXT } from "../../cancellation.ts";
 import { executeRuns, type ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { EXIT, exitCodeOf, type ExitCode } from "../../exit-code.ts";
@@ -33,11 +30,8 @@ export async function runScaled(name: string, options: RepeatOptions & ScaleFlag
   const timeLimitMs = parseTimeLimit(options.timeLimit);
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const experiment = new ScaledRun(plan.value, { ...(seeds !== undefined && { seeds }), confirms });
-  if (experiment.cost > 1)
-    printLine(
-      `Warning: this fleet is small, so the scaled runs cost as much as ${formatNumber(experiment.cost)} full-size runs.`,
-      true,
-    );
+  const warning = describeScaledRunCost(experiment.cost);
+  if (warning !== undefined) printLine(`Warning: ${warning}`, true);
   const outcome = await executeRuns(experiment, plan.value.source, options, {
     timeLimitMs: timeLimitMs.value,
   });
@@ -71,60 +65,34 @@ function describe(
   { ended, wallMs }: ExperimentOutcome,
   confirms: boolean,
 ): string {
-  const { scales, runs, metrics, claims, omitted, whyUnknown, isConfirmed } = result;
-  const hasFullSize = Object.values(metrics).some(({ fullSize }) => fullSize !== undefined);
-  const status =
-    isConfirmed === undefined
-      ? confirms
-        ? hasFullSize
-          ? "Use the values of the full-size run."
-          : "Not confirmed: the full-size run did not finish."
-        : whyUnknown === undefined
-          ? "To test it with a full-size run, add --confirm."
-          : "Run it at full size, or locate the threshold with lightcone threshold --scale."
-      : isConfirmed
-        ? "Confirmed: a full-size run lies within the errors."
-        : "Not confirmed: a full-size run lies outside the errors.";
+  const { headline, confirmation, scales, checks, metrics, claims, omitted } = describeScaledRun(
+    result,
+    confirms,
+  );
+  const nextStep =
+    result.whyUnknown === undefined
+      ? "To test it with a full-size run, add --confirm."
+      : "Run it at full size, or locate the threshold with lightcone threshold --scale.";
+  const fullSizeCell = (text: string | undefined): string[] =>
+    text === undefined ? [] : [`full size: ${text}`];
   return [
     title,
     "",
-    `  ${whyUnknown === undefined ? "Scaled result, in full-size figures." : `No scaled result: ${whyUnknown}.`}`,
-    `  ${status}`,
+    `  ${headline}`,
+    `  ${confirmation ?? nextStep}`,
     "",
-    formatField("scales", scales.map(describeScale).join(" and ")),
-    formatField("runs", `${runs}, each with its own seed, in ${formatWallTime(wallMs)}`),
-    formatField("checks", "not evaluated in scaled runs"),
+    formatField("scales", scales),
+    formatField("runs", `${result.runs}, each with its own seed, in ${formatWallTime(wallMs)}`),
+    formatField("checks", checks),
     ...(ended === undefined ? [] : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}`)]),
     ...section(
-      "Metrics: estimate for a full-size run, and its error",
-      Object.entries(metrics).map(([name, metric]) => [
-        name,
-        ...formatEstimate(name, metric, whyUnknown),
-        ...(metric.fullSize === undefined
-          ? []
-          : [`full size: ${metric.fullSize === null ? "–" : formatMetric(name, metric.fullSize)}`]),
-      ]),
+      metrics.title,
+      metrics.rows.map(({ name, value, error, fullSize }) => [name, value, error, ...fullSizeCell(fullSize)]),
     ),
     ...section(
-      "Claims: decided only if the errors, and slightly less or more load, do not change the verdict",
-      Object.entries(claims).map(([name, { verdict, fullSize }]) => [
-        verdict,
-        name,
-        ...(fullSize === undefined ? [] : [`full size: ${fullSize}`]),
-      ]),
+      claims.title,
+      claims.rows.map(({ name, verdict, fullSize }) => [verdict, name, ...fullSizeCell(fullSize)]),
     ),
-    ...section("Not estimated", Object.entries(omitted)),
+    ...section(omitted.title, omitted.rows),
   ].join("\n");
-}
-
-function formatEstimate(
-  name: string,
-  { value, error, whyUnknown }: ScaledMetric,
-  common: string | undefined,
-): string[] {
-  if (value === undefined) return ["–", whyUnknown === common ? "" : whyUnknown!];
-  return [
-    formatMetric(name, value),
-    isBooleanMetric(name) ? "in every scaled run" : `± ${formatMetric(name, error!)}`,
-  ];
 }

@@ -19,6 +19,10 @@ export interface Field {
   /** Restricts the value to one of these. */
   readonly choices?: readonly (readonly [value: string, label: string])[];
   readonly suggestions?: readonly string[];
+  /** Whether the field is a checkbox. Its value is `true` or empty. */
+  readonly isCheckbox?: boolean;
+  /** Returns what is required of an invalid value. */
+  readonly validate?: (value: string) => string | undefined;
 }
 
 /** The text of each field, by name. */
@@ -38,7 +42,11 @@ export function changedValues(fields: readonly Field[], values: Values): Values 
 }
 
 /** Returns what is required of an invalid value, or undefined if it is valid. */
-export function validateField({ isRequired, range, choices }: Field, text: string): string | undefined {
+export function validateField(
+  { isRequired, range, choices, validate }: Field,
+  text: string,
+): string | undefined {
+  if (validate !== undefined) return validate(text.trim());
   if (choices !== undefined)
     return choices.some(([value]) => value === text)
       ? undefined

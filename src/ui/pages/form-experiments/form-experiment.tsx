@@ -7,7 +7,7 @@ import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.t
 import { changedValues, readValues, validateField, type Field, type Values } from "./fields.ts";
 import { ExperimentPage } from "../../views/experiments/experiment-page.tsx";
 import { Command } from "../../views/experiments/experiment-parts.tsx";
-import { Form, Select, TextInput } from "../../shared/components/controls.tsx";
+import { Checkbox, Form, Select, TextInput } from "../../shared/components/controls.tsx";
 import "./form-experiment.css";
 
 /** An experiment whose inputs are a flat list of fields. */
@@ -26,6 +26,7 @@ export interface FormExperiment {
 /** A scenario and a valid form. */
 export interface Inputs {
   readonly scenario: SweepScenario;
+  readonly scenarioRef: ScenarioRef;
   readonly fields: readonly Field[];
   readonly values: Values;
 }
@@ -47,7 +48,13 @@ export function FormExperimentPage({ experiment, of, query }: Props): ReactNode 
       {(scenario) => {
         const fields = fieldsOf(scenario, urlParams);
         return (
-          fields.ok && <Workbench {...{ experiment, scenario, query, onChange }} fields={fields.value} />
+          fields.ok && (
+            <Workbench
+              {...{ experiment, scenario, query, onChange }}
+              scenarioRef={urlParams}
+              fields={fields.value}
+            />
+          )
         );
       }}
     </ExperimentPage>
@@ -59,7 +66,14 @@ interface WorkbenchProps extends Omit<Props, "of">, Omit<Inputs, "values"> {
   readonly onChange: (values: Values) => void;
 }
 
-function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchProps): ReactNode {
+function Workbench({
+  experiment,
+  scenario,
+  scenarioRef,
+  fields,
+  query,
+  onChange,
+}: WorkbenchProps): ReactNode {
   const { title, explanation, commandOf, Outcome } = experiment;
   const [values, setValues] = useState(() => readValues(fields, query));
   const isInvalid = (field: Field): boolean => validateField(field, values[field.name]!) !== undefined;
@@ -113,13 +127,15 @@ function Workbench({ experiment, scenario, fields, query, onChange }: WorkbenchP
             )}
           </p>
         </Form>
-        {isValid && <Command from={scenario.from} command={commandOf({ scenario, fields, values })} />}
+        {isValid && (
+          <Command from={scenario.from} command={commandOf({ scenario, scenarioRef, fields, values })} />
+        )}
       </aside>
       <main>
         {started === undefined ? (
           <p className="experiment-lead">{explanation}</p>
         ) : (
-          <Outcome key={started.count} {...{ scenario, fields }} values={started.values} />
+          <Outcome key={started.count} {...{ scenario, scenarioRef, fields }} values={started.values} />
         )}
       </main>
     </>
@@ -134,14 +150,22 @@ interface FieldProps {
 
 function FieldInput({ field, value, onChange }: FieldProps): ReactNode {
   const id = useId();
-  const { label, hint, placeholder, range, choices, suggestions } = field;
+  const { label, hint, placeholder, range, choices, suggestions, isCheckbox = false } = field;
   const error = validateField(field, value);
   const note = error ?? hint;
   const common = { id, value, "aria-invalid": error !== undefined, "aria-describedby": note && `${id}-note` };
   return (
     <div className={range === undefined || hint !== undefined ? "wide" : undefined}>
-      <label htmlFor={id}>{label}</label>
-      {choices === undefined ? (
+      {!isCheckbox && <label htmlFor={id}>{label}</label>}
+      {isCheckbox ? (
+        <Checkbox
+          checked={value === "true"}
+          aria-describedby={common["aria-describedby"]}
+          onChange={(isChecked) => onChange(isChecked ? "true" : "")}
+        >
+          {label}
+        </Checkbox>
+      ) : choices === undefined ? (
         <TextInput
           inputMode={range && "numeric"}
           suggestions={suggestions}

@@ -21,27 +21,7 @@ import { AWAITING_PREDICTION_TEXT } from "../../views/playback/play-actions.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
-import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import "./lab.css";
-
-const MAX_SHOWN = 3;
-
-/** Shows the warnings of the current run in a notice, until the run changes or the user closes it. */
-function useWarnings(): void {
-  // Warnings name settings by path, which means nothing to the reader of a lesson.
-  const isLesson = useWorkspaceTab() === "lesson";
-  const warnings = useRun((state) => (isLesson ? undefined : state.report?.warnings));
-  useEffect(() => {
-    if (warnings === undefined) return undefined;
-    const show = (count: number): void => {
-      const text = `Warning: ${warnings.slice(0, count).join(" ").replaceAll("`", "")}`;
-      const action = { label: `Show all ${warnings.length}`, run: () => show(Infinity) };
-      notify({ subject: "warnings", text, ...(warnings.length > count ? { action } : {}) });
-    };
-    show(MAX_SHOWN);
-    return () => dismiss("warnings");
-  }, [warnings]);
-}
 
 interface Props {
   readonly route: RunRoute;
@@ -53,9 +33,9 @@ interface Props {
 export function RunPage({ route, visit }: Props): ReactNode {
   useKeys(useIsPhone());
   useOpenRoute(route, visit);
-  useWarnings();
   useQuestionAnnouncement();
   useMapHistory();
+  const isLesson = useWorkspaceTab() === "lesson";
   const fingerprint = useRun((state) => state.fingerprint);
   const isOwn = useRun(({ info }) => info !== undefined && !isBuiltIn(info.file));
   // A link may be restricted for a class, which is known only once it has been read.
@@ -69,6 +49,8 @@ export function RunPage({ route, visit }: Props): ReactNode {
         <Content />
       </div>
       <Narration key={visit} />
+      {/* Warnings name settings by path, which means nothing to the reader of a lesson. */}
+      {!isLesson && <RunNotices />}
       <LazyDialogs />
     </div>
   );
@@ -102,6 +84,7 @@ const TABS = {
   compare: onDemand(async () => (await import("../../views/compare/compare-tab.tsx")).CompareTab, loading),
 };
 const Narration = onDemand(async () => (await import("./narration.tsx")).Narration);
+const RunNotices = onDemand(async () => (await import("./run-notices.tsx")).RunNotices);
 const EngineStopped = onDemand(async () => (await import("./engine-stopped.tsx")).EngineStopped);
 const MapPage = onDemand(
   async () => (await import("../../views/consistency-map/map-page.tsx")).MapPage,

@@ -22,6 +22,7 @@ import {
   thresholdHash,
   type ThresholdUrl,
 } from "../../views/experiments/experiment-urls.ts";
+import type { SweepScenario } from "../../views/experiments/use-sweep-scenario.ts";
 import { visitRun } from "../../views/experiments/visit-run.ts";
 import { loadZones, runColumns } from "./chart-data.ts";
 import { RunsChart } from "./runs-chart.tsx";
@@ -49,7 +50,7 @@ export function ThresholdPage({ of, query }: { readonly of: string; readonly que
   const [urlParams] = useState(() => parseThresholdUrl(of, query));
   return (
     <ExperimentPage kind="threshold" urlParams={urlParams} hash={thresholdHash(urlParams)}>
-      {({ from }) => <Search {...{ from, urlParams }} />}
+      {({ from, largeRun, isScalable }) => <Search {...{ from, urlParams, largeRun, isScalable }} />}
     </ExperimentPage>
   );
 }
@@ -66,7 +67,12 @@ interface Found {
   readonly searchState: ThresholdSearchState;
 }
 
-function Search({ from, urlParams }: SearchProps): ReactNode {
+function Search({
+  from,
+  urlParams,
+  largeRun,
+  isScalable,
+}: SearchProps & Pick<SweepScenario, "largeRun" | "isScalable">): ReactNode {
   const { source } = from;
   const experiment = useExperiment<Found>(
     ["threshold", source, urlParams.range, urlParams.scale, urlParams.confirm],
@@ -115,6 +121,14 @@ function Search({ from, urlParams }: SearchProps): ReactNode {
         {plan !== undefined && <Details {...{ from, urlParams, plan, searchState }} />}
       </aside>
       <main>
+        {largeRun !== undefined && urlParams.scale === undefined && !isFinished && (
+          <p className="experiment-warning">
+            <b>Warning:</b> {largeRun} A search needs about 200 runs.{" "}
+            {isScalable && (
+              <a href={thresholdHash({ ...urlParams, scale: "auto" })}>Search at a smaller scale</a>
+            )}
+          </p>
+        )}
         {plan !== undefined && experiment.phase !== "failed" && (
           <Results {...{ from, urlParams, plan, searchState }} isRunning={experiment.phase === "running"} />
         )}

@@ -49,6 +49,13 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
     scenarios: { experiment: "threshold", hashOf: (name) => `#/threshold/${name}` },
   },
   {
+    title: "Scaled run",
+    description: "Estimate the metrics of a large fleet from a fraction of its replicas and load.",
+    keywords: ["scale down", "production scale", "large fleet", "experiment"],
+    example:
+      "#/scaled-run/overload/utilization-and-latency?set=services.till.replicas=5000&set=services.till.concurrency=4&set=clients.customers.rate=1000000/s&set=clients.customers.target=random&set=run.until=5s&run=true",
+  },
+  {
     title: "Mitigations",
     description: "Find the bottleneck of an overload, and rank the standard mitigations.",
     keywords: ["compare mitigations", "diagnosis", "root cause", "experiment"],

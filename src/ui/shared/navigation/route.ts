@@ -13,6 +13,7 @@ export type Route =
   | { readonly page: "threshold"; readonly of: string; readonly query: string }
   | { readonly page: "fuzz"; readonly of: string; readonly query: string }
   | { readonly page: "rare-event"; readonly of: string; readonly query: string }
+  | { readonly page: "scaled-run"; readonly of: string; readonly query: string }
   | { readonly page: "model-check"; readonly of: string; readonly query: string }
   | { readonly page: "sweep"; readonly of: string; readonly query: string }
   | ({ readonly page: "run"; readonly isFirst: boolean } & RunUrlParams)
@@ -32,23 +33,19 @@ export type Route =
 
 const INDEX_PAGES = ["learn", "build", "analyze", "teach", "work", "exercises"] as const;
 
+const EXPERIMENT_PAGES = ["sweep", "threshold", "scaled-run", "fuzz", "rare-event", "model-check"] as const;
+
 /** Old paths, and paths that lack their scenario, each with the page that offers the choice. */
 const REDIRECTS: ReadonlyMap<string, string> = new Map([
   ["gallery", "learn"],
   ["lesson", "courses"],
   ["new", "build"],
-  ["sweep", "analyze"],
-  ["threshold", "analyze"],
-  ["fuzz", "analyze"],
-  ["rare-event", "analyze"],
-  ["model-check", "analyze"],
+  ...EXPERIMENT_PAGES.map((page) => [page, "analyze"] as const),
   ["handout", "teach"],
   ["saved", "work"],
   ["exercise", "exercises"],
   ["help", "docs"],
 ]);
-
-const EXPERIMENT_PAGES = ["sweep", "threshold", "fuzz", "rare-event", "model-check"] as const;
 
 const RUN_PAGES = ["run", "file", "new", "link", "saved", "exercise"] as const;
 

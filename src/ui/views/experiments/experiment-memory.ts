@@ -10,6 +10,7 @@ export type ExperimentKind =
   | "sensitivity"
   | "optimize"
   | "threshold"
+  | "scaled-run"
   | "fuzz"
   | "rare-event"
   | "model-check";
@@ -69,6 +70,7 @@ export function remember(scenario: ScenarioRef, change: Memory): void {
 export function experimentHash(scenario: ScenarioRef, kind = recall(scenario).lastKind ?? "sweep"): string {
   const remembered = recall(scenario).hashes?.[kind];
   if (remembered !== undefined) return remembered;
+  if (kind === "scaled-run") return formHash(kind, scenario, [["run", "true"]]);
   return kind === "sensitivity" || kind === "optimize"
     ? sweepHash({ ...scenario, vary: [], form: kind })
     : formHash(kind, scenario);

@@ -13,6 +13,7 @@ import { LinkButton, OutlineButton } from "../../shared/components/controls.tsx"
 import { SiteHeader } from "../site/site-header.tsx";
 import { WorkspaceBar, type BarTab } from "../workspace/workspace-bar.tsx";
 import { experimentHash, recall, remember, type ExperimentKind } from "./experiment-memory.ts";
+import { thresholdHash } from "./experiment-urls.ts";
 import { useSweepScenario, type SweepScenario } from "./use-sweep-scenario.ts";
 import "../common/run-result.css";
 import "./experiment.css";
@@ -25,6 +26,7 @@ const EXPERIMENTS: Readonly<
   sensitivity: ["Sensitivity analysis"],
   optimize: ["Optimization"],
   threshold: ["Recovery threshold", ({ threshold }) => threshold],
+  "scaled-run": ["Scaled run"],
   "rare-event": ["Rare events", ({ gauges }) => gauges],
   fuzz: ["Fuzz", ({ fuzzed }) => fuzzed],
   "model-check": ["Model checking", ({ modelBounds }) => modelBounds],
@@ -91,9 +93,14 @@ function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): Re
     if (tab === "experiments" || scenario === undefined) return;
     goTo(withWorkspaceTab(recall(ref).runHash ?? (await scenario.from.hashOf([])), tab));
   };
-  const offered = Object.entries(EXPERIMENTS).filter(
-    ([id, [, check]]) => id === kind || (scenario && check?.(scenario).ok !== false),
+  const offered = (Object.keys(EXPERIMENTS) as ExperimentKind[]).filter(
+    (id) => id === kind || (scenario && isOffered(id, scenario)),
   );
+  const hashOf = (id: ExperimentKind): string =>
+    // A search starts as soon as its page opens, and would take hours at full size.
+    id === "threshold" && scenario?.largeRun !== undefined && scenario.isScalable
+      ? (recall(ref).hashes?.threshold ?? thresholdHash({ ...ref, scale: "auto" }))
+      : experimentHash(ref, id);
   return (
     <>
       <SiteHeader place="analyze" />
@@ -103,20 +110,20 @@ function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): Re
         tabs={scenario === undefined ? [] : entry?.lesson === undefined ? tabs : ["lesson", ...tabs]}
         current="experiments"
         onSelect={(tab) => void openTab(tab)}
-        status={scenario && <Verdict {...{ scenario, seed }} />}
+        status={scenario && scenario.largeRun === undefined && <Verdict {...{ scenario, seed }} />}
       >
         <OutlineButton onClick={() => void copyLink()}>Share</OutlineButton>
       </WorkspaceBar>
       <nav className="experiment-kinds actions" aria-label="Experiments">
         <div className="segments">
-          {offered.map(([id, [title]]) => (
+          {offered.map((id) => (
             <a
               key={id}
               className="button"
-              href={id === kind ? hash : experimentHash(ref, id as ExperimentKind)}
+              href={id === kind ? hash : hashOf(id)}
               aria-current={id === kind ? "page" : undefined}
             >
-              {title}
+              {EXPERIMENTS[id][0]}
             </a>
           ))}
         </div>
@@ -128,7 +135,13 @@ function Header({ kind, urlParams, hash, scenario, hasFailed }: HeaderProps): Re
   );
 }
 
-/** Shows the result of the run that the workspace's other tabs show. */
+function isOffered(kind: ExperimentKind, scenario: SweepScenario): boolean {
+  // If a large scenario does not scale, the page says why.
+  if (kind === "scaled-run") return scenario.isScalable || scenario.largeRun !== undefined;
+  return EXPERIMENTS[kind][1]?.(scenario).ok !== false;
+}
+
+/** Shows the result of the run that the workspace's other tabs show. This repeats the run, so large runs omit it. */
 function Verdict(props: { readonly scenario: SweepScenario; readonly seed: string | undefined }): ReactNode {
   const { source } = props.scenario.from;
   const { conclusion } = useExperiment<{ readonly conclusion?: Conclusion }>(

@@ -11,6 +11,8 @@ interface Props {
   readonly runs: number;
   /** Undefined while the total is unknown. */
   readonly expected?: number | undefined;
+  /** The completed share of the work, from 0 to 1, if the runs differ in cost. Default: `runs / expected`. */
+  readonly share?: number;
   /** How `expected` relates to the real total. Default: `about`. */
   readonly bound?: "about" | "at most" | "exactly";
   /** What the experiment counts, in the singular. Default: run. */
@@ -21,7 +23,7 @@ interface Props {
 
 /** Shows an experiment's progress and time left, or how it ended, with a button to cancel or continue it. */
 export function ExperimentProgress(props: Props): ReactNode {
-  const { experiment, runs, expected, unit = "run", isResumable = true } = props;
+  const { experiment, runs, expected, share, unit = "run", isResumable = true } = props;
   const { phase, cancel, retry } = experiment;
   const isRunning = phase === "running";
   return (
@@ -29,7 +31,8 @@ export function ExperimentProgress(props: Props): ReactNode {
       {isRunning && (
         <progress
           aria-label={`Computed ${unit}s`}
-          {...(expected !== undefined && runs > 0 && { max: expected, value: runs })}
+          {...(expected !== undefined &&
+            runs > 0 && { max: expected, value: share === undefined ? runs : share * expected })}
         />
       )}
       <p>{formatProgress(props)}</p>
@@ -43,7 +46,7 @@ export function ExperimentProgress(props: Props): ReactNode {
 }
 
 function formatProgress(props: Props): string {
-  const { experiment, runs, expected, bound = "about", unit = "run" } = props;
+  const { experiment, runs, expected, share, bound = "about", unit = "run" } = props;
   const { phase, elapsedMs, cached, error = "" } = experiment;
   const countOf = (count: number): string => `${formatInteger(count)} ${unit}${count === 1 ? "" : "s"}`;
   if (phase === "failed") return `Failed: ${error}`;
@@ -56,6 +59,9 @@ function formatProgress(props: Props): string {
   if (expected === undefined) return `${countOf(runs)} so far`;
   const count = `${formatInteger(runs)} of ${bound === "exactly" ? "" : `${bound} `}${countOf(Math.max(runs, expected))}`;
   if (runs <= cached) return count;
-  const remainingMs = (Math.max(0, expected - runs) * elapsedMs) / (runs - cached);
+  const remainingMs =
+    share === undefined
+      ? (Math.max(0, expected - runs) * elapsedMs) / (runs - cached)
+      : (elapsedMs * (1 - share)) / share;
   return `${count}, ${formatTimeEstimate(remainingMs)} ${bound === "at most" ? "until the limit" : "left"}`;
 }

@@ -8,6 +8,8 @@ export interface SweepScenario extends SweepFormInfo {
   readonly from: RunSource;
   /** Whether the scenario has a load to vary and a fault to recover from, or else what it lacks. */
   readonly threshold: Result<unknown, string>;
+  /** Whether the scenario can run at the scale `auto`. */
+  readonly isScalable: boolean;
   /** What the fuzzer would test, or why it could not find a violation. */
   readonly fuzzed: Result<{ readonly target: FuzzTarget }, string>;
   /** The gauges that a rare-event search can watch, or why that search does not apply. */
@@ -34,13 +36,14 @@ export function useSweepScenario(ref: ScenarioRef): ExperimentState<Loaded> {
       const gauges = await pool.call((api) => api.findRareGauges(source));
       const modelBounds = await pool.call((api) => api.readModelBounds(source));
       const threshold = await pool.call((api) => api.planLoadSearch(source));
+      const { ok: isScalable } = await pool.call((api) => api.planScaledRun(source, "auto"));
       const read = await pool.call((api) => api.readFuzzTarget(source));
       const fuzzed =
         read.ok && (read.value.target.requiredChecks.length > 0 || read.value.target.workload !== undefined)
           ? read
           : err("This scenario has no checks that could fail.");
       return onProgress({
-        scenario: { from: from.value, ...info.value, threshold, fuzzed, gauges, modelBounds },
+        scenario: { from: from.value, ...info.value, threshold, isScalable, fuzzed, gauges, modelBounds },
       });
     },
     { maxWorkers: 1 },

@@ -90,6 +90,10 @@ export function commandItems(isPhone: boolean): SearchItem[] {
       "Sweep: vary settings over many runs",
       () => openExperiment("sweep"),
     ]),
+    ...only(info?.nodes.some(({ displayKind }) => displayKind === "service") && !isClassMode, [
+      "Scaled run: estimate this scenario from a smaller fleet",
+      () => openExperiment("scaled-run"),
+    ]),
     ...only(!isClassMode && info?.searches?.includes("fuzz"), [
       "Fuzz: search for failures",
       () => openExperiment("fuzz"),

@@ -1,0 +1,86 @@
+/** The wording of a scaled run, which the CLI and the web app share. */
+import { formatNumber } from "../base/index.ts";
+import { describeScale, type ScaledMetric, type ScaledRunResult } from "../experiments/index.ts";
+import { isBooleanMetric } from "../scenario/index.ts";
+import { formatMetric } from "./format-metric.ts";
+
+interface Section<Row> {
+  readonly title: string;
+  readonly rows: readonly Row[];
+}
+
+interface MetricRow {
+  readonly name: string;
+  /** The estimate with its unit, or a dash. */
+  readonly value: string;
+  /** The error, or why there is no estimate. Empty if the headline gives the reason. */
+  readonly error: string;
+  /** The value in the full-size run, if that run finished. */
+  readonly fullSize: string | undefined;
+}
+
+export interface ScaledRunText {
+  /** Labels the result as scaled, or says why there is none. */
+  readonly headline: string;
+  /** The outcome of the full-size run. Undefined if none was requested. */
+  readonly confirmation: string | undefined;
+  readonly scales: string;
+  readonly checks: string;
+  readonly metrics: Section<MetricRow>;
+  readonly claims: Section<ScaledRunResult["claims"][string] & { readonly name: string }>;
+  readonly omitted: Section<[name: string, reason: string]>;
+}
+
+/** @param confirms - Whether a full-size run was requested. */
+export function describeScaledRun(result: ScaledRunResult, confirms: boolean): ScaledRunText {
+  const { scales, metrics, claims, omitted, whyUnknown } = result;
+  return {
+    headline:
+      whyUnknown === undefined ? "Scaled result, in full-size figures." : `No scaled result: ${whyUnknown}.`,
+    confirmation: confirms ? describeConfirmation(result) : undefined,
+    scales: scales.map(describeScale).join(" and "),
+    checks: "not evaluated in scaled runs",
+    metrics: {
+      title: "Metrics: estimate for a full-size run, and its error",
+      rows: Object.entries(metrics).map(([name, metric]) => toMetricRow(name, metric, whyUnknown)),
+    },
+    claims: {
+      title: "Claims: decided only if the errors, and slightly less or more load, do not change the verdict",
+      rows: Object.entries(claims).map(([name, claim]) => ({ name, ...claim })),
+    },
+    omitted: { title: "Not estimated", rows: Object.entries(omitted) },
+  };
+}
+
+/** Returns a warning if scaling saves no work. `cost` is `ScaledRun.cost`. */
+export function describeScaledRunCost(cost: number): string | undefined {
+  return cost > 1
+    ? `this fleet is small, so the scaled runs cost as much as ${formatNumber(cost)} full-size runs.`
+    : undefined;
+}
+
+function describeConfirmation({ metrics, isConfirmed }: ScaledRunResult): string {
+  if (isConfirmed === true) return "Confirmed: a full-size run lies within the errors.";
+  if (isConfirmed === false) return "Not confirmed: a full-size run lies outside the errors.";
+  return Object.values(metrics).some(({ fullSize }) => fullSize !== undefined)
+    ? "Use the values of the full-size run."
+    : "Not confirmed: the full-size run did not finish.";
+}
+
+function toMetricRow(name: string, metric: ScaledMetric, commonReason: string | undefined): MetricRow {
+  const { value, error, whyUnknown } = metric;
+  const fullSize =
+    metric.fullSize === null
+      ? "–"
+      : metric.fullSize === undefined
+        ? undefined
+        : formatMetric(name, metric.fullSize);
+  if (value === undefined)
+    return { name, value: "–", error: whyUnknown === commonReason ? "" : whyUnknown!, fullSize };
+  return {
+    name,
+    value: formatMetric(name, value),
+    error: isBooleanMetric(name) ? "in every scaled run" : `± ${formatMetric(name, error!)}`,
+    fullSize,
+  };
+}
