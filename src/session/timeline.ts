@@ -78,6 +78,7 @@ class TickTrace {
  *
  * A checkpoint is taken every `interval` events. When there are more than `MAX_CHECKPOINTS`, or they take more than
  * `MAX_CHECKPOINT_BYTES`, every other one is discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.
+ * The interval also grows with the size of the state, so that copying a large fleet takes a small part of a run's time.
  *
  * A run of more than `LARGE_RUN_EVENTS` is *large*. It keeps fewer checkpoints, packs its trace, history and samples,
  * and discards the contents of its messages. When one of those is needed, the *window* from the checkpoint before it to
@@ -86,6 +87,8 @@ class TickTrace {
 const INITIAL_INTERVAL = 2_048;
 const MAX_CHECKPOINTS = 512;
 const MAX_CHECKPOINT_BYTES = 300e6;
+/** The most state that checkpoints copy per event, in bytes. Copying this much takes less time than an event. */
+const CHECKPOINT_BYTES_PER_EVENT = 200;
 const LARGE_RUN_EVENTS = 200_000;
 const MAX_CHECKPOINTS_OF_LARGE_RUN = 64;
 /** The number of windows that are kept. A request's attempts, or an event's causes, can span several. */
@@ -281,7 +284,7 @@ export class Timeline {
       cursor = Cluster.restore(this.spec, this.seed, start, new Trace("off"), this.#counting?.(this.spec));
       this.#cursor = cursor;
     }
-    if (events - cursor.events > 4 * INITIAL_INTERVAL) {
+    if (events - cursor.events > Math.max(4 * INITIAL_INTERVAL, this.#minInterval)) {
       cursor.run(Infinity, events - 2 * INITIAL_INTERVAL);
       this.#nearby = cursor.checkpoint();
     }
@@ -323,6 +326,11 @@ export class Timeline {
     ]!;
   }
 
+  /** The fewest events that justify the cost of a checkpoint like the latest. */
+  get #minInterval(): number {
+    return (sizes.get(this.#checkpoints.at(-1)!) ?? 0) / CHECKPOINT_BYTES_PER_EVENT;
+  }
+
   #keep(checkpoint: Checkpoint): void {
     this.#checkpoints.push(checkpoint);
     sizes.set(checkpoint, checkpointBytes(this.frontier));
@@ -332,5 +340,6 @@ export class Timeline {
       this.#checkpoints = this.#checkpoints.filter((_, index) => index % 2 === 0);
       this.#interval *= 2;
     }
+    while (this.#interval < this.#minInterval) this.#interval *= 2;
   }
 }

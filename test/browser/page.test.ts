@@ -241,7 +241,7 @@ run: { until: 100h }`;
     reducedMotion: "reduce",
   });
   const bar = page.locator(".workspace-bar");
-  await bar.getByText(/^Simulating: \d+%, \d+ s left/).waitFor();
+  await bar.getByText(/^Simulating: \d+%, about \d+ \w+ left/).waitFor();
   await bar.getByRole("button", { name: "Stop" }).click();
   await bar.getByText(/^Stopped at \d+%/).waitFor();
   const computed = (): Promise<string | null> => page.locator("line.computed").getAttribute("x2");

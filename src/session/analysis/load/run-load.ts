@@ -452,10 +452,9 @@ export class RunLoad {
 
   /** Returns the time of the latest sample, status change, or role change at or before `timeUs`. */
   lastChangeUs(timeUs: number): number {
-    return this.#info.nodes.reduce(
-      (lastUs, _, node) => Math.max(lastUs, phaseAt(this.#data, node, timeUs)?.timeUs ?? 0),
-      this.timeAt(this.rowAt(timeUs)),
-    );
+    const { all } = this.#data.nodes;
+    const last = all[countLeading(all.length, (index) => all[index]!.timeUs <= timeUs) - 1];
+    return Math.max(last?.timeUs ?? 0, this.timeAt(this.rowAt(timeUs)));
   }
 
   /**

@@ -26,6 +26,8 @@ const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "u
  */
 export class NodeHistory {
   readonly #phases: NodePhase[][];
+  /** The phases of all nodes, in the order in which they started. */
+  readonly all: NodePhase[] = [];
   readonly #termLabels: readonly (string | undefined)[];
 
   constructor(nodes: number, termLabels: readonly (string | undefined)[] = []) {
@@ -41,6 +43,7 @@ export class NodeHistory {
     const at = { ...last, event: note.event, timeUs: note.timeUs, termLabel };
     if (note.kind === "role") phases.push({ ...at, role: firstWord(note.text), term: note.value });
     else phases.push({ ...at, status: note.text as NodeStatus });
+    this.all.push(phases.at(-1)!);
   }
 
   /** Returns a node's role, term and status just after the event at trace index `event`. */

@@ -1,12 +1,10 @@
-import { useEffect, useEffectEvent, useState, type ReactNode } from "react";
-import { setStopped, useEvaluationProgress } from "../../run/engine/pump.ts";
+import type { ReactNode } from "react";
 import { hasLesson, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { isStopped as isRunStopped, useCompared, useRun } from "../../run/state/run-store.ts";
+import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useIsHidden, useView, type WorkspaceTab } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { formatTimeEstimate } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { OutlineButton, TextButton } from "../../shared/components/controls.tsx";
+import { OutlineButton } from "../../shared/components/controls.tsx";
 import { isBuiltIn } from "../../views/common/exercise-state.ts";
 import { closeMap } from "../../views/consistency-map/open-map.ts";
 import { openExperiment } from "../../views/experiments/open-experiment.ts";
@@ -15,6 +13,10 @@ import { WorkspaceBar, type BarTab } from "../../views/workspace/workspace-bar.t
 
 // Not needed until the run ends and has a verdict.
 const RunResult = onDemand(async () => (await import("../../views/common/run-result.tsx")).RunResult);
+const RunProgress = onDemand(
+  async () => (await import("./run-progress.tsx")).RunProgress,
+  <span className="quiet">Simulating: 0%</span>,
+);
 
 /** Returns the tabs that apply to the open run and that a teacher has not hidden. */
 function useAvailableTabs(): readonly BarTab[] {
@@ -77,42 +79,6 @@ function Result({ isInLesson }: { readonly isInLesson: boolean }): ReactNode {
   const isCompared = useCompared((state) => state.info !== undefined);
   const isProjector = useTheme((state) => state.isProjector);
   if (useIsHidden("details")) return null;
-  if (!hasReport) return branch !== undefined && <Progress key={`${branch} ${isDone}`} />;
+  if (!hasReport) return branch !== undefined && <RunProgress key={`${branch} ${isDone}`} />;
   return <RunResult side={isCompared ? "A" : undefined} isLink={!isProjector && !isInLesson} />;
-}
-
-/** The time over which the speed is measured. Shorter work shows no time left and cannot be stopped. */
-const MEASURE_MS = 2_000;
-
-function Progress(): ReactNode {
-  const { info, done, budget, computedUs } = useRun((state) => state);
-  const isStopped = useRun(isRunStopped);
-  const evaluated = useEvaluationProgress((all) => all[info?.branch ?? -1] ?? 0);
-  const fraction = done ? evaluated : computedUs / (info?.untilUs ?? Infinity);
-  const fractionNow = useEffectEvent(() => fraction);
-  const [fractionPerMs, setSpeed] = useState(0);
-  useEffect(() => {
-    const [startMs, start] = [performance.now(), fractionNow()];
-    const measure = (): void => setSpeed((fractionNow() - start) / (performance.now() - startMs));
-    const timer = isStopped ? undefined : setInterval(measure, MEASURE_MS);
-    return () => clearInterval(timer);
-  }, [isStopped]);
-  if (info === undefined) return null;
-  if (budget !== undefined) return <span className="quiet">Stopped: limit of {budget}</span>;
-  const percent = Math.floor(fraction * 100);
-  if (fractionPerMs <= 0 && !isStopped)
-    return <span className="quiet">{done ? "Checking…" : `Simulating: ${percent}%`}</span>;
-  const leftS = Math.ceil((1 - fraction) / fractionPerMs / 1_000);
-  // The first few percent include the start of a worker, which would inflate the estimate.
-  const limit = percent < 5 ? "" : ` up to ${formatTimeEstimate(leftS * 1_000)} left`;
-  // To confirm an outage, the checks continue the run. They usually end well before the limit, at an unknown time.
-  const [running, stopped] = done
-    ? [`Checking…${limit}`, "Stopped without a verdict"]
-    : [`Simulating: ${percent}%, ${leftS} s left`, `Stopped at ${percent}%`];
-  return (
-    <span className="quiet">
-      {isStopped ? stopped : running}{" "}
-      <TextButton onClick={() => setStopped(!isStopped)}>{isStopped ? "Proceed" : "Stop"}</TextButton>
-    </span>
-  );
 }

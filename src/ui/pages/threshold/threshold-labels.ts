@@ -69,7 +69,9 @@ export function summarizeThreshold(
   const safe = describeSafeLoad(result, plan.untilUs, isFinished);
   const more = [safe?.more, safe && threshold.sentence, threshold.more].filter(Boolean).join(" ");
   const summary = { ...threshold, sentence: (safe ?? threshold).sentence, more };
-  return result.undecided === 0 ? summary : { ...summary, caveat: formatUndecided(result) };
+  return result.undecided === 0
+    ? summary
+    : { ...summary, caveat: [threshold.caveat, formatUndecided(result)].join(" ").trim() };
 }
 
 function formatUndecided({ undecided, undecidedReason, trials }: ThresholdResult): string {
@@ -171,13 +173,7 @@ function describeScaled(
   isFinished: boolean,
 ): ThresholdSummary {
   if (!isFinished) return { sentence: "Searching at two scales…", more: "The result needs both." };
-  const { kind, low, high, scaled } = result;
-  const interval =
-    low === undefined
-      ? []
-      : [
-          `That threshold lies between ${formatRateBound(low, Math.floor)} and ${formatRateBound(high!, Math.ceil)}.`,
-        ];
+  const { kind, point, low, high, scaled } = result;
   const details = describeScaling(result, (value) => `${formatRequestRate(value)} req/s`);
   if (scaled.confirmation?.isConfirmed === false)
     return {
@@ -189,9 +185,17 @@ function describeScaled(
   const confirm = { text: "Confirm at full size", change: { confirm: true } };
   const followUp =
     kind === "found" && low !== undefined && scaled.confirmation === undefined ? confirm : next;
+  const confirmation = scaled.confirmation === undefined ? [] : details.splice(-1);
+  const isEstimated = kind === "found" && result.holds === "up-to" && low !== undefined;
+  const summary = isEstimated
+    ? `Half of the runs recover at the threshold, which lies between ${formatRateBound(low, Math.floor)} and ${formatRateBound(high!, Math.ceil)}.`
+    : details.splice(0).join(" ");
   return {
-    sentence,
-    more: [...interval, ...details, "A safe load needs full-size runs."].join(" "),
+    sentence: isEstimated
+      ? `Scaled estimate of the threshold: about ${formatRequestRate(Number(point!.toPrecision(3)))} requests per second.`
+      : sentence,
+    more: [summary, ...confirmation, "A safe load needs full-size runs."].join(" "),
+    caveat: details.join(" "),
     ...(followUp && { next: followUp }),
   };
 }

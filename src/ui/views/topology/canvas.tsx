@@ -1,5 +1,5 @@
 import { useContext, useMemo, useState, type ComponentProps, type PointerEvent, type ReactNode } from "react";
-import { pluralize } from "../../../base/index.ts";
+import { countLeading, pluralize } from "../../../base/index.ts";
 import type { LinkFrame, RunData, RunInfo } from "../../../session/index.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -62,7 +62,11 @@ export function Canvas(props: Props): ReactNode {
     return !isEditing && custom.width < NARROW_WIDTH && isCrowded(custom) ? props.scene : custom;
   }, [props.scene, info, moved, isEditing]);
   const staleNote = useStaleNote("Node details and links");
-  const summary = usePlayhead(({ event }) => summaryOf(info, data, event));
+  const { all } = data.nodes;
+  const lastChange = usePlayhead(
+    ({ event }) => all[countLeading(all.length, (index) => all[index]!.event <= event) - 1],
+  );
+  const summary = useMemo(() => summaryOf(info, data, lastChange?.event ?? -1), [info, data, lastChange]);
 
   // Showing the note shrinks the scene. Hide it while editing or partitioning, so that nodes do not move during a drag.
   const hasNote = staleNote !== undefined && !isEditing && !isPartitioning;
@@ -136,11 +140,13 @@ function beginLine(event: PointerEvent<SVGSVGElement>): void {
   beginPartition("line", { x: event.clientX - box.left, y: event.clientY - box.top });
 }
 
+const MAX_SPOKEN_NODES = 50;
+
 /** Summarizes the drawing for screen readers. */
 function summaryOf({ nodes }: RunInfo, data: RunData, event: number): string {
   const phases = nodes.flatMap(({ name, kind }, node) =>
     kind === "replica" ? [[name, formatPhase(data.nodes.at(node, event))]] : [],
   );
   const captions = phases.filter(([, phase]) => phase !== "").map((words) => words.join(" "));
-  return `${pluralize(phases.length, "node")}. ${captions.join("; ")}`;
+  return `${pluralize(phases.length, "node")}. ${captions.slice(0, MAX_SPOKEN_NODES).join("; ")}${captions.length > MAX_SPOKEN_NODES ? "; …" : ""}`;
 }

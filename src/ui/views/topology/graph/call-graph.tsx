@@ -128,7 +128,9 @@ const MAX_EXPANDED_NODES = 6;
 /** Returns whether a few clients follow a script. Their operations then matter, and rates do not. */
 function isScripted({ nodes }: RunInfo): boolean {
   const clients = nodes.filter(({ kind }) => kind === "client");
-  return clients.length <= 4 && clients.every(({ hasRate }) => hasRate !== true);
+  return (
+    clients.length <= 4 && clients.every(({ hasRate, users }) => hasRate !== true && users === undefined)
+  );
 }
 
 function startsExpanded(
