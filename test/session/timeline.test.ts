@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
+import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { Timeline } from "../../src/session/timeline.ts";
 import { chatter, planned, specOf } from "../runtime/chatter.ts";
 import { scaledRuns } from "../thorough.ts";
@@ -89,4 +90,21 @@ it("reports the time of the last event rather than the later end of the run", ()
   whole.run(Infinity, run.events);
   expect(run.at(run.events).nowUs).toBe(whole.nowUs);
   expect(run.at(run.events).nowUs).toBeLessThan(run.frontier.nowUs);
+});
+
+it("takes fewer checkpoints of a larger state", () => {
+  const countCheckpoints = (replicas: number): number => {
+    const text = `lightcone: 2
+title: A fleet
+services: { api: { replicas: ${replicas}, concurrency: 10, serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 1000/s, target: random } }
+run: { until: 1h }`;
+    const scenario = parseScenario(text, "fleet.yaml");
+    if (!scenario.ok) throw new Error(scenario.error[0]!.problem);
+    const timeline = Timeline.start(createRun(scenario.value).cluster.spec, "1");
+    const checkpoint = vi.spyOn(timeline.frontier, "checkpoint");
+    timeline.advance(10 * 2_048);
+    return checkpoint.mock.calls.length;
+  };
+  expect([3, 3_000].map(countCheckpoints)).toEqual([10, 1]);
 });

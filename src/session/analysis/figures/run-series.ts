@@ -250,8 +250,7 @@ class Source {
   peak(measure: ChartedGauge, combine = (...peaks: number[]) => sum(peaks)): Reader | undefined {
     if (this.levels(measure, 0).length === 0) return undefined;
     const { load, nodes } = this;
-    return (fromUs, toUs) =>
-      combine(...nodes.map((node) => load.peakOf(measure, [node], load.rowAt(toUs), toUs - fromUs)));
+    return (fromUs, toUs) => combine(...load.peaksOf(measure, nodes, load.rowAt(toUs), toUs - fromUs));
   }
 
   /** Returns the counters that add up to the latency of a client's successful operations. */

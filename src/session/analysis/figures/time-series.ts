@@ -57,8 +57,9 @@ export function defineSuccess(info: RunInfo): string | undefined {
 
 /** Returns the IDs of the nodes that a name selects: a node, system or client group, `clients` or `replicas`. */
 export function nodesNamed({ nodes }: RunInfo, target: string): number[] {
-  const named = nodes.flatMap(({ name, group }, id) => (name === target || group === target ? id : []));
-  return named.length > 0 ? named : nodes.flatMap(({ kind }, id) => (`${kind}s` === target ? id : []));
+  const ids = nodes.map((_, id) => id);
+  const named = ids.filter((id) => nodes[id]!.name === target || nodes[id]!.group === target);
+  return named.length > 0 ? named : ids.filter((id) => `${nodes[id]!.kind}s` === target);
 }
 
 /** A repair shows as the end of the span that it repairs. */

@@ -130,6 +130,8 @@ export class RunLoad {
    */
   peak = 0;
   readonly #maxLoads = new Map<string, number>();
+  /** For each service, the last period that `isUnevenlyLoaded` examined. */
+  readonly #unevenPeriods = new Map<string, { readonly key: string; readonly isUneven: boolean }>();
   #rows = 0;
   #operations = 0;
   #requestRate: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
@@ -413,16 +415,20 @@ export class RunLoad {
   }
 
   /**
-   * Returns a gauge's maximum at any single node during the `spanUs` microseconds up to the sample with index `row`.
+   * Returns a gauge's maximum at each of `nodes` that has it, during the `spanUs` microseconds up to the sample with index `row`.
    * Includes peaks between samples.
    */
-  peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
+  peaksOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number[] {
     // Each sample has a `peak` column with the gauge's maximum since the previous sample. That column misses changes at
     // the exact instant of the sample, so also include the gauge's value at `row`.
-    let peak = Math.max(0, ...this.levels(measure, nodes, row));
+    const having = nodes.filter((node) => this.#columns.get(measure)?.has(node));
+    const peaks = this.levels(measure, having, row).map((value) => Math.max(0, value));
+    const columns = having.map((node) => this.#columns.get(`peak ${measure}`)?.get(node));
     for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
-      peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
-    return peak;
+      columns.forEach((column, index) => {
+        if (column !== undefined) peaks[index] = Math.max(peaks[index]!, this.#data.samples!.at(at, column));
+      });
+    return peaks;
   }
 
   /** Returns a group's longest sampled queue length from the start of the run up to the sample with index `row`. */
@@ -439,10 +445,12 @@ export class RunLoad {
   levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
     const samples = this.#data.samples ?? NO_SAMPLES;
     const columns = this.#columns.get(measure);
-    return nodes.flatMap((node) => {
+    const values: number[] = [];
+    for (const node of nodes) {
       const column = columns?.get(node);
-      return column === undefined ? [] : samples.at(row, column);
-    });
+      if (column !== undefined) values.push(samples.at(row, column));
+    }
+    return values;
   }
 
   /** Returns whether a node is up, paused, or down at a time. */
@@ -489,12 +497,19 @@ export class RunLoad {
     const [fromUs, toUs] = this.periodAt(timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
-    // Besides an imbalance among the running replicas (`#isUneven`), the load counts as uneven if more than
-    // `MAX_IMBALANCE` of the requests go to replicas that are down or paused.
-    const offered = sum(this.#growth("offered", running, from, to));
+    // Every sample of a period asks about the same period, and the answer reads every replica.
+    const key = `${from} ${to} ${running.join()}`;
+    if (this.#unevenPeriods.get(group)?.key !== key) {
+      // Besides an imbalance among the running replicas (`#isUneven`), the load counts as uneven if more than
+      // `MAX_IMBALANCE` of the requests go to replicas that are down or paused.
+      const offered = sum(this.#growth("offered", running, from, to));
+      const isUneven =
+        offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
+        this.#isUneven(running, from, to);
+      this.#unevenPeriods.set(group, { key, isUneven });
+    }
     return (
-      offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
-      this.#isUneven(running, from, to) ||
+      this.#unevenPeriods.get(group)!.isUneven ||
       this.#isUneven(running, this.rowAt(timeUs - RATE_WINDOW_US), row)
     );
   }
@@ -569,7 +584,7 @@ export class RunLoad {
     const { nodes } = this.group(group)!;
     const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
     if (paused.length === nodes.length) return undefined;
-    const running = nodes.filter((node) => !paused.includes(node));
+    const running = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) !== "paused");
     const at = this.#totalsWithout(group, paused);
     const [slots, busyAtEnd] = [at("concurrency", row), at("active", row)];
     if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;

@@ -53,6 +53,11 @@ export class NodeHistory {
     return phases[this.indexAt(node, event)] ?? UNKNOWN;
   }
 
+  /** Returns the last change of any node at or before the trace index `event`. */
+  lastChange(event: number): NodePhase | undefined {
+    return this.all[countLeading(this.all.length, (index) => this.all[index]!.event <= event) - 1];
+  }
+
   phases(node: number): readonly NodePhase[] {
     return this.#phases[node] ?? [];
   }

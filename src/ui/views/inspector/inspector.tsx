@@ -117,7 +117,7 @@ function ClusterList(): ReactNode {
   const { info, data } = useRunData();
   const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
   useRun((state) => state.version);
-  usePlayhead((state) => info?.nodes.map((_, id) => data?.nodes.indexAt(id, state.event)).join());
+  usePlayhead((state) => data?.nodes.lastChange(state.event));
   if (info === undefined || data === undefined) return null;
   const { event } = playheadNow();
   const groups = groupsOf(info.nodes);

@@ -10,13 +10,15 @@ interface Props {
     readonly name: ReactNode;
     readonly counts: readonly string[];
   }[];
+  /** The number of items, if `rows` has only the first. */
+  readonly total?: number;
 }
 
 /** Maximum number of rows listed, to keep a table readable. */
-const MAX_ROWS = 16;
+export const MAX_ROWS = 16;
 
 /** Shows counts for each replica, partition, pool or lock of a system. */
-export function CountTable({ label, columns, rows }: Props): ReactNode {
+export function CountTable({ label, columns, rows, total = rows.length }: Props): ReactNode {
   return (
     <>
       <DataTable className="replicas" aria-label={label} columns={columns}>
@@ -29,7 +31,7 @@ export function CountTable({ label, columns, rows }: Props): ReactNode {
           </tr>
         ))}
       </DataTable>
-      {rows.length > MAX_ROWS && <p className="quiet">and {formatInteger(rows.length - MAX_ROWS)} more</p>}
+      {total > MAX_ROWS && <p className="quiet">and {formatInteger(total - MAX_ROWS)} more</p>}
     </>
   );
 }

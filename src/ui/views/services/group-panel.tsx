@@ -17,7 +17,7 @@ import {
   type RunLoad,
 } from "../../../session/index.ts";
 import { CallTables, Resources } from "./data/call-tables.tsx";
-import { CountTable } from "./count-table.tsx";
+import { CountTable, MAX_ROWS } from "./count-table.tsx";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { IncidentList } from "./incident-list.tsx";
@@ -109,11 +109,14 @@ interface GroupProps extends LoadNow {
   readonly group: CallGroup;
 }
 
-/** Shows the load per replica, where a slow replica stands out by its queue length. */
+/** Shows the load per replica, where a slow replica stands out by its queue length. Of a large fleet, it shows the busiest. */
 function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const levels = ["active", "queued"].map((measure) => load.levels(measure, nodes, row));
-  const rows = nodes.map((node, index) => ({
+  const inFlight = (index: number): number => (levels[0]![index] ?? 0) + (levels[1]![index] ?? 0);
+  const order = [...nodes.entries()];
+  if (nodes.length > MAX_ROWS) order.sort(([a], [b]) => inFlight(b) - inFlight(a));
+  const rows = order.slice(0, MAX_ROWS).map(([index, node]) => ({
     key: node,
     name: (
       <>
@@ -126,7 +129,14 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
     ),
     counts: levels.map((all) => (load.isStale([node], timeUs) ? "–" : formatInteger(all[index] ?? 0))),
   }));
-  return <CountTable label={`Nodes of ${name}`} columns={["node", "active", "queued"]} rows={rows} />;
+  return (
+    <CountTable
+      label={`Nodes of ${name}`}
+      columns={[nodes.length > MAX_ROWS ? "busiest nodes" : "node", "active", "queued"]}
+      rows={rows}
+      total={nodes.length}
+    />
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 import { useContext, useMemo, useState, type ComponentProps, type PointerEvent, type ReactNode } from "react";
-import { countLeading, pluralize } from "../../../base/index.ts";
+import { pluralize } from "../../../base/index.ts";
 import type { LinkFrame, RunData, RunInfo } from "../../../session/index.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -62,10 +62,7 @@ export function Canvas(props: Props): ReactNode {
     return !isEditing && custom.width < NARROW_WIDTH && isCrowded(custom) ? props.scene : custom;
   }, [props.scene, info, moved, isEditing]);
   const staleNote = useStaleNote("Node details and links");
-  const { all } = data.nodes;
-  const lastChange = usePlayhead(
-    ({ event }) => all[countLeading(all.length, (index) => all[index]!.event <= event) - 1],
-  );
+  const lastChange = usePlayhead(({ event }) => data.nodes.lastChange(event));
   const summary = useMemo(() => summaryOf(info, data, lastChange?.event ?? -1), [info, data, lastChange]);
 
   // Showing the note shrinks the scene. Hide it while editing or partitioning, so that nodes do not move during a drag.
