@@ -1,4 +1,5 @@
 import { expect } from "vitest";
+import { EXPERIMENT_TOOLS } from "../../src/ui/shared/catalog/tools.ts";
 import { axeFindings, browserTest } from "./browser.ts";
 import { waitForRun } from "./run-page-steps.ts";
 import { scenarioUrl } from "./scenario-url.ts";
@@ -16,7 +17,7 @@ browserTest("a large run warns at its start, and leads to a scaled run", async (
   await page.getByText(/^Warning: The run will stop early: a history of about 400,000/).waitFor();
   await page.getByText("A full-size run is slow: it simulates about 400,000 requests.").waitFor();
   await page.getByRole("button", { name: "Run scaled" }).click();
-  await page.getByRole("heading", { name: /^Estimated goodput .*±/ }).waitFor();
+  await page.getByRole("heading", { name: /^Estimated .*goodput .*±/ }).waitFor();
   await page.getByText("1/200 (shop: 5 of 1,000) and 1/66.7 (shop: 15 of 1,000)").waitFor();
   expect(await page.locator(".notice").count()).toBe(0);
   expect(problems).toEqual([]);
@@ -50,5 +51,13 @@ browserTest("draws many closed-loop users as one group with a request rate", asy
   const { page, problems } = await visit(await scenarioUrl("users.yaml", text, 2_000_000));
   await waitForRun(page);
   await page.locator('[data-call="people shop"]', { hasText: "req/s" }).waitFor({ state: "attached" });
+  expect(problems).toEqual([]);
+});
+
+browserTest("the example of the Analyze page has a result", async ({ visit }) => {
+  const { page, problems } = await visit(
+    EXPERIMENT_TOOLS.find(({ title }) => title === "Scaled run")!.example,
+  );
+  await page.getByRole("heading", { name: /^Estimated .*goodput .*±/ }).waitFor();
   expect(problems).toEqual([]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { createExperimentWorker } from "../../../src/experiments/index.ts";
 import { createSession, describeScaledRun } from "../../../src/session/index.ts";
 import { readValues, validateField } from "../../../src/ui/pages/form-experiments/fields.ts";
 import {
@@ -20,9 +21,10 @@ const source = { file: "fleet.yaml", text: FLEET, set: [] };
 async function statesOf(text: string, query: string): Promise<Partial<ScaledRunState>[]> {
   const states: Partial<ScaledRunState>[] = [];
   const values = readValues(SCALED_RUN_FIELDS, query);
-  await runScaled(createInlineWorkerPool(), { ...source, text }, values, (patch) =>
-    states.push({ ...states.at(-1), ...patch }),
-  );
+  let nowMs = 0;
+  // With this clock, every batch ends after one job.
+  const pool = createInlineWorkerPool([createExperimentWorker(() => (nowMs += 1_000))]);
+  await runScaled(pool, { ...source, text }, values, (patch) => states.push({ ...states.at(-1), ...patch }));
   return states;
 }
 
@@ -43,7 +45,10 @@ test("shows the estimates before the full-size run, and weights the progress by 
 });
 
 test("names the component that does not scale, and the field if the scale is too small", async () => {
-  const [store] = await statesOf(FLEET.replace(/shop: .*/, "shop: { program: raft, replicas: 5 } }"), "");
+  const [store] = await statesOf(
+    FLEET.replace("concurrency: 4,", "concurrency: 4, warmUp: { duration: 1s },"),
+    "",
+  );
   expect(store!.refusals![0]).toMatch(/shop.* does not scale: /);
   const [tiny] = await statesOf(FLEET, "scale=1/50");
   expect(tiny!.refusals).toEqual([expect.stringMatching(/^“Scale”: at 1\/50, shop would have fewer than 3/)]);

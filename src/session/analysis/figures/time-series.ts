@@ -55,11 +55,21 @@ export function defineSuccess(info: RunInfo): string | undefined {
     : "goodput is the rate of requests that succeed in time.";
 }
 
+/** Charts look up their nodes on every render. */
+const selections = new WeakMap<RunInfo["nodes"], Map<string, readonly number[]>>();
+
 /** Returns the IDs of the nodes that a name selects: a node, system or client group, `clients` or `replicas`. */
-export function nodesNamed({ nodes }: RunInfo, target: string): number[] {
-  const ids = nodes.map((_, id) => id);
-  const named = ids.filter((id) => nodes[id]!.name === target || nodes[id]!.group === target);
-  return named.length > 0 ? named : ids.filter((id) => `${nodes[id]!.kind}s` === target);
+export function nodesNamed({ nodes }: RunInfo, target: string): readonly number[] {
+  let known = selections.get(nodes);
+  if (known === undefined) selections.set(nodes, (known = new Map()));
+  if (!known.has(target)) {
+    const named = nodes.flatMap(({ name, group }, id) => (name === target || group === target ? id : []));
+    known.set(
+      target,
+      named.length > 0 ? named : nodes.flatMap(({ kind }, id) => (`${kind}s` === target ? id : [])),
+    );
+  }
+  return known.get(target)!;
 }
 
 /** A repair shows as the end of the span that it repairs. */

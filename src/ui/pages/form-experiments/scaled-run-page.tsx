@@ -5,7 +5,7 @@ import { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "..
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DataTable } from "../../shared/components/data-table.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { formatMean, keepUnits } from "../../shared/format/time.ts";
+import { formatMean } from "../../shared/format/time.ts";
 import { docHash } from "../../shared/navigation/route.ts";
 import { Warnings } from "../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
@@ -80,10 +80,15 @@ function Outcome({ scenario, scenarioRef, values }: Inputs): ReactNode {
   );
 }
 
+/** Prevents line breaks in a figure, such as `± 385 per s`. Other text can wrap. */
+function unbroken(text: string): string {
+  return /^[\d±]/.test(text) ? text.replaceAll(" ", "\u00A0") : text;
+}
+
 function formatEstimates({ metrics }: ScaledRunText): string {
   const estimates = metrics.rows
     .filter(({ name, error }) => ["goodput", "availability"].includes(name) && error.startsWith("±"))
-    .map(({ name, value, error }) => `${name} ${`${value} ${error}`.replaceAll(" ", "\u00A0")}`);
+    .map(({ name, value, error }) => `${name} ${unbroken(`${value} ${error}`)}`);
   return estimates.length === 0
     ? "Goodput and availability are unknown."
     : `Estimated ${estimates.join(", ")}.`;
@@ -116,9 +121,9 @@ function Results({
           {metrics.rows.map(({ name, value, error, fullSize }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
-              {hasEstimates && <td>{keepUnits(value)}</td>}
-              {hasEstimates && <td>{keepUnits(error)}</td>}
-              {fullSize !== undefined && <td>{keepUnits(fullSize)}</td>}
+              {hasEstimates && <td>{unbroken(value)}</td>}
+              {hasEstimates && <td>{unbroken(error)}</td>}
+              {fullSize !== undefined && <td>{unbroken(fullSize)}</td>}
             </tr>
           ))}
         </DataTable>
@@ -168,7 +173,7 @@ function Results({
 function Refusal({ reasons }: { readonly reasons: readonly string[] }): ReactNode {
   return (
     <>
-      <h2 className="experiment-result">This scenario cannot run at this scale.</h2>
+      <h2 className="experiment-result">This scenario cannot be scaled as requested.</h2>
       <div role="alert">
         {[...new Set(reasons)].map((reason) => (
           <p key={reason} className="experiment-lead">

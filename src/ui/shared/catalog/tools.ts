@@ -53,7 +53,7 @@ export const EXPERIMENT_TOOLS: readonly Tool[] = [
     description: "Estimate the metrics of a large fleet from a fraction of its replicas and load.",
     keywords: ["scale down", "production scale", "large fleet", "experiment"],
     example:
-      "#/scaled-run/overload/utilization-and-latency?set=services.till.replicas=5000&set=services.till.concurrency=4&set=clients.customers.rate=1000000/s&set=clients.customers.target=random&set=run.until=5s&run=true",
+      "#/scaled-run/overload/utilization-and-latency?set=services.till.replicas=5000&set=services.till.concurrency=4&set=services.till.serviceTime=exponential(100ms)&set=clients.customers.rate=100000/s&set=clients.customers.target=random&set=run.until=20s&set=claims=[]&run=true",
   },
   {
     title: "Mitigations",
