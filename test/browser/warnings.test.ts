@@ -14,7 +14,8 @@ run: { until: 1s }
 browserTest("shows a notice for settings and faults that have no effect", async ({ visit }) => {
   const { page, problems } = await visit(await scenarioUrl("a.yaml", SOURCE));
   await waitForRun(page);
-  const text = await page.locator(".notice", { hasText: "Warning:" }).innerText();
+  // The warning about the setting can appear before the run has ended.
+  const text = await page.locator(".notice", { hasText: "heal all" }).innerText();
   expect(text).toContain("services.s.warmUp has no effect");
   expect(text).toContain('"heal all" at 500ms had no effect');
   expect(problems).toEqual([]);
