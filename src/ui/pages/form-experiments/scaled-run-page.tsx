@@ -5,7 +5,7 @@ import { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "..
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DataTable } from "../../shared/components/data-table.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { formatMean } from "../../shared/format/time.ts";
+import { formatMean, keepUnits } from "../../shared/format/time.ts";
 import { docHash } from "../../shared/navigation/route.ts";
 import { Warnings } from "../../views/experiments/experiment-parts.tsx";
 import { ExperimentProgress } from "../../views/experiments/experiment-progress.tsx";
@@ -80,15 +80,15 @@ function Outcome({ scenario, scenarioRef, values }: Inputs): ReactNode {
   );
 }
 
-/** Prevents line breaks in a figure, such as `± 385 per s`. Other text can wrap. */
+/** Keeps a figure on one line, except that a rate can wrap before its unit. */
 function unbroken(text: string): string {
-  return /^[\d±]/.test(text) ? text.replaceAll(" ", "\u00A0") : text;
+  return keepUnits(text).replaceAll("± ", "±\u00A0").replaceAll("per s", "per\u00A0s");
 }
 
 function formatEstimates({ metrics }: ScaledRunText): string {
   const estimates = metrics.rows
     .filter(({ name, error }) => ["goodput", "availability"].includes(name) && error.startsWith("±"))
-    .map(({ name, value, error }) => `${name} ${unbroken(`${value} ${error}`)}`);
+    .map(({ name, value, error }) => `${name} ${`${value} ${error}`.replaceAll(" ", "\u00A0")}`);
   return estimates.length === 0
     ? "Goodput and availability are unknown."
     : `Estimated ${estimates.join(", ")}.`;
