@@ -1,6 +1,10 @@
 import { expose } from "comlink";
 import { createExperimentWorker } from "../src/experiments/index.ts";
-import { loadPrograms } from "../src/scenario/index.ts";
+import { loadPrograms, setHeapLimit } from "../src/scenario/index.ts";
+
+// In Chromium, a tab and all of its workers share 4 GB of heap, and an experiment has up to four workers. Compressed
+// pointers make objects about 40% smaller than the engine estimates.
+setHeapLimit(1.4e9);
 
 type Method = (...args: unknown[]) => unknown;
 

@@ -82,6 +82,8 @@ export class EventQueue {
   count = 0;
   /** Time of the last popped event, in microseconds. */
   nowUs = 0;
+  /** The sequence number of the next event. It increases by one with each call to `schedule`. */
+  nextSequence = 0;
 
   #bucketOf: Uint8Array;
   #next: Int32Array;
@@ -90,7 +92,6 @@ export class EventQueue {
   #free = NONE;
   /** Index of the first slot that has never been used. */
   #firstUnusedSlot = 0;
-  #nextSequence = 0;
 
   #heads = new Int32Array(LEVELS << DIGIT_BITS).fill(NONE);
   #sizes = new Int32Array(LEVELS << DIGIT_BITS);
@@ -115,7 +116,7 @@ export class EventQueue {
 
   constructor(capacity = 256, firstSequence = 0) {
     this.#capacity = capacity;
-    this.#nextSequence = firstSequence;
+    this.nextSequence = firstSequence;
     this.time = new Float64Array(capacity);
     this.sequence = new Float64Array(capacity);
     this.scheduledAtUs = new Float64Array(capacity);
@@ -139,7 +140,7 @@ export class EventQueue {
   clear(firstSequence: number): void {
     this.count = this.nowUs = 0;
     this.payload.fill(undefined, 0, this.#firstUnusedSlot);
-    this.#nextSequence = firstSequence;
+    this.nextSequence = firstSequence;
     this.#bucketOf.fill(FREE, 0, this.#firstUnusedSlot);
     this.#free = NONE;
     this.#firstUnusedSlot = 0;
@@ -168,7 +169,7 @@ export class EventQueue {
   ): number {
     const slot = this.#allocateSlot();
     this.time[slot] = timeUs;
-    this.sequence[slot] = this.#nextSequence++;
+    this.sequence[slot] = this.nextSequence++;
     this.scheduledAtUs[slot] = this.nowUs;
     this.kind[slot] = kind;
     this.node[slot] = node;
@@ -287,7 +288,7 @@ export class EventQueue {
     });
     return {
       count: slots.length,
-      nextSequence: this.#nextSequence,
+      nextSequence: this.nextSequence,
       nowUs: this.nowUs,
       time: Float64Array.from(slots, (slot) => this.time[slot]!),
       sequence: Float64Array.from(slots, (slot) => this.sequence[slot]!),

@@ -94,6 +94,11 @@ export interface Checkpoint {
   readonly livelock: LivelockCheckpoint;
 }
 
+/** The amount of `Cluster.work` between two checks of a run's memory. */
+export const WORK_PER_CHECK = 16_000;
+/** The work of a sample, in addition to one unit per node. */
+const WORK_PER_SAMPLE = 500;
+
 /**
  * A running cluster. It owns the state of the run, which the `dispatch`, `timers`, `syncs`, `lifecycle` and
  * `fault-schedule` modules modify.
@@ -234,6 +239,19 @@ export class Cluster {
     return this.kernel.events;
   }
 
+  /**
+   * A counter of the steps that can allocate much more memory than the number of events suggests: scheduling events,
+   * taking samples and starting nodes. A scheduled event counts as 1, and the start of a node as `WORK_PER_CHECK`.
+   */
+  get work(): number {
+    const { kernel, nodes, samples } = this;
+    return (
+      kernel.queue.nextSequence +
+      samples.taken.length * (WORK_PER_SAMPLE + nodes.length) +
+      Math.min(kernel.events, nodes.length) * WORK_PER_CHECK
+    );
+  }
+
   /** The number of events at the current virtual time. Updated only periodically. */
   get eventsAtCurrentTime(): number {
     return this.#livelockDetector.eventsAtCurrentTime;
@@ -258,12 +276,12 @@ export class Cluster {
 
   /**
    * Runs events in order until the next one is later than `untilUs`, the total number of events reaches `maxEvents`, or
-   * the total number of samples reaches `maxSamples`. Returns true if no events remain up to `untilUs`.
+   * `work` reaches `maxWork`. Returns true if no events remain up to `untilUs`.
    */
-  run(untilUs: number, maxEvents = Infinity, maxSamples = Infinity): boolean {
+  run(untilUs: number, maxEvents = Infinity, maxWork = Infinity): boolean {
     const limitUs = Math.min(untilUs, this.spec.untilUs);
     const { kernel, samples } = this;
-    while (this.#dispatchUntil(Math.min(limitUs, samples.horizonUs), maxEvents)) {
+    while (this.#dispatchUntil(Math.min(limitUs, samples.horizonUs), maxEvents, maxWork)) {
       if (samples.needsOffGrid && samples.horizonUs < limitUs) {
         samples.takeOffGrid(this.nodes);
         continue;
@@ -272,15 +290,14 @@ export class Cluster {
       if (kernel.queue.earliestUs() === samples.nextUs && samples.horizonUs < samples.nextUs)
         samples.takeBefore(this.nodes);
       else samples.take(this.nodes, kernel.queue.count, this.network);
-      if (samples.taken.length >= maxSamples) break;
     }
     return false;
   }
 
-  /** Runs the events up to `untilUs`. Returns false if the total number of events reaches `maxEvents`. */
-  #dispatchUntil(untilUs: number, maxEvents: number): boolean {
+  /** Runs the events up to `untilUs`. Returns false if it stops at `maxEvents` or `maxWork`. */
+  #dispatchUntil(untilUs: number, maxEvents: number, maxWork: number): boolean {
     const { kernel, samples } = this;
-    while (kernel.events < maxEvents) {
+    while (kernel.events < maxEvents && this.work < maxWork) {
       if (!dispatchNextEvent(this, untilUs)) return true;
       samples.gauges?.afterEvent(this.nowUs);
       if (kernel.events >= this.#livelockDetector.nextCheckAt)

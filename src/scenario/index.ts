@@ -1,4 +1,12 @@
-export { findExceededLimit, LIMIT_CHECK_INTERVAL, LIVELOCK_LIMIT, setHeapLimit } from "./run/limits.ts";
+export {
+  findExceededLimit,
+  getHeapLimit,
+  HEAP_LIMIT,
+  LIMIT_CHECK_INTERVAL,
+  LIVELOCK_LIMIT,
+  nextWorkCheck,
+  setHeapLimit,
+} from "./run/limits.ts";
 export { appendFault, moveFault, setFaultDisabled, removeFault, replaceFault } from "./edit/edit-faults.ts";
 export { type CheckResult, historyModelOf, isSelfCheck } from "./evaluate/checks.ts";
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";

@@ -4,6 +4,7 @@ import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
   findExceededLimit,
+  nextWorkCheck,
   loadPrograms,
   loadProgramsOf,
   scenarioFromData,
@@ -47,7 +48,7 @@ interface SessionState extends OpenedRun {
   readonly equal: Map<string, CommonPrefix>;
 }
 
-/** The most values of time series that one call of `advance` adds, because the page fetches them as dense rows. */
+/** The number of new values of time series after which `advance` returns, because the page fetches them as dense rows. */
 const MAX_SAMPLED_VALUES = 4_000_000;
 /** Maximum number of records per response. Copying them takes a few milliseconds. */
 const MAX_RECORDS = 40_000;
@@ -214,8 +215,7 @@ async function advance(
   let done = false;
   let exceeded: string | undefined;
   const { samples } = timeline.frontier;
-  const rows = Math.ceil(MAX_SAMPLED_VALUES / samples.columns.length);
-  const maxSamples = samples.taken.length + rows - (samples.taken.length % rows);
+  const maxSamples = samples.taken.length + MAX_SAMPLED_VALUES / samples.columns.length;
   while (
     !done &&
     exceeded === undefined &&
@@ -226,7 +226,7 @@ async function advance(
     const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
     done = timeline.advance(
       Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)),
-      maxSamples,
+      nextWorkCheck(timeline.frontier),
     );
     // The page keeps its own copy of the samples, which takes about a byte per value.
     const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.columns.length;

@@ -218,13 +218,13 @@ export class Timeline {
   }
 
   /**
-   * Simulates up to `events` more events, or until the run has `maxSamples` samples. Returns true if the run has ended.
+   * Simulates up to `events` more events, or until `Cluster.work` reaches `maxWork`. Returns true if the run has ended.
    */
-  advance(events: number, maxSamples = Infinity): boolean {
+  advance(events: number, maxWork = Infinity): boolean {
     const target = this.frontier.events + events;
-    while (this.frontier.events < target && this.frontier.samples.taken.length < maxSamples) {
+    while (this.frontier.events < target && this.frontier.work < maxWork) {
       const next = this.#checkpoints[this.#checkpoints.length - 1]!.events + this.#interval;
-      if (this.#run(Math.min(next, target), maxSamples)) return (this.#isOver = true);
+      if (this.#run(Math.min(next, target), maxWork)) return (this.#isOver = true);
       if (this.frontier.events >= next) this.#keep(this.frontier.checkpoint());
     }
     // The newest records stay as they are, because the front end has yet to fetch them.
@@ -249,11 +249,11 @@ export class Timeline {
     samples.pack(this.#checkpoints.map((checkpoint) => checkpoint.samples));
   }
 
-  /** Simulates until the total event count reaches `maxEvents`, or that of samples `maxSamples`. Returns true if the run has ended. */
-  #run(maxEvents: number, maxSamples: number): boolean {
+  /** Simulates until the total event count reaches `maxEvents`, or the work `maxWork`. Returns true if the run has ended. */
+  #run(maxEvents: number, maxWork: number): boolean {
     const ticks = this.#ticks;
-    if (ticks === undefined) return this.frontier.run(Infinity, maxEvents, maxSamples);
-    while (this.frontier.run(ticks.nextUs, maxEvents, maxSamples)) {
+    if (ticks === undefined) return this.frontier.run(Infinity, maxEvents, maxWork);
+    while (this.frontier.run(ticks.nextUs, maxEvents, maxWork)) {
       const isLast = ticks.nextUs >= this.spec.untilUs;
       ticks.add(this.frontier.events);
       if (isLast) return true;

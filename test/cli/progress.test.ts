@@ -28,9 +28,21 @@ it("estimates the time left, except while virtual time is stalled", () => {
   expect(said.map((line) => line.replace("\r\x1b[K", "").trim())).toEqual([
     "50%  100 events  about 10 s left",
     "400 events  virtual time is not advancing",
-    "60%  800 events  about 10 min left",
-    "80%  900 events  about 3 h left",
+    "60%  800 events  about 59 min left",
+    "80%  900 events  about 10 h left",
   ]);
+});
+
+it("leaves the startup out of the time left", () => {
+  const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const progress = new Progress();
+  // One unit takes 900 ms, and each of the others 10 ms.
+  for (const done of [1, 31]) {
+    clock.mockReturnValue(890 + 10 * done);
+    progress.update(done, 10_031, "runs", done);
+  }
+  expect(write).toHaveBeenLastCalledWith(expect.stringContaining("about 100 s left"));
 });
 
 it("prints nothing if stderr is not a terminal", () => {

@@ -12,6 +12,12 @@ export class Progress {
   readonly #startMs = performance.now();
   #lastMs = this.#startMs;
   #shown = false;
+  /**
+   * The time left is extrapolated from `#baseline`, which trails the present by a quarter to a half of the elapsed time. That
+   * leaves out startup and JIT warm-up, and follows a run that slows down.
+   */
+  #baseline = { ms: this.#startMs, done: 0 };
+  #nextBaseline = this.#baseline;
 
   /**
    * Displays `done` as a percentage of `total` (both ≥ 0), then `count` with its `label` (such as "runs"), then the
@@ -19,12 +25,18 @@ export class Progress {
    */
   update(done: number, total: number, label: string, count: number): void {
     const nowMs = performance.now();
+    const next = this.#nextBaseline;
+    if (done > next.done && nowMs - next.ms >= (next.ms - this.#startMs) / 3) {
+      this.#baseline = next;
+      this.#nextBaseline = { ms: nowMs, done };
+    }
     if (!this.#isDue(nowMs)) return;
+    const baseline = this.#baseline;
     const percent = total > 0 ? Math.min(100, toPercent(done / total, 0, Math.floor)) : 0;
     const elapsedS = (nowMs - this.#startMs) / 1_000;
     const time =
-      done > 0
-        ? `about ${formatTimeLeft(elapsedS * (total / done - 1))} left`
+      done > baseline.done
+        ? `about ${formatTimeLeft(((nowMs - baseline.ms) / 1_000) * ((total - done) / (done - baseline.done)))} left`
         : `${Math.floor(elapsedS)} s elapsed`;
     this.#show(`${String(percent).padStart(3)}%  ${formatThousands(count)} ${label}  ${time}`);
   }

@@ -3,8 +3,15 @@
  * shorter one ends, so the second can resume from a checkpoint of the first. Its result is that of a run from the start.
  */
 import { sum } from "../../base/index.ts";
-import type { Checkpoint } from "../../runtime/index.ts";
-import { createRun, sharedPrefixUs, type Run, type RunOptions, type Scenario } from "../../scenario/index.ts";
+import { checkpointBytes, type Checkpoint } from "../../runtime/index.ts";
+import {
+  createRun,
+  getHeapLimit,
+  sharedPrefixUs,
+  type Run,
+  type RunOptions,
+  type Scenario,
+} from "../../scenario/index.ts";
 
 /** The state of a run after all its events up to `atUs`. */
 export interface Prefix {
@@ -19,6 +26,8 @@ type Options = Pick<RunOptions, "analyzesRecovery" | "used"> & { readonly seed: 
 const MIN_EVENTS = 2_000;
 /** Limits on memory: the number of seeds that are remembered, and the total number of events in their prefixes. */
 const [MAX_SEEDS, MAX_EVENTS] = [256, 2_000_000];
+/** The prefixes of a large fleet are large even if they have few events, so they may take only this part of the heap. */
+const MAX_HEAP_FRACTION = 1 / 16;
 
 /** Returns the state of a finished run, from which a longer run can resume. */
 export function prefixOf({ scenario, cluster }: Run, atUs = cluster.spec.untilUs): Prefix {
@@ -37,7 +46,7 @@ export function resumeRun(scenario: Scenario, options: Options, prefix: Prefix |
  */
 export class SharedPrefixes {
   readonly #latest = new Map<string, Scenario>();
-  readonly #prefixes = new Map<string, Prefix>();
+  readonly #prefixes = new Map<string, Prefix & { readonly bytes: number }>();
 
   /** Returns a run that has reached its end or a limit. */
   runToEnd(scenario: Scenario, options: Options): Run {
@@ -55,10 +64,13 @@ export class SharedPrefixes {
 
   #save(key: string, run: Run, atUs: number): void {
     this.#prefixes.delete(key);
-    const savedEvents = sum(Array.from(this.#prefixes.values(), ({ checkpoint }) => checkpoint.events));
+    const saved = Array.from(this.#prefixes.values());
     const { events } = run.cluster;
-    if (events >= MIN_EVENTS && savedEvents + events <= MAX_EVENTS)
-      this.#prefixes.set(key, prefixOf(run, atUs));
+    if (events < MIN_EVENTS || sum(saved.map(({ checkpoint }) => checkpoint.events)) + events > MAX_EVENTS)
+      return;
+    const bytes = checkpointBytes(run.cluster);
+    if (sum(saved.map((prefix) => prefix.bytes)) + bytes <= MAX_HEAP_FRACTION * getHeapLimit())
+      this.#prefixes.set(key, { ...prefixOf(run, atUs), bytes });
   }
 }
 

@@ -439,7 +439,8 @@ export class JobRunner {
   }
 
   #execute(scenario: Scenario, job: SweepJob, shorter?: Prefix): JobResult {
-    const used = this.#run;
+    const used = isWorthReusing(this.#run) ? this.#run : undefined;
+    this.#run = undefined;
     const options = {
       seed: job.seed,
       // A search that compares or minimizes a metric needs the recovery analysis to detect growing backlogs, which the
@@ -566,4 +567,11 @@ function isSameSet(a: SweepSet, b: SweepSet): boolean {
     (a.length === b.length &&
       a.every(([path, value], index) => path === b[index]![0] && value === b[index]![1]))
   );
+}
+
+const MAX_REUSED_EVENTS = 100_000;
+
+/** Reuse pays off only for short runs, and it keeps the earlier run in memory during the next one. */
+function isWorthReusing(run: Run | undefined): boolean {
+  return run !== undefined && run.exceededLimit === undefined && run.cluster.events <= MAX_REUSED_EVENTS;
 }

@@ -113,6 +113,8 @@ export class ConnectionTable {
   /** Indexed by node ID, then by peer ID. */
   readonly #open: (Map<NodeId, Connection> | undefined)[] = [];
   #count = 0;
+  /** The number of open connection ends. */
+  size = 0;
 
   /** Returns the connection to `peer` that `node` considers open, if any. */
   at(node: NodeId, peer: NodeId): Connection | undefined {
@@ -146,7 +148,7 @@ export class ConnectionTable {
   /** Closes a node's end of a connection. */
   close(connection: Connection, node: NodeId): void {
     endOf(connection, node).isOpen = false;
-    this.#open[node]!.delete(peerEnd(connection, node).node);
+    if (this.#open[node]!.delete(peerEnd(connection, node).node)) this.size--;
   }
 
   checkpoint(): ConnectionsCheckpoint {
@@ -168,6 +170,7 @@ export class ConnectionTable {
 
   #put(connection: Connection, node: NodeId): void {
     endOf(connection, node).isOpen = true;
+    this.size++;
     (this.#open[node] ??= new Map()).set(peerEnd(connection, node).node, connection);
   }
 }

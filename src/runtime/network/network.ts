@@ -185,6 +185,11 @@ export class Network {
     this.#delays = new Array<undefined>(names.length).fill(undefined);
   }
 
+  /** The number of entries that the network keeps for pairs of nodes, to model bandwidth and FIFO order. */
+  get pairCount(): number {
+    return this.#busyUntilUs.size + this.#lastArrivalUs.size;
+  }
+
   /** Resets the network for another run with the same nodes. The caller must reseed the random streams. */
   reset(): void {
     this.conditions = [];

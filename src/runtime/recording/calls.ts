@@ -37,6 +37,7 @@ export interface CallsCheckpoint {
   readonly endpoints: Table<NodeId>;
   readonly edges: Table<string>;
   readonly resources: ResourcesCheckpoint;
+  readonly histogramCount: number;
 }
 
 /** The default names of the system and the client group in a scenario without `services`. */
@@ -46,6 +47,8 @@ export class CallRecorder {
   endpoints: Table<NodeId> = new Map();
   edges: Table<string> = new Map();
   readonly resources: ResourceRecorder;
+  /** The number of latency histograms in `endpoints` and `edges`. */
+  histogramCount = 0;
   /** The whole run, followed by the windows that metrics request. A request belongs to the time at which it ends. */
   readonly #windows: readonly CallWindow[];
   readonly #nodes: readonly NodeSpec[];
@@ -94,7 +97,10 @@ export class CallRecorder {
     let row = table.get(key);
     if (row === undefined) table.set(key, (row = new Map()));
     let counts = row.get(name);
-    if (counts === undefined) row.set(name, (counts = this.#windows.map(() => sumCallCounts([]))));
+    if (counts === undefined) {
+      row.set(name, (counts = this.#windows.map(() => sumCallCounts([]))));
+      this.histogramCount += counts.length;
+    }
     return counts;
   }
 
@@ -121,11 +127,13 @@ export class CallRecorder {
       endpoints: clone(this.endpoints),
       edges: clone(this.edges),
       resources: this.resources.checkpoint(),
+      histogramCount: this.histogramCount,
     };
   }
 
   /** Restores a checkpoint of a run with the same windows. */
-  restore({ endpoints, edges, resources }: CallsCheckpoint): void {
+  restore({ endpoints, edges, resources, histogramCount }: CallsCheckpoint): void {
+    this.histogramCount = histogramCount;
     this.resources.restore(resources);
     this.endpoints = clone(endpoints);
     this.edges = clone(edges);

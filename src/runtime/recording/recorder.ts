@@ -139,6 +139,7 @@ export interface RecorderCheckpoint {
   readonly arrivals: readonly number[];
   readonly droppedReplies: Recorder["droppedReplies"];
   readonly started: number;
+  readonly valueBytes: number;
   readonly unusedFaults: ReadonlyMap<number, string>;
   /**
    * The saved state of the `Observer` that aggregates metrics in a run without a history. Undefined if the run has no
@@ -174,6 +175,8 @@ export class Recorder {
     createAppendList();
   /** The number of operations that clients have invoked. */
   started = 0;
+  /** The estimated size of the lists and maps among the values in the history, in bytes. */
+  valueBytes = 0;
   /**
    * The faults that have started but have had no effect so far. Maps each fault's ID to an explanation for the user,
    * such as "the node was already down". The same ID is the `value` of the `Note` that records the fault's start.
@@ -238,7 +241,8 @@ export class Recorder {
     mixString(digest, f);
     mixString(digest, key ?? "");
     mix(digest, process);
-    mixHistoryValue(digest, value);
+    const bytes = mixHistoryValue(digest, value);
+    if (this.observer === undefined) this.valueBytes += bytes;
   }
 
   #appendToHistory(node: NodeId, entry: ClientEntry, timeUs: number): void {
@@ -273,6 +277,7 @@ export class Recorder {
       arrivals: this.arrivals.slice(),
       droppedReplies: forkList(this.droppedReplies),
       started: this.started,
+      valueBytes: this.valueBytes,
       unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
       spans: this.spans?.checkpoint(),
@@ -288,6 +293,7 @@ export class Recorder {
     arrivals,
     droppedReplies,
     started,
+    valueBytes,
     unusedFaults,
     observed,
     spans,
@@ -300,6 +306,7 @@ export class Recorder {
     arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
     this.droppedReplies = forkList(droppedReplies);
     this.started = started;
+    this.valueBytes = valueBytes;
     this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);
     if (spans !== undefined) this.spans?.restore(spans);
@@ -308,23 +315,27 @@ export class Recorder {
   }
 }
 
-/** Mixes a history value into the digest. An object counts as the multiset of its values, so field names and order do not matter. */
-function mixHistoryValue(digest: Digest, value: Value): void {
+/** Mixes a history value into the digest. An object counts as the multiset of its values, so field names and order do not matter. Returns the estimated size of its lists and maps, in bytes. */
+function mixHistoryValue(digest: Digest, value: Value): number {
   if (typeof value !== "object" || value === null) {
     mixValue(digest, value);
-  } else if (Array.isArray(value)) {
+    return 0;
+  }
+  let bytes = 50;
+  if (Array.isArray(value)) {
     mix(digest, 0x40);
     mix(digest, value.length);
-    for (const element of value as readonly Value[]) mixHistoryValue(digest, element);
+    for (const element of value as readonly Value[]) bytes += 8 + mixHistoryValue(digest, element);
   } else {
     let [high, low] = [0, 0];
     for (const field of Object.values(value)) {
       const own = createDigest();
-      mixHistoryValue(own, field);
+      bytes += 8 + mixHistoryValue(own, field);
       high = (high + own.high) | 0;
       low = (low + own.low) | 0;
     }
     mix(digest, high);
     mix(digest, low);
   }
+  return bytes;
 }

@@ -5,6 +5,7 @@ import {
   isDenseMap,
   isPersistentMap,
   slabSize,
+  sum,
   type Slab,
 } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
@@ -16,6 +17,13 @@ import type { Node } from "../node/node.ts";
  */
 const CALLS_PER_PASS = 64;
 const MAX_NODES_PER_CALL = 4;
+/**
+ * For each increase by this many bytes that a call finds, it measures one more node. Growth that is spread over a large
+ * fleet is therefore not missed until the pass ends.
+ */
+const GROWTH_PER_EXTRA_NODE = 4000;
+/** A pass visits the nodes with this prime stride, so that any part of it covers all systems. */
+const STRIDE = 2_654_435_761;
 /** A node with more values than this, such as a stream with many partitions, is measured proportionally less often. */
 const VISITS_PER_CALL = 500;
 
@@ -24,6 +32,7 @@ const VISITS_PER_CALL = 500;
  * larger collection, such as the set of a task's children, is counted only once.
  */
 const MAX_TYPICAL_BYTES = 1000;
+const MAX_SAMPLED_ITEMS = 9;
 
 /** The size of a latency histogram that reaches a few seconds. */
 const HISTOGRAM_BYTES = 8000;
@@ -59,44 +68,60 @@ const estimates = new WeakMap<Cluster, SizeEstimate>();
 export function stateBytes(cluster: Cluster): number {
   const { nodes } = cluster;
   let known = estimates.get(cluster);
-  const count =
-    known === undefined
-      ? nodes.length
-      : Math.min(Math.ceil(nodes.length / CALLS_PER_PASS), MAX_NODES_PER_CALL);
+  // While the nodes are starting, each event changes only its own node.
+  let count =
+    cluster.events <= nodes.length ? 0 : Math.min(nodes.length / CALLS_PER_PASS, MAX_NODES_PER_CALL);
   if (known === undefined) {
+    count = nodes.length;
     known = {
-      bytes: new Float64Array(nodes.length),
+      bytes: new Float64Array(count),
       sum: 0,
       next: 0,
       calls: 0,
-      dueAt: new Float64Array(nodes.length),
+      dueAt: new Float64Array(count),
     };
     estimates.set(cluster, known);
   }
-  for (let step = 0; step <= count; step++) {
-    const at = step === count ? cluster.lastNode : known.next;
-    if (step < count) known.next = (at + 1) % nodes.length;
-    if (known.calls < known.dueAt[at]!) continue;
-    const walk = { countsShared: true, ownsEntries: false, visits: 0 };
-    const bytes = nodeBytes(nodes[at]!, walk);
-    known.sum += bytes - known.bytes[at]!;
-    known.bytes[at] = bytes;
-    known.dueAt[at] = known.calls + Math.ceil(walk.visits / VISITS_PER_CALL);
+  for (let step = 0; step < count && step < nodes.length; step++) {
+    count += measure(nodes[known.next]!, known) / GROWTH_PER_EXTRA_NODE;
+    known.next = (known.next + STRIDE) % nodes.length;
   }
+  measure(nodes[cluster.lastNode]!, known);
   known.calls++;
   return known.sum;
+}
+
+/** Updates the size of a node if that is due, and returns the change in bytes. */
+function measure(node: Node, known: SizeEstimate): number {
+  const { id } = node;
+  if (known.calls < known.dueAt[id]!) return 0;
+  const walk = { countsShared: true, ownsEntries: false, visits: 0 };
+  const change = nodeBytes(node, walk) - known.bytes[id]!;
+  known.sum += change;
+  known.bytes[id]! += change;
+  known.dueAt[id] = known.calls + Math.ceil(walk.visits / VISITS_PER_CALL);
+  return change;
 }
 
 /** Estimates the memory, in bytes, that a checkpoint would add. Logs are left out, because it would share them. */
 export function checkpointBytes(cluster: Cluster): number {
   const walk = { countsShared: false, ownsEntries: false, visits: 0 };
-  return cluster.nodes.reduce((sum, node) => sum + nodeBytes(node, walk), pendingBytes(cluster));
+  return cluster.nodes.reduce((total, node) => total + nodeBytes(node, walk), pendingBytes(cluster));
 }
 
-/** Estimates the memory, in bytes, of the pending events and of the recorder's tables of requests. */
-export function pendingBytes({ kernel, recorder: { servers, calls } }: Cluster): number {
+/** Estimates the memory, in bytes, of the pending events, the links and the recorder's tables of requests. */
+export function pendingBytes({
+  kernel,
+  network,
+  connections,
+  recorder: { servers, calls },
+}: Cluster): number {
   return (
-    kernel.queue.count * 150 + (servers?.count ?? 0) * 90 + (calls?.endpoints.size ?? 0) * HISTOGRAM_BYTES
+    kernel.queue.count * 150 +
+    network.pairCount * 60 +
+    (connections?.size ?? 0) * 250 +
+    (servers?.count ?? 0) * 90 +
+    (calls?.histogramCount ?? 0) * HISTOGRAM_BYTES
   );
 }
 
@@ -113,7 +138,7 @@ function nodeBytes({ program, state, disk, backlog }: Node, walk: Walk): number 
  * size assumed for a log entry is deliberately low, because the same entry object is referenced by several lists and
  * each list is counted.
  *
- * @param copies - The number of similar values for which `value` is the sample.
+ * @param copies - The number of similar values for which `value` is the sample. With 0, only large collections count.
  */
 function estimateBytes(value: unknown, walk: Walk, copies = 1): number {
   walk.visits++;
@@ -131,20 +156,31 @@ function collectionBytes(value: object, walk: Walk): number | undefined {
   if (isAppendList(value)) {
     const length = walk.countsShared ? retainedLength(value) : 0;
     return (
-      100 + length * 32 + (walk.ownsEntries && length > 0 ? estimateBytes(lastOf(value), walk, length) : 0)
+      250 + length * 32 + (walk.ownsEntries && length > 0 ? estimateBytes(lastOf(value), walk, length) : 0)
     );
   }
   if (isPersistentMap(value)) return 200 + (walk.countsShared ? value.size * 100 : 0);
-  if (value instanceof Map || isDenseMap(value)) return 100 + value.size * 100;
-  if (value instanceof Set) return 100 + value.size * 32;
+  if (value instanceof Map || isDenseMap(value)) return 200 + value.size * 100;
+  if (value instanceof Set) return 200 + value.size * 32;
   if (ArrayBuffer.isView(value)) return 100 + value.byteLength;
-  if (Array.isArray(value)) return 50 + value.length * 12 + estimateBytes(value.at(-1), walk, value.length);
-  // The items of a slab, such as calls in flight, are large and similar in size, so measure only one of them.
-  if (isSlab(value))
-    return (
-      100 + value.items.length * 12 + estimateBytes(value.items.findLast(Boolean), walk, slabSize(value))
-    );
-  return undefined;
+  if (Array.isArray(value)) return itemsBytes(value, value.length, walk);
+  return isSlab(value) ? itemsBytes(value.items, slabSize(value), walk) : undefined;
+}
+
+/**
+ * Estimates the size of an array that holds `count` items, such as calls in flight, from the last one. If the first
+ * item contains a large collection, such as the requests that wait for a fetch, it also samples those of the others.
+ */
+function itemsBytes(items: readonly unknown[], count: number, walk: Walk): number {
+  const last = count === items.length ? items.at(-1) : items.findLast(Boolean);
+  const bytes = 50 + items.length * 12 + estimateBytes(last, walk, count);
+  if (count < 2 || estimateBytes(items[0], walk, 0) === 0) return bytes;
+  const length = Math.min(items.length - 1, MAX_SAMPLED_ITEMS);
+  const sizes = Array.from({ length }, (_, at) =>
+    estimateBytes(items[Math.floor((at * (items.length - 1)) / length)], walk, 0),
+  ).sort((a, b) => a - b);
+  // The median ignores a few outliers, such as parents among their child tasks.
+  return bytes + Math.max(sum(sizes), sizes[(length - 1) >> 1]! * (count - 1));
 }
 
 function isSlab(value: Partial<Slab<unknown>>): value is Slab<unknown> {

@@ -4,6 +4,7 @@ import type { RunMetrics } from "../../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import { SETTLE_US } from "./convergence-description.ts";
 import { copiesOf, copiesWith, type Copy } from "./copies.ts";
+import { runExtra, type ExtraRunOptions } from "../metrics/recovery/extra-run.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { pendingUpdates } from "./missing-updates.ts";
 import type { Verdict } from "../scenario.ts";
@@ -27,6 +28,7 @@ export function checkConvergence(
   /** The replicas of one system. Default: all replicas. */
   replicaIds?: ReadonlySet<NodeId>,
   counted?: RunMetrics,
+  extraRuns?: ExtraRunOptions,
 ): Pick<CheckResult, "verdict" | "why"> {
   const copies = copiesOf(cluster, replicaIds);
   const isEmpty = copies.every(({ contents }) => contents.size === 0);
@@ -48,7 +50,13 @@ export function checkConvergence(
   if (settled === undefined)
     return { verdict: "unknown", why: `${difference}, but an update of that key is still pending` };
   return isPending === undefined ||
-    isPersistent({ cluster, untilUs, ...(counted && { counted }) }, difference, replicaIds, isPending)
+    isPersistent(
+      { cluster, untilUs, ...(counted && { counted }) },
+      difference,
+      replicaIds,
+      isPending,
+      extraRuns,
+    )
     ? { verdict: "invalid", why: `${difference}, ${since}` }
     : {
         verdict: "unknown",
@@ -86,12 +94,14 @@ function isPersistent(
   difference: string,
   replicaIds: ReadonlySet<NodeId> | undefined,
   isPending: (key: string) => boolean,
+  extraRuns: ExtraRunOptions | undefined,
 ): boolean {
   const { cluster } = run;
   const copy = copyOf(run, run.untilUs + SETTLE_US);
   // Continue the copy of the run for `SETTLE_US`, with a budget of three times the original run's number of events. The
   // original run lasted at least `SETTLE_US`, so the budget runs out only if the event rate rises sharply.
-  const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
+  const isFinished =
+    runExtra("continuation", copy, extraRuns, copy.spec.untilUs, 3 * cluster.events) === undefined;
   return isFinished && findDifference(copiesOf(copy, replicaIds), isPending) === difference;
 }
 

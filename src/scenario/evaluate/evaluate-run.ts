@@ -193,6 +193,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     cluster,
     systems: systemsOf(scenario.document),
     counted,
+    limits: scenario.limits,
     stores,
     operations: named,
     untilUs,
@@ -238,6 +239,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     untilUs,
     extraRuns: {
       limits: scenario.limits,
+      main: cluster,
       acceptsOutage: options.acceptsOutage,
       shouldStop: options.shouldStop,
       limitName: options.limitName,

@@ -20,6 +20,7 @@ import {
   workloadChecksOf,
   type CheckResult,
 } from "./checks.ts";
+import type { RunLimits } from "../run/limits.ts";
 import { checkConvergence } from "./convergence.ts";
 import { checkDelivery, deliveriesOf, whyUninspected, type Delivery } from "./delivery.ts";
 import { endpointChecker } from "./endpoints/endpoint-checks.ts";
@@ -43,6 +44,7 @@ import type { RunView } from "../metrics/metric.ts";
 interface CheckedRun {
   readonly cluster: Cluster;
   readonly systems: readonly System[];
+  readonly limits: RunLimits;
   /** The operation counts of a run without a history. */
   readonly counted: RunMetrics | undefined;
   /** The systems that clients call. Each is checked separately. */
@@ -114,7 +116,7 @@ function withOptionalWrites(outcome: CheckOutcome, cluster: Cluster): CheckOutco
   return { verdict: "unknown", why };
 }
 
-function checkReplicaSets({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
+function checkReplicaSets({ cluster, counted, stores, operations, untilUs, limits }: CheckedRun): Finding[] {
   const writers =
     counted === undefined
       ? operations.filter(isUpdate).map(entrySystemLookup(cluster))
@@ -122,7 +124,7 @@ function checkReplicaSets({ cluster, counted, stores, operations, untilUs }: Che
   return replicaSetsOf(stores, writers, cluster).map((set) => {
     const lastUpdateUs = counted === undefined ? findLastUpdateUs(set.operations) : counted.lastUpdateUs;
     const among = set.name === undefined ? undefined : set.replicas;
-    return [set, checkConvergence(cluster, lastUpdateUs, untilUs, among, counted)];
+    return [set, checkConvergence(cluster, lastUpdateUs, untilUs, among, counted, { limits })];
   });
 }
 

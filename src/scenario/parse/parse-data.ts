@@ -1,13 +1,12 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
 import type { z } from "zod";
 import { linkSections } from "../compile/link.ts";
-import { pushAll } from "../../base/index.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { schemasAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
-import { checkBackendMemory, countPendingChecks } from "../validate/backends.ts";
+import { countPendingChecks } from "../validate/backends.ts";
 import { checkNames } from "../validate/names.ts";
 import { missing, schemaViolation, type Diagnostic } from "./diagnostic.ts";
 import type { ParseOptions } from "./parse-scenario.ts";
@@ -52,7 +51,6 @@ export function validateScenarioData(
   const named = isRemeasured ? { ...values, pair: undefined } : values;
   const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
   const all = [...problems, ...linked.problems, ...checked.problems];
-  if (all.length === 0) pushAll(all, checkBackendMemory(values as ScenarioDocument));
   return all.length > 0
     ? { problems: all }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };

@@ -1,7 +1,7 @@
 import { Cluster } from "../../runtime/index.ts";
 import type { Trace } from "../../kernel/index.ts";
 import { isDone } from "../evaluate/evaluate-run.ts";
-import { findExceededLimit, nextLimitCheck } from "./limits.ts";
+import { findExceededLimit, nextLimitCheck, nextWorkCheck } from "./limits.ts";
 import { compileUntil, toInternalError, WALL_TIME } from "./run.ts";
 import type { Scenario } from "../scenario.ts";
 
@@ -50,6 +50,7 @@ export function checkDeterminism(scenario: Scenario, options: DeterminismOptions
     ...(difference === undefined ? {} : { difference }),
   });
   let nextCheckAt = nextLimitCheck(0);
+  let maxWork = nextWorkCheck(one);
   for (;;) {
     const moved = step(one, scenario, seed);
     if (step(other, scenario, seed) !== moved)
@@ -65,7 +66,8 @@ export function checkDeterminism(scenario: Scenario, options: DeterminismOptions
       return makeReport(describeDifference(one, other));
     if (one.events % STATE_COMPARISON_INTERVAL === 0 && one.stateHash() !== other.stateHash())
       return makeReport(`the states differ after event ${one.events - 1}`);
-    if (one.events < Math.min(nextCheckAt, scenario.limits.events)) continue;
+    if (one.events < Math.min(nextCheckAt, scenario.limits.events) && one.work < maxWork) continue;
+    maxWork = nextWorkCheck(one);
     nextCheckAt = nextLimitCheck(one.events);
     onProgress?.(one);
     const exceededLimit =

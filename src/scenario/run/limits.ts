@@ -1,4 +1,4 @@
-import { countClients, pendingBytes, stateBytes, type Cluster } from "../../runtime/index.ts";
+import { countClients, pendingBytes, stateBytes, WORK_PER_CHECK, type Cluster } from "../../runtime/index.ts";
 import type { Scenario } from "../scenario.ts";
 
 export type RunLimits = Scenario["limits"];
@@ -32,6 +32,9 @@ export const HISTORY_ENTRY_BYTES = 200;
 /** The `exceededLimit` reported for a run whose virtual time no longer advances. */
 export const LIVELOCK_LIMIT = `${MAX_EVENTS_PER_INSTANT} events at one instant`;
 
+/** The `exceededLimit` reported for a run that would leave too little of the heap for its evaluation. */
+export const HEAP_LIMIT = "available JavaScript heap";
+
 /**
  * Given the number of events executed so far, returns the number at which the resource limits are checked next. This is
  * always a multiple of `LIMIT_CHECK_INTERVAL`, so pausing a run does not shift the checks.
@@ -40,12 +43,12 @@ export function nextLimitCheck(events: number): number {
   return events + LIMIT_CHECK_INTERVAL - (events % LIMIT_CHECK_INTERVAL);
 }
 
-/** Number of samples between limit checks. Samples can fill the memory of a run that has few events. */
-const SAMPLE_CHECK_INTERVAL = 32;
-
-/** Like `nextLimitCheck`, but returns the number of samples at which the limits are checked next. */
-export function nextSampleCheck({ samples: { taken } }: Cluster): number {
-  return taken.length + SAMPLE_CHECK_INTERVAL - (taken.length % SAMPLE_CHECK_INTERVAL);
+/**
+ * Like `nextLimitCheck`, but returns the value of `Cluster.work` at which the limits are checked next. A few events can
+ * fill the memory, for example with a broadcast or with the initial state of a node.
+ */
+export function nextWorkCheck({ work }: Cluster): number {
+  return work + WORK_PER_CHECK - (work % WORK_PER_CHECK);
 }
 
 /**
@@ -56,11 +59,13 @@ export function nextSampleCheck({ samples: { taken } }: Cluster): number {
  * reached. A long queue does not trigger this limit, because each queued request is an operation.
  *
  * @param otherBytes - Memory that the caller holds for the run, such as checkpoints.
+ * @param addToHeap - Receives the size of this run, and returns that of all runs on the heap, in bytes.
  */
 export function findExceededLimit(
   { limits }: { readonly limits: RunLimits },
   cluster: Cluster,
   otherBytes = 0,
+  addToHeap = (bytes: number): number => bytes,
 ): string | undefined {
   const { events } = cluster;
   if (events >= limits.events) return `${limits.events} events`;
@@ -82,9 +87,8 @@ export function findExceededLimit(
   if (recorded + live + otherBytes > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
   // The evaluation derives operations from the history, and copies the state twice to simulate beyond the end.
-  if (BASE_HEAP_BYTES + 2 * recorded + 3 * live + otherBytes > heapBytes)
-    return `${Math.round(heapBytes / 1e6)} MB of JavaScript heap`;
-  return undefined;
+  const neededBytes = BASE_HEAP_BYTES + addToHeap(2 * recorded + live) + 2 * live + otherBytes;
+  return neededBytes > heapBytes ? HEAP_LIMIT : undefined;
 }
 
 /** The part of the heap that code and young objects take. */
@@ -101,12 +105,18 @@ export function setHeapLimit(bytes: number): void {
   heapBytes = bytes;
 }
 
+/** Returns the size of this thread's JavaScript heap, in bytes. */
+export function getHeapLimit(): number {
+  return heapBytes;
+}
+
 /** Estimates the memory use of a run's trace, history, notes, spans and samples. */
 function recordedBytes(cluster: Cluster): number {
   const { kernel, history, notes, recorder } = cluster;
   const bytes =
     kernel.trace.sizeBytes() +
     history.length * HISTORY_ENTRY_BYTES +
+    recorder.valueBytes +
     notes.length * 150 +
     (recorder.spans?.count ?? 0) * 500;
   return bytes + cluster.samples.sizeBytes;

@@ -2,7 +2,7 @@ import { recordOf, shellQuote } from "../../base/index.ts";
 import { Cluster, type Checkpoint, type ClusterSpec, type PlannedFault } from "../../runtime/index.ts";
 import { Trace, type TraceLevel } from "../../kernel/index.ts";
 import type { Coverage, Recovery } from "../../metrics/index.ts";
-import { findExceededLimit, nextLimitCheck, nextSampleCheck } from "./limits.ts";
+import { findExceededLimit, nextLimitCheck, nextWorkCheck } from "./limits.ts";
 import type { CheckResult } from "../evaluate/checks.ts";
 import { referencesIn } from "../expressions/expression.ts";
 import type { ClaimResult } from "../claims/claim.ts";
@@ -317,12 +317,12 @@ class ScenarioRun implements Run {
     const { cluster } = this;
     while (cluster.events < maxEvents) {
       const nextCheckAt = Math.min(nextLimitCheck(cluster.events), this.scenario.limits.events);
-      const maxSamples = nextSampleCheck(cluster);
-      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, nextCheckAt), maxSamples);
+      const maxWork = nextWorkCheck(cluster);
+      const isAtTime = this.#execute(untilUs, Math.min(maxEvents, nextCheckAt), maxWork);
       if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
-      // Check the scenario's resource limits only at predetermined counts of events and samples, not whenever this call
+      // Check the scenario's resource limits only at predetermined counts of events and work, not whenever this call
       // returns. That way, a run stops at the same event whether the caller advances it in one step or in many.
-      if (cluster.events >= nextCheckAt || cluster.samples.taken.length >= maxSamples)
+      if (cluster.events >= nextCheckAt || cluster.work >= maxWork)
         this.#exceededLimit = findExceededLimit(this.scenario, cluster);
       if (shouldStop?.() === true) this.#exceededLimit ??= WALL_TIME;
       if (this.#exceededLimit !== undefined) return "budget";
@@ -371,9 +371,9 @@ class ScenarioRun implements Run {
   }
 
   /** Returns true if no events remain before `untilUs`. */
-  #execute(untilUs: number, maxEvents: number, maxSamples: number): boolean {
+  #execute(untilUs: number, maxEvents: number, maxWork: number): boolean {
     try {
-      return this.cluster.run(untilUs, maxEvents, maxSamples);
+      return this.cluster.run(untilUs, maxEvents, maxWork);
     } catch (error) {
       throw toInternalError(error, this.scenario, this.seed, this.cluster);
     }

@@ -17,6 +17,7 @@ import {
   reportedChecks,
   singleRunRecording,
   isDeclaredVariant,
+  HEAP_LIMIT,
   LIVELOCK_LIMIT,
   summarizeRun,
   untriggeredSettings,
@@ -493,10 +494,11 @@ export function formatStopCause(limit: string): string {
   if (limit === INTERRUPTED) return STOP_REASON_TEXT.interrupted;
   if (limit === LIVELOCK_LIMIT)
     return `virtual time is not advancing: ${limit}. A repeating event requires a delay greater than 0, and so does a step with a very large \`repeat\``;
+  if (limit === HEAP_LIMIT)
+    return "a longer run and its evaluation would not fit in the JavaScript heap (--max-old-space-size in NODE_OPTIONS)";
   if (limit === WALL_TIME) return "the wall time limit was reached (--time-limit)";
   const key = limit.includes(" pending events ") ? "run.limits.pendingEventsPerOperation" : "run.limits";
-  const setting = limit.endsWith("heap") ? "--max-old-space-size in NODE_OPTIONS" : key;
-  return `the limit of ${limit} was reached (${setting})`;
+  return `the limit of ${limit} was reached (${key})`;
 }
 
 /**

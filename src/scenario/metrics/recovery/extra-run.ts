@@ -3,7 +3,13 @@
  * run (the same run without faults). They have the same limits as the main run.
  */
 import type { Cluster } from "../../../runtime/index.ts";
-import { findExceededLimit, nextLimitCheck, nextSampleCheck, type RunLimits } from "../../run/limits.ts";
+import {
+  findExceededLimit,
+  HEAP_LIMIT,
+  nextLimitCheck,
+  nextWorkCheck,
+  type RunLimits,
+} from "../../run/limits.ts";
 
 export interface ExtraRunOptions {
   /**
@@ -11,6 +17,8 @@ export interface ExtraRunOptions {
    * main run's result.
    */
   readonly limits?: RunLimits;
+  /** The run that is being evaluated. It shares the heap with all of its additional runs. */
+  readonly main?: Cluster;
   /** See `EvaluateOptions.acceptsOutage`. */
   readonly acceptsOutage?: boolean | undefined;
   /** Polled every few thousand events. Returning true stops the additional run. */
@@ -66,12 +74,48 @@ export function runExtra(
         ? stop("was interrupted", "Use `lightcone run` without a time limit")
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
     const nextCheckAt = Math.min(maxEvents, limits?.events ?? Infinity, nextLimitCheck(cluster.events));
-    if (cluster.run(untilUs, nextCheckAt, nextSampleCheck(cluster))) return undefined;
-    const exceeded = limits && findExceededLimit({ limits }, cluster);
-    if (exceeded !== undefined) return stop(`exceeded the limit of ${exceeded}`, RAISE_LIMITS_ADVICE);
+    if (cluster.run(untilUs, nextCheckAt, nextWorkCheck(cluster))) return undefined;
+    const exceeded = findLimit(cluster, options);
+    if (exceeded !== undefined) return stopAtLimit(name, exceeded);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     if (cluster.events >= nextCheckAt) onProgress?.(name, cluster, untilUs);
   }
+}
+
+/** Returns why an additional run cannot start from a copy of `cluster`, if the heap has no room for that copy. */
+export function checkRoomForCopy(
+  name: string,
+  cluster: Cluster,
+  options: ExtraRunOptions | undefined,
+): Stop | undefined {
+  return findLimit(cluster, options) === HEAP_LIMIT ? stopAtLimit(name, HEAP_LIMIT) : undefined;
+}
+
+function stopAtLimit(name: string, limit: string): Stop {
+  const advice =
+    limit === HEAP_LIMIT ? "Reduce the load or run.until, or use a larger heap" : RAISE_LIMITS_ADVICE;
+  return { reason: `the ${name} exceeded the limit of ${limit}`, advice, isAtMaxEvents: false };
+}
+
+/**
+ * For each evaluation, the sizes of its runs and their total, in bytes. A run that has ended still counts, because the
+ * evaluation may keep it for another metric.
+ */
+const heapUses = new WeakMap<ExtraRunOptions, { readonly sizes: WeakMap<Cluster, number>; total: number }>();
+
+/** Like `findExceededLimit`, but also counts the other runs of the evaluation toward the heap. */
+function findLimit(cluster: Cluster, options: ExtraRunOptions | undefined): string | undefined {
+  if (options?.limits === undefined) return undefined;
+  if (!heapUses.has(options)) {
+    heapUses.set(options, { sizes: new WeakMap(), total: 0 });
+    if (options.main !== undefined) findLimit(options.main, options);
+  }
+  const use = heapUses.get(options)!;
+  return findExceededLimit({ limits: options.limits }, cluster, 0, (bytes) => {
+    use.total += bytes - (use.sizes.get(cluster) ?? 0);
+    use.sizes.set(cluster, bytes);
+    return use.total;
+  });
 }
 
 /** The advice for an additional run that exceeds the scenario's `run.limits`. */

@@ -17,7 +17,7 @@ import {
   type SystemEvidence,
 } from "../../../metrics/index.ts";
 import { FAULT_END_NOTES } from "./disturbances.ts";
-import { runExtra, type Stop } from "./extra-run.ts";
+import { checkRoomForCopy, runExtra, type Stop } from "./extra-run.ts";
 import type { MetricRequest } from "../metric-request.ts";
 import type { RunView } from "../metric.ts";
 import {
@@ -145,10 +145,14 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
       hangingCalls(run.cluster, 0, 0.9 * untilUs) !== undefined ||
       [...systems, ...bursts, ...inFlightOverTime(groupsAtEnd, untilUs)].some(endsHigh));
   if (!mayGrow && !hasInFlight(groupsAtEnd, untilUs)) return unchanged;
+  let stop: Stop | undefined = checkRoomForCopy("follow-up", run.cluster, run.extraRuns);
+  if (stop !== undefined)
+    return mayGrow
+      ? { ...unchanged, backlog, isAffected: true, trend: burst ?? describeStop(stop) }
+      : unchanged;
 
   const cluster = copyOf(run, MAX_DURATION * untilUs);
   const maxEvents = maxEventsAfter(cluster);
-  let stop: Stop | undefined;
   let groups = groupsAtEnd;
   let endUs = untilUs;
   for (const factor of mayGrow ? [MAX_DURATION] : STOPS) {
@@ -204,7 +208,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
           ? findGrowingBacklog(inFlightOverTime(groups, endUs), sampleTimesUs(endUs), endUs)
           : undefined),
     ) ??
-    (stop && `${stop.reason} and cannot rule out a growing backlog`);
+    (stop && describeStop(stop));
   return {
     view,
     endUs,
@@ -214,6 +218,10 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
     isAffected,
     trend,
   };
+}
+
+function describeStop({ reason }: Stop): string {
+  return `${reason} and cannot rule out a growing backlog`;
 }
 
 /**
@@ -246,6 +254,7 @@ const drains = new WeakMap<RunView, RunView>();
  */
 export function drain(view: RunView): RunView {
   if (drains.has(view)) return drains.get(view)!;
+  if (checkRoomForCopy("follow-up", view.cluster, view.extraRuns) !== undefined) return view;
   const cluster = copyOf(view, view.cluster.nowUs + MAX_DRAIN_US);
   const { queue } = cluster.kernel;
   for (const slot of queue.pendingSlots((one) => queue.kind[one] === EventKind.fault)) queue.cancel(slot);

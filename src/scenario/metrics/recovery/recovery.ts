@@ -45,7 +45,7 @@ import {
 } from "./control-run.ts";
 import { disturbancesOf, FAULT_END_NOTES } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
-import { runExtra, type Stop } from "./extra-run.ts";
+import { checkRoomForCopy, runExtra, type Stop } from "./extra-run.ts";
 import { copyOf, formatHorizon, omitsRepetitions } from "./follow-up.ts";
 import { rightCensored, type Bounds, type Metric, type RunView } from "../metric.ts";
 import { findSubgraphs, nodesIn } from "./outages.ts";
@@ -968,6 +968,10 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
     if (factor * events > maxEvents) break;
     const untilUs = factor * spec.untilUs;
     const key = `lookahead to ${untilUs}`;
+    const noRoom = run.cachedRuns.has(key)
+      ? undefined
+      : checkRoomForCopy("lookahead", reached.cluster, run.options);
+    if (noRoom !== undefined) return isRequired ? { ...reached, stop: noRoom } : reached;
     const cluster = run.cachedRuns.get(key) ?? copyOf({ ...run.view, cluster: reached.cluster }, untilUs);
     run.cachedRuns.set(key, cluster);
     let stop = runExtra("lookahead", cluster, run.options, untilUs, maxEvents);
