@@ -89,7 +89,7 @@ clients: { users: { calls: api, rate: 10/s, keys: 5000 } }`,
       `services: { api: { program: cache, calls: db, singleFlight: true, policy: { timeout: 1h } }, db: { serviceTime: 1h } }
 clients: { users: { calls: api, rate: 10000/s, keys: 50, mix: { read: 1 }, policy: { timeout: 10ms } } }`,
       "record: metrics",
-      200,
+      150,
     ],
     [
       "connections",
@@ -145,8 +145,8 @@ clients: { users: { calls: api, rate: 5000/s, policy: { timeout: 10ms } } }`;
     const { scenario, cluster } = run;
     const options = { limits: scenario.limits, main: cluster };
     const continueCopy = () => runExtra("follow-up", extendRun(run, 3e6).cluster, options, 3e6);
-    // Each copy takes more than 4 MB, and 30 MB are available.
-    setHeapLimit(120e6);
+    // Each copy takes more than 4 MB, and 50 MB are available.
+    setHeapLimit(140e6);
     const stops = Array.from({ length: 8 }, continueCopy);
     expect(stops[0]).toBeUndefined();
     expect(stops.at(-1)?.reason).toBe("the follow-up exceeded the limit of available JavaScript heap");
