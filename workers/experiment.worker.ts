@@ -4,7 +4,7 @@ import { loadPrograms, setHeapLimit } from "../src/scenario/index.ts";
 
 // In Chromium, a tab and all of its workers share 4 GB of heap, and an experiment has up to four workers. Compressed
 // pointers make objects about 40% smaller than the engine estimates.
-setHeapLimit(1.4e9);
+setHeapLimit(1.2e9);
 
 type Method = (...args: unknown[]) => unknown;
 
