@@ -1,4 +1,4 @@
-import { formatDisconnect, formatFaultLabel, isAppendList, isRecord } from "../base/index.ts";
+import { formatDisconnect, isAppendList, isRecord } from "../base/index.ts";
 import {
   EventKind,
   operationName,
@@ -6,17 +6,12 @@ import {
   type Cluster,
   type FaultPayload,
   type Message,
-  type Note,
 } from "../runtime/index.ts";
-import { NO_CAUSE, type Trace } from "../kernel/index.ts";
-import type { EventDetail } from "./api.ts";
+import type { Trace } from "../kernel/index.ts";
 
 /** The cluster data needed to describe events: names, and the programs that describe their messages. */
 type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
 
-/** Limits on the displayed causal chain, in lines and in events. */
-const MAX_LINES = 24;
-const MAX_CAUSES = 5_000;
 const TEXT_LIMIT = 200;
 /**
  * The message fields to omit from a description. `kind` is shown separately, and the other fields in this set are only
@@ -30,43 +25,6 @@ const HIDDEN_FIELDS: ReadonlySet<string> = new Set([
   "pausedUs",
   "span",
 ]);
-
-/** Describes an event and its causal chain, newest first. */
-export function eventDetail(
-  cluster: Cluster,
-  trace: Trace,
-  index: number,
-  notes: readonly string[],
-): EventDetail {
-  const why = causesOf(cluster, trace, index);
-  return { index, timeUs: trace.timeUs(index), node: trace.node(index), text: why[0]!.text, notes, why };
-}
-
-/**
- * Returns an event's chain of causes, newest first. Consecutive firings of the same timer become one line, which shows
- * the latest firing and the number of firings.
- */
-function causesOf(cluster: Cluster, trace: Trace, index: number): EventDetail["why"] {
-  const lines: (EventDetail["why"][number] & { times: number })[] = [];
-  let at = index;
-  for (let count = 0; at !== NO_CAUSE && count < MAX_CAUSES; at = trace.cause(at), count++) {
-    const text = formatEventForDisplay(cluster, trace, at);
-    const last = lines[lines.length - 1];
-    if (trace.kind(at) === EventKind.timer && last?.text === text) {
-      last.times++;
-      continue;
-    }
-    if (lines.length === MAX_LINES) break;
-    lines.push({ index: at, timeUs: trace.timeUs(at), node: trace.node(at), text, times: 1 });
-  }
-  return lines;
-}
-
-/** Describes an event for the UI. Faults use display labels instead of the scenario syntax that exports use. */
-function formatEventForDisplay(cluster: Names, trace: Trace, index: number): string {
-  const text = formatTraceEvent(cluster, trace, index);
-  return trace.kind(index) === EventKind.fault ? formatFaultLabel(text) : text;
-}
 
 /** Describes an event in one sentence, such as `n4 receives RequestVote from n5, term 4`. */
 export function formatTraceEvent(cluster: Names, trace: Trace, index: number, showsPayload = true): string {
@@ -160,15 +118,4 @@ function renameOperation(field: string, value: unknown): unknown {
 
 function shorten(text: string): string {
   return text.length > TEXT_LIMIT ? `${text.slice(0, TEXT_LIMIT - 1)}…` : text;
-}
-
-/** Annotation kinds whose text is a single word and needs the kind as a prefix. */
-const STATES: readonly string[] = ["role", "status"];
-
-/**
- * Formats a remark that a node added to the trace, prefixed with the node's name, such as `n4: commits 12` or
- * `n4: role leader`.
- */
-export function formatNodeNote(node: string, { kind, text }: Pick<Note, "kind" | "text">): string {
-  return STATES.includes(kind) ? `${node}: ${kind} ${text}` : `${node}: ${text}`;
 }

@@ -1,6 +1,5 @@
-import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
+import { type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
 import { defaultResult, pendingMessages } from "../runtime/index.ts";
-import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
   findExceededLimit,
@@ -15,7 +14,6 @@ import {
   type AttemptsQuery,
   type Change,
   type Divergence,
-  type EventDetail,
   type FollowQuery,
   type FollowResult,
   type Frame,
@@ -38,7 +36,6 @@ import { frameOf } from "./frame.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
 import { openRun, saveTree, type OpenedRun } from "./saved.ts";
-import { eventDetail, formatNodeNote } from "./event-labels.ts";
 
 interface SessionState extends OpenedRun {
   /**
@@ -108,7 +105,11 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
       enqueueExclusive(() => advance(current(), shownBranch(branch), wallMs, awaitedUs, nowMs)),
     frame: ({ event, hash, branch }) =>
       enqueue(() => frameAt(current(), shownBranch(branch), event, hash === true)),
-    event: (index, branch) => enqueue(() => detailOf(current(), shownBranch(branch), index)),
+    event: (index, branch) =>
+      enqueueExclusive(async () => {
+        const { eventDetail } = await import("./event-detail.ts");
+        return eventDetail(current().branches.timelineOf(shownBranch(branch)), index);
+      }),
     edit: (change) => enqueueParse(async () => edit(current(), change, await import("./change.ts"))),
     undo: () => enqueue(() => goTo(current(), (shown) => current().branches.before(shown))),
     redo: () => enqueue(() => goTo(current(), (shown) => current().branches.after(shown))),
@@ -317,20 +318,6 @@ function frameAt(open: SessionState, branch: Branch, event: number, hash: boolea
     : frame;
 }
 
-function detailOf(open: SessionState, branch: Branch, index: number): EventDetail | undefined {
-  const timeline = open.branches.timelineOf(branch);
-  const { frontier, trace } = timeline;
-  if (!Number.isInteger(index) || index < 0 || index >= trace.length) return undefined;
-  const texts: string[] = [];
-  for (let at = firstNote(frontier.notes, timeline.eventsAt(index)); at < frontier.notes.length; at++) {
-    const note = valueAt(frontier.notes, at)!;
-    if (timeline.recordOf(note.event) !== index) break;
-    const hasNoNode = note.node === NO_NODE;
-    texts.push(hasNoNode ? note.text : formatNodeNote(frontier.nameOf(note.node), note));
-  }
-  return eventDetail(frontier, trace, index, texts);
-}
-
 function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRows {
   const { samples } = open.branches.timelineOf(branch).frontier;
   const { columns, taken, gauges } = samples;
@@ -348,13 +335,6 @@ function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRo
   });
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }
-
-/** Returns the index of the first annotation at or after `event`. Annotations are sorted by event. */
-function firstNote(notes: Notes, event: number): number {
-  return countLeading(notes.length, (index) => valueAt(notes, index)!.event < event);
-}
-
-type Notes = NonNullable<Branch["timeline"]>["frontier"]["notes"];
 
 function edit(
   open: SessionState,

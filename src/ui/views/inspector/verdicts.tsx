@@ -47,7 +47,9 @@ export function Verdicts(): ReactNode {
         <ReportDetails report={report} />
       ) : (
         <p className="quiet">
-          {done || budget !== undefined ? "Checking…" : `Computed to ${formatSeconds(computedUs, 1)} s; checked at the end.`}
+          {done || budget !== undefined
+            ? "Checking…"
+            : `Computed to ${formatSeconds(computedUs, 1)} s; checked at the end.`}
         </p>
       )}
     </>
