@@ -14,13 +14,13 @@ import {
   distribution,
   holding,
   inSequence,
-  meanUs,
   NEVER_APPLIES,
   NO_DEMAND,
   wholeNumber,
   type Demand,
   type DemandContext,
   type Ineffective,
+  type Linked,
   type OptionProblem,
   type RequestClass,
   type SystemCall,
@@ -126,7 +126,7 @@ export const balancerOptions = z.strictObject({
     .describe("Time that a request spends in the load balancer. Default: none."),
 });
 
-export type BalancerConfig = z.output<typeof balancerOptions>;
+export type BalancerConfig = z.output<typeof balancerOptions> & { readonly linked?: Linked | undefined };
 
 export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig): BalancerOptions {
   const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
@@ -358,7 +358,8 @@ export function balancerDemand(
     weights: Object.keys(weights).length > 0,
     algorithm: algorithm.endsWith("hash"),
   });
-  const own = serviceTime === undefined ? NO_DEMAND : context.event(meanUs(serviceTime));
+  const own =
+    serviceTime === undefined ? NO_DEMAND : inSequence([context.delay(serviceTime), context.event()]);
   const call = holding(
     context.call(calls, request),
     "connections",
