@@ -300,7 +300,14 @@ export class Cluster {
   /** Runs the events up to `untilUs`. Returns false if it stops at `maxEvents` or `maxWork`. */
   #dispatchUntil(untilUs: number, maxEvents: number, maxWork: number): boolean {
     const { kernel, samples } = this;
-    while (kernel.events < maxEvents && this.work < maxWork) {
+    const { queue } = kernel;
+    // Once all nodes have started, events add to `work` only by scheduling others.
+    const isStarting = kernel.events < this.nodes.length;
+    const maxSequence = maxWork - this.work + queue.nextSequence;
+    while (
+      kernel.events < maxEvents &&
+      (isStarting ? this.work < maxWork : queue.nextSequence < maxSequence)
+    ) {
       if (!dispatchNextEvent(this, untilUs)) return true;
       samples.gauges?.afterEvent(this.nowUs);
       if (kernel.events >= this.#livelockDetector.nextCheckAt)

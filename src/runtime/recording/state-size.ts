@@ -146,8 +146,7 @@ function estimateBytes(value: unknown, walk: Walk, copies = 1): number {
   const size = collectionBytes(value, walk);
   if (size !== undefined) return size <= MAX_TYPICAL_BYTES ? copies * size : size;
   let bytes = 30 * copies;
-  for (const name of Object.keys(value))
-    bytes += 8 * copies + estimateBytes((value as Record<string, unknown>)[name], walk, copies);
+  for (const field of Object.values(value)) bytes += 8 * copies + estimateBytes(field, walk, copies);
   return bytes;
 }
 
