@@ -1,9 +1,9 @@
-import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
+import { type InputError, ok, type Result, valueAt, valuesOf } from "../base/index.ts";
 import { defaultResult, pendingMessages } from "../runtime/index.ts";
-import { NO_NODE } from "../kernel/index.ts";
 import {
   ENGINE,
   findExceededLimit,
+  nextWorkCheck,
   loadPrograms,
   loadProgramsOf,
   scenarioFromData,
@@ -14,7 +14,6 @@ import {
   type AttemptsQuery,
   type Change,
   type Divergence,
-  type EventDetail,
   type FollowQuery,
   type FollowResult,
   type Frame,
@@ -37,7 +36,6 @@ import { frameOf } from "./frame.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
 import { openRun, saveTree, type OpenedRun } from "./saved.ts";
-import { eventDetail, formatNodeNote } from "./event-labels.ts";
 
 interface SessionState extends OpenedRun {
   /**
@@ -47,7 +45,7 @@ interface SessionState extends OpenedRun {
   readonly equal: Map<string, CommonPrefix>;
 }
 
-/** The most values of time series that one call of `advance` adds, because the page fetches them as dense rows. */
+/** The number of new values of time series after which `advance` returns, because the page fetches them as dense rows. */
 const MAX_SAMPLED_VALUES = 4_000_000;
 /** Maximum number of records per response. Copying them takes a few milliseconds. */
 const MAX_RECORDS = 40_000;
@@ -107,7 +105,11 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
       enqueueExclusive(() => advance(current(), shownBranch(branch), wallMs, awaitedUs, nowMs)),
     frame: ({ event, hash, branch }) =>
       enqueue(() => frameAt(current(), shownBranch(branch), event, hash === true)),
-    event: (index, branch) => enqueue(() => detailOf(current(), shownBranch(branch), index)),
+    event: (index, branch) =>
+      enqueueExclusive(async () => {
+        const { eventDetail } = await import("./event-detail.ts");
+        return eventDetail(current().branches.timelineOf(shownBranch(branch)), index);
+      }),
     edit: (change) => enqueueParse(async () => edit(current(), change, await import("./change.ts"))),
     undo: () => enqueue(() => goTo(current(), (shown) => current().branches.before(shown))),
     redo: () => enqueue(() => goTo(current(), (shown) => current().branches.after(shown))),
@@ -215,8 +217,7 @@ async function advance(
   let done = false;
   let exceeded: string | undefined;
   const { samples } = timeline.frontier;
-  const rows = Math.ceil(MAX_SAMPLED_VALUES / samples.columns.length);
-  const maxSamples = samples.taken.length + rows - (samples.taken.length % rows);
+  const maxSamples = samples.taken.length + MAX_SAMPLED_VALUES / samples.columns.length;
   while (
     !done &&
     exceeded === undefined &&
@@ -227,7 +228,7 @@ async function advance(
     const slice = EVENTS_PER_SLICE - (timeline.events % EVENTS_PER_SLICE);
     done = timeline.advance(
       Math.min(slice, Math.max(1, scenario.limits.events - timeline.events)),
-      maxSamples,
+      nextWorkCheck(timeline.frontier),
     );
     // The page keeps its own copy of the samples, which takes about a byte per value.
     const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.columns.length;
@@ -318,20 +319,6 @@ function frameAt(open: SessionState, branch: Branch, event: number, hash: boolea
     : frame;
 }
 
-function detailOf(open: SessionState, branch: Branch, index: number): EventDetail | undefined {
-  const timeline = open.branches.timelineOf(branch);
-  const { frontier, trace } = timeline;
-  if (!Number.isInteger(index) || index < 0 || index >= trace.length) return undefined;
-  const texts: string[] = [];
-  for (let at = firstNote(frontier.notes, timeline.eventsAt(index)); at < frontier.notes.length; at++) {
-    const note = valueAt(frontier.notes, at)!;
-    if (timeline.recordOf(note.event) !== index) break;
-    const hasNoNode = note.node === NO_NODE;
-    texts.push(hasNoNode ? note.text : formatNodeNote(frontier.nameOf(note.node), note));
-  }
-  return eventDetail(frontier, trace, index, texts);
-}
-
 function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRows {
   const { samples } = open.branches.timelineOf(branch).frontier;
   const { columns, taken, gauges } = samples;
@@ -349,13 +336,6 @@ function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRo
   });
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }
-
-/** Returns the index of the first annotation at or after `event`. Annotations are sorted by event. */
-function firstNote(notes: Notes, event: number): number {
-  return countLeading(notes.length, (index) => valueAt(notes, index)!.event < event);
-}
-
-type Notes = NonNullable<Branch["timeline"]>["frontier"]["notes"];
 
 function edit(
   open: SessionState,
