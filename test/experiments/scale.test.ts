@@ -10,6 +10,7 @@ import {
 } from "../../src/experiments/index.ts";
 import { Confirmation } from "../../src/experiments/scale/confirmation.ts";
 import { findThreshold, runScaled } from "../../src/index.ts";
+import { RandomStreams } from "../../src/kernel/index.ts";
 
 function choose(sizes: readonly number[], request: ScaleRequest, concurrency = 8): unknown {
   const fleets = sizes.map((size, index) => ({ name: `s${index}`, path: [], size, concurrency }));
@@ -174,7 +175,8 @@ describe("a scaled threshold search", () => {
     expect([result.kind, result.scaled!.isTooRare]).toEqual(["undecided", true]);
   });
 
-  test("adds the size and rounding to the error, and reports full-size runs that contradict it", () => {
+  /** Searches at the scales 0.04 and 0.16, with a function in place of the simulator. */
+  function searchWith(precision: number, recovers: (load: number, size: number | undefined) => boolean) {
     const scales = [0.04, 0.16].map((size) => ({ size, fleets: [], rounding: 0.01 })) as unknown as ScalePair;
     const plan = {
       parameter: "rate",
@@ -183,35 +185,49 @@ describe("a scaled threshold search", () => {
       condition: RECOVERED_CONDITION,
       probability: 0.5,
       confidence: 0.95,
-      precision: 0.002,
-      maxRuns: 2_000,
+      precision,
+      maxRuns: 4_000,
     };
     const experiment = new ScaledThresholdSearch(
       plan,
       { scales, variesClients: false, claim: undefined, untilUs: 1 },
       true,
     );
-    const thresholds = new Map([
-      [0.04, 900],
-      [0.16, 1_000],
-      [undefined, 1_500],
-    ]);
     for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next())
       experiment.take(
         jobs.map((job) => ({
           ...job,
           fingerprint: "",
           events: 0,
-          metrics: { recovered: Number(Number(job.set[0]![1]) < thresholds.get(job.scale?.size)!) },
+          metrics: { recovered: Number(recovers(Number(job.set[0]![1]), job.scale?.size)) },
           verdicts: {},
           claims: {},
           verdict: "valid",
         })),
       );
-    const { scaled } = experiment.result();
+    return experiment.result().scaled;
+  }
+
+  test("adds the size and rounding to the error, and reports full-size runs that contradict it", () => {
+    const thresholds = new Map([
+      [0.04, 900],
+      [0.16, 1_000],
+      [undefined, 1_500],
+    ]);
+    const scaled = searchWith(0.002, (load, size) => load < thresholds.get(size)!);
     // The size adds 100 × (2.5 - 1) / (5 - 2.5) = 60, and rounding adds 10.
     expect(scaled.error).toBeCloseTo(0.072, 2);
     expect(scaled.confirmation!.isConfirmed).toBe(false);
+  });
+
+  test("states a larger error if the pass rate falls gradually, even if both scales agree", () => {
+    const [sharp, gradual] = [5, 100].map((width) => {
+      const random = new RandomStreams("1").get("runs");
+      return searchWith(0.02, (load) => random() < 1 / (1 + Math.exp((load - 1_000) / width))).error;
+    });
+    // The interval adds up to 2%, and rounding 1%. The size adds at least 0.5 × width × (1 - √0.16), or 3% for 100.
+    expect(sharp).toBeLessThan(0.04);
+    expect(gradual).toBeGreaterThan(0.05);
   });
 
   test.each([

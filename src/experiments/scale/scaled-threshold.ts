@@ -65,6 +65,11 @@ const MIN_EVENTS = 10;
 const NEGLIGIBLE_ROUNDING = 0.002;
 /** The range of the second search is the interval of the first, widened by this fraction on each side. */
 const MARGIN = 0.1;
+/**
+ * The transition from passing to failing sharpens as a fleet grows, and its midpoint can move by about this fraction of
+ * the width that it loses. If the transition is wide, the noise of the two searches can hide that shift.
+ */
+const SHIFT_PER_WIDTH = 0.5;
 /** The usual number of full-size runs in a confirmation. */
 const CONFIRMATION_RUNS = 6;
 
@@ -226,9 +231,10 @@ export class ScaledThresholdSearch implements Experiment {
     if (point === undefined) return { ...common, scaled };
     if (low === undefined || high === undefined || first.low === undefined || first.high === undefined)
       return { ...common, point, isPrecise: false, scaled };
+    const minSizeError = SHIFT_PER_WIDTH * this.#larger!.width! * (1 - Math.sqrt(this.#scales[1].size));
     const error =
       Math.max(point - low, high - point) +
-      sizeError(this.#scales, point - first.point!) +
+      Math.max(sizeError(this.#scales, point - first.point!), minSizeError) +
       this.#scales[1].rounding * Math.abs(point) +
       (this.#scaling.variesClients ? 0.5 / this.#scales[1].size : 0);
     const floor = this.#plan.range.low < 0 ? -Infinity : 0;

@@ -226,6 +226,11 @@ export class ThresholdSearch implements Experiment {
     return { runs: this.#runs, expected: this.#expected() };
   }
 
+  /** See `ThresholdEstimate.width`. Undefined before the first runs. */
+  get width(): number | undefined {
+    return this.#estimate?.width;
+  }
+
   next(): SweepJob[] {
     const { parameter, range, maxRuns } = this.#plan;
     const values = this.#probes === undefined ? this.#nextValues() : [];
