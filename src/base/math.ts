@@ -20,3 +20,6 @@ export const erfc: (x: number) => number = stdlibErfc;
 
 /** Returns x raised to the power y. */
 export const pow: (x: number, y: number) => number = stdlibPow;
+
+/** The fractional part of the golden ratio. Its multiples modulo 1 spread evenly and never repeat. */
+export const GOLDEN_FRACTION = 0.618_033_988_749_895;

@@ -228,6 +228,7 @@ describe("a scaled threshold search", () => {
     // The interval adds up to 2%, and rounding 1%. The size adds at least 0.5 × width × (1 - √0.16), or 3% for 100.
     expect(sharp).toBeLessThan(0.04);
     expect(gradual).toBeGreaterThan(0.05);
+    expect(gradual).toBeLessThan(0.07);
   });
 
   test.each([

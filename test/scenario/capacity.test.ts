@@ -234,6 +234,26 @@ it.each([
   expect(omitted).toEqual(["the retries and failures after calls from api to db time out"]);
 });
 
+it.each([
+  ["get: [{ call: db }]", "api", 150],
+  ["get: [{ call: db }]", "mid", 150],
+  ["read: [{ call: db }], write: [{ serviceTime: 1ms }]", "api", 150],
+])("finds the endpoint among %s for a call to %s that names none", (endpoints, callee, percent) => {
+  const estimate = estimateOf(
+    `api: { concurrency: 99, calls: mid }, mid: { concurrency: 99, endpoints: { ${endpoints} } }, ${DB}`,
+    `u: { calls: ${callee}, rate: 300/s, mix: { read: 1 } }`,
+  );
+  expect(percentsOf(estimate)["db concurrency"]).toBe(String(percent));
+});
+
+it("notes the timeouts that any of several parallel branches can cause", () => {
+  const { omitted } = estimateOf(
+    "api: { calls: mid.get, policy: { timeout: 100ms } }, mid: { endpoints: { get: { parallel: [{ serviceTime: 60ms }, { serviceTime: exponential(58ms) }] } } }",
+    "u: { calls: api, rate: 1/s }",
+  );
+  expect(omitted).toEqual(["the retries and failures after calls from api to mid time out"]);
+});
+
 it("applies each endpoint's own timeout, and the default policy to the others", () => {
   const services =
     "api: { endpoints: { a: { call: db, policy: { timeout: 100ms } }, b: { call: db } } }, db: { serviceTime: 1s }";

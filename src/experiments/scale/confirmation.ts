@@ -16,7 +16,7 @@ interface Test {
  * agree on average, about 1% of the tests end in a contradiction. If 1 of 4 does, about 4% end in a confirmation.
  */
 const [CONFIRMING_LEAD, CONTRADICTING_LEAD] = [3, 4];
-/** The maximum number of runs at one value, and of those without a verdict. */
+/** The test of a value ends after `MAX_RUNS` runs, or after `MAX_UNDECIDED` runs that give no verdict. */
 const [MAX_RUNS, MAX_UNDECIDED] = [20, 3];
 
 /**

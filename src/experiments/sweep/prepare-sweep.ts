@@ -1,4 +1,11 @@
-import { err, formatFaultLabel, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  err,
+  formatFaultLabel,
+  GOLDEN_FRACTION,
+  ok,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
 import {
   describeLargeRun,
   ENGINE,
@@ -126,12 +133,6 @@ export function prepareSweep(
   return ok({ source, columns, units: Object.fromEntries(units), warnings });
 }
 
-/**
- * The fractional part of the golden ratio, used to sample combinations. Its multiples modulo 1 spread evenly and do not
- * repeat in step with any parameter's list of values.
- */
-const GOLDEN = 0.6180339887498949;
-
 function combinationsToValidate(vary: Variations, maxCombinations: number): SweepSet[] {
   const count = countCombinations(vary);
   if (count <= maxCombinations) return combinationsOf(vary);
@@ -142,7 +143,7 @@ function combinationsToValidate(vary: Variations, maxCombinations: number): Swee
       : [],
   );
   const spread = Array.from({ length: maxCombinations }, (_, index) =>
-    combinationAt(vary, Math.floor((((index + 1) * GOLDEN) % 1) * count)),
+    combinationAt(vary, Math.floor((((index + 1) * GOLDEN_FRACTION) % 1) * count)),
   );
   return [...each, ...spread];
 }

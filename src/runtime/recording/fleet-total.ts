@@ -1,6 +1,6 @@
 /**
  * Values are rounded to multiples of the inverse of this number. Their sums are then exact, so they do not depend on the
- * order of the updates.
+ * order of the updates. Increases per microsecond are integers (see `Measure.slope`), so they are not affected.
  */
 const RESOLUTION = 1024;
 

@@ -241,7 +241,7 @@ export class Recorder {
     mixString(digest, f);
     mixString(digest, key ?? "");
     mix(digest, process);
-    const bytes = mixHistoryValue(digest, value);
+    const bytes = mixAndMeasure(digest, value);
     if (this.observer === undefined) this.valueBytes += bytes;
   }
 
@@ -315,8 +315,12 @@ export class Recorder {
   }
 }
 
-/** Mixes a history value into the digest. An object counts as the multiset of its values, so field names and order do not matter. Returns the estimated size of its lists and maps, in bytes. */
-function mixHistoryValue(digest: Digest, value: Value): number {
+/**
+ * Mixes a history value into the digest. An object counts as the multiset of its values, so field names and order do not matter.
+ *
+ * @returns The estimated size of the value's lists and maps, in bytes.
+ */
+function mixAndMeasure(digest: Digest, value: Value): number {
   if (typeof value !== "object" || value === null) {
     mixValue(digest, value);
     return 0;
@@ -325,12 +329,12 @@ function mixHistoryValue(digest: Digest, value: Value): number {
   if (Array.isArray(value)) {
     mix(digest, 0x40);
     mix(digest, value.length);
-    for (const element of value as readonly Value[]) bytes += 8 + mixHistoryValue(digest, element);
+    for (const element of value as readonly Value[]) bytes += 8 + mixAndMeasure(digest, element);
   } else {
     let [high, low] = [0, 0];
     for (const field of Object.values(value)) {
       const own = createDigest();
-      bytes += 8 + mixHistoryValue(own, field);
+      bytes += 8 + mixAndMeasure(own, field);
       high = (high + own.high) | 0;
       low = (low + own.low) | 0;
     }

@@ -1,4 +1,11 @@
-import { createAppendList, forkList, pushTo, withFields, type AppendList } from "../../base/index.ts";
+import {
+  createAppendList,
+  forkList,
+  GOLDEN_FRACTION,
+  pushTo,
+  withFields,
+  type AppendList,
+} from "../../base/index.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
 import { SeriesTable, type NodeRange, type SavedSeries } from "./series-table.ts";
@@ -528,7 +535,7 @@ function isSteady(node: Node, nowUs: number): boolean {
 function offGridTimeUs(sampleUs: number): number {
   if (sampleUs === Infinity) return Infinity;
   const stepUs = stepAt(sampleUs - 1);
-  const phase = ((sampleUs / stepUs) * GOLDEN_RATIO) % 1;
+  const phase = ((sampleUs / stepUs) * (1 + GOLDEN_FRACTION)) % 1;
   return sampleUs - 1 - Math.floor(phase * (stepUs - 1));
 }
 
@@ -791,7 +798,6 @@ export interface SavedSamples {
 }
 
 const POLL = { regular: 1, offGrid: 2 } as const;
-const GOLDEN_RATIO = 1.618033988749895;
 const FIRST_STEP_US = 100_000;
 const FIRST_SPAN_US = 600_000_000;
 

@@ -18,8 +18,8 @@ import type { Node } from "../node/node.ts";
 const CALLS_PER_PASS = 64;
 const MAX_NODES_PER_CALL = 4;
 /**
- * For each increase by this many bytes that a call finds, it measures one more node. Growth that is spread over a large
- * fleet is therefore not missed until the pass ends.
+ * If the measured nodes have grown, the others probably have too. `stateBytes` therefore measures one more node for
+ * every `GROWTH_PER_EXTRA_NODE` bytes of growth.
  */
 const GROWTH_PER_EXTRA_NODE = 4000;
 /** A pass visits the nodes with this prime stride, so that any part of it covers all systems. */
@@ -36,6 +36,8 @@ const MAX_SAMPLED_ITEMS = 9;
 
 /** The size of a latency histogram that reaches a few seconds. */
 const HISTOGRAM_BYTES = 8000;
+/** The sizes of a pending event, of the state of a link between two nodes, of a connection and of an open request. */
+const [EVENT_BYTES, LINK_BYTES, CONNECTION_BYTES, REQUEST_BYTES] = [150, 60, 250, 90];
 /** The size of a node without its state: its context, random streams and sampled columns. */
 const NODE_BYTES = 4000;
 
@@ -117,10 +119,10 @@ export function pendingBytes({
   recorder: { servers, calls },
 }: Cluster): number {
   return (
-    kernel.queue.count * 150 +
-    network.pairCount * 60 +
-    (connections?.size ?? 0) * 250 +
-    (servers?.count ?? 0) * 90 +
+    kernel.queue.count * EVENT_BYTES +
+    network.pairCount * LINK_BYTES +
+    (connections?.size ?? 0) * CONNECTION_BYTES +
+    (servers?.count ?? 0) * REQUEST_BYTES +
     (calls?.histogramCount ?? 0) * HISTOGRAM_BYTES
   );
 }
@@ -138,7 +140,8 @@ function nodeBytes({ program, state, disk, backlog }: Node, walk: Walk): number 
  * size assumed for a log entry is deliberately low, because the same entry object is referenced by several lists and
  * each list is counted.
  *
- * @param copies - The number of similar values for which `value` is the sample. With 0, only large collections count.
+ * @param copies - The number of similar values for which `value` is the sample. A large collection within it counts
+ *   once regardless, so 0 measures only the large collections.
  */
 function estimateBytes(value: unknown, walk: Walk, copies = 1): number {
   walk.visits++;
@@ -167,8 +170,8 @@ function collectionBytes(value: object, walk: Walk): number | undefined {
 }
 
 /**
- * Estimates the size of an array that holds `count` items, such as calls in flight, from the last one. If the first
- * item contains a large collection, such as the requests that wait for a fetch, it also samples those of the others.
+ * Estimates the size of an array that holds `count` items, such as calls in flight, from the last one. Items can also
+ * contain large collections, such as the requests that wait for a fetch. If the first item does, several items are sampled.
  */
 function itemsBytes(items: readonly unknown[], count: number, walk: Walk): number {
   const last = count === items.length ? items.at(-1) : items.findLast(Boolean);

@@ -189,6 +189,13 @@ interface Visit {
 
 type Target = readonly [System, RequestClass];
 
+/** Adds the endpoint that serves a request that names none: the only one, or else the one named after its operation. */
+function targetOf(system: System, request: RequestClass): Target {
+  const endpoints = system.program.server?.endpoints?.(system.settings.options);
+  if (endpoints === undefined || request.endpoint !== undefined) return [system, request];
+  return [system, { ...request, endpoint: endpoints.size === 1 ? endpoints.keys().next().value : request.f }];
+}
+
 const keyOf = ([{ name }, { f, endpoint, batchSize = 1 }]: Target): string =>
   JSON.stringify([name, f, endpoint, batchSize]);
 
@@ -341,7 +348,8 @@ class FlowModel {
 
   /** Evaluates a visit after its callees. It uses a stack, because a long chain of services would overflow a recursion. */
   #visit(system: System, request: RequestClass): Visit {
-    const stack: Target[] = [[system, request]];
+    const first = targetOf(system, request);
+    const stack = [first];
     while (stack.length > 0) {
       const target = stack.at(-1)!;
       const key = keyOf(target);
@@ -356,7 +364,7 @@ class FlowModel {
       this.#visits.set(key, visit);
       this.#finished.push(visit);
     }
-    return this.#visits.get(keyOf([system, request]))!;
+    return this.#visits.get(keyOf(first))!;
   }
 
   /** Adds the callees that have not been evaluated to `missing`. The result is valid only if there are none. */
@@ -399,7 +407,7 @@ class FlowModel {
         this.#isBestCase ? { ...NO_DEMAND, latencyUs: roundUs } : { ...round(), latencyUs: 2 * roundUs },
       onLeader: (...steps) => ({ ...inSequence(steps), isOnLeader: true }),
       call: (name, sent) => {
-        const target: Target = [this.#systems.get(name)!, sent];
+        const target = targetOf(this.#systems.get(name)!, sent);
         const callee = this.#visits.get(keyOf(target));
         if (callee === undefined) {
           if (!this.#visits.has(keyOf(target))) missing.push(target);

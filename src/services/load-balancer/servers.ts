@@ -1,4 +1,4 @@
-import { mean } from "../../base/index.ts";
+import { GOLDEN_FRACTION, mean } from "../../base/index.ts";
 import { matchesFailure, type Failure } from "../../rpc/index.ts";
 import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
 import { unblock } from "./connection-queues.ts";
@@ -169,7 +169,7 @@ function updateWeight(fleet: Fleet, index: number, nowUs: number): void {
  * range of backends evenly.
  */
 function phaseOf(index: number, start: number): number {
-  return (start + (index + 1) * 0.618_033_988_749_895) % 1;
+  return (start + (index + 1) * GOLDEN_FRACTION) % 1;
 }
 
 /** Must be called whenever a backend may have left or entered rotation. */

@@ -125,8 +125,8 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
 }
 
 /**
- * Returns the fraction of a round at which a load balancer starts. As in Envoy and gRPC, it is random, because balancers
- * that start together keep sending their requests to the same few backends. One balancer per fleet starts at 0.
+ * Returns the fraction of a round at which a load balancer starts. As in Envoy and gRPC, it is random. Otherwise, all
+ * balancers would keep sending their requests to the same few backends. One balancer per fleet starts at 0.
  */
 function startOf({ linked }: BalancerConfig, ctx: Context): number {
   if (ctx.index === 0 && linked?.isLaterCaller !== true) return 0;

@@ -28,9 +28,8 @@ export function serviceDemand(
   const { loadShedding, queueTimeout, queueSize = Infinity } = options;
   const sheds = isAdaptive || (loadShedding ?? queueTimeout) !== undefined;
   context.rejectsAbove(sheds ? 0 : Math.min(maxInFlight ?? Infinity, concurrency + queueSize));
-  const root = planOf(options).endpoints.get(
-    endpoints === undefined ? DEFAULT_ENDPOINT : (request.endpoint ?? ""),
-  );
+  const root = planOf(options).endpoints.get(endpoints === undefined ? DEFAULT_ENDPOINT : request.endpoint!);
+  context.omit({ [`endpoints (it has none named ${request.endpoint!})`]: root === undefined });
   const body = root === undefined ? NO_DEMAND : demandOfStep(root, options, request, context);
   const workUs = sum(body.uses.map(({ resource, timeUs }) => (resource === CORES ? timeUs : 0)));
   const slots = holding(body, "concurrency", concurrency, blocking ? undefined : workUs);
@@ -78,8 +77,11 @@ function demandOfStep(
       return inSequence(step.steps.map(({ action }) => inner(action)));
     case "parallel": {
       const branches = step.branches.map((one) => inner(one));
-      const { latencyUs, variance = 0 } = branches.reduce((a, b) => (b.latencyUs > a.latencyUs ? b : a));
-      return { ...inSequence(branches), latencyUs, variance };
+      // The variance of a maximum is at most the sum of the variances.
+      return {
+        ...inSequence(branches),
+        latencyUs: branches.reduce((us, one) => Math.max(us, one.latencyUs), 0),
+      };
     }
     case "repeat": {
       const { items, batch, concurrency, body } = step;

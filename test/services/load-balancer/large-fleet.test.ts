@@ -20,6 +20,13 @@ it("sends one request to each of 12,000 backends", () => {
   expect(new Set(counts("algorithm: least-connections", 12_000, 12_000, "", "50ms"))).toEqual(new Set([1]));
 });
 
+it("does not let a busy backend make up for the turns that it missed", () => {
+  const faults = "faults: [{ at: 0s, pause: s1, for: 500ms }]";
+  const [resumed] = counts("algorithm: least-connections, weights: { s2: 2 }", 100, 505, faults);
+  // One request during the pause, and its share of 2.5 afterward, which starts with an immediate turn.
+  expect(resumed).toBe(4);
+});
+
 describe.each(["round-robin", "least-connections"])("%s among 100 backends", (algorithm) => {
   it("follows the weights to within one request", () => {
     const [heavy, light, ...others] = counts(
