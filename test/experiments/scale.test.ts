@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import {
   chooseScales,
+  describeScaling,
   parseScale,
   RECOVERED_CONDITION,
   ScaledThresholdSearch,
@@ -176,7 +177,11 @@ describe("a scaled threshold search", () => {
   });
 
   /** Searches at the scales 0.04 and 0.16, with a function in place of the simulator. */
-  function searchWith(precision: number, recovers: (load: number, size: number | undefined) => boolean) {
+  function searchWith(
+    precision: number,
+    recovers: (load: number, size: number | undefined) => boolean,
+    { confirms = true, maxRuns = 4_000 } = {},
+  ) {
     const scales = [0.04, 0.16].map((size) => ({ size, fleets: [], rounding: 0.01 })) as unknown as ScalePair;
     const plan = {
       parameter: "rate",
@@ -186,12 +191,12 @@ describe("a scaled threshold search", () => {
       probability: 0.5,
       confidence: 0.95,
       precision,
-      maxRuns: 4_000,
+      maxRuns,
     };
     const experiment = new ScaledThresholdSearch(
       plan,
       { scales, variesClients: false, claim: undefined, untilUs: 1 },
-      true,
+      confirms,
     );
     for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next())
       experiment.take(
@@ -205,7 +210,7 @@ describe("a scaled threshold search", () => {
           verdict: "valid",
         })),
       );
-    return experiment.result().scaled;
+    return experiment.result();
   }
 
   test("adds the size and rounding to the error, and reports full-size runs that contradict it", () => {
@@ -214,16 +219,35 @@ describe("a scaled threshold search", () => {
       [0.16, 1_000],
       [undefined, 1_500],
     ]);
-    const scaled = searchWith(0.002, (load, size) => load < thresholds.get(size)!);
+    const { scaled } = searchWith(0.002, (load, size) => load < thresholds.get(size)!);
     // The size adds 100 × (2.5 - 1) / (5 - 2.5) = 60, and rounding adds 10.
     expect(scaled.error).toBeCloseTo(0.072, 2);
     expect(scaled.confirmation!.isConfirmed).toBe(false);
   });
 
+  test.each([
+    [false, 500, "undecided"],
+    [true, 500, "undecided"],
+    [true, -1, "nowhere"],
+  ])(
+    "without a scaled threshold, confirms = %s and a full-size one of %d give %s",
+    (confirms, full, kind) => {
+      expect(searchWith(0.02, (load, size) => size === undefined && load < full, { confirms }).kind).toBe(
+        kind,
+      );
+    },
+  );
+
+  test("does not report on a narrowed range if the runs are used up", () => {
+    const result = searchWith(0.02, (load, size) => load < (size === 0.04 ? 900 : 1_500), { maxRuns: 120 });
+    expect([result.kind, result.point]).toEqual(["undecided", undefined]);
+    expect(describeScaling(result, String).join()).toContain("the larger scale needs more runs");
+  });
+
   test("states a larger error if the pass rate falls gradually, even if both scales agree", () => {
     const [sharp, gradual] = [5, 100].map((width) => {
       const random = new RandomStreams("1").get("runs");
-      return searchWith(0.02, (load) => random() < 1 / (1 + Math.exp((load - 1_000) / width))).error;
+      return searchWith(0.02, (load) => random() < 1 / (1 + Math.exp((load - 1_000) / width))).scaled.error;
     });
     // The interval adds up to 2%, and rounding 1%. The size adds at least 0.5 × width × (1 - √0.16), or 3% for 100.
     expect(sharp).toBeLessThan(0.04);
@@ -257,7 +281,7 @@ describe("a scaled threshold search", () => {
   test.each([
     [{ probability: 0.95 }, "only the median threshold"],
     [{ vary: { "services.api.replicas": "100..900" } }, "cannot vary the size of api"],
-    [{ condition: "metric(latency max) < 1s" }, "latency max is neither independent"],
+    [{ condition: "metric(latency max) < 1s" }, "latency max is not known to be independent"],
   ])("refuses %j", async (options, message) => {
     await expect(findThreshold(lossSystem, { ...search, ...options })).rejects.toThrow(message);
   });

@@ -85,3 +85,17 @@ describe("sampled metrics of more than 1,000 replicas", () => {
     expect(finish(withMetrics("utilization of api7")).cluster.spec.summedFleets).toEqual([]);
   });
 });
+
+test.each([
+  ["no replica is special", "[]", "Requests queue intermittently at api"],
+  ["one replica is slow", "[{ at: 1s, slow-node: api7, factor: 100 }]", "part of api"],
+])("the diagnosis of a large fleet in which %s ignores queues that form by chance", (_, faults, headline) => {
+  const text = `lightcone: 2
+title: A fleet
+services: { api: { replicas: 200, concurrency: 1, serviceTime: exponential(1s) } }
+clients: { users: { calls: api, rate: 100/s, target: random, mix: { read: 1 }, policy: { timeout: 100s } } }
+faults: ${faults}
+run: { until: ${faults === "[]" ? "10s" : "80s"} }
+`;
+  expect(finish(text).result({ diagnoses: true }).diagnosis?.headline).toContain(headline);
+});

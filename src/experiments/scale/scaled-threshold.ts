@@ -211,7 +211,7 @@ export class ScaledThresholdSearch implements Experiment {
 
   /** Returns the current result. Until both searches agree, its kind is `undecided`. */
   result(): ScaledThresholdResult {
-    const results = [this.#smaller, this.#larger].flatMap((search) => search?.result() ?? []);
+    const results = [this.#smaller.result(), ...(this.#larger === undefined ? [] : [this.#largerResult()])];
     const searches = results.map(({ kind, point, low, high, runs }, index) => ({
       scale: this.#scales[index]!,
       kind,
@@ -229,7 +229,11 @@ export class ScaledThresholdSearch implements Experiment {
     };
     if (second?.kind !== first.kind || (first.kind === "found" && second.holds !== first.holds))
       return { ...common, kind: "undecided", isPrecise: false, scaled };
-    if (point === undefined) return { ...common, scaled };
+    // Without a threshold there is no error estimate, so the full-size threshold can still lie in the range.
+    if (point === undefined)
+      return scaled.confirmation?.isConfirmed === true || common.kind === "not-monotone"
+        ? { ...common, scaled }
+        : { ...common, kind: "undecided", isPrecise: false, scaled };
     if (low === undefined || high === undefined || first.low === undefined || first.high === undefined)
       return { ...common, point, isPrecise: false, scaled };
     const minSizeError = SHIFT_PER_WIDTH * this.#larger!.width! * (1 - Math.sqrt(this.#scales[1].size));
@@ -241,6 +245,14 @@ export class ScaledThresholdSearch implements Experiment {
     const floor = this.#plan.range.low < 0 ? -Infinity : 0;
     const interval = { low: Math.max(floor, point - error), high: point + error };
     return { ...common, point, ...interval, scaled: { ...scaled, error: error / Math.abs(point) } };
+  }
+
+  /** A search of a narrowed range says nothing about the requested range, unless it finds a threshold. */
+  #largerResult(): ThresholdResult {
+    const result = this.#larger!.result();
+    const { point: _, low, high, ...common } = result;
+    const isBounded = common.kind === "found" && low !== undefined && high !== undefined;
+    return this.#isNarrowed && !isBounded ? { ...common, kind: "undecided" } : result;
   }
 
   #search(range: ValueRange, maxRuns: number): ThresholdSearch {
@@ -269,13 +281,22 @@ export class ScaledThresholdSearch implements Experiment {
   }
 }
 
+/** Returns the kind of both searches if the condition holds, or fails, over the whole range at both scales. */
+export function uniformKindOf({
+  searches: [first, second],
+}: ScaledThresholdResult["scaled"]): "everywhere" | "nowhere" | undefined {
+  const kind = second?.kind;
+  return kind === first!.kind && (kind === "everywhere" || kind === "nowhere") ? kind : undefined;
+}
+
 /** Returns the two values at which full-size runs test a result, with the outcome that it predicts for each. */
 function predictionsOf(
-  { kind, holds, low, high }: ThresholdResult,
+  { kind, holds, low, high, scaled }: ScaledThresholdResult,
   { range, isInteger }: ThresholdPlan,
 ): Prediction[] {
-  if (kind === "everywhere" || kind === "nowhere")
-    return [range.low, range.high].map((at) => ({ at, holds: kind === "everywhere" }));
+  const uniform = uniformKindOf(scaled);
+  if (uniform !== undefined)
+    return [range.low, range.high].map((at) => ({ at, holds: uniform === "everywhere" }));
   if (kind !== "found" || low === undefined || high === undefined) return [];
   // The scenario is known to be valid only within the range.
   const step = Math.max(isInteger ? 1 : 0, roundStep((high - low) / 20));
@@ -293,9 +314,10 @@ function predictionsOf(
  * @param show - Formats a value of the varied parameter.
  */
 export function describeScaling(
-  { kind, scaled: { searches, error, confirmation, isTooRare } }: ScaledThresholdResult,
+  { kind, scaled }: ScaledThresholdResult,
   show: (value: number) => string,
 ): string[] {
+  const { searches, error, confirmation, isTooRare } = scaled;
   if (isTooRare)
     return [
       `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Use a lower percentile or a less strict limit on a count or fraction, or a larger scale or full size.`,
@@ -305,21 +327,31 @@ export function describeScaling(
       `${search.point === undefined ? KIND_TEXT[search.kind] : show(search.point)} at ${describeScale(search.scale)}`,
   );
   const [first, second] = searches;
-  const disagree =
-    kind === "undecided" && second !== undefined && ![first!.kind, second.kind].includes("undecided");
-  const trials = confirmation?.trials.map(
-    ({ at, passed, runs, undecided }) =>
-      `in ${passed} of ${runs} runs at ${show(at)}${undecided === 0 ? "" : ` (${undecided} more undecided)`}`,
-  );
+  const advice =
+    kind !== "undecided"
+      ? undefined
+      : uniformKindOf(scaled) !== undefined
+        ? "Without a threshold at these scales, the error is unknown, and the full-size threshold can still lie in the range. Use a wider range, or confirm at full size."
+        : second !== undefined && ![first!.kind, second.kind].includes("undecided")
+          ? `The two scales disagree. Use a scale above ${formatScale(second.scale.size)}, or full size.`
+          : first!.kind === "undecided"
+            ? undefined
+            : "The search at the larger scale needs more runs.";
+  const trials = confirmation?.trials
+    .filter(({ runs, undecided }) => runs + undecided > 0)
+    .map(
+      ({ at, passed, runs, undecided }) =>
+        `in ${passed} of ${runs} runs at ${show(at)}${undecided === 0 ? "" : ` (${undecided} more undecided)`}`,
+    );
   const status = { true: "Confirmed", false: "Contradicted", undefined: "Not confirmed" } as const;
   return [
     `Scaled result, in full-size figures: ${findings.join(", and ")}.`,
-    ...(disagree
-      ? [`The two scales disagree. Use a scale above ${formatScale(second.scale.size)}, or full size.`]
-      : []),
+    ...(advice === undefined ? [] : [advice]),
     ...(error === undefined
       ? kind === "found"
-        ? ["The error is unknown, because the threshold may lie outside the range. Use a wider range."]
+        ? [
+            "The error is unknown, because the threshold may lie outside the range. Use a wider range or more runs.",
+          ]
         : []
       : [
           `Estimated error: ±${formatPercent(error, 1, Math.ceil)}, from the confidence interval, the difference between the scales, and rounding.`,
@@ -327,7 +359,7 @@ export function describeScaling(
     ...(confirmation === undefined
       ? []
       : [
-          `${status[`${confirmation.isConfirmed}`]} at full size: the condition held ${trials!.join(", and ")}.`,
+          `${status[`${confirmation.isConfirmed}`]} at full size: ${trials!.length === 0 ? "no run finished" : `the condition held ${trials!.join(", and ")}`}.`,
         ]),
   ];
 }

@@ -32,7 +32,7 @@ export function whyMetricDoesNotScale(
   scenario: Scenario,
 ): string | undefined {
   if (!SIZE_INDEPENDENT.test(name) && !isProportionalMetric(name))
-    return `${name} is neither independent of the size of the system nor proportional to it`;
+    return `${name} is not known to be independent of the size of the system or proportional to it`;
   const selected = new Set(of);
   const isPartial = nodeGroupsOf(scenario).some(
     (nodes) => nodes.some((node) => selected.has(node)) && !nodes.every((node) => selected.has(node)),

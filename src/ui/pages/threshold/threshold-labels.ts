@@ -1,6 +1,7 @@
 import { pluralize, formatDuration, formatPercent, formatTime } from "../../../base/index.ts";
 import {
   describeScaling,
+  uniformKindOf,
   formatFailedRequests,
   formatPassed,
   formatScope,
@@ -183,8 +184,8 @@ function describeScaled(
     };
   const { sentence, next } = describeThreshold(plan, result);
   const confirm = { text: "Confirm at full size", change: { confirm: true } };
-  const followUp =
-    kind === "found" && low !== undefined && scaled.confirmation === undefined ? confirm : next;
+  const isTestable = low !== undefined || uniformKindOf(scaled) !== undefined;
+  const followUp = isTestable && scaled.confirmation === undefined ? confirm : next;
   const confirmation = scaled.confirmation === undefined ? [] : details.splice(-1);
   const isEstimated = kind === "found" && result.holds === "up-to" && low !== undefined;
   const summary = isEstimated

@@ -3,7 +3,7 @@
  * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
-import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
+import { groupBy, ln, mean, reachable, sum } from "../../../../base/index.ts";
 import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
@@ -91,6 +91,12 @@ const MIN_DEVICE_WAIT_US = 100_000;
 /** A system without a persistent queue at any one node is congested if this many requests wait per slot. */
 const LONG_QUEUE = 5;
 
+/**
+ * In a large fleet, a few replicas always have a queue by chance. The longest of their busy periods grows with the
+ * logarithm of the fleet's size, so a queue counts only if it involves `CHANCE_REQUESTS` × ln(size / `SMALL_FLEET`) requests.
+ */
+const [CHANCE_REQUESTS, SMALL_FLEET] = [7, 8];
+
 /** A replica is not part of the bottleneck if another's long queue exceeds its own by this factor. */
 const UNEVEN_QUEUES = 10;
 
@@ -167,13 +173,18 @@ export function congestionOf(nodes: readonly Node[], window: LoadWindow): number
 function isCongested({ nodes }: Component, window: LoadWindow): boolean {
   const isPersistent = (backlog: readonly number[]): boolean =>
     backlog.filter((length) => length > 0).length >= SATURATED * backlog.length;
+  const minRequests = CHANCE_REQUESTS * ln(nodes.length / SMALL_FLEET);
+  const hasLastingQueue = (node: Node): boolean => {
+    const backlog = window.backlog([node]);
+    const arrivals = window.rate([node], "offered") / window.perSecond(1);
+    return isPersistent(backlog) && backlog[0]! + arrivals >= minRequests;
+  };
   const total = window.backlog(nodes);
   const slots = Math.max(nodes.length, window.mean(nodes, "concurrency"));
   const rejected = window.rate(nodes, ...REJECTIONS, "acquire-timeouts");
   return (
     ratio(rejected, window.rate(nodes, "offered")) >= MIN_REJECTED ||
-    (isPersistent(total) &&
-      (mean(total) >= LONG_QUEUE * slots || nodes.some((node) => isPersistent(window.backlog([node]))))) ||
+    (isPersistent(total) && (mean(total) >= LONG_QUEUE * slots || nodes.some(hasLastingQueue))) ||
     nodes.some((node) => saturatedDevice(node, window) !== undefined)
   );
 }
