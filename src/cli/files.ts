@@ -45,6 +45,7 @@ export function readInput(file: string): Result<Uint8Array, readonly InputError[
       return err([
         { ...location, problem: "a pipe can be read only when it is passed directly on the command line" },
       ]);
+    if (stats.isCharacterDevice()) return err([{ ...location, problem: "this is a device, not a file" }]);
     const { size } = stats;
     if (size > MAX_FILE_BYTES)
       return err([{ ...location, problem: `the file has ${size} bytes; the maximum is ${MAX_FILE_BYTES}` }]);

@@ -55,16 +55,18 @@ export function describeScaledRun(result: ScaledRunResult, confirms: boolean): S
 /** Returns a warning if scaling saves no work. `cost` is `ScaledRun.cost`. */
 export function describeScaledRunCost(cost: number): string | undefined {
   return cost > 1
-    ? `this fleet is small, so the scaled runs cost as much as ${formatNumber(cost)} full-size runs.`
+    ? `at this scale, the scaled runs cost as much as ${formatNumber(cost)} full-size runs, so one full-size run is faster.`
     : undefined;
 }
 
 function describeConfirmation({ metrics, isConfirmed }: ScaledRunResult): string {
-  if (isConfirmed === true) return "Confirmed: a full-size run lies within the errors.";
+  const isPartial = Object.values(metrics).some(({ value }) => value === undefined);
+  if (isConfirmed === true)
+    return `Confirmed${isPartial ? " for the metrics that have an estimate" : ""}: a full-size run lies within the errors.`;
   if (isConfirmed === false) return "Not confirmed: a full-size run lies outside the errors.";
   return Object.values(metrics).some(({ fullSize }) => fullSize !== undefined)
     ? "Use the values of the full-size run."
-    : "Not confirmed: the full-size run did not finish.";
+    : "Not confirmed: the full-size run was stopped, or exceeded run.limits.";
 }
 
 function toMetricRow(name: string, metric: ScaledMetric, commonReason: string | undefined): MetricRow {

@@ -173,7 +173,8 @@ describe("a scaled threshold search", () => {
     "metric(latency p99.9) < 1s",
   ])("is inconclusive for %s, which depends on rare events", async (condition) => {
     const result = await findThreshold(lossSystem, { ...search, set: small, condition, maxRuns: 8 });
-    expect([result.kind, result.scaled!.isTooRare]).toEqual(["undecided", true]);
+    expect(result.kind).toBe("undecided");
+    expect(result.scaled!.requiredScale).toBeGreaterThan(result.scaled!.searches[0]!.scale.size);
   });
 
   /** Searches at the scales 0.04 and 0.16, with a function in place of the simulator. */

@@ -23,6 +23,7 @@ import {
   chooseScales,
   describeScale,
   formatScale,
+  MAX_SCALE,
   parseScale,
   sizeError,
   type Scale,
@@ -37,8 +38,11 @@ export interface ScaledThresholdResult extends ThresholdResult {
     readonly searches: readonly (Pick<ThresholdResult, "kind" | "point" | "low" | "high" | "runs"> & {
       readonly scale: Scale;
     })[];
-    /** Set if the condition counts events that are too rare for the scaled runs to see. The kind is then `undecided`. */
-    readonly isTooRare?: true;
+    /**
+     * Set if the condition counts events that are too rare for the scaled runs to see: the smallest scale at which they
+     * are not, at most 1. The kind is then `undecided`.
+     */
+    readonly requiredScale?: number;
     /** The estimated error of `point`, relative to it. Absent unless both searches found the threshold in the range. */
     readonly error?: number;
     /** The full-size runs, if they were requested and there is a result to confirm. */
@@ -61,6 +65,8 @@ export interface ThresholdScales {
 
 /** A scaled run must be able to see this many of the events, such as failures, that the condition counts. */
 const MIN_EVENTS = 10;
+/** A suggested scale exceeds the required one by this factor, because the number of requests varies between runs. */
+const SCALE_MARGIN = 1.2;
 /** If the varied parameter is not the load, the effect of rounding is unknown, so it must be negligible. */
 const NEGLIGIBLE_ROUNDING = 0.002;
 /** The range of the second search is the interval of the first, widened by this fraction on each side. */
@@ -148,7 +154,7 @@ export class ScaledThresholdSearch implements Experiment {
   readonly #smaller: ThresholdSearch;
   #larger: ThresholdSearch | undefined;
   #isNarrowed = false;
-  #isTooRare = false;
+  #requiredScale: number | undefined;
   #runs = 0;
   #hasSearched = false;
   #confirmation: Confirmation | undefined;
@@ -171,7 +177,7 @@ export class ScaledThresholdSearch implements Experiment {
   }
 
   next(): SweepJob[] {
-    if (this.#isTooRare) return [];
+    if (this.#requiredScale !== undefined) return [];
     if (this.#hasSearched)
       return (this.#confirmation?.next() ?? []).map((at, index) => ({
         index,
@@ -202,8 +208,8 @@ export class ScaledThresholdSearch implements Experiment {
     if (claim !== undefined && this.#larger === undefined) {
       const { size } = this.#scales[0];
       const requests = Math.max(...rows.map((row) => row.requests?.started ?? Infinity)) / size;
-      this.#isTooRare =
-        rows.length > 0 && rarestEvents(claim.expression, requests, untilUs) * size < MIN_EVENTS;
+      const required = MIN_EVENTS / rarestEvents(claim.expression, requests, untilUs);
+      if (rows.length > 0 && required > size) this.#requiredScale = Math.min(required, 1);
     }
     if (this.#confirmation === undefined) (this.#larger ?? this.#smaller).take(rows);
     else this.#confirmation.take(rows.map((row) => isSatisfied(this.#plan.condition, row)));
@@ -224,7 +230,7 @@ export class ScaledThresholdSearch implements Experiment {
     const { point, low, high, ...common } = { ...results.at(-1)!, runs: this.#runs };
     const scaled = {
       searches,
-      ...(this.#isTooRare && { isTooRare: true as const }),
+      ...(this.#requiredScale !== undefined && { requiredScale: this.#requiredScale }),
       ...(this.#confirmation && { confirmation: this.#confirmation.result() }),
     };
     if (second?.kind !== first.kind || (first.kind === "found" && second.holds !== first.holds))
@@ -317,10 +323,10 @@ export function describeScaling(
   { kind, scaled }: ScaledThresholdResult,
   show: (value: number) => string,
 ): string[] {
-  const { searches, error, confirmation, isTooRare } = scaled;
-  if (isTooRare)
+  const { searches, error, confirmation, requiredScale } = scaled;
+  if (requiredScale !== undefined)
     return [
-      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Use a lower percentile or a less strict limit on a count or fraction, or a larger scale or full size.`,
+      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Use a lower percentile, a less strict limit, or ${SCALE_MARGIN * requiredScale > MAX_SCALE ? "full size" : `a scale of ${formatScale(SCALE_MARGIN * requiredScale)}`}.`,
     ];
   const findings = searches.map(
     (search) =>

@@ -27,6 +27,8 @@ const AUTO_SLOTS = 16;
 /** The ratio of the two scales. The second is used if the first would exceed `MAX_SIZE`. */
 const RATIOS = [3, 2];
 const MAX_SIZE = 0.6;
+/** The largest scale that can be requested. */
+export const MAX_SCALE = MAX_SIZE / RATIOS.at(-1)!;
 /** A scale may be enlarged by up to this factor to keep the fleets in proportion. */
 const MAX_ADJUSTMENT = 1.5;
 /** The default limit on `Scale.rounding`. */
@@ -72,15 +74,15 @@ export function chooseScales(
   const members = limiting.concurrency === undefined ? "clients" : "replicas";
   const hint = members === "clients" ? " (each client keeps its own state)" : "";
   const tooSmall = `${limiting.name} has too few ${members} to scale down: ${limiting.size}${hint}. Run it at full size`;
-  if (minSize * RATIOS.at(-1)! > MAX_SIZE) return fail(tooSmall);
+  if (minSize > MAX_SCALE) return fail(tooSmall);
   const size = request === "auto" ? minSize : request;
   if (scaledSize(limiting.size, size) < required(limiting))
     return fail(
       `at ${formatScale(size)}, ${limiting.name} would have fewer than ${MIN_MEMBERS} ${members}${hint}. Use auto, or at least ${MIN_MEMBERS}/${limiting.size}`,
     );
-  if (size * RATIOS.at(-1)! > MAX_SIZE)
+  if (size > MAX_SCALE)
     return fail(
-      `the error is estimated from a second scale that is at least twice as large, so the scale must be at most ${formatScale(MAX_SIZE / RATIOS.at(-1)!)}`,
+      `the error is estimated from a second scale that is at least twice as large, so the scale must be at most ${formatScale(MAX_SCALE)}`,
     );
   const smaller = nearestScale(fleets, size, maxRounding);
   const larger =

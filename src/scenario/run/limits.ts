@@ -85,7 +85,7 @@ export function findExceededLimit(
   const recorded = recordedBytes(cluster);
   const live = pendingBytes(cluster) + stateBytes(cluster);
   if (recorded + live + otherBytes > limits.memoryBytes)
-    return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
+    return `${Number((limits.memoryBytes / 1e6).toFixed(6))} MB of memory`;
   // The evaluation derives operations from the history, and copies the state twice to simulate beyond the end.
   const neededBytes = BASE_HEAP_BYTES + addToHeap(2 * recorded + live) + 2 * live + otherBytes;
   return neededBytes > heapBytes ? HEAP_LIMIT : undefined;

@@ -63,10 +63,10 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   };
 }
 
-function formatHeadline({ bottleneck, resources }: CapacityEstimate): string {
+function formatHeadline({ bottleneck, resources, omitted }: CapacityEstimate): string {
   if (bottleneck !== undefined) {
     const { system, resource, utilization } = formatRow(bottleneck);
-    return `Estimated bottleneck: ${system} (${resource}), at ${utilization} utilization`;
+    return `Estimated bottleneck: ${system} (${resource}), at ${utilization} utilization${omitted.length === 0 ? "" : " (incomplete; see the notes)"}`;
   }
   const unknown = resources.find(({ resource, utilization }) => resource !== undefined && !utilization);
   if (unknown !== undefined)

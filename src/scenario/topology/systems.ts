@@ -170,16 +170,20 @@ export function numberedNames(name: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${name}${index + 1}`);
 }
 
+const systemsByName = new WeakMap<readonly System[], ReadonlyMap<string | undefined, System>>();
+
 /** Returns each system that `system` calls, directly or indirectly. The search does not continue past a system that matches `isLast`. */
 export function systemsBehind(
   system: System,
   systems: readonly System[],
   isLast: (system: System) => boolean = () => false,
 ): readonly System[] {
+  if (!systemsByName.has(systems)) systemsByName.set(systems, new Map(systems.map((one) => [one.name, one])));
+  const byName = systemsByName.get(systems)!;
   const found = reachable([system], (caller) => {
     if (isLast(caller)) return [];
     const calls = programs[caller.settings.program]!.calls(caller.settings.options);
-    return calls.flatMap((call) => systems.find(({ name }) => name === call.system) ?? []);
+    return calls.flatMap((call) => byName.get(call.system) ?? []);
   });
   found.delete(system);
   return Array.from(found);

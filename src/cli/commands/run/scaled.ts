@@ -79,7 +79,7 @@ function describe(
     title,
     "",
     `  ${headline}`,
-    `  ${confirmation ?? nextStep}`,
+    ...(ended === undefined || confirms ? [`  ${confirmation ?? nextStep}`] : []),
     "",
     formatField("scales", scales),
     formatField("runs", `${result.runs}, each with its own seed, in ${formatWallTime(wallMs)}`),
@@ -87,7 +87,12 @@ function describe(
     ...(ended === undefined ? [] : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}`)]),
     ...section(
       metrics.title,
-      metrics.rows.map(({ name, value, error, fullSize }) => [name, value, error, ...fullSizeCell(fullSize)]),
+      // A reason can be long, so it goes in the last column.
+      metrics.rows.map(({ name, value, error, fullSize }) =>
+        value === "–"
+          ? [name, value, "", ...fullSizeCell(fullSize), error]
+          : [name, value, error, ...fullSizeCell(fullSize)],
+      ),
     ),
     ...section(
       claims.title,

@@ -9,6 +9,7 @@ import {
   DEFAULT_THRESHOLD_RUNS,
   formatBacklogWarning,
   formatConfirmation,
+  uniformKindOf,
   formatContradiction,
   formatFailedRequests,
   formatPassed,
@@ -299,7 +300,7 @@ function scaledFindings(
     ...(options.confirm === true && scaled.confirmation === undefined
       ? ["Not confirmed: there is no interval to test at full size."]
       : []),
-    `A safe value needs full-size runs, because a small fleet is noisier.${options.confirm === true ? "" : " To test this result at full size, add --confirm."}`,
+    `A safe value needs full-size runs, because a small fleet is noisier.${options.confirm === true || (low ?? uniformKindOf(scaled)) === undefined ? "" : " To test this result at full size, add --confirm."}`,
   ];
 }
 
