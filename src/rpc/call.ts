@@ -348,7 +348,7 @@ export function callsInFlight({ calls }: RpcClient, matches: (call: Call) => boo
   return calls.items.filter((call): call is Call => call !== undefined && matches(call)).sort(byEdgeAndAge);
 }
 
-/** The most slots that `callsAt` scans. An index slows down every attempt, so a small client has none. */
+/** Above this number of slots, `callsAt` builds an index. An index slows down every attempt, so a small client has none. */
 const MAX_SCANNED_SLOTS = 64;
 
 /** Returns the calls with an attempt in flight at a node, in the order of `callsInFlight`. */

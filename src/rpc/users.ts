@@ -16,7 +16,7 @@ export interface Users {
   current: number;
   /** The time at which the edge's policy took effect, in microseconds. */
   policySinceUs: number;
-  /** The state of each user that has been current. The entry of the current user is out of date. */
+  /** The saved state of each user, if it has any. The state of the current user is in the edge instead. */
   readonly saved: (User | undefined)[];
 }
 

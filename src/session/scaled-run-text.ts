@@ -1,6 +1,11 @@
 /** The wording of a scaled run, which the CLI and the web app share. */
-import { formatNumber } from "../base/index.ts";
-import { describeScale, type ScaledMetric, type ScaledRunResult } from "../experiments/index.ts";
+import { formatList, formatNumber } from "../base/index.ts";
+import {
+  agreesWithFullSize,
+  describeScale,
+  type ScaledMetric,
+  type ScaledRunResult,
+} from "../experiments/index.ts";
 import { isBooleanMetric } from "../scenario/index.ts";
 import { formatMetric } from "./format-metric.ts";
 
@@ -13,8 +18,10 @@ interface MetricRow {
   readonly name: string;
   /** The estimate with its unit, or a dash. */
   readonly value: string;
-  /** The error, or why there is no estimate. Empty if the headline gives the reason. */
+  /** Empty if there is no estimate. */
   readonly error: string;
+  /** Why there is no estimate, unless the headline gives the reason. */
+  readonly reason?: string;
   /** The value in the full-size run, if that run finished. */
   readonly fullSize: string | undefined;
 }
@@ -63,7 +70,10 @@ function describeConfirmation({ metrics, isConfirmed }: ScaledRunResult): string
   const isPartial = Object.values(metrics).some(({ value }) => value === undefined);
   if (isConfirmed === true)
     return `Confirmed${isPartial ? " for the metrics that have an estimate" : ""}: a full-size run lies within the errors.`;
-  if (isConfirmed === false) return "Not confirmed: a full-size run lies outside the errors.";
+  if (isConfirmed === false) {
+    const missed = Object.keys(metrics).filter((name) => !agreesWithFullSize(metrics[name]!));
+    return `Contradicted: a full-size run ${missed.length === 0 ? "gives a claim another verdict" : `lies outside the error of ${formatList(missed, " and ")}`}.`;
+  }
   return Object.values(metrics).some(({ fullSize }) => fullSize !== undefined)
     ? "Use the values of the full-size run."
     : "Not confirmed: the full-size run was stopped, or exceeded run.limits.";
@@ -78,7 +88,13 @@ function toMetricRow(name: string, metric: ScaledMetric, commonReason: string | 
         ? undefined
         : formatMetric(name, metric.fullSize);
   if (value === undefined)
-    return { name, value: "–", error: whyUnknown === commonReason ? "" : whyUnknown!, fullSize };
+    return {
+      name,
+      value: "–",
+      error: "",
+      ...(whyUnknown !== commonReason && { reason: whyUnknown! }),
+      fullSize,
+    };
   return {
     name,
     value: formatMetric(name, value),

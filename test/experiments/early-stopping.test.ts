@@ -90,6 +90,18 @@ describe("a search for recovery", () => {
     expect([early.verdict, early.whyUnknown]).toEqual([complete.verdict, complete.whyUnknown]);
   });
 
+  it("waits for a draining queue that overloads the next service", () => {
+    const { recovered } = expectSameVerdict({
+      service: "concurrency: 2, serviceTime: 10ms",
+      others: "front: { concurrency: 80, serviceTime: 100ms, calls: s, policy: { timeout: 100ms } }",
+      clients: "calls: front, rate: 100/s",
+      policy: "timeout: 1s",
+      faults: "{ at: 3s, pause: front, for: 12s }",
+      until: "45s",
+    });
+    expect(recovered).toBe(1);
+  });
+
   it.each<[string, System]>([
     ["a circuit breaker", { policy: `${DEFAULTS.policy}, circuitBreaker: {}` }],
     ["a retry budget", { policy: `${DEFAULTS.policy}, retryBudget: {}` }],

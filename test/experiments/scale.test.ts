@@ -171,6 +171,7 @@ describe("a scaled threshold search", () => {
     "metric(operations-fail) < 20",
     "metric(availability) > 0.9999",
     "metric(latency p99.9) < 1s",
+    "metric(availability, from=1s, to=1100ms) > 0.8",
   ])("is inconclusive for %s, which depends on rare events", async (condition) => {
     const result = await findThreshold(lossSystem, { ...search, set: small, condition, maxRuns: 8 });
     expect(result.kind).toBe("undecided");

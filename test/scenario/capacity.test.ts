@@ -246,6 +246,16 @@ it.each([
   expect(percentsOf(estimate)["db concurrency"]).toBe(String(percent));
 });
 
+it.each([
+  ["until: 10s", "25"],
+  ["from: 18s", "100"],
+])("uses only the part of a load profile with %s", (span, percent) => {
+  const rate = "[[0s, 50/s], [10s, 50/s], [12s, 1000/s], [18s, 200/s]]";
+  expect(percentsOf(estimateOf(DB, `u: { calls: db, rate: ${rate}, ${span} }`))["db concurrency"]).toBe(
+    percent,
+  );
+});
+
 it("notes the timeouts that any of several parallel branches can cause", () => {
   const { omitted } = estimateOf(
     "api: { calls: mid.get, policy: { timeout: 100ms } }, mid: { endpoints: { get: { parallel: [{ serviceTime: 60ms }, { serviceTime: exponential(58ms) }] } } }",

@@ -86,16 +86,22 @@ describe("sampled metrics of more than 1,000 replicas", () => {
   });
 });
 
+const SLOW = "[{ at: 1s, slow-node: api7, factor: 1000 }]";
+
 test.each([
-  ["no replica is special", "[]", "Requests queue intermittently at api"],
-  ["one replica is slow", "[{ at: 1s, slow-node: api7, factor: 100 }]", "part of api"],
-])("the diagnosis of a large fleet in which %s ignores queues that form by chance", (_, faults, headline) => {
-  const text = `lightcone: 2
+  ["1s", "[]", "10s", "Requests queue intermittently at api"],
+  ["100ms", SLOW, "30s", "The bottleneck is api7"],
+  ["1s", SLOW, "40s", "The bottleneck is api7"],
+])(
+  "the diagnosis of 200 replicas of %s with the faults %s ignores chance queues",
+  (time, faults, until, headline) => {
+    const text = `lightcone: 2
 title: A fleet
-services: { api: { replicas: 200, concurrency: 1, serviceTime: exponential(1s) } }
+services: { api: { replicas: 200, concurrency: 1, serviceTime: exponential(${time}) } }
 clients: { users: { calls: api, rate: 100/s, target: random, mix: { read: 1 }, policy: { timeout: 100s } } }
 faults: ${faults}
-run: { until: ${faults === "[]" ? "10s" : "80s"} }
+run: { until: ${until} }
 `;
-  expect(finish(text).result({ diagnoses: true }).diagnosis?.headline).toContain(headline);
-});
+    expect(finish(text).result({ diagnoses: true }).diagnosis?.headline).toContain(headline);
+  },
+);

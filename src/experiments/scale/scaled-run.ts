@@ -1,4 +1,4 @@
-import { ok, recordOf, sum, type InputError, type Result } from "../../base/index.ts";
+import { groupDigits, ok, recordOf, sum, type InputError, type Result } from "../../base/index.ts";
 import {
   columnsOf,
   decideWithin,
@@ -61,6 +61,11 @@ export interface ScaledRunResult {
   readonly whyUnknown?: string;
   /** Whether the full-size run agrees with every known result. Absent without a finished full-size run. */
   readonly isConfirmed?: boolean;
+}
+
+/** Returns whether the full-size value lies within the error. That is true if there is no estimate. */
+export function agreesWithFullSize({ value, error, fullSize }: ScaledMetric): boolean {
+  return value === undefined || (typeof fullSize === "number" && Math.abs(fullSize - value) <= error!);
 }
 
 /** Always measured. `availability` also reveals a collapse. */
@@ -215,10 +220,8 @@ export class ScaledRun implements Experiment {
       return [name, { verdict, ...(full && { fullSize: full.claims[name] as Verdict }) }] as const;
     });
     const isConfirmed =
-      metrics.every(
-        ([, { value, error, fullSize }]) =>
-          value === undefined || (typeof fullSize === "number" && Math.abs(fullSize - value) <= error!),
-      ) && claims.every(([, { verdict, fullSize }]) => verdict === "unknown" || verdict === fullSize);
+      metrics.every(([, metric]) => agreesWithFullSize(metric)) &&
+      claims.every(([, { verdict, fullSize }]) => verdict === "unknown" || verdict === fullSize);
     return {
       scales,
       runs: all.length,
@@ -262,7 +265,9 @@ export class ScaledRun implements Experiment {
       ...rows.slice(seeds, 2 * seeds).map((row) => row.coverage?.[text]?.covered ?? Infinity),
     );
     if (tail * covered < MIN_TAIL_REQUESTS)
-      return { whyUnknown: `a scaled run has only ${covered} requests, too few for this percentile` };
+      return {
+        whyUnknown: `a scaled run has only ${groupDigits(covered)} requests, too few for this percentile`,
+      };
     const [smaller, larger] = [0, seeds].map((from) =>
       meanInterval(createTally(values.slice(from, from + seeds)), CONFIDENCE)!,
     );

@@ -126,11 +126,11 @@ function unmodeledResources(system: System): Pick<ResourceEstimate, "resource" |
   }));
 }
 
-/** Returns the highest rate of a load profile up to `untilUs`. */
-function peakRate(curve: RateCurve, untilUs: number): number {
+/** Returns the highest rate of a load profile from `fromUs` until just before `untilUs`. */
+function peakRate(curve: RateCurve, fromUs: number, untilUs: number): number {
   return curve.reduce(
-    (peak, [timeUs, rate]) => (timeUs <= untilUs ? Math.max(peak, rate) : peak),
-    rateAt(curve, untilUs),
+    (peak, [timeUs, rate]) => (timeUs > fromUs && timeUs < untilUs ? Math.max(peak, rate) : peak),
+    Math.max(rateAt(curve, fromUs), rateAt(curve, untilUs - 1)),
   );
 }
 
@@ -315,7 +315,7 @@ class FlowModel {
         ? group.count / Math.max(1, bounded(meanUs(thinkTime)) + bounded(latencyUs))
         : typeof rate === "number"
           ? rate
-          : peakRate(rate, this.#scenario.untilUs);
+          : peakRate(rate, from, Math.min(until, this.#scenario.untilUs));
     return shares.map(([visit, share]) => [visit, share * perUs]);
   }
 

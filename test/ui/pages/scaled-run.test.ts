@@ -42,9 +42,10 @@ test("shows the estimates before the full-size run, and weights the progress by 
     confirmation: "Confirmed: a full-size run lies within the errors.",
     scales: "1/10 (shop: 5 of 50) and 1/3.33 (shop: 15 of 50)",
   });
-  expect(describeScaledRun({ ...states.at(-1)!.result!, isConfirmed: false }, true).confirmation).toBe(
-    "Not confirmed: a full-size run lies outside the errors.",
-  );
+  const metrics = { goodput: { value: 500, error: 10, fullSize: 511 }, availability: { whyUnknown: "" } };
+  expect(
+    describeScaledRun({ ...states.at(-1)!.result!, metrics, isConfirmed: false }, true).confirmation,
+  ).toBe("Contradicted: a full-size run lies outside the error of goodput.");
 });
 
 test("names the component that does not scale, and the field if the scale is too small", async () => {

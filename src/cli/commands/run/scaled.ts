@@ -87,12 +87,13 @@ function describe(
     ...(ended === undefined ? [] : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}`)]),
     ...section(
       metrics.title,
-      // A reason can be long, so it goes in the last column.
-      metrics.rows.map(({ name, value, error, fullSize }) =>
-        value === "–"
-          ? [name, value, "", ...fullSizeCell(fullSize), error]
-          : [name, value, error, ...fullSizeCell(fullSize)],
-      ),
+      metrics.rows.map(({ name, value, error, fullSize, reason }) => [
+        name,
+        value,
+        error,
+        ...fullSizeCell(fullSize),
+        ...(reason === undefined ? [] : [reason]),
+      ]),
     ),
     ...section(
       claims.title,

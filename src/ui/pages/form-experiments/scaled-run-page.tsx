@@ -87,7 +87,7 @@ function unbroken(text: string): string {
 
 function formatEstimates({ metrics }: ScaledRunText): string {
   const estimates = metrics.rows
-    .filter(({ name, error }) => ["goodput", "availability"].includes(name) && error.startsWith("±"))
+    .filter(({ name, error }) => ["goodput", "availability"].includes(name) && error !== "")
     .map(({ name, value, error }) => `${name} ${`${value} ${error}`.replaceAll(" ", "\u00A0")}`);
   return estimates.length === 0
     ? "Goodput and availability are unknown."
@@ -118,11 +118,11 @@ function Results({
             hasFullSize && "Full-size run",
           ]}
         >
-          {metrics.rows.map(({ name, value, error, fullSize }) => (
+          {metrics.rows.map(({ name, value, error, reason, fullSize }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               {hasEstimates && <td>{unbroken(value)}</td>}
-              {hasEstimates && <td>{unbroken(error)}</td>}
+              {hasEstimates && <td>{reason ?? unbroken(error)}</td>}
               {fullSize !== undefined && <td>{unbroken(fullSize)}</td>}
             </tr>
           ))}

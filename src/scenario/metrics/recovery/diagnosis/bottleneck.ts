@@ -3,7 +3,7 @@
  * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
-import { groupBy, ln, mean, reachable, sum } from "../../../../base/index.ts";
+import { groupBy, mean, pow, reachable, sum } from "../../../../base/index.ts";
 import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
@@ -91,11 +91,10 @@ const MIN_DEVICE_WAIT_US = 100_000;
 /** A system without a persistent queue at any one node is congested if this many requests wait per slot. */
 const LONG_QUEUE = 5;
 
-/**
- * In a large fleet, a few replicas always have a queue by chance. The longest of their busy periods grows with the
- * logarithm of the fleet's size, so a queue counts only if it involves `CHANCE_REQUESTS` × ln(size / `SMALL_FLEET`) requests.
- */
-const [CHANCE_REQUESTS, SMALL_FLEET] = [7, 8];
+/** In a fleet of more replicas than this, a few can have a lasting queue by chance. */
+const SMALL_FLEET = 8;
+/** The highest probability with which chance may explain the queue of any replica of a fleet. */
+const MAX_CHANCE = 0.05;
 
 /** A replica is not part of the bottleneck if another's long queue exceeds its own by this factor. */
 const UNEVEN_QUEUES = 10;
@@ -173,20 +172,37 @@ export function congestionOf(nodes: readonly Node[], window: LoadWindow): number
 function isCongested({ nodes }: Component, window: LoadWindow): boolean {
   const isPersistent = (backlog: readonly number[]): boolean =>
     backlog.filter((length) => length > 0).length >= SATURATED * backlog.length;
-  const minRequests = CHANCE_REQUESTS * ln(nodes.length / SMALL_FLEET);
-  const hasLastingQueue = (node: Node): boolean => {
-    const backlog = window.backlog([node]);
-    const arrivals = window.rate([node], "offered") / window.perSecond(1);
-    return isPersistent(backlog) && backlog[0]! + arrivals >= minRequests;
-  };
+  const hasLastingQueue = (): boolean =>
+    beyondChance(
+      nodes.filter((node) => isPersistent(window.backlog([node]))),
+      nodes,
+      window,
+    ).length > 0;
   const total = window.backlog(nodes);
   const slots = Math.max(nodes.length, window.mean(nodes, "concurrency"));
   const rejected = window.rate(nodes, ...REJECTIONS, "acquire-timeouts");
   return (
     ratio(rejected, window.rate(nodes, "offered")) >= MIN_REJECTED ||
-    (isPersistent(total) && (mean(total) >= LONG_QUEUE * slots || nodes.some(hasLastingQueue))) ||
+    (isPersistent(total) && (mean(total) >= LONG_QUEUE * slots || hasLastingQueue())) ||
     nodes.some((node) => saturatedDevice(node, window) !== undefined)
   );
+}
+
+/**
+ * Returns the `busy` replicas whose load cannot be explained by chance in an evenly loaded fleet. In an M/M/1 queue, the
+ * tails of both the queue length and the number of requests in a busy period are about geometric (Kleinrock 1975).
+ */
+function beyondChance(busy: readonly Node[], fleet: readonly Node[], window: LoadWindow): readonly Node[] {
+  if (fleet.length <= SMALL_FLEET || busy.length === 0) return busy;
+  const utilization = slotUtilization(fleet, window);
+  if (utilization >= NEARLY_SATURATED) return busy;
+  const perRequest = (4 * utilization) / ((1 + utilization) * (1 + utilization));
+  return busy.filter((node) => {
+    const backlog = window.backlog([node]);
+    const requests = backlog[0]! + window.rate([node], "offered") / window.perSecond(1);
+    const chance = Math.min(pow(utilization, mean(backlog) + 1), pow(perRequest, requests));
+    return fleet.length * chance <= MAX_CHANCE;
+  });
 }
 
 /** Returns the requests per second that arrive at a system, and those that leave its queue without being rejected. */
@@ -303,7 +319,11 @@ function ownLimit(
     const used = Math.max(ownUtilization(some, window), hasShortCalls ? slotUtilization(some, window) : 0);
     return Math.min(1, ratio(used, 1 - pausedFraction(some, window, active)));
   };
-  const busy = running.filter((node) => utilizationOf([node]) >= SATURATED);
+  const busy = beyondChance(
+    running.filter((node) => utilizationOf([node]) >= SATURATED),
+    running,
+    window,
+  );
   const longest = Math.max(...busy.map((node) => congestionOf([node], window)));
   const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
   // One replica's long queue is not explained by the others, however busy they are.
