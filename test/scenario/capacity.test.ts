@@ -256,6 +256,14 @@ it.each([
   );
 });
 
+it("lists the network settings that it does not include", () => {
+  const text = textOf(DB, "u: { calls: db, rate: 1/s }").replace(
+    "latency: 1ms",
+    "bandwidth: 1kB/s, fifo: true",
+  );
+  expect(estimateCapacity(open(text)).omitted).toEqual(["network.fifo", "network.bandwidth"]);
+});
+
 it("notes the timeouts that any of several parallel branches can cause", () => {
   const { omitted } = estimateOf(
     "api: { calls: mid.get, policy: { timeout: 100ms } }, mid: { endpoints: { get: { parallel: [{ serviceTime: 60ms }, { serviceTime: exponential(58ms) }] } } }",

@@ -121,6 +121,8 @@ test.each([
   ],
   ["services.web.calls", "[[api, api]]", "web does not scale: its parallel calls to api"],
   ["clients.users.policy", "{ hedging: { maxAttempts: 9 } }", "more than 3 copies"],
+  ["clients.users.policy", "{ retry: { maxAttempts: 4, target: another } }", "run out of replicas"],
+  ["clients.users.policy", "{ retry: { maxAttempts: 2, target: same } }", "collapse on its own"],
   ["clients.users.target", "sticky", "clients.users.target does not scale"],
   ["clients.users.maxOperations", "5", "clients.users.maxOperations does not scale"],
   ["faults[1].disabled", "false", 'shop.yaml:11:5: faults[1] does not scale: it affects only "api400"'],

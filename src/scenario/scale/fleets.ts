@@ -119,7 +119,7 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
       ...entry
         .calls(settings.options)
         .flatMap(({ policy, policyAt = [] }) =>
-          hedgingProblems(policy as CallPolicy | undefined, [...optionsAt, ...policyAt]),
+          attemptProblems(policy as CallPolicy | undefined, [...optionsAt, ...policyAt]),
         ),
       ...refuseIf(isFleet && typeof nodes !== "number", nodesAt, "it must be a number, not a list of names"),
       ...Object.entries({ nodeOptions, initiallyDown, clocks }).flatMap(([key, value]) =>
@@ -163,11 +163,28 @@ function fanOutProblems(
 }
 
 /** The smallest scaled fleet has this many replicas. */
-const MAX_HEDGED_ATTEMPTS = 3;
+const MIN_REPLICAS = 3;
 
-function hedgingProblems(policy: CallPolicy | undefined, path: Path): Diagnostic[] {
-  const reason = `more than ${MAX_HEDGED_ATTEMPTS} copies of a request would concentrate on fewer replicas`;
-  return refuseIf((policy?.hedging?.maxAttempts ?? 0) > MAX_HEDGED_ATTEMPTS, [...path, "hedging"], reason);
+/** Refuses policies whose attempts depend on the number of replicas. */
+function attemptProblems(policy: CallPolicy | undefined, path: Path): Diagnostic[] {
+  const { maxAttempts = 1, target = "" } = policy?.retry ?? {};
+  return [
+    ...refuseIf(
+      (policy?.hedging?.maxAttempts ?? 0) > MIN_REPLICAS,
+      [...path, "hedging"],
+      `more than ${MIN_REPLICAS} copies of a request would concentrate on fewer replicas`,
+    ),
+    ...refuseIf(
+      target === "another" && maxAttempts > MIN_REPLICAS,
+      [...path, "retry"],
+      `with \`target: another\` and more than ${MIN_REPLICAS} attempts, a smaller fleet would run out of replicas to try`,
+    ),
+    ...refuseIf(
+      target.startsWith("same") && maxAttempts > 1,
+      [...path, "retry"],
+      "retries to the same replica let each replica collapse on its own, and a larger fleet has more chances for that",
+    ),
+  ];
 }
 
 /** The keys of a client group that scale with any value. */
@@ -213,7 +230,7 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
         const reason = reasonFor(key, value);
         return reason === false ? [] : [refusal([...path, key], reason)];
       }),
-      ...hedgingProblems(policy, [...path, "policy"]),
+      ...attemptProblems(policy, [...path, "policy"]),
     ],
   };
 }

@@ -224,13 +224,11 @@ class FlowModel {
 
   solve(): Flows {
     const { document } = this.#scenario;
-    const { links, clients, regions, loss, duplicate } = document.network;
+    const { latency: _, reorderDelay: __, links, regions, ...unmodeled } = document.network;
     this.#omit("network", {
+      ...unmodeled,
       links: links.length > 0,
-      clients,
       regions: Object.keys(regions).length > 0,
-      loss,
-      duplicate,
     });
     document.faults.forEach((fault, index) =>
       this.#omit(`faults[${index}]`, { load: "load" in fault && !fault.disabled }),

@@ -1487,3 +1487,8 @@ clients: { u: { calls: api, rate: ${rate}/s, policy: { timeout: 1s, retry: { max
 run: { until: 30s }`;
   expect(diagnose(text)!.headline).toMatch(/^(No bottleneck, but t|T)he network loses 25% of the messages/);
 });
+
+it("names the saturated link of a client", () => {
+  const text = `lightcone: 2\ntitle: T\nservices: { ${DB} }\nclients: { c: { calls: db, rate: 30/s, policy: { timeout: 20s } } }\nnetwork: { bandwidth: 1kB/s }\nrun: { until: 5s }`;
+  expect(diagnose(text)?.headline).toBe("The bottleneck is the network link of c");
+});

@@ -397,7 +397,7 @@ const DEVICES: readonly (readonly [Wait["resource"], BottleneckKind, minWaitUs: 
   ["network", "network", MIN_DEVICE_WAIT_US],
 ];
 
-function saturatedDevice(node: Node, window: LoadWindow): BottleneckKind | undefined {
+export function saturatedDevice(node: Node, window: LoadWindow): BottleneckKind | undefined {
   return DEVICES.find(
     ([resource, , minWaitUs]) =>
       window.waits(node, resource).filter(({ waitUs }) => waitUs >= minWaitUs).length >=

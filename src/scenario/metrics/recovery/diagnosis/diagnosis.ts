@@ -38,6 +38,7 @@ import {
   ownUtilization,
   pausedFraction,
   requiredByFailingClients,
+  saturatedDevice,
   slotUtilization,
   slowdownsOf,
   type BottleneckKind,
@@ -389,6 +390,7 @@ function diagnosePart(
         describeInjected(system.components, final) ??
         describeBlocking(groups, lasting) ??
         describeLoss(evidenceOf(final))));
+  const sender = groups.find(({ nodes }) => nodes.some((node) => saturatedDevice(node, final) === "network"));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(services, system.window(0, untilUs)!)
@@ -413,6 +415,10 @@ function diagnosePart(
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
     ...(callerLimit ? explainCallerLimit(callerLimit) : burst && explainBurst(burst)),
+    ...(sender && {
+      headline: `The bottleneck is the network link of ${sender.name}`,
+      detail: "Requests wait for the link's `bandwidth` before they reach any service.",
+    }),
   };
 }
 
