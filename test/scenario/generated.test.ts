@@ -3,7 +3,7 @@ import { allMetrics, scenarioReference, serializeScenarioSchema } from "../../sr
 import { commonMetrics } from "../../src/scenario/metrics/registry.ts";
 
 /**
- * Checks three generated files: the JSON Schema for editors, the format reference, and a table of the metrics that the
+ * Checks the generated files: the JSON Schema for editors, the format reference, and tables of the metrics that the
  * web app's engine does not load until a run ends. After an intentional change to the schema or a metric, regenerate
  * them:
  *
@@ -68,4 +68,19 @@ export const PROGRAM_METRIC_UNITS: ReadonlyMap<string, Unit> = new Map([${units.
 export const FRACTION_METRICS: readonly string[] = [${fractions.join(", ")}];
 `;
   await expect(text).toMatchFileSnapshot("../../src/scenario/metrics/known-metrics.ts");
+});
+
+test("src/scenario/scale/metric-scaling.ts is up to date", async () => {
+  const lines = ["proportional", "independent"].map((kind) => {
+    const names = allMetrics().flatMap(({ name, scaling }) => (scaling === kind ? JSON.stringify(name) : []));
+    return `  ${kind}: [${names.join(", ")}],\n`;
+  });
+  const text = `import type { MetricScaling } from "../../runtime/index.ts";
+
+/** Generated from the metric definitions, for threads that do not load them. See test/scenario/generated.test.ts. */
+// prettier-ignore
+export const METRICS_BY_SCALING: Readonly<Record<MetricScaling, readonly string[]>> = {
+${lines.join("")}};
+`;
+  await expect(text).toMatchFileSnapshot("../../src/scenario/scale/metric-scaling.ts");
 });

@@ -13,7 +13,17 @@ interface MetricBase {
   readonly description: string;
   /** Whether the metric is a number of unfinished items, which grows without bound under overload. */
   readonly isBacklog?: true;
+  /** Default: the metric does not scale. */
+  readonly scaling?: MetricScaling | undefined;
 }
+
+/**
+ * How the value of a metric in a scaled run carries over to full size:
+ *
+ * - `proportional`: it is a total or a rate over all requests, so it is multiplied.
+ * - `independent`: it is a fraction, or describes a typical request, so it stays the same.
+ */
+export type MetricScaling = "proportional" | "independent";
 
 /** The increase of a counter, summed over the nodes. */
 interface CounterMetric {

@@ -7,7 +7,7 @@ import { countEnded, latencyMs } from "./call-totals.ts";
 import type { CallSide, Metric, RunView } from "./metric.ts";
 import { formatEdge } from "./metric-request.ts";
 import { perSecond } from "./operation-metrics.ts";
-import { STATISTICS } from "./summary-statistics.ts";
+import { scalingOfStatistic, STATISTICS } from "./summary-statistics.ts";
 
 const NOUNS = { server: "requests at servers", caller: "calls" } as const;
 
@@ -65,6 +65,7 @@ function define(
   return {
     name,
     unit: "",
+    scaling: "proportional",
     description,
     hasWindow: true,
     ...(side === "server" && { scope: "replicas" }),
@@ -101,6 +102,7 @@ function fractions(side: Side, prefix: string, counted: string): Metric[] {
       countEnded(counts) === 0 ? null : counts[field] / countEnded(counts),
     ),
     isFraction: true,
+    scaling: "independent",
   });
   return [
     fraction("error-rate", "errors", `are \`${prefix}-errors\``),
@@ -117,6 +119,7 @@ function latencies(side: Side, prefix: string, interval: string): Metric[] {
       (counts) => latencyMs(counts, statistic),
     ),
     unit: "ms",
+    scaling: scalingOfStatistic(statistic),
   }));
 }
 

@@ -25,6 +25,7 @@ export function messagesLost(): Metric {
   const isUnknown = (view: RunView): boolean => metric.compute(view) === 0 && countUnconfirmed(view) > 0;
   return {
     ...metric,
+    scaling: undefined,
     compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
     whyUnknown: (view) => (isUnknown(view) ? reason : undefined),
     bounds(value, view) {

@@ -1,5 +1,5 @@
 import { formatDuration, formatTime, valueAt } from "../../base/index.ts";
-import type { Cluster, NodeId, Note } from "../../runtime/index.ts";
+import type { Cluster, MetricScaling, NodeId, Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
 import type { ExtraRunOptions } from "./recovery/extra-run.ts";
@@ -28,6 +28,8 @@ export interface Metric {
   readonly unit: Unit;
   /** Whether the value cannot exceed 1. No metric is negative. */
   readonly isFraction?: true;
+  /** Default: the metric does not scale. `scale/metric-scaling.ts` is generated from this. */
+  readonly scaling?: MetricScaling | undefined;
   /** The definition, in one or two sentences. */
   readonly description: string;
   /** Whether the metric can be restricted to a time span. */

@@ -18,7 +18,13 @@ import {
 import { rightCensored, type Bounds, type Metric, type RunView } from "./metric.ts";
 import { countOverdue, describeUndecided, minInFlightAgesUs } from "./overdue.ts";
 import { requestsOf } from "./requests.ts";
-import { quantile, STATISTICS, summarize, summarizeHistogram } from "./summary-statistics.ts";
+import {
+  quantile,
+  scalingOfStatistic,
+  STATISTICS,
+  summarize,
+  summarizeHistogram,
+} from "./summary-statistics.ts";
 import { LATENCY_COMPONENT } from "../../rpc/index.ts";
 
 const NAMES = ["read", "write", "cas"] as const;
@@ -42,6 +48,7 @@ export const operationMetrics: readonly Metric[] = [
   ),
   {
     name: "goodput",
+    scaling: "proportional",
     unit: "per s",
     description:
       "Successful requests per second of virtual time. A request counts when it completes. An `update` is one request.",
@@ -56,6 +63,7 @@ export const operationMetrics: readonly Metric[] = [
   },
   {
     name: "throughput",
+    scaling: "proportional",
     unit: "per s",
     description:
       "Completed requests per second of virtual time, including those that failed or timed out. A request counts when it completes. An `update` is one request.",
@@ -70,6 +78,7 @@ export const operationMetrics: readonly Metric[] = [
   },
   {
     name: "request-rate",
+    scaling: "proportional",
     unit: "per s",
     description:
       "New requests per second of virtual time, excluding retries and hedges. A request counts when it starts. An `update` is one request.",
@@ -91,6 +100,7 @@ export const operationMetrics: readonly Metric[] = [
   ),
   {
     name: "degraded-rate",
+    scaling: "independent",
     unit: "",
     isFraction: true,
     description:
@@ -209,6 +219,7 @@ function outcomeFraction(name: string, outcome: "succeeded" | "failed", descript
     name,
     unit: "",
     isFraction: true,
+    scaling: "independent",
     description,
     hasWindow: true,
     scope: "clients",
@@ -241,6 +252,7 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
   return {
     name: `${f === undefined ? "" : `${f}-`}latency ${statistic}`,
     unit: "ms",
+    scaling: scalingOfStatistic(statistic),
     description: `Time from invocation to response of successful ${f === undefined ? "requests" : `${f} operations`}: ${statistic}. It is reported with the fraction of requests that it covers.`,
     hasWindow: true,
     scope: "clients",
@@ -377,6 +389,7 @@ function count(
   return {
     name,
     unit: "",
+    scaling: "proportional",
     description,
     hasWindow: true,
     scope: "clients",
@@ -411,6 +424,7 @@ export const latencyBreakdownMetrics: readonly Metric[] = (
   Object.keys(DESCRIPTIONS) as (keyof typeof DESCRIPTIONS)[]
 ).map((part) => ({
   name: `${part}-time`,
+  scaling: part === "store" ? undefined : "independent",
   unit: "ms",
   description: `The mean time that successful requests spent ${DESCRIPTIONS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
   hasWindow: true,

@@ -27,6 +27,7 @@ export const resourceMetrics: readonly Metric[] = [
       "The mean fraction of a pool's `size` in use, or the fraction of time for which a lock is held. Time during which a replica is down is excluded. A lock with `perKey` has no value.",
     ),
     isFraction: true,
+    scaling: "independent",
   },
   define(
     "resource-waiters mean",

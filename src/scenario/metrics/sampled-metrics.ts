@@ -16,7 +16,11 @@ import { QUEUED, unitOf } from "./metric-names.ts";
 /** Implements a metric that is declared in terms of the programs' counters and gauges. */
 export function toMetric(declared: ProgramMetric): Metric {
   const { name, description } = declared;
-  const fields = { ...sampledMetricFields(name, description), unit: unitOf(declared) };
+  const fields = {
+    ...sampledMetricFields(name, description),
+    unit: unitOf(declared),
+    scaling: declared.scaling,
+  };
   const inUnit = (value: number | null): number | null =>
     value !== null && fields.unit === "ms" ? value / 1000 : value;
   if (declared.kind === "derived")
@@ -148,6 +152,7 @@ export const sampledMetrics: readonly Metric[] = [
       "requests-queued",
       "Requests that had to wait for a slot or for a paused node to resume, or for the CPU of a node without slots. Waits for `cores`, bulkheads, balancer connections, cache fetches, disks and locks are not counted.",
     ),
+    scaling: "proportional",
     compute(view) {
       const [waited, delayed] = [counterIncrease(view, "waited"), counterIncrease(view, "delayed")];
       return waited === null ? delayed : waited + (delayed ?? 0);
@@ -170,6 +175,7 @@ export const sampledMetrics: readonly Metric[] = [
       "Attempts that clients sent per second of virtual time, including retries and hedges. Requests that a client's policy rejects before sending are not counted. Each read and compare-and-set of an `update` is an attempt.",
     ),
     unit: "per s",
+    scaling: "proportional",
     scope: "clients",
     compute(view) {
       const attempts = counterIncrease(view, "attempts", view.clients);
@@ -188,6 +194,7 @@ export const sampledMetrics: readonly Metric[] = [
       "The fraction of successful responses that were `late-responses`. It is computed for all clients together and for each service, cache, balancer or store with an outbox, and the greatest is reported.",
     ),
     isFraction: true,
+    scaling: "independent",
     compute(view) {
       const fractions = callingTiers(view).flatMap((tier) => {
         const [late, timely] = [
@@ -215,7 +222,7 @@ export const sampledMetrics: readonly Metric[] = [
 ];
 
 export function counterMetric(name: string, measure: string, description: string): Metric {
-  return toMetric({ name, kind: "counter", measure, description });
+  return toMetric({ name, kind: "counter", measure, description, scaling: "proportional" });
 }
 
 /**
@@ -238,6 +245,7 @@ function globalCounterMetric(name: string, measure: string, description: string)
     description,
     hasWindow: true,
     isSampled: true,
+    scaling: "proportional",
     compute: (view) => counterIncrease(view, measure),
   };
 }

@@ -64,6 +64,11 @@ export function summarize(values: readonly number[], statistic: string): number 
   return STATISTICS[statistic]!.of(values.toSorted((a, b) => a - b));
 }
 
+/** The mean and the percentiles of a latency scale. The extremes and the standard deviation depend on rare requests. */
+export function scalingOfStatistic(statistic: string): "independent" | undefined {
+  return ["sd", "min", "max"].includes(statistic) ? undefined : "independent";
+}
+
 /** Computes a statistic from a histogram. The result is within 1/128 of `summarize` over the recorded values. */
 export function summarizeHistogram(histogram: Histogram, statistic: string): number | null {
   return histogram.count === 0 ? null : STATISTICS[statistic]!.ofHistogram(histogram);

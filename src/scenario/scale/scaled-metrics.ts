@@ -9,21 +9,11 @@ import { knownMetric } from "../metrics/metric-names.ts";
 import { argumentsToClauses, type MetricRequest } from "../metrics/metric-request.ts";
 import type { Scenario, Verdict } from "../scenario.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
-
-/**
- * Fractions, and durations that describe a typical request or the whole fleet. Extremes and the standard deviation
- * depend on rare requests. A metric that matches neither this nor `PROPORTIONAL` does not scale.
- */
-const SIZE_INDEPENDENT =
-  /^(((read|write|cas|server|call)-)?latency (mean|p[\d.]+)|(queue|service|network|backoff|pool-wait|retry|recovery)-time|recovered|availability|((server|call)-)?(error|degraded)-rate|((cpu|resource)-)?utilization|wasted-work)$/;
-
-/** Totals and rates over all requests. */
-const PROPORTIONAL =
-  /^((operations|reads|writes|cas)(-(ok|fail|info))?|requests(-(retried|queued|rejected|throttled|expired|shed|served|failed|degraded))?|attempts|late-responses|server-(requests|errors)|calls|call-(attempts|errors)|acquire-(waits|timeouts)|goodput|throughput|offered-load|(request|server-request|call)-rate)$/;
+import { METRICS_BY_SCALING } from "./metric-scaling.ts";
 
 /** Returns whether a metric is a total or a rate, which is proportional to the size of the system. */
 export function isProportionalMetric(name: string): boolean {
-  return PROPORTIONAL.test(name);
+  return METRICS_BY_SCALING.proportional.includes(name);
 }
 
 /** Returns why the value of a metric at full size does not follow from a scaled run, or undefined if it does. */
@@ -31,7 +21,7 @@ export function whyMetricDoesNotScale(
   { name, of, number }: MetricRequest,
   scenario: Scenario,
 ): string | undefined {
-  if (!SIZE_INDEPENDENT.test(name) && !isProportionalMetric(name))
+  if (!METRICS_BY_SCALING.independent.includes(name) && !isProportionalMetric(name))
     return `${name} is not known to be independent of the size of the system or proportional to it`;
   const selected = new Set(of);
   const isPartial = nodeGroupsOf(scenario).some(

@@ -5,6 +5,7 @@ import { hitRatio } from "../hit-ratio.ts";
 export const serviceMetrics: readonly ProgramMetric[] = [
   {
     name: "requests-expired",
+    scaling: "proportional",
     kind: "counter",
     measure: "expired",
     description:
@@ -12,12 +13,14 @@ export const serviceMetrics: readonly ProgramMetric[] = [
   },
   {
     name: "requests-shed",
+    scaling: "proportional",
     kind: "counter",
     measure: "shed",
     description: "Requests that a service shed from its queue to reduce queueing delay.",
   },
   {
     name: "requests-served",
+    scaling: "proportional",
     kind: "counter",
     measure: "served",
     description:
@@ -25,12 +28,14 @@ export const serviceMetrics: readonly ProgramMetric[] = [
   },
   {
     name: "requests-failed",
+    scaling: "proportional",
     kind: "counter",
     measure: "failed",
     description: "Requests that services admitted and then failed, because of a call, a step or `errorRate`.",
   },
   {
     name: "requests-degraded",
+    scaling: "proportional",
     kind: "counter",
     measure: "degraded",
     description:
@@ -66,12 +71,14 @@ export const serviceMetrics: readonly ProgramMetric[] = [
   hitRatio,
   {
     name: "acquire-waits",
+    scaling: "proportional",
     kind: "counter",
     measure: "acquire-waits",
     description: "Times that a step had to wait for a pool or a lock.",
   },
   {
     name: "acquire-timeouts",
+    scaling: "proportional",
     kind: "counter",
     measure: "acquire-timeouts",
     description: "Waits for a pool or a lock that ended at their `acquireTimeout`.",
@@ -104,6 +111,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
   },
   {
     name: "utilization",
+    scaling: "independent",
     kind: "derived",
     isFraction: true,
     description:
@@ -117,6 +125,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
   },
   {
     name: "cpu-utilization",
+    scaling: "independent",
     kind: "derived",
     isFraction: true,
     description:
