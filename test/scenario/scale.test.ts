@@ -138,3 +138,17 @@ test.each([
   const scaled = scale([[path, value]]);
   expect(scaled.ok ? "accepted" : scaled.error.map(formatInputError).join("\n")).toContain(message);
 });
+
+test.each([
+  ["services.web.queueSize", "0", "changes the effect of the queueSize of web"],
+  ["services.web.policy", "{ bulkhead: 4 }", "changes the effect of the bulkhead of web"],
+  ["faults", "[{ at: 1s, reconfigure: web, to: { maxInFlight: 9 } }]", "faults[0] does not scale"],
+  ["services.web.concurrency", "4", "accepted"],
+])("behind a round-robin balancer, checks %s: %s", (path, value, message) => {
+  const scaled = scale([
+    ["services.proxy.algorithm", "round-robin"],
+    ["services.proxy.replicas", "1"],
+    [path, value],
+  ]);
+  expect(scaled.ok ? "accepted" : scaled.error.map(formatInputError).join("\n")).toContain(message);
+});

@@ -12,6 +12,8 @@ export interface Scaling {
   readonly parallelCalls?: readonly string[];
   /** The system whose replicas each node visits in a fixed order, if any. */
   readonly rotatesOver?: string | undefined;
+  /** The options in use that reject or delay requests when a replica receives a burst, such as a rate limit. */
+  readonly limits?: readonly string[];
   /** The options in use that do not scale. If there are any, a scaled run is refused. */
   readonly obstacles: readonly ScalingObstacle[];
 }

@@ -4,7 +4,7 @@
  */
 import { sum } from "../../base/index.ts";
 import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
-import { NOT_VALIDATED } from "../../runtime/index.ts";
+import { NOT_VALIDATED, type Scaling } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { mapSelectors } from "../compile/fault-plan.ts";
 import type { Diagnostic } from "../parse/diagnostic.ts";
@@ -59,6 +59,16 @@ export function findFleets(scenario: Scenario): {
       ...document.faults.flatMap((fault, index) => faultProblems(fault, ["faults", index], wholes)),
       ...document.faults.flatMap((fault, index) =>
         refuseIf(
+          "reconfigure" in fault &&
+            !fault.disabled &&
+            RECONFIGURABLE_LIMITS.some((key) => key in fault.to) &&
+            systems.some((one) => scalingOf(one)?.rotatesOver !== undefined),
+          ["faults", index],
+          "the effect of a limit behind a `round-robin` or `least-connections` balancer changes with the size of the fleet",
+        ),
+      ),
+      ...document.faults.flatMap((fault, index) =>
+        refuseIf(
           "load" in fault &&
             !fault.disabled &&
             groups.filter(({ name }) => fault.load.includes(name ?? "") || fault.load.includes("all"))
@@ -103,6 +113,10 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
       refusal([...optionsAt, ...policyAt, layer], "its counts apply to the total load"),
     ),
   );
+  const backends = systems.find(
+    (one) => scaling.rotatesOver !== undefined && one.name === scaling.rotatesOver,
+  );
+  const [limit] = (backends && scalingOf(backends)?.limits) ?? [];
   return {
     fleet: isFleet
       ? { name, path: nodesAt, size: replicas.length, concurrency: scaling.concurrency ?? 1 }
@@ -114,6 +128,11 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
         scaling.rotatesOver !== undefined && countRotating(scaling.rotatesOver, systems) > 1,
         nodesAt,
         `several load balancers visit the replicas of ${scaling.rotatesOver} in the same order. Two that start close together stay so for much longer in a large fleet than in a small one. Use one, or a random algorithm`,
+      ),
+      ...refuseIf(
+        limit !== undefined,
+        [...optionsAt, "algorithm"],
+        `it spreads requests more evenly over a larger fleet, which changes the effect of the ${limit} of ${scaling.rotatesOver}. Use a random algorithm`,
       ),
       ...fanOutProblems(system, scaling.parallelCalls ?? [], systems),
       ...entry
@@ -130,16 +149,14 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
   };
 }
 
+function scalingOf({ settings }: System): Scaling | undefined {
+  const { scaling } = programs[settings.program]!;
+  return typeof scaling === "function" ? scaling(settings.options) : undefined;
+}
+
 /** Returns the number of nodes that visit the replicas of a system in a fixed order. */
 function countRotating(target: string, systems: readonly System[]): number {
-  return sum(
-    systems.map(({ settings, replicas }) => {
-      const { scaling } = programs[settings.program]!;
-      return typeof scaling === "function" && scaling(settings.options).rotatesOver === target
-        ? replicas.length
-        : 0;
-    }),
-  );
+  return sum(systems.map((one) => (scalingOf(one)?.rotatesOver === target ? one.replicas.length : 0)));
 }
 
 /** Refuses parallel calls that reach the same system, directly or not. */
@@ -273,14 +290,8 @@ const FAULT_KINDS = [
   "load",
   "reconfigure",
 ];
-const RECONFIGURABLE = [
-  "concurrency",
-  "serviceTime",
-  "errorRate",
-  "maxInFlight",
-  "queueSize",
-  "queueTimeout",
-];
+const RECONFIGURABLE_LIMITS = ["maxInFlight", "queueSize", "queueTimeout"];
+const RECONFIGURABLE = ["concurrency", "serviceTime", "errorRate", ...RECONFIGURABLE_LIMITS];
 
 function faultProblems(fault: FaultEntry, path: Path, wholes: ReadonlySet<string>): Diagnostic[] {
   if (fault.disabled) return [];

@@ -299,6 +299,8 @@ class FlowModel {
       script: script.length > 0,
     });
     if (from >= Math.min(until, this.#scenario.untilUs)) return [];
+    if (sparesOf(system).length > 0)
+      this.#omitted.add(`the requests to the replicas of ${nameOf(system)} that start down`);
     const policies = [clientPolicies(group.workload).group];
     const latencyUs = sum(
       shares.map(

@@ -1,3 +1,4 @@
+import { statefulLayers } from "../../rpc/index.ts";
 import { NOT_VALIDATED, obstaclesIn, type Scaling } from "../../runtime/index.ts";
 import type { ServiceOptions } from "./options.ts";
 import { planOf } from "./steps/compile.ts";
@@ -5,6 +6,8 @@ import type { Step } from "./steps/step.ts";
 
 const PER_TENANT = "the number of tenants changes with the number of clients";
 const SHARED_STATE = "it depends on state that requests share";
+
+const LIMITS = ["rateLimit", "maxInFlight", "queueSize", "queueTimeout", "loadShedding"] as const;
 
 const STEP_OBSTACLES: Record<Step["kind"], string | false> = {
   sequence: false,
@@ -35,6 +38,11 @@ export function serviceScaling(options: ServiceOptions): Scaling {
     replicas: "divided",
     concurrency: Math.min(concurrency, cores, ...Object.values(pools).map(({ size }) => size)),
     parallelCalls: sites.flatMap(({ hasSiblings, edge }) => (hasSiblings ? edges[edge]!.to : [])),
+    limits: [
+      ...LIMITS.filter((name) => options[name] !== undefined),
+      ...(Object.keys(pools).length > 0 ? ["pools"] : []),
+      ...edges.flatMap(({ policy }) => (policy === undefined ? [] : statefulLayers(policy))),
+    ],
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,
