@@ -299,5 +299,6 @@ export class ScaledRun implements Experiment {
   }
 }
 
-const NEAR_THRESHOLD =
-  "the system is close to a threshold, where a small fleet can behave differently than a large one";
+/** The reason for a missing result that only a full-size run can resolve. */
+export const NEAR_THRESHOLD =
+  "the scaled runs differ widely, as they do close to a threshold, so they say little about a large fleet";

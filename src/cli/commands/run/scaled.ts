@@ -2,6 +2,7 @@ import {
   asMetricErrors,
   parseScale,
   planScaledRun,
+  NEAR_THRESHOLD,
   resultRecordOf,
   ScaledRun,
   withMetrics,
@@ -79,7 +80,9 @@ function describe(
     title,
     "",
     `  ${headline}`,
-    ...(ended === undefined || confirms ? [`  ${confirmation ?? nextStep}`] : []),
+    ...(confirms || [undefined, NEAR_THRESHOLD].includes(result.whyUnknown)
+      ? [`  ${confirmation ?? nextStep}`]
+      : []),
     "",
     formatField("scales", scales),
     formatField("runs", `${result.runs}, each with its own seed, in ${formatWallTime(wallMs)}`),

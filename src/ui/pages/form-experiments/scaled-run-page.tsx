@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { ok } from "../../../base/index.ts";
-import type { ScaledRunResult } from "../../../experiments/index.ts";
+import { NEAR_THRESHOLD, type ScaledRunResult } from "../../../experiments/index.ts";
 import { describeScaledRun, describeScaledRunCost, type ScaledRunText } from "../../../session/index.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { DataTable } from "../../shared/components/data-table.tsx";
@@ -59,6 +59,7 @@ function Outcome({ scenario, scenarioRef, values }: Inputs): ReactNode {
   const isConfirming = confirms && phase === "running";
   const text = describeScaledRun(result, confirms && !isConfirming);
   const hasEstimates = result.whyUnknown === undefined;
+  const isNearThreshold = result.whyUnknown === NEAR_THRESHOLD;
   return (
     <>
       <h2 className="experiment-result">{hasEstimates ? formatEstimates(text) : text.headline}</h2>
@@ -66,8 +67,10 @@ function Outcome({ scenario, scenarioRef, values }: Inputs): ReactNode {
         {hasEstimates && text.headline} {text.confirmation}
         {isConfirming &&
           `The full-size run is in progress. It takes about ${formatMean(1 / cost)} times as long as the scaled runs.`}
-        {!confirms && `Select “Confirm at full size” to ${hasEstimates ? "test it" : "measure the metrics"}.`}{" "}
-        {!hasEstimates && scenario.threshold.ok && (
+        {!confirms &&
+          (hasEstimates || isNearThreshold) &&
+          `Select “Confirm at full size” to ${hasEstimates ? "test it" : "measure the metrics"}.`}{" "}
+        {isNearThreshold && scenario.threshold.ok && (
           <a href={thresholdHash({ ...scenarioRef, scale: values["scale"]!.trim() })}>
             Locate the recovery threshold
           </a>

@@ -290,7 +290,7 @@ function Details({ from, urlParams: { scale, confirm }, plan, searchState }: Det
 
 /** The label above each range of loads, which is hidden if the range is too narrow, and its entry in the legend. */
 const ZONE_LABELS = {
-  unknown: ["", "not tested"],
+  unknown: ["", "outcome unknown"],
   safe: ["Recovers", "recovers on its own"],
   unconfirmed: ["Most recover", "most runs recover, no safe load confirmed"],
   risky: ["At risk", "may not recover"],

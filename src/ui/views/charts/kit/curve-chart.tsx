@@ -170,7 +170,7 @@ function Points({ values, xs, y, plot, selected, states }: PointsProps): ReactNo
     return (
       states[point] === "none" && (
         <text key={x} className="t2 mid" x={x} y={plot.bottom - 6}>
-          {hasRoom ? "none" : "–"}
+          {hasRoom ? "no data" : "?"}
         </text>
       )
     );
