@@ -198,7 +198,7 @@ export function createClient(
         client.takeResults(state, ctx);
       },
       untriggeredOptions: (state) => ({
-        maxOperations: state.drawn < state.options.limit && "never reached",
+        maxOperations: !hasReachedLimit(state) && "never reached",
         ...untriggeredLayers("policy", [edgeOf(state).layers]),
       }),
     },
@@ -572,6 +572,13 @@ function userCountOf({ users }: ClientOptions): number {
 
 function hasOperationsLeft({ memories, options }: ClientState, user: number): boolean {
   return (memories[user]?.drawn ?? 0) * userCountOf(options) < options.limit;
+}
+
+/** Returns whether any user has started `maxOperations` operations. */
+function hasReachedLimit(state: ClientState): boolean {
+  return (
+    state.drawn >= state.options.limit || state.memories.some((_, user) => !hasOperationsLeft(state, user))
+  );
 }
 
 /**

@@ -136,6 +136,16 @@ describe("a scaled run", () => {
     expect(metrics["goodput"]!.value).toBeUndefined();
   });
 
+  test("requires enough slots behind a balancer that pools them", async () => {
+    const set = {
+      services: "{ lb: { program: load-balancer, calls: api }, api: { replicas: 500, concurrency: 1 } }",
+      "clients.users.calls": "lb",
+    };
+    await expect(runScaled(lossSystem, { set, scale: "1/100" })).rejects.toThrow(
+      "api would have fewer than 16 replicas",
+    );
+  });
+
   test("requires enough clients if each keeps a retry budget", async () => {
     const set = { "clients.users.policy": "{ retry: {}, retryBudget: {} }" };
     await expect(runScaled(lossSystem, { set, scale: "1/100" })).rejects.toThrow(

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { groupBy, valuesOf } from "../../src/base/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
-import { compile } from "../../src/scenario/index.ts";
+import { compile, createRun, untriggeredSettings } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 import { metricsOf, runOf } from "../services/harness.ts";
 
@@ -14,6 +14,17 @@ function textOf(services: string, clients: string, more = ""): string {
 }
 
 describe("closed-loop users on one node", () => {
+  it.each([
+    [1, []],
+    [100, ["clients.p.maxOperations"]],
+  ])("reach a maxOperations of %d if any of them does", (max, untriggered) => {
+    const clients = `p: { calls: s, count: ${USERS}, thinkTime: exponential(50s), maxOperations: ${max} }`;
+    const run = createRun(open(textOf("s: {}", clients)));
+    run.advance();
+    const settings = untriggeredSettings(run.scenario, run.cluster, []);
+    expect(settings.map(({ setting }) => setting)).toEqual(untriggered);
+  });
+
   it("have the throughput and latency of exact mean value analysis", () => {
     const [users, thinkS, serviceS] = [5_000, 10, 0.001];
     let [queue, latencyS, throughput] = [0, 0, 0];

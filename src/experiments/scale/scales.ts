@@ -21,7 +21,10 @@ export type ScalePair = readonly [smaller: Scale, larger: Scale];
 
 /** With fewer members, a retry has no choice of replica. */
 const MIN_MEMBERS = 3;
-/** The minimum number of replicas of a service with `auto`, and of requests that they serve at a time. */
+/**
+ * The minimum number of replicas of a service with `auto`, and of requests that they serve at a time. The latter also
+ * applies to any scale of a pooled fleet, because `sizeError` is too low for smaller pools.
+ */
 const AUTO_REPLICAS = 5;
 const AUTO_SLOTS = 16;
 /** The ratio of the two scales. The second is used if the first would exceed `MAX_SIZE`. */
@@ -65,9 +68,9 @@ export function chooseScales(
   const fail = (problem: string): Result<never, InputError[]> =>
     err([{ file: "--scale", line: 0, column: 0, problem }]);
   if (fleets.length === 0) return fail("the scenario has no fleet of service replicas to scale down");
-  const required = ({ concurrency }: Fleet): number =>
-    request === "auto" && concurrency !== undefined
-      ? Math.max(AUTO_REPLICAS, Math.ceil(AUTO_SLOTS / concurrency))
+  const required = ({ concurrency, isPooled }: Fleet): number =>
+    concurrency !== undefined && (request === "auto" || isPooled === true)
+      ? Math.max(request === "auto" ? AUTO_REPLICAS : MIN_MEMBERS, Math.ceil(AUTO_SLOTS / concurrency))
       : MIN_MEMBERS;
   const limiting = fleets.reduce((a, b) => (required(b) / b.size > required(a) / a.size ? b : a));
   const minSize = required(limiting) / limiting.size;
@@ -78,7 +81,7 @@ export function chooseScales(
   const size = request === "auto" ? minSize : request;
   if (scaledSize(limiting.size, size) < required(limiting))
     return fail(
-      `at ${formatScale(size)}, ${limiting.name} would have fewer than ${MIN_MEMBERS} ${members}${hint}. Use auto, or at least ${MIN_MEMBERS}/${limiting.size}`,
+      `at ${formatScale(size)}, ${limiting.name} would have fewer than ${required(limiting)} ${members}${hint}. Use auto, or at least ${required(limiting)}/${limiting.size}`,
     );
   if (size > MAX_SCALE)
     return fail(

@@ -29,6 +29,8 @@ export interface Fleet {
   readonly size: number;
   /** The number of requests that one replica serves at a time. Undefined for clients. */
   readonly concurrency?: number;
+  /** Whether a load balancer spreads the requests so evenly that the replicas act like one pool. */
+  readonly isPooled?: boolean;
 }
 
 interface Findings {
@@ -119,7 +121,13 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
   const [limit] = (backends && scalingOf(backends)?.limits) ?? [];
   return {
     fleet: isFleet
-      ? { name, path: nodesAt, size: replicas.length, concurrency: scaling.concurrency ?? 1 }
+      ? {
+          name,
+          path: nodesAt,
+          size: replicas.length,
+          concurrency: scaling.concurrency ?? 1,
+          isPooled: countRotating(name, systems) > 0,
+        }
       : undefined,
     problems: [
       ...scaling.obstacles.map(({ at, reason }) => refusal([...optionsAt, ...at], reason)),

@@ -85,13 +85,14 @@ function formatRow(row: ResourceEstimate): CapacityRow {
   // The mean of a narrow range is not a lower bound.
   const shown = isLowerBound && !isRange(utilization) ? utilization?.slice(0, 1) : utilization;
   const used = `${isLowerBound ? "≥ " : ""}${formatBounds(shown, percent)}`;
+  const left = formatBounds(shown?.toReversed(), headroom);
   return {
     system,
     resource: resource ?? NONE,
     load: formatBounds(load, formatNumber),
     demand: formatBounds(demandUs, (us) => formatNumber(us / 1e3)),
     utilization: resource !== undefined && utilization === undefined ? "unknown" : used,
-    headroom: formatBounds(shown?.toReversed(), headroom),
+    headroom: isLowerBound && !left.startsWith(">") ? `≤ ${left}` : left,
     simulatedLoad: simulated === undefined ? NONE : formatNumber(simulated.load),
     simulatedUtilization: simulated?.utilization === undefined ? NONE : percent(simulated.utilization),
     peak: resource === undefined ? undefined : (utilization?.[1] ?? Infinity),

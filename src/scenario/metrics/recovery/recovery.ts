@@ -119,7 +119,6 @@ export const recoveryMetrics: readonly Metric[] = [
   {
     ...common,
     name: "recovery-time",
-    scaling: "independent",
     unit: "ms",
     description: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, if a longer run gives a very different time, or if it has too many faults.`,
     compute(view) {
