@@ -176,12 +176,13 @@ export {
   type SeriesName,
 } from "./figure/series.ts";
 export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";
-export type { Fleet } from "./scale/fleets.ts";
+export { MIN_FLEET_SIZE, type Fleet } from "./scale/fleets.ts";
 export { fleetsOf, scaledSize, scaleScenario, type RunScale } from "./scale/scale-scenario.ts";
 export {
   decideWithin,
   metricsOfClaim,
   rarestEvents,
+  requestCountKey,
   tailFraction,
   isProportionalMetric,
   whyClaimDoesNotScale,

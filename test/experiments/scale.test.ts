@@ -4,6 +4,7 @@ import {
   describeScaling,
   parseScale,
   RECOVERED_CONDITION,
+  ScaledRun,
   ScaledThresholdSearch,
   sizeError,
   type ScalePair,
@@ -136,13 +137,40 @@ describe("a scaled run", () => {
     expect(metrics["goodput"]!.value).toBeUndefined();
   });
 
+  test("adds the effect of rounded fleet sizes to the error of a run", () => {
+    const scales = [0.04, 0.16].map((size) => ({ size, fleets: [], rounding: 0.02 })) as unknown as ScalePair;
+    const metrics = [{ text: "goodput", isProportional: true, spanS: 1_000 }];
+    const source = { file: "", text: "", set: [] };
+    const run = new ScaledRun(
+      { source, title: "", scales, loadMargin: 0.1, metrics, claims: [], omitted: {} },
+      {},
+    );
+    run.take(
+      run.next().map((job) => {
+        const { size, load = size } = job.scale!;
+        const values = { goodput: 1_000 * load, availability: 1 };
+        return {
+          ...job,
+          fingerprint: "",
+          events: 0,
+          metrics: values,
+          verdicts: {},
+          claims: {},
+          verdict: "valid",
+        };
+      }),
+    );
+    // Goodput follows the load, so 2% more load per replica is 2% more goodput.
+    expect(run.result().metrics["goodput"]!.error).toBeCloseTo(20);
+  });
+
   test("requires enough slots behind a balancer that pools them", async () => {
     const set = {
       services: "{ lb: { program: load-balancer, calls: api }, api: { replicas: 500, concurrency: 1 } }",
       "clients.users.calls": "lb",
     };
     await expect(runScaled(lossSystem, { set, scale: "1/100" })).rejects.toThrow(
-      "api would have fewer than 16 replicas",
+      "api would have fewer than 16 replicas (behind its load balancer, they must serve 16 requests at a time)",
     );
   });
 
@@ -188,6 +216,22 @@ describe("a scaled threshold search", () => {
     expect(result.scaled!.requiredScale).toBeGreaterThan(result.scaled!.searches[0]!.scale.size);
   });
 
+  test.each([
+    "availability of admin",
+    "latency p90 of admin",
+    "write-latency p90",
+    "call-error-rate edge admin->api",
+  ])("counts only the requests in %s", async (metric) => {
+    const set = {
+      ...small,
+      "clients.admin": "{ calls: api, rate: 5/s, mix: { write: 1 } }",
+      "clients.users.mix": "{ read: 1 }",
+    };
+    const condition = `metric(${metric}) < ${metric.includes("latency") ? "1s" : "0.5"}`;
+    const { scaled } = await findThreshold(lossSystem, { ...search, set, condition, maxRuns: 8 });
+    expect(scaled!.requiredScale).toBeGreaterThan(0.3);
+  });
+
   /** Searches at the scales 0.04 and 0.16, with a function in place of the simulator. */
   function searchWith(
     precision: number,
@@ -207,7 +251,7 @@ describe("a scaled threshold search", () => {
     };
     const experiment = new ScaledThresholdSearch(
       plan,
-      { scales, variesClients: false, claim: undefined, untilUs: 1 },
+      { scales, variesClients: false, claim: undefined },
       confirms,
     );
     for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next())

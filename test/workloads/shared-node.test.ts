@@ -17,7 +17,7 @@ describe("closed-loop users on one node", () => {
   it.each([
     [1, []],
     [100, ["clients.p.maxOperations"]],
-  ])("reach a maxOperations of %d if any of them does", (max, untriggered) => {
+  ])("with maxOperations: %d, report the untriggered settings %j", (max, untriggered) => {
     const clients = `p: { calls: s, count: ${USERS}, thinkTime: exponential(50s), maxOperations: ${max} }`;
     const run = createRun(open(textOf("s: {}", clients)));
     run.advance();

@@ -11,6 +11,7 @@ import {
   isFractionMetric,
   knownMetric,
   metricNameOf,
+  requestCountKey,
   whyClaimDoesNotScale,
   whyMetricDoesNotScale,
   type RunScale,
@@ -262,7 +263,9 @@ export class ScaledRun implements Experiment {
       return new Set(values).size === 1 ? { value: values[0]!, error: 0 } : { whyUnknown: NEAR_THRESHOLD };
     const tail = tailFraction(metricNameOf(text)) ?? Infinity;
     const covered = Math.min(
-      ...rows.slice(seeds, 2 * seeds).map((row) => row.coverage?.[text]?.covered ?? Infinity),
+      ...rows
+        .slice(seeds, 2 * seeds)
+        .map((row) => row.coverage?.[text]?.covered ?? requestsIn(row, text) ?? Infinity),
     );
     if (tail * covered < MIN_TAIL_REQUESTS)
       return {
@@ -289,9 +292,7 @@ export class ScaledRun implements Experiment {
     const name = metricNameOf(metric);
     if (knownMetric(name)!.isEstimated) return value * HISTOGRAM_ERROR;
     // An event that no run saw may just be rare. By the rule of three, a mean of up to 3 events is plausible.
-    const requests = sum(
-      rows.map((row) => (row.coverage?.[metric] ?? row.coverage?.["availability"])?.requests ?? 0),
-    );
+    const requests = sum(rows.map((row) => requestsIn(row, metric) ?? 0));
     if (isFractionMetric(name)) return 3 / Math.max(3, requests);
     if (!isProportionalMetric(name)) return 0;
     const count = 3 / (rows.length * this.#plan.scales[1].size);
@@ -299,6 +300,10 @@ export class ScaledRun implements Experiment {
   }
 }
 
-/** The reason for a missing result that only a full-size run can resolve. */
+function requestsIn({ metrics }: SweepRow, metric: string): number | undefined {
+  return metrics[requestCountKey(metric)] ?? undefined;
+}
+
+/** Why there is no result if some scaled runs collapse and others do not. */
 export const NEAR_THRESHOLD =
   "the scaled runs differ widely, as they do close to a threshold, so they say little about a large fleet";

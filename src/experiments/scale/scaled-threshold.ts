@@ -5,6 +5,7 @@ import {
   fleetsOf,
   formatPath,
   rarestEvents,
+  requestCountKey,
   type Scenario,
 } from "../../scenario/index.ts";
 import type { Experiment } from "../experiment.ts";
@@ -60,7 +61,6 @@ export interface ThresholdScales {
   readonly variesClients: boolean;
   /** The condition of the search, unless it is a boolean metric. */
   readonly claim: Scenario["claims"][number] | undefined;
-  readonly untilUs: number;
 }
 
 /** A scaled run must be able to see this many of the events, such as failures, that the condition counts. */
@@ -125,9 +125,9 @@ export function planThresholdScales(
       `a scaled search cannot vary the size of ${varied.name}, because rounding would hide the threshold. Vary the load instead`,
     );
   const scales = chooseScales(constant, request, isLoad ? undefined : NEGLIGIBLE_ROUNDING);
-  const { claims, untilUs } = first!.value;
+  const { claims } = first!.value;
   return scales.ok
-    ? ok({ scales: scales.value, variesClients: varied !== undefined, claim: claims[0], untilUs })
+    ? ok({ scales: scales.value, variesClients: varied !== undefined, claim: claims[0] })
     : scales;
 }
 
@@ -204,11 +204,12 @@ export class ScaledThresholdSearch implements Experiment {
 
   take(rows: readonly SweepRow[]): void {
     this.#runs += rows.length;
-    const { claim, untilUs } = this.#scaling;
+    const { claim } = this.#scaling;
     if (claim !== undefined && this.#larger === undefined) {
       const { size } = this.#scales[0];
-      const requests = Math.max(...rows.map((row) => row.requests?.started ?? Infinity)) / size;
-      const required = MIN_EVENTS / rarestEvents(claim.expression, requests, untilUs);
+      const requestsIn = (metric: string): number =>
+        Math.max(...rows.map((row) => row.metrics[requestCountKey(metric)] ?? 0)) / size;
+      const required = MIN_EVENTS / rarestEvents(claim.expression, requestsIn);
       if (rows.length > 0 && required > size) this.#requiredScale = Math.min(required, 1);
     }
     if (this.#confirmation === undefined) (this.#larger ?? this.#smaller).take(rows);

@@ -1,6 +1,6 @@
 /** Chooses the two sizes of a scaled experiment, and estimates the error from the difference between their results. */
 import { err, formatPercent, groupDigits, ok, type InputError, type Result } from "../../base/index.ts";
-import { scaledSize, type Fleet } from "../../scenario/index.ts";
+import { MIN_FLEET_SIZE, scaledSize, type Fleet } from "../../scenario/index.ts";
 
 /** The value of `--scale`: `auto`, or a fraction between 0 and 1. */
 export type ScaleRequest = "auto" | number;
@@ -19,14 +19,12 @@ export interface Scale {
 /** The smaller scale, and the larger one from which the results are reported. */
 export type ScalePair = readonly [smaller: Scale, larger: Scale];
 
-/** With fewer members, a retry has no choice of replica. */
-const MIN_MEMBERS = 3;
 /**
  * The minimum number of replicas of a service with `auto`, and of requests that they serve at a time. The latter also
  * applies to any scale of a pooled fleet, because `sizeError` is too low for smaller pools.
  */
 const AUTO_REPLICAS = 5;
-const AUTO_SLOTS = 16;
+const MIN_SLOTS = 16;
 /** The ratio of the two scales. The second is used if the first would exceed `MAX_SIZE`. */
 const RATIOS = [3, 2];
 const MAX_SIZE = 0.6;
@@ -70,12 +68,14 @@ export function chooseScales(
   if (fleets.length === 0) return fail("the scenario has no fleet of service replicas to scale down");
   const required = ({ concurrency, isPooled }: Fleet): number =>
     concurrency !== undefined && (request === "auto" || isPooled === true)
-      ? Math.max(request === "auto" ? AUTO_REPLICAS : MIN_MEMBERS, Math.ceil(AUTO_SLOTS / concurrency))
-      : MIN_MEMBERS;
+      ? Math.max(request === "auto" ? AUTO_REPLICAS : MIN_FLEET_SIZE, Math.ceil(MIN_SLOTS / concurrency))
+      : MIN_FLEET_SIZE;
   const limiting = fleets.reduce((a, b) => (required(b) / b.size > required(a) / a.size ? b : a));
   const minSize = required(limiting) / limiting.size;
   const members = limiting.concurrency === undefined ? "clients" : "replicas";
-  const hint = members === "clients" ? " (each client keeps its own state)" : "";
+  const poolHint = ` (behind its load balancer, they must serve ${MIN_SLOTS} requests at a time)`;
+  const isPoolLimit = request !== "auto" && required(limiting) > MIN_FLEET_SIZE;
+  const hint = members === "clients" ? " (each client keeps its own state)" : isPoolLimit ? poolHint : "";
   const tooSmall = `${limiting.name} has too few ${members} to scale down: ${limiting.size}${hint}. Run it at full size`;
   if (minSize > MAX_SCALE) return fail(tooSmall);
   const size = request === "auto" ? minSize : request;

@@ -10,7 +10,7 @@ export interface Scaling {
   readonly concurrency?: number;
   /** The system that each call goes to, for the calls that one request can make at the same time. */
   readonly parallelCalls?: readonly string[];
-  /** The system whose replicas each node visits in a fixed order, if any. */
+  /** The system over whose replicas each node spreads its requests evenly instead of at random, as round robin does. */
   readonly rotatesOver?: string | undefined;
   /** The options in use that reject or delay requests when a replica receives a burst, such as a rate limit. */
   readonly limits?: readonly string[];

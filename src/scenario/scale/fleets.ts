@@ -64,7 +64,11 @@ export function findFleets(scenario: Scenario): {
           "reconfigure" in fault &&
             !fault.disabled &&
             RECONFIGURABLE_LIMITS.some((key) => key in fault.to) &&
-            systems.some((one) => scalingOf(one)?.rotatesOver !== undefined),
+            selectorsOf(fault).some((name) =>
+              name === "all"
+                ? systems.some((one) => countRotating(one.name!, systems) > 0)
+                : countRotating(name, systems) > 0,
+            ),
           ["faults", index],
           "the effect of a limit behind a `round-robin` or `least-connections` balancer changes with the size of the fleet",
         ),
@@ -135,7 +139,7 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
       ...refuseIf(
         scaling.rotatesOver !== undefined && countRotating(scaling.rotatesOver, systems) > 1,
         nodesAt,
-        `several load balancers visit the replicas of ${scaling.rotatesOver} in the same order. Two that start close together stay so for much longer in a large fleet than in a small one. Use one, or a random algorithm`,
+        `several load balancers visit the replicas of ${scaling.rotatesOver} in the same order. Two of them can hit the same replicas for much longer in a large fleet than in a small one. Use one, or a random algorithm`,
       ),
       ...refuseIf(
         limit !== undefined,
@@ -187,22 +191,22 @@ function fanOutProblems(
   return [];
 }
 
-/** The smallest scaled fleet has this many replicas. */
-const MIN_REPLICAS = 3;
+/** The size of the smallest scaled fleet. With fewer members, a retry has no choice of replica. */
+export const MIN_FLEET_SIZE = 3;
 
 /** Refuses policies whose attempts depend on the number of replicas. */
 function attemptProblems(policy: CallPolicy | undefined, path: Path): Diagnostic[] {
   const { maxAttempts = 1, target = "" } = policy?.retry ?? {};
   return [
     ...refuseIf(
-      (policy?.hedging?.maxAttempts ?? 0) > MIN_REPLICAS,
+      (policy?.hedging?.maxAttempts ?? 0) > MIN_FLEET_SIZE,
       [...path, "hedging"],
-      `more than ${MIN_REPLICAS} copies of a request would concentrate on fewer replicas`,
+      `more than ${MIN_FLEET_SIZE} copies of a request would concentrate on fewer replicas`,
     ),
     ...refuseIf(
-      target === "another" && maxAttempts > MIN_REPLICAS,
+      target === "another" && maxAttempts > MIN_FLEET_SIZE,
       [...path, "retry"],
-      `with \`target: another\` and more than ${MIN_REPLICAS} attempts, a smaller fleet would run out of replicas to try`,
+      `with \`target: another\` and more than ${MIN_FLEET_SIZE} attempts, a smaller fleet would run out of replicas to try`,
     ),
     ...refuseIf(
       target.startsWith("same") && maxAttempts > 1,

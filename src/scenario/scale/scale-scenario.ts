@@ -9,7 +9,13 @@ import { parseSettingValue } from "../settings/setting-value.ts";
 import { clientGroupsOf } from "../topology/systems.ts";
 import { findFleets, refusal, sizePathOf, type Fleet } from "./fleets.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
-import { atFullSize, nodeGroupsOf, whyClaimDoesNotScale, whyMetricDoesNotScale } from "./scaled-metrics.ts";
+import {
+  atFullSize,
+  nodeGroupsOf,
+  requestCountsOf,
+  whyClaimDoesNotScale,
+  whyMetricDoesNotScale,
+} from "./scaled-metrics.ts";
 
 /** The size of a scaled run. Both numbers are fractions of the scenario's own figures. */
 export interface RunScale {
@@ -57,8 +63,8 @@ export function scaledSize(size: number, factor: number): number {
 
 /**
  * Returns a smaller version of a scenario, with the same times and the same concurrency per replica. It has no checks.
- * Its claims are evaluated at full size, but its metrics are not multiplied (see `isProportionalMetric`). Like a result
- * of `varyScenario`, it keeps the original `text`.
+ * Its claims are evaluated at full size, but its metrics are not multiplied (see `isProportionalMetric`). It also counts
+ * the requests in its metrics (see `requestCountKey`). Like a result of `varyScenario`, it keeps the original `text`.
  *
  * @returns The errors of `fleetsOf` if the scenario does not scale.
  */
@@ -111,7 +117,12 @@ export function scaleScenario(
     ...claim,
     expression: atFullSize(claim.expression, 1 / size, select),
   }));
-  return ok({ ...small, metrics: scenario.metrics.map(select), claims, params: scenario.params });
+  return ok({
+    ...small,
+    metrics: [...scenario.metrics, ...requestCountsOf(scenario)].map(select),
+    claims,
+    params: scenario.params,
+  });
 }
 
 function locate(problems: readonly Diagnostic[], { text, file }: Scenario): readonly InputError[] {

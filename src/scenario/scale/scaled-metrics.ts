@@ -7,7 +7,7 @@ import type { Claim } from "../claims/claim.ts";
 import type { Call } from "../claims/functions.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { argumentsToClauses, type MetricRequest } from "../metrics/metric-request.ts";
-import type { Scenario, Verdict } from "../scenario.ts";
+import type { RequestedMetric, Scenario, Verdict } from "../scenario.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
 import { METRICS_BY_SCALING } from "./metric-scaling.ts";
 
@@ -112,29 +112,50 @@ export function tailFraction(name: string): number | undefined {
   return percentile === undefined ? undefined : 1 - Number(percentile) / 100;
 }
 
+/** Returns the key under which a scaled run reports the number of requests that a fraction or a percentile covers. */
+export function requestCountKey(metric: string): string {
+  return `requests in ${metric}`;
+}
+
+/** Returns a metric that counts the requests of each fraction and percentile in a scenario. See `requestCountKey`. */
+export function requestCountsOf({ metrics, claims }: Scenario): RequestedMetric[] {
+  const inClaims = claims
+    .flatMap(({ expression }) => referencesIn(expression))
+    .map((call) => ({ ...call.metric!, text: metricTextOf(call) }));
+  return [...metrics, ...inClaims].flatMap(({ resource: _, ...request }) => {
+    const { isFraction, side, scope } = knownMetric(request.name)!;
+    if (!isFraction && tailFraction(request.name) === undefined) return [];
+    const operation = /^(read|write|cas)-/.exec(request.name)?.[1] ?? "operation";
+    const ofClients = operation === "cas" ? operation : `${operation}s`;
+    const ofReplicas = side === "server" ? "server-requests" : "requests";
+    const name = side === "caller" ? "calls" : scope === "replicas" ? ofReplicas : ofClients;
+    return { ...request, name, text: requestCountKey(request.text) };
+  });
+}
+
 /**
- * Returns the smallest number of events on which a condition depends in a full-size run that starts `requests` requests.
- * For example, `metric(availability) > 0.999` depends on one failure per 1,000 requests, and so does `latency p99.9` on one slow request. The result is 0 if a count or a
- * fraction is used in any other way than in a comparison with a number, and Infinity if there is none.
+ * Returns the smallest number of events on which a condition depends in a full-size run. For example,
+ * `metric(availability) > 0.999` depends on one failure per 1,000 requests, and `latency p99.9` on one slow request.
+ *
+ * @param requestsIn - Returns the number of requests that a metric covers at full size.
+ * @returns 0 if a count or a fraction is used in any other way than in a comparison with a number, and Infinity if the
+ *   condition has no count, fraction or percentile.
  */
-export function rarestEvents(expression: Expression<Call>, requests: number, untilUs: number): number {
+export function rarestEvents(expression: Expression<Call>, requestsIn: (metric: string) => number): number {
   const isCounted = ({ metric }: Call): boolean => {
     const { isFraction, unit } = knownMetric(metric!.name)!;
     return isFraction || (unit === "" && isProportionalMetric(metric!.name));
   };
-  if (expression.kind === "not") return rarestEvents(expression.of, requests, untilUs);
+  if (expression.kind === "not") return rarestEvents(expression.of, requestsIn);
   if (expression.kind === "binary" && (expression.operator === "and" || expression.operator === "or"))
-    return Math.min(
-      ...[expression.left, expression.right].map((side) => rarestEvents(side, requests, untilUs)),
-    );
-  const within = ({ fromUs = 0, toUs = untilUs }: MetricRequest): number =>
-    (requests * (toUs - fromUs)) / untilUs;
+    return Math.min(...[expression.left, expression.right].map((side) => rarestEvents(side, requestsIn)));
   const counted = referencesIn(expression).find(isCounted);
   if (counted === undefined)
     return Math.min(
-      ...referencesIn(expression).map(
-        ({ metric }) => (tailFraction(metric!.name) ?? Infinity) * within(metric!),
-      ),
+      ...referencesIn(expression).flatMap((call) => {
+        const tail = tailFraction(call.metric!.name);
+        return tail === undefined ? [] : tail * requestsIn(metricTextOf(call));
+      }),
     );
   const sides =
     expression.kind === "binary" && /^[<>]/.test(expression.operator)
@@ -143,6 +164,6 @@ export function rarestEvents(expression: Expression<Call>, requests: number, unt
   const [bound] = sides.flatMap((side) => literalNumber(side) ?? []);
   if (bound === undefined || !sides.some(({ kind }) => kind === "reference")) return 0;
   return knownMetric(counted.metric!.name)!.isFraction
-    ? Math.min(bound, 1 - bound) * within(counted.metric!)
+    ? Math.min(bound, 1 - bound) * requestsIn(metricTextOf(counted))
     : bound;
 }

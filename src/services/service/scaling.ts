@@ -7,6 +7,7 @@ import type { Step } from "./steps/step.ts";
 const PER_TENANT = "the number of tenants changes with the number of clients";
 const SHARED_STATE = "it depends on state that requests share";
 
+const SAGA = "a saga depends on state that requests share";
 const LIMITS = ["rateLimit", "maxInFlight", "queueSize", "queueTimeout", "loadShedding"] as const;
 
 const STEP_OBSTACLES: Record<Step["kind"], string | false> = {
@@ -21,12 +22,12 @@ const STEP_OBSTACLES: Record<Step["kind"], string | false> = {
   repeat: "the calls of a `repeat` step would concentrate on fewer replicas",
   cache: "the hit ratio of a `cache` step depends on the number of replicas and the request rate",
   idempotent: "with fewer replicas, more retries would reach the replica that remembers an `idempotent` step",
-  update: `an \`update\` step does not scale, because ${SHARED_STATE}`,
+  update: "an `update` step depends on state that requests share",
   lease: SHARED_STATE,
   renew: SHARED_STATE,
-  saga: `a saga does not scale, because ${SHARED_STATE}`,
+  saga: SAGA,
   span: false,
-  announce: `a saga does not scale, because ${SHARED_STATE}`,
+  announce: SAGA,
 };
 
 /** A service is a fleet. Limits and policies apply to each replica, so they carry over as they are. */
