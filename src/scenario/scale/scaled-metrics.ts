@@ -112,19 +112,21 @@ export function tailFraction(name: string): number | undefined {
   return percentile === undefined ? undefined : 1 - Number(percentile) / 100;
 }
 
-/** Returns the key under which a scaled run reports the number of requests that a fraction or a percentile covers. */
+/** Returns the key under which a scaled run reports the number of requests that a metric covers. */
 export function requestCountKey(metric: string): string {
   return `requests in ${metric}`;
 }
 
-/** Returns a metric that counts the requests of each fraction and percentile in a scenario. See `requestCountKey`. */
+/** Returns a metric that counts the requests of each fraction and percentile, and of each metric in a claim. See `requestCountKey`. */
 export function requestCountsOf({ metrics, claims }: Scenario): RequestedMetric[] {
   const inClaims = claims
     .flatMap(({ expression }) => referencesIn(expression))
     .map((call) => ({ ...call.metric!, text: metricTextOf(call) }));
-  return [...metrics, ...inClaims].flatMap(({ resource: _, ...request }) => {
-    const { isFraction, side, scope } = knownMetric(request.name)!;
-    if (!isFraction && tailFraction(request.name) === undefined) return [];
+  const needed = metrics.filter(
+    ({ name }) => knownMetric(name)!.isFraction || tailFraction(name) !== undefined,
+  );
+  return [...needed, ...inClaims].map(({ resource: _, ...request }) => {
+    const { side, scope } = knownMetric(request.name)!;
     const operation = /^(read|write|cas)-/.exec(request.name)?.[1] ?? "operation";
     const ofClients = operation === "cas" ? operation : `${operation}s`;
     const ofReplicas = side === "server" ? "server-requests" : "requests";
@@ -136,10 +138,10 @@ export function requestCountsOf({ metrics, claims }: Scenario): RequestedMetric[
 /**
  * Returns the smallest number of events on which a condition depends in a full-size run. For example,
  * `metric(availability) > 0.999` depends on one failure per 1,000 requests, and `latency p99.9` on one slow request.
+ * A mean or a rate counts like a median.
  *
  * @param requestsIn - Returns the number of requests that a metric covers at full size.
- * @returns 0 if a count or a fraction is used in any other way than in a comparison with a number, and Infinity if the
- *   condition has no count, fraction or percentile.
+ * @returns 0 if a count or a fraction is used in any other way than in a comparison with a number.
  */
 export function rarestEvents(expression: Expression<Call>, requestsIn: (metric: string) => number): number {
   const isCounted = ({ metric }: Call): boolean => {
@@ -152,10 +154,9 @@ export function rarestEvents(expression: Expression<Call>, requestsIn: (metric: 
   const counted = referencesIn(expression).find(isCounted);
   if (counted === undefined)
     return Math.min(
-      ...referencesIn(expression).flatMap((call) => {
-        const tail = tailFraction(call.metric!.name);
-        return tail === undefined ? [] : tail * requestsIn(metricTextOf(call));
-      }),
+      ...referencesIn(expression).map(
+        (call) => (tailFraction(call.metric!.name) ?? 0.5) * requestsIn(metricTextOf(call)),
+      ),
     );
   const sides =
     expression.kind === "binary" && /^[<>]/.test(expression.operator)
