@@ -166,11 +166,12 @@ describe("a scaled run", () => {
 
   test("requires enough slots behind a balancer that pools them", async () => {
     const set = {
-      services: "{ lb: { program: load-balancer, calls: api }, api: { replicas: 500, concurrency: 1 } }",
+      services:
+        "{ lb: { program: load-balancer, calls: api }, api: { replicas: 500, concurrency: 8, cores: 1 } }",
       "clients.users.calls": "lb",
     };
     await expect(runScaled(lossSystem, { set, scale: "1/100" })).rejects.toThrow(
-      "api would have fewer than 16 replicas (behind its load balancer, they must serve 16 requests at a time)",
+      "api would have fewer than 16 replicas (behind this load balancer, a fleet needs 16 slots in total)",
     );
   });
 
@@ -209,6 +210,7 @@ describe("a scaled threshold search", () => {
     "metric(operations-fail) < 20",
     "metric(availability) > 0.9999",
     "metric(latency p99.9) < 1s",
+    "metric(goodput) > 0.9999 * metric(throughput)",
     "metric(availability, from=1s, to=1100ms) > 0.8",
   ])("is inconclusive for %s, which depends on rare events", async (condition) => {
     const result = await findThreshold(lossSystem, { ...search, set: small, condition, maxRuns: 8 });

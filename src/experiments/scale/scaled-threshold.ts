@@ -254,7 +254,7 @@ export class ScaledThresholdSearch implements Experiment {
     return { ...common, point, ...interval, scaled: { ...scaled, error: error / Math.abs(point) } };
   }
 
-  /** A search of a narrowed range says nothing about the requested range, unless it finds a threshold. */
+  /** Returns the result at the larger scale. It is undecided if the range was narrowed and no threshold was found in it. */
   #largerResult(): ThresholdResult {
     const result = this.#larger!.result();
     const { point: _, low, high, ...common } = result;
@@ -327,7 +327,7 @@ export function describeScaling(
   const { searches, error, confirmation, requiredScale } = scaled;
   if (requiredScale !== undefined)
     return [
-      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Use a lower percentile, a less strict limit, or ${SCALE_MARGIN * requiredScale > MAX_SCALE ? "full size" : `a scale of ${formatScale(SCALE_MARGIN * requiredScale)}`}.`,
+      `The condition depends on events that are too rare for a scaled run, which must see at least ${MIN_EVENTS} of them. Use a less strict condition, or ${SCALE_MARGIN * requiredScale > MAX_SCALE ? "full size" : `a scale of ${formatScale(SCALE_MARGIN * requiredScale)}`}.`,
     ];
   const findings = searches.map(
     (search) =>

@@ -25,7 +25,7 @@ export type ScalePair = readonly [smaller: Scale, larger: Scale];
  */
 const AUTO_REPLICAS = 5;
 const MIN_SLOTS = 16;
-/** The ratio of the two scales. The second is used if the first would exceed `MAX_SIZE`. */
+/** The preferred ratio of the two scales, and the ratio to use if the larger scale would exceed `MAX_SIZE`. */
 const RATIOS = [3, 2];
 const MAX_SIZE = 0.6;
 /** The largest scale that can be requested. */
@@ -73,7 +73,7 @@ export function chooseScales(
   const limiting = fleets.reduce((a, b) => (required(b) / b.size > required(a) / a.size ? b : a));
   const minSize = required(limiting) / limiting.size;
   const members = limiting.concurrency === undefined ? "clients" : "replicas";
-  const poolHint = ` (behind its load balancer, they must serve ${MIN_SLOTS} requests at a time)`;
+  const poolHint = ` (behind this load balancer, a fleet needs ${MIN_SLOTS} slots in total)`;
   const isPoolLimit = request !== "auto" && required(limiting) > MIN_FLEET_SIZE;
   const hint = members === "clients" ? " (each client keeps its own state)" : isPoolLimit ? poolHint : "";
   const tooSmall = `${limiting.name} has too few ${members} to scale down: ${limiting.size}${hint}. Run it at full size`;

@@ -106,10 +106,10 @@ export function decideWithin(
   return holds === undefined ? "unknown" : holds === true ? "valid" : "invalid";
 }
 
-/** Returns the fraction of requests beyond a percentile, such as 0.01 for `latency p99`. Undefined for other metrics. */
+/** Returns the fraction of requests beyond a percentile, such as 0.01 for p99 and 0.1 for p10. Undefined for other metrics. */
 export function tailFraction(name: string): number | undefined {
   const percentile = / p([\d.]+)$/.exec(name)?.[1];
-  return percentile === undefined ? undefined : 1 - Number(percentile) / 100;
+  return percentile === undefined ? undefined : Math.min(Number(percentile), 100 - Number(percentile)) / 100;
 }
 
 /** Returns the key under which a scaled run reports the number of requests that a metric covers. */
@@ -125,7 +125,7 @@ export function requestCountsOf({ metrics, claims }: Scenario): RequestedMetric[
   const needed = metrics.filter(
     ({ name }) => knownMetric(name)!.isFraction || tailFraction(name) !== undefined,
   );
-  return [...needed, ...inClaims].map(({ resource: _, ...request }) => {
+  return [...needed, ...inClaims].map((request) => {
     const { side, scope } = knownMetric(request.name)!;
     const operation = /^(read|write|cas)-/.exec(request.name)?.[1] ?? "operation";
     const ofClients = operation === "cas" ? operation : `${operation}s`;
@@ -141,7 +141,7 @@ export function requestCountsOf({ metrics, claims }: Scenario): RequestedMetric[
  * A mean or a rate counts like a median.
  *
  * @param requestsIn - Returns the number of requests that a metric covers at full size.
- * @returns 0 if a count or a fraction is used in any other way than in a comparison with a number.
+ * @returns 0 if a count or a fraction is used other than in a comparison with a number, or a rate with another metric.
  */
 export function rarestEvents(expression: Expression<Call>, requestsIn: (metric: string) => number): number {
   const isCounted = ({ metric }: Call): boolean => {
@@ -151,12 +151,13 @@ export function rarestEvents(expression: Expression<Call>, requestsIn: (metric: 
   if (expression.kind === "not") return rarestEvents(expression.of, requestsIn);
   if (expression.kind === "binary" && (expression.operator === "and" || expression.operator === "or"))
     return Math.min(...[expression.left, expression.right].map((side) => rarestEvents(side, requestsIn)));
-  const counted = referencesIn(expression).find(isCounted);
+  const references = referencesIn(expression);
+  // The ratio or difference of two rates can stand for any fraction of the requests.
+  if (references.length > 1 && references.some(({ metric }) => isProportionalMetric(metric!.name))) return 0;
+  const counted = references.find(isCounted);
   if (counted === undefined)
     return Math.min(
-      ...referencesIn(expression).map(
-        (call) => (tailFraction(call.metric!.name) ?? 0.5) * requestsIn(metricTextOf(call)),
-      ),
+      ...references.map((call) => (tailFraction(call.metric!.name) ?? 0.5) * requestsIn(metricTextOf(call))),
     );
   const sides =
     expression.kind === "binary" && /^[<>]/.test(expression.operator)
