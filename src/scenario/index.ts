@@ -190,3 +190,4 @@ export {
 } from "./scale/scaled-metrics.ts";
 export { describeCapacity, type CapacityText } from "./topology/capacity-text.ts";
 export { withSimulatedValues } from "./metrics/simulated-capacity.ts";
+export { MAX_NORMAL_IN_FLIGHT } from "../metrics/index.ts";

@@ -1,5 +1,5 @@
 /** The wording of a scaled run, which the CLI and the web app share. */
-import { formatList, formatNumber } from "../base/index.ts";
+import { formatList, formatNumber, formatPercent } from "../base/index.ts";
 import {
   agreesWithFullSize,
   describeScale,
@@ -20,7 +20,7 @@ interface MetricRow {
   readonly value: string;
   /** Empty if there is no estimate. */
   readonly error: string;
-  /** Why there is no estimate, unless the headline gives the reason. */
+  /** Why there is no estimate, unless the headline gives the reason, or what the estimate leaves out. */
   readonly reason?: string;
   /** The value in the full-size run, if that run finished. */
   readonly fullSize: string | undefined;
@@ -80,7 +80,7 @@ function describeConfirmation({ metrics, isConfirmed }: ScaledRunResult): string
 }
 
 function toMetricRow(name: string, metric: ScaledMetric, commonReason: string | undefined): MetricRow {
-  const { value, error, whyUnknown } = metric;
+  const { value, error, whyUnknown, inFlight } = metric;
   const fullSize =
     metric.fullSize === null
       ? "–"
@@ -99,6 +99,9 @@ function toMetricRow(name: string, metric: ScaledMetric, commonReason: string | 
     name,
     value: formatMetric(name, value),
     error: isBooleanMetric(name) ? "in every scaled run" : `± ${formatMetric(name, error!)}`,
+    ...(inFlight !== undefined && {
+      reason: `leaves out ${formatPercent(inFlight, 0)} of the requests, which are still in flight`,
+    }),
     fullSize,
   };
 }

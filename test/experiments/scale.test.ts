@@ -164,6 +164,27 @@ describe("a scaled run", () => {
     expect(run.result().metrics["goodput"]!.error).toBeCloseTo(20);
   });
 
+  test("gives no result if a small pool collapses in every run", async () => {
+    const set = {
+      services:
+        "{ lb: { program: load-balancer, calls: api }, api: { replicas: 1000, concurrency: 4, serviceTime: 1s } }",
+      "clients.users": "{ calls: lb, rate: 3760/s, policy: { timeout: 1020ms, retry: { maxAttempts: 3 } } }",
+      "run.until": "40s",
+    };
+    const { whyUnknown } = await runScaled(lossSystem, { set, seeds: 2 });
+    expect(whyUnknown).toContain("may not at full size");
+  });
+
+  test("states the requests in flight that an estimate leaves out", async () => {
+    const set = {
+      "run.until": "10s",
+      faults: "[{ at: 4s, pause: api }]",
+      "clients.users.policy": "{ timeout: 30s }",
+    };
+    const { metrics } = await runScaled(lossSystem, { set, seeds: 2 });
+    expect(metrics["latency p50"]!.inFlight).toBeCloseTo(0.6, 1);
+  });
+
   test("requires enough slots behind a balancer that pools them", async () => {
     const set = {
       services:
@@ -233,6 +254,12 @@ describe("a scaled threshold search", () => {
     const condition = `metric(${metric}) < ${metric.includes("latency") ? "1s" : "0.5"}`;
     const { scaled } = await findThreshold(lossSystem, { ...search, set, condition, maxRuns: 8 });
     expect(scaled!.requiredScale).toBeGreaterThan(0.3);
+  });
+
+  test("does not take runs that exceed a limit for runs with few requests", async () => {
+    const set = { ...small, "run.limits.events": "500" };
+    const { kind, scaled } = await findThreshold(lossSystem, { ...search, set, maxRuns: 8 });
+    expect([kind, scaled!.requiredScale]).toEqual(["undecided", undefined]);
   });
 
   /** Searches at the scales 0.04 and 0.16, with a function in place of the simulator. */

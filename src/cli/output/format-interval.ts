@@ -124,7 +124,7 @@ function formatExcludedRuns({ runs, missing }: MeanOfRuns, totalRuns: number): s
 
 /** Formats the warning about runs that stopped early because they exceeded the scenario's `run.limits`. */
 export function formatStoppedRuns(stoppedEarly: number, totalRuns: number): string {
-  return `${formatThousands(stoppedEarly)} of ${formatThousands(totalRuns)} runs stopped early and are left out, which can bias the results; raise run.limits`;
+  return `${formatThousands(stoppedEarly)} of ${formatThousands(totalRuns)} runs stopped early and are left out, which can bias the results; a single run names the limit to raise`;
 }
 
 /** Explains, for each affected metric, why no number of runs can reach the requested precision. */

@@ -5,6 +5,7 @@ import {
   metricsOfClaim,
   tailFraction,
   maxOfMetric,
+  MAX_NORMAL_IN_FLIGHT,
   fleetsOf,
   isBooleanMetric,
   isProportionalMetric,
@@ -31,6 +32,8 @@ export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted
   readonly title: string;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
+  /** Whether any fleet is pooled. See `Fleet.isPooled`. */
+  readonly hasPool?: boolean;
   readonly metrics: readonly {
     readonly text: string;
     readonly isProportional: boolean;
@@ -46,6 +49,8 @@ export interface ScaledMetric {
   readonly value?: number;
   readonly error?: number;
   readonly whyUnknown?: string;
+  /** The fraction of the requests that the value leaves out because they are still in flight. Set only if it is large. */
+  readonly inFlight?: number;
   /** The value in the full-size run, if one was requested. Null if that run gave none. */
   readonly fullSize?: number | null;
 }
@@ -74,6 +79,8 @@ const STANDARD_METRICS = ["goodput", "availability", "latency p50", "latency p99
 export const DEFAULT_SCALED_SEEDS = 5;
 /** Each run at the larger scale must have this many requests beyond a percentile to measure it. */
 const MIN_TAIL_REQUESTS = 3;
+/** Below this availability, a small pool may have collapsed although a large one would not. */
+const MIN_POOL_AVAILABILITY = 0.9;
 const MIN_LOAD_MARGIN = 0.05;
 const MAX_LOAD_MARGIN = 0.25;
 /** The relative error of a percentile that is estimated from a histogram. See `Metric.isEstimated`. */
@@ -126,6 +133,7 @@ export function planScaledRun(
     title,
     scales: scales.value,
     loadMargin,
+    hasPool: fleets.value.some(({ isPooled }) => isPooled),
     metrics: measured.value.metrics.map(({ name, text, fromUs = 0, toUs = full.value.untilUs }) => ({
       spanS: (toUs - fromUs) / 1e6,
       text,
@@ -241,7 +249,10 @@ export class ScaledRun implements Experiment {
     );
     // Without a collapse, the share of requests that succeed changes by at most as much as the load does.
     const isNearThreshold = Math.max(...availability) - Math.min(...availability) > 3 * this.#plan.loadMargin;
-    return isNearThreshold ? NEAR_THRESHOLD : undefined;
+    if (isNearThreshold) return NEAR_THRESHOLD;
+    return this.#plan.hasPool === true && Math.min(...availability) < MIN_POOL_AVAILABILITY
+      ? "requests fail in the scaled runs, but may not at full size, because its load balancer makes a larger fleet queue less"
+      : undefined;
   }
 
   #estimate(
@@ -281,8 +292,10 @@ export class ScaledRun implements Experiment {
       (high - value) * Math.sqrt(1 + seeds * size) +
       sizeError(scales, value - smaller!.value) +
       sensitivity * rounding;
+    const { inFlight = 0, requests = 0 } = rows[seeds]!.coverage?.[text] ?? {};
     return {
       value,
+      ...(inFlight > MAX_NORMAL_IN_FLIGHT * requests && { inFlight: inFlight / requests }),
       error: Math.max(error, this.#resolution(text, spanS, value, rows.slice(seeds, 2 * seeds))),
     };
   }

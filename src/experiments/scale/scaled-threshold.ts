@@ -208,7 +208,14 @@ export class ScaledThresholdSearch implements Experiment {
     if (claim !== undefined && this.#larger === undefined) {
       const { size } = this.#scales[0];
       const requestsIn = (metric: string): number =>
-        Math.max(...rows.map((row) => row.metrics[requestCountKey(metric)] ?? 0)) / size;
+        // A run that stopped early has no count, or too low a count.
+        Math.max(
+          ...rows.map(
+            (row) =>
+              (row.exceededLimit === undefined ? row.metrics[requestCountKey(metric)] : undefined) ??
+              Infinity,
+          ),
+        ) / size;
       const required = MIN_EVENTS / rarestEvents(claim.expression, requestsIn);
       if (rows.length > 0 && required > size) this.#requiredScale = Math.min(required, 1);
     }
@@ -357,7 +364,7 @@ export function describeScaling(
     ...(error === undefined
       ? kind === "found"
         ? [
-            "The error is unknown, because the threshold may lie outside the range. Use a wider range or more runs.",
+            "The error is unknown, because the runs bound the threshold on only one side. Use more runs or a wider range.",
           ]
         : []
       : [

@@ -148,7 +148,7 @@ function formatPrecisionStatus(
 ): string {
   const { precision, isPrecise, slowest } = result;
   const stopNote = ended === undefined ? "" : `stopped early: ${STOP_REASON_TEXT[ended]}`;
-  if (precision === undefined) return stopNote === "" ? "all requested runs finished" : stopNote;
+  if (precision === undefined) return stopNote === "" ? "all requested runs were made" : stopNote;
   if (Object.keys(result.metrics).length === 0)
     return `not applicable: the scenario has no metrics (add one with --metric)${stopNote === "" ? "" : `; ${stopNote}`}`;
   const target = formatPrecision(precision, Object.keys(result.metrics));

@@ -90,7 +90,10 @@ function unbroken(text: string): string {
 
 function formatEstimates({ metrics }: ScaledRunText): string {
   const estimates = metrics.rows
-    .filter(({ name, error }) => ["goodput", "availability"].includes(name) && error !== "")
+    .filter(
+      ({ name, error, reason }) =>
+        ["goodput", "availability"].includes(name) && error !== "" && reason === undefined,
+    )
     .map(({ name, value, error }) => `${name} ${`${value} ${error}`.replaceAll(" ", "\u00A0")}`);
   return estimates.length === 0
     ? "Goodput and availability are unknown."
@@ -125,7 +128,11 @@ function Results({
             <tr key={name}>
               <th scope="row">{name}</th>
               {hasEstimates && <td>{unbroken(value)}</td>}
-              {hasEstimates && <td>{reason ?? unbroken(error)}</td>}
+              {hasEstimates && (
+                <td>
+                  {unbroken(error)} {reason}
+                </td>
+              )}
               {fullSize !== undefined && <td>{unbroken(fullSize)}</td>}
             </tr>
           ))}
