@@ -41,7 +41,7 @@ function scaledThreshold(): void {
   const count = size(500);
   const file = [`${FOLDER}/fleet-storm.yaml`, ...set(`services.api.replicas=${count}`)];
   const vary = ["--vary", `clients.users.rate=${100 * count}/s..${300 * count}/s`];
-  const flags = [...file, ...vary, "--condition", "recovered", "--scale", "auto"];
+  const flags = [...file, ...vary, "--condition", "recovered", "--precision", "1.5%", "--scale", "auto"];
   const { search, confirmed, run } = measureCommands({
     search: current("threshold", ...flags),
     confirmed: current("threshold", ...flags, "--confirm"),
