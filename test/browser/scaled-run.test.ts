@@ -29,7 +29,7 @@ browserTest("confirms a scaled run at full size, and says why a scale is refused
   );
   await waitForRun(page);
   await page.keyboard.press("Control+k");
-  await page.getByRole("combobox").fill("estimate this scenario");
+  await page.getByRole("combobox", { name: "Search" }).fill("estimate this scenario");
   await page.getByRole("option", { name: /^Scaled run: estimate/ }).click();
   const run = page.getByRole("complementary").getByRole("button", { name: "Run", exact: true });
   await page.getByLabel("Confirm at full size").check();
