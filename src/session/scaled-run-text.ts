@@ -6,7 +6,7 @@ import {
   type ScaledMetric,
   type ScaledRunResult,
 } from "../experiments/index.ts";
-import { isBooleanMetric } from "../scenario/index.ts";
+import { isBooleanMetric, maxOfMetric } from "../scenario/index.ts";
 import { formatMetric } from "./format-metric.ts";
 
 interface Section<Row> {
@@ -98,10 +98,17 @@ function toMetricRow(name: string, metric: ScaledMetric, commonReason: string | 
   return {
     name,
     value: formatMetric(name, value),
-    error: isBooleanMetric(name) ? "in every scaled run" : `± ${formatMetric(name, error!)}`,
+    error: isBooleanMetric(name) ? "in every scaled run" : formatError(name, value, error!),
     ...(inFlight !== undefined && {
       reason: `leaves out ${formatPercent(inFlight, 0)} of the requests, which are still in flight`,
     }),
     fullSize,
   };
+}
+
+/** Adds the interval if the error extends beyond the values that the metric can have. */
+function formatError(name: string, value: number, error: number): string {
+  const [low, high] = [Math.max(0, value - error), Math.min(maxOfMetric(name), value + error)];
+  const isClamped = low > value - error || high < value + error;
+  return `± ${formatMetric(name, error)}${isClamped ? ` (${formatMetric(name, low)} to ${formatMetric(name, high)})` : ""}`;
 }

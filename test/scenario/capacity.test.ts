@@ -321,6 +321,14 @@ it.each(["cpuPerEvent: 1ms", "disk: { fsyncLatency: 1ms }"])(
   },
 );
 
+it("states no lower bound for closed-loop clients, whose load falls when they queue", () => {
+  const { rows, notes } = describeCapacity(
+    estimateOf(`api: { concurrency: 10, calls: db }, ${DB}`, "u: { calls: api, count: 10, thinkTime: 1s }"),
+  );
+  expect(rows[0]!.utilization).toMatch(/^~ /);
+  expect(JSON.stringify([rows, notes])).not.toMatch(/[≥≤]/);
+});
+
 it("measures the resources of services, load balancers and brokers in a run", () => {
   const { resources } = simulated(
     `lb: { program: load-balancer, calls: api, rateLimit: 100/s },

@@ -96,7 +96,7 @@ export function sensitivityNotes(
   const notes: string[] = [];
   if (stoppedEarly > 0)
     notes.push(
-      `${groupDigits(stoppedEarly)} of ${groupDigits(runs)} runs stopped early and are left out. Raise run.limits.`,
+      `${groupDigits(stoppedEarly)} of ${groupDigits(runs)} runs stopped early and are left out. Raise run.limits, or reduce the load.`,
     );
   if (missing > 0)
     notes.push(`${groupDigits(missing)} of ${groupDigits(runs)} runs gave no value and are left out.`);

@@ -41,7 +41,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     hasRange &&
       "A range extends from the best case (cache hits, full batches, the fastest replica, calls that timeouts cut short) to the worst case.",
     resources.some(({ isLowerBound }) => isLowerBound) &&
-      "≥ marks a resource that is held while requests wait for another one. Queueing raises its utilization.",
+      `${hasClosedLoop ? "~" : "≥"} marks a resource that is held while requests wait for another one. Queueing raises its ${hasClosedLoop ? "demand" : "utilization"}.`,
     resources.some(({ resource }) => resource === "rateLimit") &&
       "The demand of a rate limit is the time in which it admits one request: 1 divided by its rate.",
     ...resources.map(
@@ -55,7 +55,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   ];
   return {
     headline: formatHeadline(estimate),
-    rows: resources.map(formatRow),
+    rows: resources.map((row) => formatRow(row, hasClosedLoop)),
     notes: notes.filter((note) => note !== false),
     ...(simulated && {
       simulated: `Simulated values are means over ${simulated.isComplete ? "the run's" : "the unfinished run's first"} ${formatInstant(simulated.untilUs)}, including any faults, retries and changes in load.`,
@@ -63,9 +63,9 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   };
 }
 
-function formatHeadline({ bottleneck, resources, omitted }: CapacityEstimate): string {
+function formatHeadline({ bottleneck, resources, omitted, hasClosedLoop }: CapacityEstimate): string {
   if (bottleneck !== undefined) {
-    const { system, resource, utilization } = formatRow(bottleneck);
+    const { system, resource, utilization } = formatRow(bottleneck, hasClosedLoop);
     return `Estimated bottleneck: ${system} (${resource}), at ${utilization} utilization${omitted.length === 0 ? "" : " (incomplete; see the notes)"}`;
   }
   const unknown = resources.find(({ resource, utilization }) => resource !== undefined && !utilization);
@@ -78,13 +78,16 @@ function formatHeadline({ bottleneck, resources, omitted }: CapacityEstimate): s
     : "No estimate: no client sends a steady load";
 }
 
-function formatRow(row: ResourceEstimate): CapacityRow {
-  const { system, resource, load, demandUs, utilization, isLowerBound = false, simulated } = row;
+function formatRow(row: ResourceEstimate, hasClosedLoop: boolean): CapacityRow {
+  const { system, resource, load, demandUs, utilization, simulated } = row;
+  // In a closed loop, queueing raises the demand but lowers the load, so their product has no bound.
+  const isLowerBound = row.isLowerBound === true && !hasClosedLoop;
+  const prefix = isLowerBound ? "≥ " : row.isLowerBound === true ? "~ " : "";
   const headroom = (used: number): string =>
     1 / used - 1 > MAX_HEADROOM ? `> ${percent(MAX_HEADROOM)}` : percent(1 / used - 1);
   // The mean of a narrow range is not a lower bound.
   const shown = isLowerBound && !isRange(utilization) ? utilization?.slice(0, 1) : utilization;
-  const used = `${isLowerBound ? "≥ " : ""}${formatBounds(shown, percent)}`;
+  const used = `${prefix}${formatBounds(shown, percent)}`;
   const left = formatBounds(shown?.toReversed(), headroom);
   return {
     system,

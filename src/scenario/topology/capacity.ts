@@ -39,7 +39,10 @@ export interface ResourceEstimate {
   readonly utilization?: Bounds;
   /** Why the utilization of the resource is unknown, as a clause without a final period. */
   readonly whyUnknown?: string;
-  /** Whether the resource is held while requests wait for another one, so that queueing adds to its utilization. */
+  /**
+   * Whether the resource is held while requests wait for another one, so that queueing adds to its demand. The
+   * utilization is then a lower bound too, unless queueing also lowers the load (`hasClosedLoop`).
+   */
   readonly isLowerBound?: boolean;
   /** The means over a run, including its faults and retries. Some resources have no measured utilization. */
   readonly simulated?: { readonly load: number; readonly utilization?: number };

@@ -46,6 +46,10 @@ test("shows the estimates before the full-size run, and weights the progress by 
   expect(
     describeScaledRun({ ...states.at(-1)!.result!, metrics, isConfirmed: false }, true).confirmation,
   ).toBe("Contradicted: a full-size run lies outside the error of goodput.");
+  const nearLimit = { availability: { value: 0.99, error: 0.02 } };
+  expect(describeScaledRun({ ...estimated.result!, metrics: nearLimit }, false).metrics.rows[0]!.error).toBe(
+    "± 2% (97% to 100%)",
+  );
 });
 
 test("names the component that does not scale, and the field if the scale is too small", async () => {

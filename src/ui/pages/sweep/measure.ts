@@ -162,7 +162,9 @@ export function formatCellEstimate(
   const verb = measure.kind === "metric" ? "had a value" : "were conclusive";
   const stoppedEarly = totalRuns - runs - (estimate.missing ?? totalRuns - runs);
   const stopped =
-    stoppedEarly === 0 ? "" : `; ${formatInteger(stoppedEarly)} stopped early (raise run.limits)`;
+    stoppedEarly === 0
+      ? ""
+      : `; ${formatInteger(stoppedEarly)} stopped early (raise run.limits, or reduce the load)`;
   const coverage = formatCoverage(estimate.coverage);
   const coverageNote = coverage === "" ? "" : `; ${coverage}`;
   if (value === undefined) return `none of ${formatInteger(totalRuns)} runs ${verb}${coverageNote}${stopped}`;

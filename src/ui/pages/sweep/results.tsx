@@ -69,7 +69,7 @@ export function Results(props: ResultsProps): ReactNode {
   const censored = summaries.filter(({ metrics }) => metrics[measure.name]?.isCensored).length;
   const warnings = [
     stoppedEarly > 0 &&
-      `${formatInteger(stoppedEarly)} of ${formatInteger(runs.done)} runs stopped early and are left out, which can bias the results. Raise run.limits.`,
+      `${formatInteger(stoppedEarly)} of ${formatInteger(runs.done)} runs stopped early and are left out, which can bias the results. Raise run.limits, or reduce the load.`,
     censored > 0 &&
       `In ${pluralize(censored, "combination")}, ${measure.name} may be far off: it leaves out many requests that were still in flight at the end.`,
     ...prepared.warnings,

@@ -163,7 +163,7 @@ function Results(props: DetailsProps & { readonly isRunning: boolean }): ReactNo
     <>
       <h2 className="experiment-result">{sentence}</h2>
       <p className="experiment-lead">
-        {more} {hasExceededLimits && "Some runs stopped early; raise run.limits."}
+        {more} {hasExceededLimits && "Some runs stopped early; raise run.limits, or reduce the load."}
         {next !== undefined && !hasExceededLimits && isFinished && (
           <a
             href={thresholdHash({
