@@ -1492,3 +1492,28 @@ it("names the saturated link of a client", () => {
   const text = `lightcone: 2\ntitle: T\nservices: { ${DB} }\nclients: { c: { calls: db, rate: 30/s, policy: { timeout: 20s } } }\nnetwork: { bandwidth: 1kB/s }\nrun: { until: 5s }`;
   expect(diagnose(text)?.headline).toBe("The bottleneck is the network link of c");
 });
+
+it.each([1, 3])(
+  "does not single out the replicas of a busy fleet that are saturated by chance (seed %d)",
+  (seed) => {
+    // Each replica can serve 10 requests per second, and gets 8.7.
+    const { headline, detail } = diagnose(`lightcone: 2
+title: T
+services: { orders: { replicas: 300, concurrency: 4, serviceTime: exponential(400ms), queueSize: 2 } }
+clients: { users: { calls: orders, rate: 2600/s, target: random, policy: { timeout: 10s } } }
+run: { until: 10s, record: metrics }
+seed: ${seed}`)!;
+    expect(headline).not.toContain("part of");
+    expect(detail).toContain("it has spare capacity on average");
+  },
+);
+
+it("finds the slow replica of a busy fleet", () => {
+  const services =
+    "db: { replicas: 20, concurrency: 4, serviceTime: exponential(40ms), nodeOptions: { db7: { serviceTime: exponential(100ms) } } }";
+  const { bottleneck } = diagnosisOf(
+    services,
+    "calls: db, rate: 1600/s, target: random, policy: { timeout: 2s }",
+  );
+  expect(bottleneck).toMatchObject({ nodes: ["db7"], capacity: near(40) });
+});

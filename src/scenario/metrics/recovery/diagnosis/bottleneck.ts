@@ -3,7 +3,7 @@
  * service whose slots are blocked on a saturated dependency queues requests too. The search therefore starts at the
  * longest queue and follows blocked calls to a component that is saturated by its own work.
  */
-import { groupBy, mean, pow, reachable, sum } from "../../../../base/index.ts";
+import { groupBy, ln, mean, pow, reachable, sum } from "../../../../base/index.ts";
 import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
@@ -205,6 +205,35 @@ function beyondChance(busy: readonly Node[], fleet: readonly Node[], window: Loa
   });
 }
 
+/**
+ * Returns a test of whether a replica of a busy fleet is more loaded or slower than the others. In any short window, some
+ * of many equal replicas are saturated by chance, and their measured capacity is too low for the same reason.
+ */
+function differsFromFleet(
+  fleet: readonly Node[],
+  window: LoadWindow,
+  faults: readonly Disturbance[],
+): (node: Node) => boolean {
+  if (fleet.length <= SMALL_FLEET || slotUtilization(fleet, window) < NEARLY_SATURATED) return () => true;
+  const countOf = (nodes: readonly Node[], ...measures: string[]): number =>
+    window.rate(nodes, ...measures) / window.perSecond(1);
+  const meanOffered = countOf(fleet, "offered") / fleet.length;
+  const perBusyUs = ratio(countOf(fleet, "departed"), countOf(fleet, "busy-slot-time"));
+  // By the Chernoff and union bounds, no replica's count is this many standard deviations off, except with `MAX_CHANCE`.
+  const deviations = Math.sqrt(2 * ln(fleet.length / MAX_CHANCE));
+  const affected = faults
+    .map(({ nodes }) => new Set(nodes))
+    .filter((ids) => fleet.some(({ id }) => !ids.has(id)));
+  return (node) => {
+    const expected = perBusyUs * countOf([node], "busy-slot-time");
+    return (
+      affected.some((ids) => ids.has(node.id)) ||
+      countOf([node], "offered") - meanOffered > deviations * Math.sqrt(meanOffered) ||
+      expected - countOf([node], "departed") > deviations * Math.sqrt(expected)
+    );
+  };
+}
+
 /** Returns the requests per second that arrive at a system, and those that leave its queue without being rejected. */
 export function flowThrough({ nodes }: Component, window: LoadWindow): { offered: number; admitted: number } {
   const offered = window.rate(nodes, "offered");
@@ -298,7 +327,7 @@ export function blockedSlots(nodes: readonly Node[], window: LoadWindow): number
 
 function ownLimit(
   { nodes }: Component,
-  { window, active }: Evidence,
+  { window, active, faults }: Evidence,
   minUtilization: number,
 ): Omit<Limit, "path"> | undefined {
   const running = nodes.filter(({ id }) => !isStoppedThroughout(id, window, active));
@@ -323,7 +352,7 @@ function ownLimit(
     running.filter((node) => utilizationOf([node]) >= SATURATED),
     running,
     window,
-  );
+  ).filter(differsFromFleet(running, window, faults));
   const longest = Math.max(...busy.map((node) => congestionOf([node], window)));
   const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
   // One replica's long queue is not explained by the others, however busy they are.
