@@ -172,7 +172,23 @@ describe("a scaled run", () => {
       "run.until": "40s",
     };
     const { whyUnknown } = await runScaled(lossSystem, { set, seeds: 2 });
-    expect(whyUnknown).toContain("may not at full size");
+    expect(whyUnknown).toContain("may succeed at full size");
+  });
+
+  test("covers the value without queueing if a busy pool queues at both scales", async () => {
+    const set = {
+      services:
+        "{ lb: { program: load-balancer, calls: api }, api: { replicas: 2000, concurrency: 1, serviceTime: 2s } }",
+      "clients.users": "{ calls: lb, rate: 940/s, policy: { timeout: 30s } }",
+      "run.until": "40s",
+      metrics: "[requests-queued]",
+    };
+    const { value, error } = (await runScaled(lossSystem, { set, scale: "1/50" })).metrics[
+      "requests-queued"
+    ]!;
+    // At full size, a replica gets every 2,000th request. The gaps are 2.13 s ± 48 ms, so only 0.4% of them queue.
+    expect(value).toBeGreaterThan(10_000);
+    expect(value! - error!).toBeLessThan(150);
   });
 
   test("states the requests in flight that an estimate leaves out", async () => {

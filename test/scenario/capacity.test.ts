@@ -315,18 +315,22 @@ it.each(["cpuPerEvent: 1ms", "disk: { fsyncLatency: 1ms }"])(
     expect(estimate.bottleneck).toBeUndefined();
     expect(describeCapacity(estimate).notes.join()).toContain('the program "chain" has no model');
     expect(describeCapacity(estimate).rows.map(({ utilization }) => utilization)).toEqual([
-      expect.stringMatching(/^≥ /),
+      expect.stringMatching(/^~ /),
       "unknown",
     ]);
   },
 );
 
-it("states no lower bound for closed-loop clients, whose load falls when they queue", () => {
-  const { rows, notes } = describeCapacity(
-    estimateOf(`api: { concurrency: 10, calls: db }, ${DB}`, "u: { calls: api, count: 10, thinkTime: 1s }"),
+it.each([
+  ["an open loop", "", "rate: 10/s", "≥"],
+  ["a closed loop, whose load falls when it queues", "", "count: 10, thinkTime: 1s", "~"],
+  ["errors that skip the call", ", errorRate: 50%", "rate: 10/s", "~"],
+])("marks the utilization of a blocking caller with %s", (_, option, load, mark) => {
+  const estimate = estimateOf(
+    `api: { concurrency: 10, calls: db${option} }, ${DB}`,
+    `u: { calls: api, ${load} }`,
   );
-  expect(rows[0]!.utilization).toMatch(/^~ /);
-  expect(JSON.stringify([rows, notes])).not.toMatch(/[≥≤]/);
+  expect(describeCapacity(estimate).rows[0]!.utilization[0]).toBe(mark);
 });
 
 it("measures the resources of services, load balancers and brokers in a run", () => {

@@ -32,8 +32,6 @@ export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted
   readonly title: string;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
-  /** Whether any fleet is pooled. See `Fleet.isPooled`. */
-  readonly hasPool?: boolean;
   readonly metrics: readonly {
     readonly text: string;
     readonly isProportional: boolean;
@@ -81,6 +79,12 @@ export const DEFAULT_SCALED_SEEDS = 5;
 const MIN_TAIL_REQUESTS = 3;
 /** Below this availability, a small pool may have collapsed although a large one would not. */
 const MIN_POOL_AVAILABILITY = 0.9;
+/**
+ * A busy pool can queue at both scales, and not at all at full size. Lowering the load by `loadMargin` has the same effect
+ * as a larger pool: it raises the Halfin-Whitt parameter β by 1, which removes more than half of the queueing. Twice
+ * the change in a metric therefore covers its value without queueing.
+ */
+const POOL_ERROR_FACTOR = 2;
 const MIN_LOAD_MARGIN = 0.05;
 const MAX_LOAD_MARGIN = 0.25;
 /** The relative error of a percentile that is estimated from a histogram. See `Metric.isEstimated`. */
@@ -133,7 +137,6 @@ export function planScaledRun(
     title,
     scales: scales.value,
     loadMargin,
-    hasPool: fleets.value.some(({ isPooled }) => isPooled),
     metrics: measured.value.metrics.map(({ name, text, fromUs = 0, toUs = full.value.untilUs }) => ({
       spanS: (toUs - fromUs) / 1e6,
       text,
@@ -150,7 +153,7 @@ export function planScaledRun(
  * Estimates the metrics of a full-size run from `seeds` runs at each of two scales. The error of a metric is the sum of:
  *
  * - The 95% prediction interval for a full-size run, from the spread at the larger scale.
- * - The effect of the size (`sizeError`).
+ * - The effect of the size (`sizeError`, and `POOL_ERROR_FACTOR` for a pooled fleet).
  * - The effect of rounding the fleet sizes, from two more runs with slightly less and slightly more load.
  *
  * Those two runs also detect a nearby threshold, where a small fleet can collapse although a large one does not.
@@ -250,8 +253,8 @@ export class ScaledRun implements Experiment {
     // Without a collapse, the share of requests that succeed changes by at most as much as the load does.
     const isNearThreshold = Math.max(...availability) - Math.min(...availability) > 3 * this.#plan.loadMargin;
     if (isNearThreshold) return NEAR_THRESHOLD;
-    return this.#plan.hasPool === true && Math.min(...availability) < MIN_POOL_AVAILABILITY
-      ? "requests fail in the scaled runs, but may not at full size, because its load balancer makes a larger fleet queue less"
+    return this.#plan.scales[1].hasPool === true && Math.min(...availability) < MIN_POOL_AVAILABILITY
+      ? "requests fail in the scaled runs but may succeed at full size, because queues behind this load balancer shorten as the fleet grows"
       : undefined;
   }
 
@@ -286,11 +289,13 @@ export class ScaledRun implements Experiment {
       meanInterval(createTally(values.slice(from, from + seeds)), CONFIDENCE)!,
     );
     const { value, high } = larger!;
-    const { size, rounding } = scales[1];
+    const { size, rounding, hasPool } = scales[1];
     const sensitivity = Math.max(...values.slice(2 * seeds).map((one) => Math.abs(one - value))) / loadMargin;
+    const atLessLoad = values[2 * seeds]! / (isProportional ? 1 - loadMargin : 1);
+    const poolError = hasPool ? POOL_ERROR_FACTOR * Math.abs(value - atLessLoad) : 0;
     const error =
       (high - value) * Math.sqrt(1 + seeds * size) +
-      sizeError(scales, value - smaller!.value) +
+      Math.max(sizeError(scales, value - smaller!.value), poolError) +
       sensitivity * rounding;
     const { inFlight = 0, requests = 0 } = rows[seeds]!.coverage?.[text] ?? {};
     return {

@@ -73,7 +73,7 @@ const NEGLIGIBLE_ROUNDING = 0.002;
 const MARGIN = 0.1;
 /**
  * The transition from passing to failing sharpens as a fleet grows, and its midpoint can move by about this fraction of
- * the width that it loses. If the transition is wide, the noise of the two searches can hide that shift. The
+ * the decrease in width. If the transition is wide, the noise of the two searches can hide that shift. The
  * fraction is empirical: it covers the shifts of the fleets with a load spike in bench/models/fleets.ts.
  */
 const SHIFT_PER_WIDTH = 0.5;

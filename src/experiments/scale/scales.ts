@@ -14,16 +14,16 @@ export interface Scale {
   readonly fleets: readonly { readonly name: string; readonly size: number; readonly fullSize: number }[];
   /** The largest relative change in the load per replica that results from rounding the sizes of the fleets. */
   readonly rounding: number;
+  /** Set if any fleet is pooled. See `Fleet.isPooled`. */
+  readonly hasPool?: true;
 }
 
 /** The smaller scale, and the larger one from which the results are reported. */
 export type ScalePair = readonly [smaller: Scale, larger: Scale];
 
-/**
- * The minimum number of replicas of a service with `auto`, and of requests that they serve at a time. The latter also
- * applies to any scale of a pooled fleet, because `sizeError` is too low for smaller pools.
- */
+/** The minimum number of replicas of a service with `auto`. */
 const AUTO_REPLICAS = 5;
+/** The minimum number of slots of a service with `auto`, and of a pooled fleet at any scale. */
 const MIN_SLOTS = 16;
 /** The preferred ratio of the two scales, and the ratio to use if the larger scale would exceed `MAX_SIZE`. */
 const RATIOS = [3, 2];
@@ -110,7 +110,13 @@ function nearestScale(fleets: readonly Fleet[], size: number, maxRounding: numbe
     }));
     const errors = sizes.map((one) => Math.abs((one.size * smallest) / (one.fullSize * count) - 1));
     const rounding = Math.max(...errors);
-    if (rounding <= maxRounding) return { size: exact, fleets: sizes, rounding };
+    if (rounding <= maxRounding)
+      return {
+        size: exact,
+        fleets: sizes,
+        rounding,
+        ...(fleets.some(({ isPooled }) => isPooled) && { hasPool: true }),
+      };
   }
   return undefined;
 }
@@ -121,9 +127,11 @@ function nearestScale(fleets: readonly Fleet[], size: number, maxRounding: numbe
  *
  * This is Richardson extrapolation, used as an error estimate. It assumes that the effect of a finite size shrinks at
  * least as fast as one over the square root of the size, as it does for a pool of servers (Halfin & Whitt, "Heavy-traffic
- * limits for queues with many exponential servers", 1981).
+ * limits for queues with many exponential servers", 1981). A pool reaches that rate only when it is large, so for a
+ * pooled fleet the assumed rate is the fourth root.
  */
 export function sizeError([smaller, larger]: ScalePair, difference: number): number {
-  const [from, to] = [1 / Math.sqrt(smaller.size), 1 / Math.sqrt(larger.size)];
+  const effectAt = ({ size, hasPool }: Scale): number => 1 / Math.sqrt(hasPool ? Math.sqrt(size) : size);
+  const [from, to] = [effectAt(smaller), effectAt(larger)];
   return (Math.abs(difference) * (to - 1)) / (from - to);
 }

@@ -41,7 +41,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     hasRange &&
       "A range extends from the best case (cache hits, full batches, the fastest replica, calls that timeouts cut short) to the worst case.",
     resources.some(({ isLowerBound }) => isLowerBound) &&
-      `${hasClosedLoop ? "~" : "≥"} marks a resource that is held while requests wait for another one. Queueing raises its ${hasClosedLoop ? "demand" : "utilization"}.`,
+      `${hasBounds(estimate) ? "≥" : "~"} marks a resource that is held while requests wait for another one. Queueing raises its ${hasBounds(estimate) ? "utilization" : "demand"}.`,
     resources.some(({ resource }) => resource === "rateLimit") &&
       "The demand of a rate limit is the time in which it admits one request: 1 divided by its rate.",
     ...resources.map(
@@ -55,7 +55,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   ];
   return {
     headline: formatHeadline(estimate),
-    rows: resources.map((row) => formatRow(row, hasClosedLoop)),
+    rows: resources.map((row) => formatRow(row, estimate)),
     notes: notes.filter((note) => note !== false),
     ...(simulated && {
       simulated: `Simulated values are means over ${simulated.isComplete ? "the run's" : "the unfinished run's first"} ${formatInstant(simulated.untilUs)}, including any faults, retries and changes in load.`,
@@ -63,9 +63,15 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   };
 }
 
-function formatHeadline({ bottleneck, resources, omitted, hasClosedLoop }: CapacityEstimate): string {
+/** Returns false if a utilization can be below its estimate, because of a closed loop or an omitted setting. */
+function hasBounds({ hasClosedLoop, omitted }: CapacityEstimate): boolean {
+  return !hasClosedLoop && omitted.length === 0;
+}
+
+function formatHeadline(estimate: CapacityEstimate): string {
+  const { bottleneck, resources, omitted } = estimate;
   if (bottleneck !== undefined) {
-    const { system, resource, utilization } = formatRow(bottleneck, hasClosedLoop);
+    const { system, resource, utilization } = formatRow(bottleneck, estimate);
     return `Estimated bottleneck: ${system} (${resource}), at ${utilization} utilization${omitted.length === 0 ? "" : " (incomplete; see the notes)"}`;
   }
   const unknown = resources.find(({ resource, utilization }) => resource !== undefined && !utilization);
@@ -78,10 +84,9 @@ function formatHeadline({ bottleneck, resources, omitted, hasClosedLoop }: Capac
     : "No estimate: no client sends a steady load";
 }
 
-function formatRow(row: ResourceEstimate, hasClosedLoop: boolean): CapacityRow {
+function formatRow(row: ResourceEstimate, estimate: CapacityEstimate): CapacityRow {
   const { system, resource, load, demandUs, utilization, simulated } = row;
-  // In a closed loop, queueing raises the demand but lowers the load, so their product has no bound.
-  const isLowerBound = row.isLowerBound === true && !hasClosedLoop;
+  const isLowerBound = row.isLowerBound === true && hasBounds(estimate);
   const prefix = isLowerBound ? "≥ " : row.isLowerBound === true ? "~ " : "";
   const headroom = (used: number): string =>
     1 / used - 1 > MAX_HEADROOM ? `> ${percent(MAX_HEADROOM)}` : percent(1 / used - 1);

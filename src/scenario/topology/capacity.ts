@@ -21,7 +21,7 @@ import type { Scenario } from "../scenario.ts";
 import { clientGroupsOf, sparesOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { latencyOf, mayOftenExceed, attemptLimitUs, truncate } from "./timeouts.ts";
 
-/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio, batching or timeouts. */
+/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio, batching, timeouts or the replica. */
 export type Bounds = readonly [low: number, high: number];
 
 /** The estimate for one resource, over all replicas of its system. */
@@ -41,7 +41,7 @@ export interface ResourceEstimate {
   readonly whyUnknown?: string;
   /**
    * Whether the resource is held while requests wait for another one, so that queueing adds to its demand. The
-   * utilization is then a lower bound too, unless queueing also lowers the load (`hasClosedLoop`).
+   * utilization is then a lower bound too, unless the estimate has a closed loop or omitted settings.
    */
   readonly isLowerBound?: boolean;
   /** The means over a run, including its faults and retries. Some resources have no measured utilization. */
@@ -53,7 +53,7 @@ export interface CapacityEstimate {
   readonly resources: readonly ResourceEstimate[];
   /** The resource with the highest utilization. Absent if there is no load, or if the estimate cannot tell. */
   readonly bottleneck?: ResourceEstimate;
-  /** Whether some clients wait for a response before their next request. Their load is an upper bound. */
+  /** Whether some clients wait for a response before their next request. Their load depends on the latency. */
   readonly hasClosedLoop: boolean;
   /** The settings of the scenario that can change the result, but that the estimate does not account for. */
   readonly omitted: readonly string[];

@@ -71,15 +71,23 @@ it("finds the same owner on a hash ring as a scan does, with few or many members
       Array.from({ length: 160 }, (_, at) => [hashText(`${name}-${at}`), index] as const),
     )
     .sort(([a], [b]) => a - b);
-  const point = fc.oneof(fc.nat(2 ** 32 - 1), fc.constantFrom(...points.map(([at]) => at)));
+  const point = fc.oneof(
+    fc.nat(2 ** 32 - 1),
+    fc.constant(2 ** 32 - 1),
+    fc.constantFrom(...points.map(([at]) => at)),
+  );
   fc.assert(
-    fc.property(fc.uniqueArray(fc.nat(29), { minLength: 1 }), point, (members, key) => {
-      const idle = { isOpen: true, isWarming: false, weight: 1, load: 0, pass: 0 };
-      const pool = createPool(Array.from(names.keys()), (index) =>
-        members.includes(index) ? idle : undefined,
-      );
-      const own = points.filter(([, index]) => members.includes(index));
-      expect(ring.lookup(key, pool)).toBe((own.find(([at]) => at >= key) ?? own[0]!)[1]);
-    }),
+    fc.property(
+      fc.oneof(...[5, 30].map((maxLength) => fc.uniqueArray(fc.nat(29), { minLength: 1, maxLength }))),
+      point,
+      (members, key) => {
+        const idle = { isOpen: true, isWarming: false, weight: 1, load: 0, pass: 0 };
+        const pool = createPool(Array.from(names.keys()), (index) =>
+          members.includes(index) ? idle : undefined,
+        );
+        const own = points.filter(([, index]) => members.includes(index));
+        expect(ring.lookup(key, pool)).toBe((own.find(([at]) => at >= key) ?? own[0]!)[1]);
+      },
+    ),
   );
 });
