@@ -322,15 +322,14 @@ it.each(["cpuPerEvent: 1ms", "disk: { fsyncLatency: 1ms }"])(
 );
 
 it.each([
-  ["an open loop", "", "rate: 10/s", "≥"],
-  ["a closed loop, whose load falls when it queues", "", "count: 10, thinkTime: 1s", "~"],
-  ["errors that skip the call", ", errorRate: 50%", "rate: 10/s", "~"],
-])("marks the utilization of a blocking caller with %s", (_, option, load, mark) => {
-  const estimate = estimateOf(
-    `api: { concurrency: 10, calls: db${option} }, ${DB}`,
-    `u: { calls: api, ${load} }`,
-  );
-  expect(describeCapacity(estimate).rows[0]!.utilization[0]).toBe(mark);
+  ["", []],
+  [", queueSize: 0", ["the time that callers save when db rejects requests"]],
+  [", rateLimit: 20/s", ["the time that callers save when db rejects requests"]],
+])("marks the estimate for a caller of an overloaded service%s", (limit, omitted) => {
+  const services = `api: { concurrency: 10, serviceTime: 1ms, calls: db, policy: {} }, db: { concurrency: 2, serviceTime: 100ms${limit} }`;
+  const estimate = estimateOf(services, "u: { calls: api, rate: 200/s, policy: {} }");
+  expect(estimate.omitted).toEqual(omitted);
+  expect(describeCapacity(estimate).rows[0]).toMatchObject({ utilization: "~ 206%", headroom: "~ -51%" });
 });
 
 it("measures the resources of services, load balancers and brokers in a run", () => {

@@ -78,7 +78,7 @@ it.each(scenarios)("%s: the estimate agrees with a run, or states what it omits"
     expectWithin(
       since(before?.utilization, row.simulated!.utilization),
       estimate.hasClosedLoop ? 0 : row.utilization[0],
-      row.isLowerBound === true ? 1 : row.utilization[1],
+      row.includesWaiting === true ? 1 : row.utilization[1],
     );
   }
 });

@@ -31,7 +31,7 @@ export interface ResourceUse {
   readonly units: number;
   readonly timeUs: number;
   /** Whether the unit stays held while the request waits for another resource, so that queueing adds to the time. */
-  readonly isLowerBound: boolean;
+  readonly includesWaiting: boolean;
 }
 
 /** The estimate adds the CPU time for receiving the request. Every other event needs `call`, `event` or `sync`. */
@@ -93,10 +93,10 @@ export function scaleDemand({ latencyUs, variance = 0, uses, calls }: Demand, fa
 export function holding(body: Demand, resource: string, units: number | undefined, timeUs?: number): Demand {
   if (units === undefined) return body;
   const canWait = body.calls.length > 0 || body.uses.some((one) => one.units < Infinity);
-  const isLowerBound = timeUs === undefined && canWait;
+  const includesWaiting = timeUs === undefined && canWait;
   return {
     ...body,
-    uses: [...body.uses, { resource, units, timeUs: timeUs ?? body.latencyUs, isLowerBound }],
+    uses: [...body.uses, { resource, units, timeUs: timeUs ?? body.latencyUs, includesWaiting }],
   };
 }
 

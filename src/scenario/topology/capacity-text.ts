@@ -40,8 +40,8 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     "Headroom is the growth in load at which a resource saturates.",
     hasRange &&
       "A range extends from the best case (cache hits, full batches, the fastest replica, calls that timeouts cut short) to the worst case.",
-    resources.some(({ isLowerBound }) => isLowerBound) &&
-      `${hasBounds(estimate) ? "≥" : "~"} marks a resource that is held while requests wait for another one. Queueing raises its ${hasBounds(estimate) ? "utilization" : "demand"}.`,
+    resources.some(({ includesWaiting }) => includesWaiting) &&
+      "~ marks a resource that is held while requests wait for another one. Queueing there raises its demand, and rejections lower it.",
     resources.some(({ resource }) => resource === "rateLimit") &&
       "The demand of a rate limit is the time in which it admits one request: 1 divided by its rate.",
     ...resources.map(
@@ -55,7 +55,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   ];
   return {
     headline: formatHeadline(estimate),
-    rows: resources.map((row) => formatRow(row, estimate)),
+    rows: resources.map(formatRow),
     notes: notes.filter((note) => note !== false),
     ...(simulated && {
       simulated: `Simulated values are means over ${simulated.isComplete ? "the run's" : "the unfinished run's first"} ${formatInstant(simulated.untilUs)}, including any faults, retries and changes in load.`,
@@ -63,15 +63,9 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
   };
 }
 
-/** Returns false if a utilization can be below its estimate, because of a closed loop or an omitted setting. */
-function hasBounds({ hasClosedLoop, omitted }: CapacityEstimate): boolean {
-  return !hasClosedLoop && omitted.length === 0;
-}
-
-function formatHeadline(estimate: CapacityEstimate): string {
-  const { bottleneck, resources, omitted } = estimate;
+function formatHeadline({ bottleneck, resources, omitted }: CapacityEstimate): string {
   if (bottleneck !== undefined) {
-    const { system, resource, utilization } = formatRow(bottleneck, estimate);
+    const { system, resource, utilization } = formatRow(bottleneck);
     return `Estimated bottleneck: ${system} (${resource}), at ${utilization} utilization${omitted.length === 0 ? "" : " (incomplete; see the notes)"}`;
   }
   const unknown = resources.find(({ resource, utilization }) => resource !== undefined && !utilization);
@@ -84,23 +78,19 @@ function formatHeadline(estimate: CapacityEstimate): string {
     : "No estimate: no client sends a steady load";
 }
 
-function formatRow(row: ResourceEstimate, estimate: CapacityEstimate): CapacityRow {
+function formatRow(row: ResourceEstimate): CapacityRow {
   const { system, resource, load, demandUs, utilization, simulated } = row;
-  const isLowerBound = row.isLowerBound === true && hasBounds(estimate);
-  const prefix = isLowerBound ? "≥ " : row.isLowerBound === true ? "~ " : "";
+  const prefix = row.includesWaiting === true ? "~ " : "";
   const headroom = (used: number): string =>
     1 / used - 1 > MAX_HEADROOM ? `> ${percent(MAX_HEADROOM)}` : percent(1 / used - 1);
-  // The mean of a narrow range is not a lower bound.
-  const shown = isLowerBound && !isRange(utilization) ? utilization?.slice(0, 1) : utilization;
-  const used = `${prefix}${formatBounds(shown, percent)}`;
-  const left = formatBounds(shown?.toReversed(), headroom);
+  const used = `${prefix}${formatBounds(utilization, percent)}`;
   return {
     system,
     resource: resource ?? NONE,
     load: formatBounds(load, formatNumber),
     demand: formatBounds(demandUs, (us) => formatNumber(us / 1e3)),
     utilization: resource !== undefined && utilization === undefined ? "unknown" : used,
-    headroom: isLowerBound && !left.startsWith(">") ? `≤ ${left}` : left,
+    headroom: `${prefix}${formatBounds(utilization?.toReversed(), headroom)}`,
     simulatedLoad: simulated === undefined ? NONE : formatNumber(simulated.load),
     simulatedUtilization: simulated?.utilization === undefined ? NONE : percent(simulated.utilization),
     peak: resource === undefined ? undefined : (utilization?.[1] ?? Infinity),

@@ -39,11 +39,8 @@ export interface ResourceEstimate {
   readonly utilization?: Bounds;
   /** Why the utilization of the resource is unknown, as a clause without a final period. */
   readonly whyUnknown?: string;
-  /**
-   * Whether the resource is held while requests wait for another one, so that queueing adds to its demand. The
-   * utilization is then a lower bound too, unless the estimate has a closed loop or omitted settings.
-   */
-  readonly isLowerBound?: boolean;
+  /** Whether the resource is held while requests wait for another one, so that queueing there adds to its demand. */
+  readonly includesWaiting?: boolean;
   /** The means over a run, including its faults and retries. Some resources have no measured utilization. */
   readonly simulated?: { readonly load: number; readonly utilization?: number };
 }
@@ -82,7 +79,7 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
     const common = { system: nameOf(system), load: boundsOf(({ load }) => load * 1e6) };
     if (loaded.length === 0) return [common];
     const used = new Map(loaded.flatMap((flow) => Array.from(flow!.resources)));
-    const rows = Array.from(used, ([resource, { units, isLowerBound }]): ResourceEstimate => {
+    const rows = Array.from(used, ([resource, { units, includesWaiting }]): ResourceEstimate => {
       const utilization = boundsOf(({ resources: own }) => own.get(resource)?.utilization);
       if (utilization[1] === Infinity)
         return {
@@ -92,7 +89,7 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
           whyUnknown: "requests hold it for a time whose mean is infinite",
         };
       const demandUs = boundsOf(({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load, loaded);
-      return { ...common, resource, units, isLowerBound, demandUs, utilization };
+      return { ...common, resource, units, includesWaiting, demandUs, utilization };
     });
     rows.push(...unmodeledResources(system).map((row) => ({ ...common, ...row })));
     return rows.length === 0 ? [common] : rows;
@@ -149,7 +146,7 @@ interface Usage {
   readonly busy: number;
   readonly units: number;
   readonly utilization: number;
-  readonly isLowerBound: boolean;
+  readonly includesWaiting: boolean;
 }
 
 type Flows = ReadonlyMap<System, Flow>;
@@ -216,6 +213,8 @@ class FlowModel {
   /** For each system that can reject requests, the number of concurrent requests that it always admits. */
   readonly #admitted = new Map<System, number>();
   readonly #calls = new Map<System, readonly SystemCall[]>();
+  /** The names of the systems that other systems call. */
+  readonly #called = new Set<string | undefined>();
   readonly #callees = new Map<Demand["calls"][number]["request"], Visit>();
 
   constructor(scenario: Scenario, isBestCase: boolean, omitted: Set<string>) {
@@ -261,7 +260,14 @@ class FlowModel {
         for (const [visit, rate] of arrivals) settled.push([visit, factor * rate]);
       waiting = waiting.filter((one) => !isSlowed(one));
     }
-    return this.#flowsOf(settled);
+    const flows = this.#flowsOf(settled);
+    for (const [system, { resources }] of flows)
+      for (const [resource, { utilization }] of resources) {
+        const canReject = resource === "rateLimit" || (this.#admitted.get(system) ?? Infinity) < Infinity;
+        if (utilization > 1 && canReject && this.#called.has(system.name))
+          this.#omitted.add(`the time that callers save when ${nameOf(system)} rejects requests`);
+      }
+    return flows;
   }
 
   /** Returns the largest fraction of `added` that fits next to `fixed`, and the resource that limits it, if any. */
@@ -417,6 +423,7 @@ class FlowModel {
           else this.#omitted.add(`the cyclic calls from ${system.name!} to ${name}`);
           return NO_DEMAND;
         }
+        this.#called.add(name);
         const own = { ...sent };
         this.#callees.set(own, callee);
         return {
@@ -455,8 +462,8 @@ class FlowModel {
       for (const use of demand.uses.filter((one) => one.units < Infinity)) {
         const before = flow.resources.get(use.resource);
         const [busy, units] = [(before?.busy ?? 0) + (rate && rate * use.timeUs), use.units * replicas];
-        const isLowerBound = use.isLowerBound || before?.isLowerBound === true;
-        flow.resources.set(use.resource, { busy, units, utilization: busy / units, isLowerBound });
+        const includesWaiting = use.includesWaiting || before?.includesWaiting === true;
+        flow.resources.set(use.resource, { busy, units, utilization: busy / units, includesWaiting });
       }
     }
     return flows;
