@@ -49,7 +49,10 @@ const FEATURES: Readonly<Record<string, (shape: Shape) => Feature>> = {
   "message loss": () => ({ network: { loss: 0.005, latency: "1ms..5ms" } }),
   hedging: () => ({ policy: { retry: { maxAttempts: 1 }, hedging: { delay: "400ms", maxAttempts: 3 } } }),
   "shared cores": ({ concurrency }) => ({ service: { concurrency: 4 * concurrency, cores: concurrency } }),
-  contention: ({ concurrency }) => ({ service: { contention: { halfSpeedAt: 3 * concurrency } } }),
+  // The mean is the median times exp(σ² / 2).
+  "lognormal service time": () => ({
+    service: { serviceTime: `lognormal(${(MEAN_MS / 2.054).toFixed(2)}ms, 1.2)` },
+  }),
   slowdown: ({ faultMs }) => ({ fault: { "slow-node": "api", factor: 5, for: `${1.3 * faultMs}ms` } }),
   "load spike": ({ capacity, faultMs }) => ({
     fault: { load: "users", to: `${1.6 * capacity}/s`, for: `${faultMs}ms` },

@@ -1,4 +1,5 @@
 /** Describes how a program behaves in a scaled run, which simulates a fraction of the load on a fraction of the replicas. */
+import type { Distribution } from "../../kernel/index.ts";
 
 export interface Scaling {
   /**
@@ -8,6 +9,8 @@ export interface Scaling {
   readonly replicas: "divided" | "kept";
   /** The number of requests that one replica serves at a time. Default: 1. */
   readonly concurrency?: number;
+  /** The times for which requests occupy a replica. A scaled run is refused if any has a heavy tail. */
+  readonly serviceTimes?: readonly Distribution[];
   /** The system that each call goes to, for the calls that one request can make at the same time. */
   readonly parallelCalls?: readonly string[];
   /** The system over whose replicas each node spreads its requests evenly instead of at random, as round robin does. */

@@ -3,6 +3,7 @@
  * keeps state about its calls, as it is at full size. See docs/scaling.md.
  */
 import { sum } from "../../base/index.ts";
+import { meanUs, type Distribution } from "../../kernel/index.ts";
 import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED, type Scaling } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -20,6 +21,7 @@ import {
   type ClientGroup,
   type System,
 } from "../topology/systems.ts";
+import { varianceOf } from "../topology/timeouts.ts";
 
 /** Interchangeable replicas or clients, whose number must stay in proportion to the load. */
 export interface Fleet {
@@ -40,6 +42,13 @@ interface Findings {
 
 const NOT_UNIFORM = "the nodes are not uniform";
 const PER_LINK = "it applies to each pair of nodes, whose traffic changes with the size of the fleet";
+const HEAVY_TAIL =
+  "a service time has a heavy tail (its standard deviation exceeds twice its mean). One rare slow request can fail many others, and a smaller fleet may never see one";
+
+function hasHeavyTail(time: Distribution): boolean {
+  const mean = meanUs(time);
+  return mean === Infinity || Math.sqrt(varianceOf(time)) > 2 * mean;
+}
 
 /** Returns the fleets of a scenario, and an error for each part of it that does not scale. */
 export function findFleets(scenario: Scenario): {
@@ -136,6 +145,7 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
     problems: [
       ...scaling.obstacles.map(({ at, reason }) => refusal([...optionsAt, ...at], reason)),
       ...sharedLayers,
+      ...refuseIf(isFleet && scaling.serviceTimes?.some(hasHeavyTail) === true, path, HEAVY_TAIL),
       ...refuseIf(
         scaling.rotatesOver !== undefined && countRotating(scaling.rotatesOver, systems) > 1,
         nodesAt,
@@ -312,6 +322,8 @@ function faultProblems(fault: FaultEntry, path: Path, wholes: ReadonlySet<string
   if (part !== undefined)
     return [refusal(path, `it affects only "${part}", which would be a larger share of a smaller fleet`)];
   if ("slow-node" in fault) return refuseIf(fault.add > 0, [...path, "add"], NOT_VALIDATED);
+  if ("reconfigure" in fault && fault.to.serviceTime !== undefined && hasHeavyTail(fault.to.serviceTime))
+    return [refusal([...path, "to", "serviceTime"], HEAVY_TAIL)];
   return Object.keys("reconfigure" in fault ? fault.to : {}).flatMap((key) =>
     refuseIf(!RECONFIGURABLE.includes(key), [...path, "to", key], NOT_VALIDATED),
   );

@@ -47,7 +47,7 @@ export function latencyOf(distribution: Distribution): Required<Latency> {
   return { latencyUs: meanUs(distribution), variance: varianceOf(distribution) };
 }
 
-function varianceOf(distribution: Distribution): number {
+export function varianceOf(distribution: Distribution): number {
   const mean = meanUs(distribution);
   if (mean === Infinity) return Infinity;
   switch (distribution.kind) {

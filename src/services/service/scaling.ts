@@ -38,6 +38,10 @@ export function serviceScaling(options: ServiceOptions): Scaling {
   return {
     replicas: "divided",
     concurrency: Math.min(concurrency, cores, ...Object.values(pools).map(({ size }) => size)),
+    serviceTimes: [
+      options.serviceTime,
+      ...steps.flatMap((step) => (step.kind === "work" ? [step.serviceTime, step.serviceTimePerItem] : [])),
+    ].filter((time) => time !== undefined),
     parallelCalls: sites.flatMap(({ hasSiblings, edge }) => (hasSiblings ? edges[edge]!.to : [])),
     limits: [
       ...LIMITS.filter((name) => options[name] !== undefined),
@@ -66,7 +70,9 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       blocking: false,
       cancellable: false,
       cores: false,
-      contention: false,
+      contention:
+        options.contention !== undefined &&
+        "it lets each replica collapse on its own, and a larger fleet has more chances for that",
       pauses:
         options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",
       coldStart: options.coldStart !== undefined && NOT_VALIDATED,
