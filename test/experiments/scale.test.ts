@@ -142,7 +142,17 @@ describe("a scaled run", () => {
     const metrics = [{ text: "goodput", isProportional: true, spanS: 1_000 }];
     const source = { file: "", text: "", set: [] };
     const run = new ScaledRun(
-      { source, title: "", scales, loadMargin: 0.1, metrics, claims: [], omitted: {} },
+      {
+        source,
+        title: "",
+        durationS: 1_000,
+        failureUnits: Infinity,
+        scales,
+        loadMargin: 0.1,
+        metrics,
+        claims: [],
+        omitted: {},
+      },
       {},
     );
     run.take(
@@ -189,6 +199,20 @@ describe("a scaled run", () => {
     // At full size, a replica gets every 2,000th request. The gaps are 2.13 s ± 48 ms, so only 0.4% of them queue.
     expect(value).toBeGreaterThan(10_000);
     expect(value! - error!).toBeLessThan(150);
+  });
+
+  test("allows for whole replicas that fail unseen, if a replica can stay failed", async () => {
+    const set = {
+      services:
+        "{ api: { replicas: 300, concurrency: 8, pools: { db: 6 }, endpoints: { get: { pool: db, steps: [{ serviceTime: 10ms }] } } } }",
+      "clients.users": "{ calls: api, rate: 3000/s }",
+      "run.until": "10s",
+      metrics: "[operations-fail]",
+    };
+    const { metrics } = await runScaled(lossSystem, { set });
+    // Five runs have 15 replicas each, and a full-size run has 30,000 requests.
+    expect(metrics["availability"]).toMatchObject({ value: 1, error: expect.closeTo(3 / 75) as number });
+    expect(metrics["operations-fail"]!.error! / 30_000).toBeCloseTo(3 / 75, 2);
   });
 
   test("states the requests in flight that an estimate leaves out", async () => {

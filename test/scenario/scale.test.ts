@@ -159,6 +159,7 @@ test.each([
   ["services.api.serviceTime", '"mix(99.99% 10ms, 0.01% 30s)"', "heavy tail"],
   ["services.api.endpoints", '{ get: { serviceTime: "lognormal(10ms, 2)" } }', "heavy tail"],
   ["faults", '[{ at: 1s, reconfigure: api, to: { serviceTime: "pareto(10ms, 0.9)" } }]', "heavy tail"],
+  ["services.api.rateLimit", "{ rate: 20/s, blockDuration: 60s }", "collapse on its own"],
   ["services.api.contention", "{ halfSpeedAt: 8 }", "collapse on its own"],
 ])("refuses %s: %s, with which single replicas fail in rare clusters", (path, value, reason) => {
   const scaled = scale([[path, value]]);

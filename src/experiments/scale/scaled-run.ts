@@ -30,8 +30,11 @@ export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted
   /** The source to run. It has only the metrics and claims that scale. */
   readonly source: SweepSource;
   readonly title: string;
+  readonly durationS: number;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
+  /** The full size of the smallest fleet whose members can stay failed (see `Fleet.canStayFailed`), or Infinity. */
+  readonly failureUnits: number;
   readonly metrics: readonly {
     readonly text: string;
     readonly isProportional: boolean;
@@ -135,8 +138,12 @@ export function planScaledRun(
   return ok({
     source: { ...source, set: [...source.set, ...set] },
     title,
+    durationS: full.value.untilUs / 1e6,
     scales: scales.value,
     loadMargin,
+    failureUnits: Math.min(
+      ...fleets.value.map(({ size, canStayFailed }) => (canStayFailed ? size : Infinity)),
+    ),
     metrics: measured.value.metrics.map(({ name, text, fromUs = 0, toUs = full.value.untilUs }) => ({
       spanS: (toUs - fromUs) / 1e6,
       text,
@@ -311,9 +318,14 @@ export class ScaledRun implements Experiment {
     if (knownMetric(name)!.isEstimated) return value * HISTOGRAM_ERROR;
     // An event that no run saw may just be rare. By the rule of three, a mean of up to 3 events is plausible.
     const requests = sum(rows.map((row) => requestsIn(row, metric) ?? 0));
-    if (isFractionMetric(name)) return 3 / Math.max(3, requests);
+    const fullRuns = rows.length * this.#plan.scales[1].size;
+    // If a member of a fleet can stay failed, one event can affect all of that member's requests.
+    const share = Math.min(1, 3 / (fullRuns * this.#plan.failureUnits));
+    if (isFractionMetric(name)) return Math.max(share, 3 / Math.max(3, requests));
     if (!isProportionalMetric(name)) return 0;
-    const count = 3 / (rows.length * this.#plan.scales[1].size);
+    const total =
+      sum(rows.map((row) => requestsIn(row, "availability") ?? 0)) * (spanS / this.#plan.durationS);
+    const count = Math.max(3, share * total) / fullRuns;
     return knownMetric(name)!.unit === "per s" ? count / spanS : count;
   }
 }

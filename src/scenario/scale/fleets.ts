@@ -33,6 +33,8 @@ export interface Fleet {
   readonly concurrency?: number;
   /** Whether a load balancer spreads the requests so evenly that the replicas act like one pool. */
   readonly isPooled?: boolean;
+  /** Whether a rare event can make one member fail its requests for a long time, as an open circuit breaker does. */
+  readonly canStayFailed?: boolean;
 }
 
 interface Findings {
@@ -57,8 +59,12 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
+  const { network, faults } = document;
+  const isLossy =
+    [network, ...network.links].some(({ loss = 0 }) => loss > 0) ||
+    faults.some((fault) => "packet-loss" in fault);
   const findings = [
-    ...systems.map((system) => examineSystem(system, systems)),
+    ...systems.map((system) => examineSystem(system, systems, isLossy)),
     ...groups.map((group) => examineClients(group, scenario)),
   ];
   const wholes = new Set(["all", ...[...systems, ...groups].flatMap(({ name }) => name ?? [])]);
@@ -107,7 +113,8 @@ function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] 
   return condition ? [refusal(path, reason)] : [];
 }
 
-function examineSystem(system: System, systems: readonly System[]): Findings {
+/** @param isLossy - Whether messages are lost at random. A lost call can block its caller's slot. */
+function examineSystem(system: System, systems: readonly System[], isLossy: boolean): Findings {
   const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
   const entry = programs[settings.program]!;
   if (entry.scaling === undefined || "reason" in entry.scaling) {
@@ -140,6 +147,8 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
           size: replicas.length,
           concurrency: scaling.concurrency ?? 1,
           isPooled: countRotating(name, systems) > 0,
+          canStayFailed:
+            scaling.canStayFailed === true || (isLossy && entry.calls(settings.options).length > 0),
         }
       : undefined,
     problems: [
@@ -263,7 +272,9 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
   // The number of open-loop clients matters only if each one counts its own requests.
   const isFleet = "thinkTime" in keys || statefulLayers(policy).length > 0;
   return {
-    fleet: isFleet ? { name, path: sizeAt, size: group.count } : undefined,
+    fleet: isFleet
+      ? { name, path: sizeAt, size: group.count, canStayFailed: statefulLayers(policy).length > 0 }
+      : undefined,
     problems: [
       ...Object.entries(keys).flatMap(([key, value]) => {
         const reason = reasonFor(key, value);
