@@ -31,7 +31,7 @@ import { enterLayers, leaveLayers } from "./policy/layers.ts";
 import { callRandom, IMMEDIATELY, NO_RETRY, planRetry } from "./policy/plan-retry.ts";
 import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
-import { chooseNode, forgetNode, nextNode, replicasOf } from "./target.ts";
+import { chooseNode, forgetNode, nextNode, nodesOf, replicasOf } from "./target.ts";
 import { traceBulkhead, traceConnectionWait } from "./waits.ts";
 import { outcomeOf, sendCancel, sendRequest } from "./wire.ts";
 
@@ -89,7 +89,7 @@ function hedgingOf(caller: Caller, call: Call): CallPolicy["hedging"] {
 }
 
 function isSuppressed(caller: Caller, call: Call, mechanism: Mechanism): boolean {
-  return caller.ctx.suppresses(mechanism, replicasOf(edgeOf(caller, call), caller.ctx)[0]!);
+  return caller.ctx.suppresses(mechanism, nodesOf(edgeOf(caller, call), caller.ctx)[0]!);
 }
 
 /** Sends a hedged copy of the request, preferably to a node that has not yet received it. */

@@ -76,7 +76,7 @@ export function createRpcClient(
       idle: [],
       hint: undefined,
       configuration: 0,
-      home: options.ordinal % replicasOf({ options }, ctx).length,
+      home: options.ordinal % Math.max(1, replicasOf({ options }, ctx).length),
     })),
     calls: createSlab(),
     sessions: new Map(),

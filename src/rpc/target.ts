@@ -4,17 +4,25 @@ import { NO_NODE, type Context, type Message, type MessageStyle, type NodeId } f
 import { copiesOf, retriesOf, type Call, type Edge, type Target } from "./call.ts";
 import { callRandom } from "./policy/plan-retry.ts";
 
-/** Returns the replicas of the system that an edge calls, in order. Never empty. */
-export function replicasOf({ options: { to } }: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
+/** Returns the nodes of the system that an edge calls, in order. Never empty. */
+export function nodesOf({ options: { to } }: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
   return to === undefined ? ctx.replicas : ctx.resolve(to);
 }
 
+/** Like `nodesOf`, but returns only the members of a replica set. It can have none. */
+export function replicasOf(edge: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
+  const { to } = edge.options;
+  return (to === undefined ? undefined : ctx.membersOf(to)?.nodes) ?? nodesOf(edge, ctx);
+}
+
 /** Returns the node for a call's next attempt, on an edge without a selector. */
-export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId {
-  const { hint, options } = edge;
+export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none" {
   const target = targetOf(edge, call);
   const replicas = replicasOf(edge, ctx);
   if (call.pinned !== undefined) return call.pinned;
+  if (replicas.length === 0) return typeof target === "number" ? target : "none";
+  if (edge.hint !== undefined && positionOf(replicas, edge.hint) < 0) setLeaderHint(edge, undefined);
+  const { hint, options } = edge;
   if (call.node === NO_NODE) return firstNode(edge, target, replicas, call.nodeDraw);
   const retryTarget = options.policy.retry?.target;
   const { hops, lastError, failedNodes } = retriesOf(call);
@@ -35,7 +43,7 @@ function firstNode(
   random: number,
 ): NodeId {
   if (typeof target === "number") return target;
-  if (target === "sticky") return replicas[home]!;
+  if (target === "sticky") return replicas[home % replicas.length]!;
   if (target === "named") return hint ?? replicas[0]!;
   const randomReplica = replicas[Math.floor(random * replicas.length)]!;
   return target === "random" ? randomReplica : (hint ?? randomReplica);
@@ -67,7 +75,8 @@ export function nextNode(
     for (const one of skipped) if (one <= distance) distance++;
     return replicas[(index + 1 + distance) % length]!;
   }
-  const step = target === "random" ? 1 + Math.floor(random * (replicas.length - 1)) : 1;
+  const others = index < 0 ? length : length - 1;
+  const step = target === "random" ? 1 + Math.floor(random * others) : 1;
   return replicas[(index + step) % replicas.length]!;
 }
 
@@ -86,7 +95,7 @@ export function setLeaderHint(edge: Edge, node: NodeId | undefined): void {
 export function forgetNode(edge: Edge, node: NodeId, ctx: Context): void {
   const replicas = replicasOf(edge, ctx);
   if (edge.hint === node) setLeaderHint(edge, undefined);
-  if (replicas[edge.home] === node) edge.home = (edge.home + 1) % replicas.length;
+  if (replicas[edge.home % replicas.length] === node) edge.home = (edge.home + 1) % replicas.length;
 }
 
 function targetOf({ options: { target, reads } }: Edge, { isReadOnly }: Call): Target {

@@ -3,6 +3,7 @@ import {
   clone,
   createDigest,
   formatDigest,
+  groupBy,
   mixString,
   mixValue,
   recordOf,
@@ -12,6 +13,7 @@ import { Kernel, NO_CAUSE, Trace, type KernelCheckpoint, type TraceLevel } from 
 import { readClock } from "./node/clock.ts";
 import { ConnectionTable, type ConnectionsCheckpoint } from "./network/connection-table.ts";
 import { sendConnected } from "./network/connections.ts";
+import type { Members } from "./node/control.ts";
 import type { DiskSpec } from "./node/disk.ts";
 import { dispatchNextEvent } from "./dispatch.ts";
 import { markCopy } from "./network/message-outcome.ts";
@@ -93,6 +95,7 @@ export interface Checkpoint {
   readonly monitors: ReturnType<Monitors["checkpoint"]>;
   readonly recorded: RecorderCheckpoint;
   readonly conditionCount: number;
+  readonly members: ReadonlyMap<string, Members>;
   readonly samples: SavedSamples;
   readonly livelock: LivelockCheckpoint;
 }
@@ -126,6 +129,8 @@ export class Cluster {
   readonly observer: Observer | undefined;
   /** Whether any invariant is being checked. */
   readonly checksInvariants: boolean;
+  /** The member list of each replica set, by system. */
+  readonly members = new Map<string, Members>();
   /** The number of IDs assigned to faults so far. A network fault's `Condition` uses the same ID. */
   conditionCount = 0;
   /** The node of the last event that was not a fault. */
@@ -155,6 +160,9 @@ export class Cluster {
     this.observer = this.recorder.observer;
     this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;
     this.nodes = this.#createNodes(streamSource);
+    const initial = this.nodes.filter(({ phase }) => phase === "ready");
+    for (const [system, nodes] of groupBy(initial, (node) => node.spec.group!))
+      this.members.set(system, { revision: 0, nodes: nodes.map(({ id }) => id) });
     this.contexts = this.nodes.map(({ context }) => context);
     this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges, spec.summedFleets);
     this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
@@ -192,6 +200,7 @@ export class Cluster {
     const cluster = new Cluster(spec, kernel, recording, template);
     planFaults(cluster, -1);
     for (const node of cluster.nodes) {
+      if (node.phase === "gone") continue;
       cluster.kernel.queue.scheduleRanked(0, node.id - FAULT_SEQUENCES, {
         kind: EventKind.start,
         node: node.id,
@@ -225,6 +234,7 @@ export class Cluster {
     cluster.monitors.restore(checkpoint.monitors);
     cluster.recorder.restore(checkpoint.recorded);
     cluster.conditionCount = checkpoint.conditionCount;
+    for (const [system, members] of checkpoint.members) cluster.members.set(system, members);
     cluster.samples.restore(checkpoint.samples);
     cluster.#livelockDetector.restore(checkpoint.livelock, checkpoint.events);
     registerAll(cluster);
@@ -343,6 +353,7 @@ export class Cluster {
       monitors: this.monitors.checkpoint(),
       recorded: this.recorder.checkpoint(),
       conditionCount: this.conditionCount,
+      members: new Map(this.members),
       samples: this.samples.checkpoint(),
       livelock: this.#livelockDetector.checkpoint(),
     };
@@ -350,9 +361,10 @@ export class Cluster {
 
   /** Returns a copy in which every crashed node has just restarted from its disk, or this cluster if no node is down. For inspection only. */
   withAllRestarted(): Cluster {
-    if (this.nodes.every(({ status }) => status !== "down")) return this;
+    const isCrashed = ({ status, phase }: Node): boolean => status === "down" && phase !== "gone";
+    if (!this.nodes.some(isCrashed)) return this;
     const copy = Cluster.restore(this.spec, this.kernel.seed, this.checkpoint(), new Trace("off"));
-    for (const node of copy.nodes) restart(copy, node);
+    for (const node of copy.nodes.filter(isCrashed)) restart(copy, node);
     return copy;
   }
 

@@ -9,6 +9,7 @@
  * be the cause, so the app imports the rest and tries again.
  */
 import { err, ok, type Result } from "../base/index.ts";
+import { controllers } from "../controllers/index.ts";
 import { protocols } from "../protocols/index.ts";
 import type { ProgramEntry, ProgramLoader, ProgramRegistry } from "../runtime/index.ts";
 import { DEFAULT_PROGRAM, services } from "../services/index.ts";
@@ -23,7 +24,7 @@ export interface CustomProgram {
   readonly name: string;
 }
 
-let active: ProgramRegistry = { ...protocols, ...services };
+let active: ProgramRegistry = { ...protocols, ...services, ...controllers };
 const loadedEntries = new Map<ProgramLoader, ProgramEntry>();
 /**
  * Caches the value of `programs` for each registry until more programs are loaded. The object's identity must stay

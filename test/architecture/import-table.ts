@@ -11,7 +11,7 @@ interface Layer {
   readonly packages: readonly string[] | "any";
 }
 
-const programs = ["protocols", "services", "workloads"];
+const programs = ["protocols", "services", "controllers", "workloads"];
 const belowScenario = ["base", "history", "kernel", "runtime", "metrics", "rpc", ...programs, "checkers"];
 const belowFrontEnds = [...belowScenario, "checkers/report", "scenario", "experiments", "session"];
 
@@ -25,6 +25,7 @@ const table: Record<string, Layer> = {
   rpc: { layers: ["base", "runtime"], packages: ["zod"] },
   protocols: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
   services: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
+  controllers: { layers: ["base", "runtime", "rpc"], packages: ["zod"] },
   workloads: { layers: ["base", "runtime", "rpc", "history"], packages: ["zod"] },
   checkers: { layers: ["base", "history"], packages: [] },
   "checkers/report": { layers: ["base", "history", "checkers"], packages: [] },

@@ -1,4 +1,4 @@
-import { foldList } from "../../base/index.ts";
+import { BugError, foldList } from "../../base/index.ts";
 import {
   Groups,
   issueSync,
@@ -82,16 +82,21 @@ export class RecordingContext implements Context {
     return this.#environment.nodes[node]?.program.server?.cancels === true;
   }
 
-  /**
-   * Always false. In a simulation, a spare is a node that is listed in `initiallyDown`, but the model checker ignores
-   * that setting and starts every node.
-   */
   suppresses(): boolean {
     return false;
   }
 
+  /** Always false, because the model checker ignores `initiallyDown` and starts every node. */
   isStoppedSpare(): boolean {
     return false;
+  }
+
+  membersOf(): undefined {
+    return undefined;
+  }
+
+  get control(): never {
+    throw new BugError("the model checker does not support controllers");
   }
 
   /** Always empty, because only metrics need these calls and the model checker computes no metrics. */

@@ -124,6 +124,16 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         cluster.recorder.unusedFaults.set(id, NOT_APPLIED);
       return affectNodes(nodes, fault.nodes, (node) => reconfigureNode(node, fault.settings, id));
     }
+    case "scale":
+    case "deploy": {
+      const { affectedLabel: _, ...impact } = onNodes(
+        cluster,
+        fault.nodes,
+        ({ status, program, state, context }) =>
+          status === "up" && program.controller!.onAction(state, fault, context),
+      );
+      return impact;
+    }
     case "admin":
       return sendCommand(cluster, fault);
     case "operation":
@@ -302,7 +312,7 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
   const ids = new Set(healed.map((condition) => condition.id));
   cluster.network.removeConditions((condition) => ids.has(condition.id));
   if (what === "all") {
-    const isHealed = ({ kind }: Outage): boolean => kind !== "down" && kind !== "paused" && kind !== "load";
+    const isHealed = ({ kind }: Outage): boolean => !["down", "stopped", "paused", "load"].includes(kind);
     for (const node of cluster.nodes) {
       for (const outage of node.outages) if (isHealed(outage)) ids.add(outage.id);
       endOutages(cluster, node, isHealed);
@@ -334,7 +344,7 @@ function undo(cluster: Cluster, effect: Effect): void {
 function startOutage(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
   let isRedundant = outage.kind === "down";
   const impact = onNodes(cluster, selector, (node) => {
-    isRedundant &&= node.status === "down";
+    isRedundant &&= node.outages.some(({ kind }) => kind === "down");
     return addOutage(cluster, node, outage);
   });
   // Crashing nodes that are already down changes nothing, so record this fault as having had no effect. If the earlier

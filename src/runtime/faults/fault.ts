@@ -90,8 +90,15 @@ export type Fault =
   | ({ readonly do: "operation"; readonly nodes: Selector } & Operation)
   /** Switches all later random numbers to a different seed. */
   | { readonly do: "reseed"; readonly seed: string }
+  | ControllerAction
   | MessageFault
   | StepFault;
+
+/** A change to a replica set. `nodes` selects the controller of the service `system`. */
+export type ControllerAction = { readonly nodes: Selector; readonly system: string } & (
+  | { readonly do: "scale"; readonly replicas: number }
+  | { readonly do: "deploy"; readonly version: string; readonly strategy: object }
+);
 
 /** A client operation on a store, as it appears in a history. */
 export interface Operation {
@@ -218,6 +225,10 @@ function describeAction(fault: Fault): string {
       return `cut ${formatSelector(fault.from)} to ${formatSelector(fault.to)}`;
     case "heal":
       return `heal ${fault.what}`;
+    case "scale":
+      return `scale ${fault.system} to ${fault.replicas}`;
+    case "deploy":
+      return `deploy ${fault.system} ${fault.version}`;
     case "reseed":
       return `reseed ${fault.seed}`;
     case "slow-link":

@@ -9,7 +9,8 @@ import { markUsed } from "./unused-faults.ts";
 
 /**
  * The effect of one active fault on one node, as plain data. `id` is the ID of that fault. The kind `lie` is a disk
- * that acknowledges writes without persisting them, and `cost` is a slow CPU.
+ * that acknowledges writes without persisting them, and `cost` is a slow CPU. `stopped` is not due to a fault: the
+ * node's controller has not started its process.
  *
  * Faults may overlap. Each kind of effect lasts until the last fault of that kind ends.
  */
@@ -23,6 +24,7 @@ export type Outage =
        */
       readonly takeover?: { readonly timeUs: number; readonly reason: string };
     }
+  | { readonly id: number; readonly kind: "stopped" }
   | { readonly id: number; readonly kind: "drift"; readonly ppm: number }
   | { readonly id: number; readonly kind: "cost"; readonly costUs: number; readonly factor: number }
   | {
@@ -55,10 +57,16 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
   }
-  if (outage.kind === "down") crash(cluster, node);
+  if (outage.kind === "down") notifyController(cluster, node);
+  if (outage.kind === "down" || outage.kind === "stopped") crash(cluster, node);
   else if (outage.kind === "paused") pause(cluster, node);
   else apply(cluster, node, outage.kind);
   return true;
+}
+
+/** Tells a node's controller, if it has one, that the node has failed or recovered. */
+function notifyController({ nodes }: Cluster, { spec: { slot } }: Node): void {
+  if (slot !== undefined) execute(nodes[slot.controller]!, { kind: "node-change" });
 }
 
 /** Whether a product of factors is 1, apart from rounding errors. */
@@ -109,8 +117,11 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
   const isActive = node.outages.some((outage) => outage.kind === kind);
   switch (kind) {
     case "down":
-      if (isActive) takeOver(cluster, node, kind);
-      else restart(cluster, node);
+    case "stopped":
+      if (kind === "down") notifyController(cluster, node);
+      if (kind === "down" && isActive) takeOver(cluster, node, kind);
+      else if (!node.outages.some((one) => one.kind === "down" || one.kind === "stopped"))
+        restart(cluster, node);
       return;
     case "paused":
       if (!isActive) resume(cluster, node);

@@ -1,6 +1,7 @@
 import { isLeadingRole } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { SELECTOR_KEYWORDS, type Selector } from "./fault.ts";
+import type { ReplicaSlot } from "../node/control.ts";
 import type { Node } from "../node/node.ts";
 
 /** Returns the nodes that a selector currently matches, in selector order and without duplicates. */
@@ -65,7 +66,7 @@ export function isRandom(token: string): boolean {
 }
 
 /**
- * Resolves one selector term, such as `n1`, `leader`, `store` or `store.leader`. For `random`, returns the candidates.
+ * Resolves one selector term, such as `n1`, `leader`, `store`, `store.leader`, `shop.v2` or `zone.a`. For `random`, returns the candidates.
  */
 function resolveTerm(cluster: Cluster, token: string): readonly Node[] {
   if (SELECTOR_KEYWORDS.includes(token)) {
@@ -77,7 +78,16 @@ function resolveTerm(cluster: Cluster, token: string): readonly Node[] {
   const dot = token.indexOf(".");
   const group = dot < 0 ? token : token.slice(0, dot);
   const members = cluster.nodes.filter(({ spec }) => spec.group === group);
-  return dot < 0 ? members : resolveRole(members, token.slice(dot + 1));
+  const part = token.slice(dot + 1);
+  if (dot < 0 || SELECTOR_KEYWORDS.includes(part)) return dot < 0 ? members : resolveRole(members, part);
+  return cluster.nodes.filter(
+    ({ spec }) => spec.slot !== undefined && selectorsOfSlot(spec.group!, spec.slot).includes(token),
+  );
+}
+
+/** Returns the selectors for the version and the zone of a node of a replica set. */
+export function selectorsOfSlot(system: string, { version, zone }: ReplicaSlot): string[] {
+  return [`${system}.${version}`, ...(zone === undefined ? [] : [`zone.${zone}`])];
 }
 
 function resolveRole(members: readonly Node[], token: string): readonly Node[] {

@@ -131,7 +131,8 @@ export function resume(cluster: Cluster, node: Node): void {
 /** A change that a fault makes to a running program. */
 export type Command =
   | { readonly kind: "reconfigure"; readonly to: Readonly<Record<string, unknown>> }
-  | { readonly kind: "load"; readonly load: Load | undefined };
+  | { readonly kind: "load"; readonly load: Load | undefined }
+  | { readonly kind: "node-change" };
 
 /** Runs the command's handler. A paused node runs no code, so it defers the command until it resumes. */
 export function execute(node: Node, command: Command): void {
@@ -139,6 +140,7 @@ export function execute(node: Node, command: Command): void {
   if (status === "down") return;
   if (status === "paused") node.deferred = [...node.deferred, command];
   else if (command.kind === "reconfigure") program.config!.onReconfigure!(state, command.to, context);
+  else if (command.kind === "node-change") program.controller!.onNodeChange(state, context);
   else program.client!.onLoad!(state, command.load, context);
 }
 

@@ -2,6 +2,7 @@ import { clone, type DenseMap } from "../../base/index.ts";
 import type { EventFields, RandomStream } from "../../kernel/index.ts";
 import { createClock, INITIAL_WORK_CLOCK, type Clock, type WorkClock } from "./clock.ts";
 import type { Cluster } from "../cluster.ts";
+import { STOPPED, type ReplicaPhase, type ReplicaSlot } from "./control.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
 import type { Groups } from "../groups.ts";
 import type { Command } from "./lifecycle.ts";
@@ -61,6 +62,8 @@ export interface NodeSpec {
   readonly historyMismatch?: string;
   /** Set for a spare: a replica that starts out down. The fault schedule crashes it at time 0. */
   readonly isSpare?: true;
+  /** Set for a node of a replica set. `controller` is the ID of the node that starts and stops it. */
+  readonly slot?: ReplicaSlot & { readonly controller: number };
   /** The node's disk. Default: the cluster's disk spec. */
   readonly disk?: DiskSpec;
   readonly clockOffsetUs?: number;
@@ -151,6 +154,8 @@ export interface NodeState {
   hadQueuedTimer: boolean;
   /** Settings changed by `reconfigure` faults. Like a configuration file, they survive a restart. */
   changed?: Readonly<Record<string, unknown>> | undefined;
+  /** Set for a node of a replica set. */
+  phase?: ReplicaPhase | undefined;
 }
 
 /** A node of a running cluster: its state, and the resources that its handlers use. */
@@ -199,6 +204,7 @@ export class Node implements NodeState {
   firedTimerMask = 0;
   hadQueuedTimer = false;
   changed: Readonly<Record<string, unknown>> | undefined;
+  phase: ReplicaPhase | undefined;
 
   constructor(
     cluster: Cluster,
@@ -220,6 +226,10 @@ export class Node implements NodeState {
     this.workTimerMask = workTimers.reduce((mask, name) => mask | (1 << timers.indexOf(name)), 0);
     this.clock = createClock(spec.clockOffsetUs, spec.driftPpm);
     this.context = new NodeContext(cluster, this, groups);
+    if (spec.slot !== undefined) this.phase = spec.slot.isInitial ? "ready" : "gone";
+    if (this.phase !== "gone") return;
+    this.status = "down";
+    this.outages = [STOPPED];
   }
 
   get status(): NodeStatus {
@@ -273,6 +283,7 @@ export function saveNode(node: Node): NodeState {
     firedTimerMask: node.firedTimerMask,
     hadQueuedTimer: node.hadQueuedTimer,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
+    ...(node.phase === undefined ? {} : { phase: node.phase }),
   };
 }
 
@@ -304,6 +315,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.firedTimerMask = saved.firedTimerMask;
   node.hadQueuedTimer = saved.hadQueuedTimer;
   node.changed = saved.changed;
+  node.phase = saved.phase;
 }
 
 /**

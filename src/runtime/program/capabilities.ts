@@ -1,7 +1,7 @@
 /** The optional capabilities of a `Program` that affect how it runs and how a scenario that uses it is validated. */
 import type { Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
-import type { Operation } from "../faults/fault.ts";
+import type { ControllerAction, Operation } from "../faults/fault.ts";
 import type { AppliedLog, NodeNames, Role } from "./program-view.ts";
 import type {
   ClientRequest,
@@ -142,6 +142,14 @@ export interface ConfigCapability<S, O> {
    * affected the run without the program's knowledge.
    */
   readonly timerlessOptions?: readonly string[];
+}
+
+/** Manages the replicas of another system, through `Context.control`. */
+export interface ControllerCapability<S> {
+  /** Executes a `scale` or `deploy` fault. If it has no effect, returns the reason. */
+  onAction(state: S, action: ControllerAction, ctx: Context): string | undefined;
+  /** Called when a managed node is about to fail or recover. It must not act on that node before its next event. */
+  onNodeChange(state: S, ctx: Context): void;
 }
 
 /** Issues the operations of a workload. */

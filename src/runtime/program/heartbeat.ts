@@ -15,6 +15,9 @@ import type { ClientReply, ClientRequest, Message, NodeId } from "./program.ts";
  */
 export const HEARTBEAT: Operation = { f: "heartbeat", key: "", value: null };
 
+/** A health check or probe. Unlike a heartbeat, it queues like any other request. */
+export const HEALTH_CHECK: Operation = { f: "check", key: "", value: null };
+
 export interface HeartbeatReply extends ClientReply {
   /** Set if the node considers itself the leader. */
   readonly leaderTerm?: number;

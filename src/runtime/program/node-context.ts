@@ -4,6 +4,7 @@ import { BugError, foldList, hashText } from "../../base/index.ts";
 import { sampleUs, type Distribution } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
+import { Control, type Members } from "../node/control.ts";
 import { issueWrite, sync } from "../node/disk.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
@@ -83,6 +84,15 @@ export class NodeContext implements Context {
     return this.#resolved;
   }
 
+  membersOf(group: string): Members | undefined {
+    const { members } = this.#cluster;
+    return members.size === 0 ? undefined : members.get(group);
+  }
+
+  get control(): Control {
+    return new Control(this.#cluster, this.self);
+  }
+
   hasRoles(group: string): boolean {
     const [first] = this.resolve(group);
     return first !== undefined && this.#cluster.nodes[first]!.program.replication?.roleOf !== undefined;
@@ -99,6 +109,7 @@ export class NodeContext implements Context {
 
   isStoppedSpare(id: NodeId): boolean {
     const { spec, status } = this.#cluster.nodes[id]!;
+    if (spec.slot !== undefined) return status === "down";
     // A spare is a replica that starts out down, which is implemented as a crash at time 0. Programs build their member
     // lists in `init`, before that crash. So at time 0, report a spare as stopped even if it is still up.
     return spec.isSpare === true && (status === "down" || this.#cluster.nowUs === 0);

@@ -1,4 +1,5 @@
 import type * as z from "zod";
+import type { ReplicaSlot } from "../node/control.ts";
 import type { Demand, DemandContext, RequestClass } from "./demand.ts";
 import type { Message, Program } from "./program.ts";
 import type { ProgramMetric } from "./program-metric.ts";
@@ -44,8 +45,32 @@ export interface ProgramEntry {
    * without a final period. Default: it does not scale.
    */
   readonly scaling?: ((options: unknown) => Scaling) | { readonly reason: string };
+  /** Whether a controller can start and stop the program's nodes, so that it accepts the keys of a replica set. */
+  readonly isManageable?: boolean;
+  /**
+   * Set for the controller of replica sets, which scenarios do not name. Its `options` are written in the entry of the
+   * service that it manages, and a controller is added for each service that sets any.
+   */
+  readonly manages?: {
+    /** The keys of each kind of fault that the controller executes. */
+    readonly actions: Readonly<Record<string, z.ZodRawShape>>;
+    /** The keys of which an action can have only one. */
+    readonly exclusiveKeys: readonly string[];
+    readonly plan: (options: unknown, system: string, replicas: number) => ReplicaSetPlan;
+  };
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;
+}
+
+/** The nodes that a service with a replica set reserves. */
+export interface ReplicaSetPlan {
+  readonly slots: readonly (ReplicaSlot & { readonly name: string })[];
+  /** The options in which each later version differs from the first, as written. */
+  readonly versions: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  readonly maxReplicas: number;
+  /** The options of the controller's node. */
+  readonly options: unknown;
+  readonly problems: readonly OptionProblem[];
 }
 
 /** A path within a program's options. */

@@ -178,7 +178,7 @@ export interface QueueModel {
   };
 }
 
-export type DisplayKind = "service" | "load-balancer" | "cache" | "queue" | "stream" | "store";
+export type DisplayKind = "service" | "load-balancer" | "cache" | "queue" | "stream" | "store" | "controller";
 
 /**
  * A value that is sampled over time. Its `kind` is one of:

@@ -1,4 +1,5 @@
 import type { CallOutcome } from "../recording/calls.ts";
+import type { Control, Members } from "../node/control.ts";
 import type { SpanStart } from "../recording/spans.ts";
 import type { ErrorCode } from "./errors.ts";
 import type { AppendList } from "../../base/index.ts";
@@ -9,6 +10,7 @@ import type {
   AdminCapability,
   ClientCapability,
   ConfigCapability,
+  ControllerCapability,
   DiskCapability,
   ForwardingCapability,
   ModelCheckingCapability,
@@ -79,6 +81,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown> 
   readonly timing?: TimingCapability<S, O>;
   readonly admin?: AdminCapability<S>;
   readonly config?: ConfigCapability<S, O>;
+  readonly controller?: ControllerCapability<S>;
   readonly client?: ClientCapability<S>;
   readonly store?: StoreCapability<S, O>;
   readonly replication?: ReplicationCapability<S, O>;
@@ -171,6 +174,13 @@ export interface Context {
   /** Returns the replicas of the named group in order, or an empty list if there is no such group. */
   resolve(group: string): readonly NodeId[];
   /**
+   * Returns the replicas to send requests to, if the named system is a replica set. `resolve` then returns all of its
+   * reserved nodes.
+   */
+  membersOf(group: string): Members | undefined;
+  /** For programs with the `controller` capability only. */
+  readonly control: Control;
+  /**
    * Returns true if the nodes of the named system (`group`) have roles such as leader and follower, so that a caller
    * must find the node that serves requests.
    */
@@ -180,7 +190,7 @@ export interface Context {
   /** Returns true if a node accepts `Cancel` messages, which tell it to stop working on an abandoned request. */
   cancels(node: NodeId): boolean;
   /**
-   * True for a spare (a replica that starts out down) that is not running, which a service registry would not list. Use
+   * True for a spare (a replica that starts out down) or a node of a replica set that is not running, which a service registry would not list. Use
    * it only to build a member list at startup.
    */
   isStoppedSpare(id: NodeId): boolean;

@@ -9,6 +9,7 @@ import { enabledFaults, planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 import {
   clientGroupsOf,
+  controllerOf,
   idLookup,
   sparesOf,
   systemsOf,
@@ -64,21 +65,25 @@ function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): Clust
   return { fsyncLatency, ...(flushInterval === undefined ? {} : { flushIntervalUs: flushInterval }) };
 }
 
-function replicaSpecs(systems: readonly System[], { replicaOptions }: Scenario): NodeSpec[] {
+function replicaSpecs(systems: readonly System[], { replicaOptions, replicas: all }: Scenario): NodeSpec[] {
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
-  return systems.flatMap(({ name: group, program, settings, replicas }) =>
-    replicas.map((name): NodeSpec => ({
+  const controllerId = (service: string): number => all.indexOf(`${controllerOf(service)}1`);
+  return systems.flatMap(({ name: group, program, settings, replicas }) => {
+    const { replicaSet } = settings;
+    const controller = replicaSet && controllerId(group!);
+    return replicas.map((name, index): NodeSpec => ({
       name,
       kind: "replica",
       program,
       options: replicaOptions[id++],
       ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
       ...(spares.has(name) && { isSpare: true }),
+      ...(replicaSet && { slot: { ...replicaSet.slots[index]!, controller: controller! } }),
       ...clockOf(settings, name),
       ...cpuOf(settings, name),
-    })),
-  );
+    }));
+  });
 }
 
 /** Returns the client nodes, in the order of their groups in the scenario. */

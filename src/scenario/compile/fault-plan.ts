@@ -1,8 +1,10 @@
+import { withoutKeys } from "../../base/index.ts";
 import type { Fault, Operation, PlannedFault, Selector } from "../../runtime/index.ts";
 import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import type { Path } from "../parse/source-location.ts";
+import { controllerOf } from "../topology/systems.ts";
 import { acceptsOperation } from "./workload.ts";
 
 /** A planned fault and the scenario entry that it comes from. */
@@ -109,6 +111,11 @@ export function toFault(entry: FaultEntry): Fault {
   if ("load" in entry)
     return { do: "load", nodes: entry.load, perUs: entry.to, rampUs: entry.ramp, ...forUs };
   if ("operation" in entry) return { do: "operation", nodes: [entry.operation], ...toOperation(entry.do) };
+  if ("scale" in entry) return { do: "scale", ...controlled(entry.scale), replicas: entry.to };
+  if ("deploy" in entry) {
+    const strategy = withoutKeys(entry, ["at", "every", "until", "disabled", "deploy", "version"]);
+    return { do: "deploy", ...controlled(entry.deploy), version: entry.version, strategy };
+  }
   if ("reseed" in entry) return { do: "reseed", seed: entry.reseed };
   if ("drop-message" in entry) return { do: "drop-message", ...entry["drop-message"], ...messageOf(entry) };
   if ("delay-message" in entry)
@@ -124,6 +131,10 @@ export function toFault(entry: FaultEntry): Fault {
     ...(nth === undefined ? {} : { nth }),
     ...(copy ? { isCopy: true } : {}),
   };
+}
+
+function controlled(system: string): { system: string; nodes: Selector } {
+  return { system, nodes: [controllerOf(system)] };
 }
 
 function messageOf({ sent, type, nth }: Extract<FaultEntry, { sent: number }>): {

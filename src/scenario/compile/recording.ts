@@ -14,7 +14,16 @@ import { gaugeOf, knownMetric, rangeOf } from "../metrics/metric-names.ts";
  * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are recorded
  * even in a run without a history.
  */
-const REQUIRED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "fault-end"];
+const REQUIRED_NOTES = [
+  "role",
+  "status",
+  "elected",
+  "leader-heard",
+  "fault",
+  "fault-end",
+  "replica",
+  "desired-replicas",
+];
 
 /** The claim functions that inspect individual operations. */
 const HISTORY_FUNCTIONS: readonly string[] = ["outcome", "result"];
@@ -120,6 +129,7 @@ export function summedFleetsOf(
       options === first.options && selections.every((names) => names.has(name) === names.has(first.name));
     const isSummed =
       ids.length > maxSize &&
+      first.slot === undefined &&
       first.program.display.kind === "service" &&
       ids.every((id) => isLike(nodes[id]!));
     return isSummed ? { first: ids[0]!, count: ids.length } : [];

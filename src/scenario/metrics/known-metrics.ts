@@ -13,7 +13,7 @@ type KnownMetrics = readonly [
 // prettier-ignore
 export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["ms", true, "replicas", undefined, undefined, ["time-to-leader", "time-to-leader-known", "leaderless", "split-brain"]],
-  ["", true, "replicas", undefined, undefined, ["elections", "leaders", "terms", "max-term"]],
+  ["", true, "replicas", undefined, undefined, ["elections", "leaders", "terms", "max-term", "ready-replicas min", "ready-replicas mean", "ready-replicas max", "replicas min", "replicas mean", "replicas max", "desired-replicas min", "desired-replicas mean", "desired-replicas max", "restarts"]],
   ["", true, undefined, undefined, undefined, ["split-votes", "term-increase", "skipped-faults"]],
   ["1 or 0", true, undefined, undefined, undefined, ["first-election-split"]],
   ["ms", false, undefined, undefined, undefined, ["in-doubt max"]],

@@ -9,6 +9,7 @@ import { latencyBreakdownMetrics, operationMetrics } from "./operation-metrics.t
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
+import { replicaMetrics } from "./replica-metrics.ts";
 import { resourceMetrics } from "./resource-metrics.ts";
 import { skippedFaultsMetric } from "./skipped-faults.ts";
 import { sloMetrics } from "./slo-metrics.ts";
@@ -45,6 +46,7 @@ export const commonMetrics: readonly Metric[] = [
   ...latencyBreakdownMetrics,
   ...callMetrics,
   ...resourceMetrics,
+  ...replicaMetrics,
   ...sloMetrics,
   ...messageMetrics,
   skippedFaultsMetric,

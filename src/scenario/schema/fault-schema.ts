@@ -8,7 +8,9 @@ import {
   rate,
   signedDuration,
   wholeNumber,
+  type ProgramEntry,
 } from "../../runtime/index.ts";
+import type { ACTIONS } from "../../controllers/index.ts";
 import { callPolicy, rateLimitSchema } from "../../rpc/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
@@ -16,7 +18,7 @@ import { name, type workloads } from "../../workloads/index.ts";
 const singleSelector = z
   .string()
   .regex(
-    /^[A-Za-z][A-Za-z0-9_-]{0,63}(\.[a-z]+)?$/,
+    /^[A-Za-z][A-Za-z0-9_-]{0,63}(\.[A-Za-z][A-Za-z0-9_-]{0,63})?$/,
     "expected a node name, leader, follower, followers, random, all, a system, or a system's role such as store.leader",
   )
   .meta({ title: "a name", forms: ["n1", "leader", "store.leader"] });
@@ -26,7 +28,7 @@ const selector = z
   .union([singleSelector, z.array(singleSelector).min(1)])
   .transform((nodes) => (typeof nodes === "string" ? [nodes] : nodes))
   .describe(
-    "A node, a region, `leader`, `follower`, `followers`, `random`, `all`, or a list of these. With `services`, also a system or one of its roles, such as `store.leader`.",
+    "A node, a region, `leader`, `follower`, `followers`, `random`, `all`, or a list of these. With `services`, also a system or one of its roles, such as `store.leader`, or a version or zone of a replica set, such as `shop.v2` or `zone.a`.",
   );
 
 /** Parses a clock drift such as `200ppm` or `-0.1%` into parts per million. A clock must not stop or run backward. */
@@ -329,8 +331,20 @@ const faultForms = (known: typeof workloads) => ({
   }),
 });
 
-/** Returns the schema of a `faults` entry that can use the operations of the given workloads. */
-export const faultEntryFor = (known: typeof workloads) => keyedUnion("a fault", faultForms(known));
+type ActionForm<Shape extends z.ZodRawShape> = z.ZodObject<typeof timingFields & Shape, z.core.$strict>;
+type ActionForms = { [kind in keyof typeof ACTIONS]: ActionForm<(typeof ACTIONS)[kind]> };
+
+/** Returns the schema of a `faults` entry that can use the given workloads' operations and a controller's actions. */
+export function faultEntryFor(
+  known: typeof workloads,
+  actions: NonNullable<ProgramEntry["manages"]>["actions"] = {},
+) {
+  const forms = Object.entries(actions).map(([kind, shape]) => [
+    kind,
+    z.strictObject({ ...timingFields, ...shape }),
+  ]);
+  return keyedUnion("a fault", { ...faultForms(known), ...(Object.fromEntries(forms) as ActionForms) });
+}
 export type FaultEntry = z.output<ReturnType<typeof faultEntryFor>>;
 
 export const NEMESIS_KINDS = [

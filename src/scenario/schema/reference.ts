@@ -6,6 +6,7 @@ import { SERIES } from "../figure/series.ts";
 import { documentJsonSchema } from "./json-schema.ts";
 import { allMetrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
+import { nameable } from "./scenario-schema.ts";
 import { programs } from "../programs.ts";
 import { code, describeSection, describeStep, table } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
@@ -169,7 +170,7 @@ function formatWorkloads(program: Program, options: unknown): string {
 
 /** Renders the workloads that each program supports, in registry order. */
 function clientsPart(): string[] {
-  const rows = Object.entries(programs)
+  const rows = nameable(programs)
     .filter(([, { program }]) => Object.hasOwn(program.messages, "Response"))
     .map(([name, { program, options }]) => {
       const defaults = options.safeParse({}).data ?? {};
@@ -288,7 +289,7 @@ function metricsPart(): string[] {
 
 function claimsPart(): string[] {
   const rows = Object.values(claimFunctions).map(({ form, description }) => [code(form), description]);
-  const programRows = Object.entries(programs).map(
+  const programRows = nameable(programs).map(
     ([
       name,
       {

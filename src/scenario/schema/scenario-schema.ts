@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { assert, MAX_SEED_LENGTH, validateSeed } from "../../base/index.ts";
+import { assert, MAX_SEED_LENGTH, validateSeed, withoutKeys } from "../../base/index.ts";
 import {
   bandwidth,
   bytes,
@@ -13,6 +13,7 @@ import {
   wholeNumber,
 } from "../../runtime/index.ts";
 import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../workloads/index.ts";
+import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
@@ -20,7 +21,7 @@ import { programs } from "../programs.ts";
 import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
-const MAX_NODES = 30_000;
+export const MAX_NODES = 30_000;
 
 /** The maximum number of replicas of a protocol. Each keeps state about every other, so memory use is quadratic. */
 const MAX_PROTOCOL_NODES = 2_000;
@@ -207,7 +208,12 @@ function clusterForm([program, { options }]: [string, Registries["programs"][str
  * Returns the schema of a `services` entry whose program options are written directly in the entry, as in
  * `{ replicas: 3, concurrency: 4 }`, instead of under an `options` key.
  */
-function serviceForm([program, { options }]: [string, Registries["programs"][string]]) {
+function serviceForm(
+  [program, { options, isManageable }]: [string, Registries["programs"][string]],
+  known: Registries["programs"],
+) {
+  const managed =
+    (isManageable && (known[CONTROLLER_PROGRAM]?.options as z.ZodObject | undefined)?.shape) || {};
   const { nodes: _, ...common } = commonCluster;
   const literal = z.literal(program);
   return z
@@ -220,6 +226,7 @@ function serviceForm([program, { options }]: [string, Registries["programs"][str
         ),
       ...(options as z.ZodObject).shape,
       ...common,
+      ...managed,
     })
     .transform((form) => {
       const {
@@ -232,6 +239,7 @@ function serviceForm([program, { options }]: [string, Registries["programs"][str
         cpuPerEvent,
         ...own
       } = form;
+      const keys = Object.keys(own).filter((key) => key in managed);
       return {
         program,
         nodes: replicas,
@@ -240,7 +248,10 @@ function serviceForm([program, { options }]: [string, Registries["programs"][str
         disk,
         clocks,
         cpuPerEvent,
-        options: own,
+        options: withoutKeys(own, keys),
+        ...(keys.length > 0 && {
+          managedBy: Object.fromEntries(keys.map((key) => [key, (own as Record<string, unknown>)[key]])),
+        }),
       };
     });
 }
@@ -250,14 +261,19 @@ function serviceForm([program, { options }]: [string, Registries["programs"][str
  * directly in the entry. Those of a store are nested under `options`, as in the top-level `cluster` section.
  */
 function systemSchemaFor({ programs: known }: Registries) {
-  const forms = Object.entries(known).map((entry) =>
-    entry[1].isFlat === true ? serviceForm(entry) : clusterForm(entry),
+  const forms = nameable(known).map((entry) =>
+    entry[1].isFlat === true ? serviceForm(entry, known) : clusterForm(entry),
   );
   return z.discriminatedUnion("program", forms as ClusterForms);
 }
 
+/** Returns the programs that a scenario can name. */
+export function nameable(known: Registries["programs"]): [string, Registries["programs"][string]][] {
+  return Object.entries(known).filter(([, { manages }]) => manages === undefined);
+}
+
 function clusterSchemaFor(known: Registries) {
-  return z.discriminatedUnion("program", Object.entries(known.programs).map(clusterForm) as ClusterForms);
+  return z.discriminatedUnion("program", nameable(known.programs).map(clusterForm) as ClusterForms);
 }
 
 type WorkloadForm = z.ZodObject<{ kind: z.ZodOptional<z.ZodLiteral<string>> }>;
@@ -563,7 +579,11 @@ let cachedFormat: ReturnType<typeof formatFor> | undefined;
 export function scenarioFormat(): ReturnType<typeof formatFor> {
   if (cachedFormat?.programs !== programs) {
     assert(Object.keys(programs).length > 0, "call loadPrograms() before parsing a scenario");
-    cachedFormat = formatFor({ programs, workloads, faultEntry: faultEntryFor(workloads) });
+    cachedFormat = formatFor({
+      programs,
+      workloads,
+      faultEntry: faultEntryFor(workloads, programs[CONTROLLER_PROGRAM]?.manages?.actions),
+    });
   }
   return cachedFormat;
 }

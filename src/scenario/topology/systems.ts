@@ -1,5 +1,5 @@
 import { groupBy, reachable } from "../../base/index.ts";
-import type { NodeId, Program } from "../../runtime/index.ts";
+import { selectorsOfSlot, type NodeId, type Program, type ReplicaSetPlan } from "../../runtime/index.ts";
 import { clientCountOf } from "../../workloads/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Path } from "../parse/source-location.ts";
@@ -19,7 +19,32 @@ export interface System {
   readonly replicas: readonly string[];
 }
 
-export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]>;
+export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]> & {
+  /** The keys of a service that configure its controller. Absent if it sets none. */
+  readonly managedBy?: unknown;
+  /** Set if the service has a controller. `nodes` then lists all reserved nodes. */
+  readonly replicaSet?: ReplicaSetPlan;
+};
+
+/** Returns the name of the system that manages the replicas of a service. */
+export function controllerOf(service: string): string {
+  return `${service}-controller`;
+}
+
+/** Returns the nodes of each version and zone, by selectors such as `shop.v2` and `zone.a`. */
+export function replicaGroupsOf(systems: readonly System[]): ReadonlyMap<string, readonly string[]> {
+  const entries = systems.flatMap(({ name, settings }) =>
+    (settings.replicaSet?.slots ?? []).flatMap((slot) =>
+      selectorsOfSlot(name!, slot).map((key) => [key, slot.name] as const),
+    ),
+  );
+  return new Map(
+    Array.from(
+      groupBy(entries, ([key]) => key),
+      ([key, nodes]) => [key, nodes.map(([, node]) => node)],
+    ),
+  );
+}
 
 /**
  * A group of clients that call one system. It is defined either by an entry of the scenario's `clients` section or, in

@@ -12,8 +12,10 @@ import {
 import type { FaultEntry, Nemesis } from "../schema/fault-schema.ts";
 import { expectedNemesisFaults, MAX_NEMESIS_FAULTS } from "../compile/nemesis.ts";
 import type { Path } from "../parse/source-location.ts";
+import { programs } from "../programs.ts";
+import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
-import type { System } from "../topology/systems.ts";
+import { replicaGroupsOf, type System } from "../topology/systems.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
 import { acceptsOperation, workloadOf } from "../compile/workload.ts";
 
@@ -115,7 +117,9 @@ function checkAnyNode(
   const errorPath = [...path, ...at];
   const isInGroup = at[0] === "partition";
   const keywords = onlyNames ? [] : SELECTOR_KEYWORDS.filter((word) => isInGroup || word !== "rest");
-  const named = onlyNames ? [] : systems.flatMap((system) => selectorsOf(system));
+  const named = onlyNames
+    ? []
+    : [...systems.flatMap((system) => selectorsOf(system)), ...replicaGroupsOf(systems).keys()];
   const callers = groups.flatMap((group) => group.name ?? []);
   const accepted = [
     ...replicas,
@@ -209,11 +213,50 @@ function checkSlowness(fault: FaultEntry, path: Path): Diagnostic[] {
 function checkTargetedFault(fault: FaultEntry, nodes: Nodes, path: Path): Diagnostic[] {
   if ("operation" in fault) return checkOperation(fault, nodes, path);
   if ("reconfigure" in fault) return checkReconfigure(fault, nodes, path);
+  if ("scale" in fault || "deploy" in fault)
+    return nodes.areReplicasKnown ? checkAction(fault, nodes, path) : [];
   if ("admin" in fault) return checkCommandTargets(fault, nodes, path);
   if ("deliver" in fault) return checkType(fault.type, nodes, path);
   if ("fire-timer" in fault) return checkTimer(fault, nodes, path);
   if (!("drop-message" in fault || "delay-message" in fault)) return [];
   return [...checkSent(fault, path), ...checkType(fault.type, nodes, path)];
+}
+
+function checkAction(
+  fault: Extract<FaultEntry, { scale: string } | { deploy: string }>,
+  { systems }: Nodes,
+  path: Path,
+): Diagnostic[] {
+  const [key, name] = "scale" in fault ? ["scale", fault.scale] : ["deploy", fault.deploy];
+  const services = systems.filter(({ settings }) => programs[settings.program]!.isManageable);
+  const service = services.find((one) => one.name === name);
+  if (service === undefined)
+    return [
+      unknownAt(
+        [...path, key],
+        "service",
+        name,
+        services.flatMap((one) => one.name ?? []),
+      ),
+    ];
+  const { replicaSet } = service.settings;
+  if (replicaSet === undefined) {
+    const problem = `\`${key}\` requires \`${key === "scale" ? "maxReplicas" : "versions"}\` in the service "${name}"`;
+    return [{ path: [...path, key], problem }];
+  }
+  const { maxReplicas, slots } = replicaSet;
+  if ("scale" in fault) {
+    const problem = `"${name}" has a \`maxReplicas\` of ${maxReplicas}`;
+    return fault.to > maxReplicas
+      ? [{ path: [...path, "to"], problem, found: String(fault.to), accepted: [`0 to ${maxReplicas}`] }]
+      : [];
+  }
+  const versions = new Set(slots.map(({ version }) => version));
+  if (!versions.has(fault.version))
+    return [unknownAt([...path, "version"], "version", fault.version, versions)];
+  const [first, second] = programs[CONTROLLER_PROGRAM]!.manages!.exclusiveKeys.filter((one) => one in fault);
+  const problem = `a deployment has one strategy: either \`${first}\` or \`${second}\``;
+  return second === undefined ? [] : [{ path: [...path, second], atKey: true, problem }];
 }
 
 function checkOperation(

@@ -22,7 +22,14 @@ import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts"
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath } from "../settings/settings.ts";
-import { callersOf, idLookup, tokenReceivers, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  callersOf,
+  idLookup,
+  replicaGroupsOf,
+  tokenReceivers,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
 import { programs } from "../programs.ts";
@@ -121,10 +128,11 @@ function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" 
   };
 }
 
-/** Returns the nodes of each named system and client group. */
+/** Returns the nodes of each named system, version, zone and client group. */
 function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members"]> {
   return new Map([
     ...systems.flatMap(({ name, replicas }) => (name === undefined ? [] : [[name, replicas] as const])),
+    ...replicaGroupsOf(systems),
     ...groups.flatMap(({ name, clients }) => (name === undefined ? [] : [[name, clients] as const])),
   ]);
 }

@@ -50,7 +50,7 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
   return problems;
 }
 
-/** Parses each replica's options: the system's options, overridden by the replica's `nodeOptions`. */
+/** Parses each replica's options: the system's options, overridden by those of its version and its `nodeOptions`. */
 export function checkOptions(
   systems: readonly System[],
   yaml: ScenarioData,
@@ -66,17 +66,14 @@ function checkOptionsOf(
   { settings, replicas, path: location, optionsAt }: System,
   yaml: ScenarioData,
 ): { replicaOptions: unknown[]; problems: Diagnostic[] } {
-  const { program, options, nodeOptions } = settings;
+  const { program, options, nodeOptions, replicaSet } = settings;
   const entry = programs[program]!;
   const problems: Diagnostic[] = [
     ...unknownKeys(Object.keys(nodeOptions), [...location, "nodeOptions"], "node", replicas),
     ...entry.problems(options, replicas).map((problem) => optionProblem(problem, optionsAt)),
   ];
   const common = optionsIn(valueAtPath(yaml.data, optionsAt), entry);
-  const replicaOptions = replicas.map((name) => {
-    const own = Object.hasOwn(nodeOptions, name) ? nodeOptions[name] : undefined;
-    if (own === undefined) return options;
-    const path = [...location, "nodeOptions", name];
+  const override = (own: Readonly<Record<string, unknown>>, path: Path): unknown => {
     for (const key of entry.program.config?.sharedOptions ?? [])
       if (Object.hasOwn(own, key))
         problems.push({
@@ -107,6 +104,19 @@ function checkOptionsOf(
       ),
     );
     return undefined;
+  };
+  const { versions = {}, slots = [] } = replicaSet ?? {};
+  const byVersion = new Map(
+    Object.entries(versions).map(([version, own]) => [
+      version,
+      override(own, [...location, "versions", version]),
+    ]),
+  );
+  const replicaOptions = replicas.map((name, index) => {
+    const version = slots[index]?.version ?? "";
+    return Object.hasOwn(nodeOptions, name)
+      ? override({ ...versions[version], ...nodeOptions[name] }, [...location, "nodeOptions", name])
+      : (byVersion.get(version) ?? options);
   });
   return { replicaOptions, problems };
 }

@@ -252,7 +252,7 @@ function describe(
 ): NodeDescription {
   const { all, pool } = servers;
   return {
-    brief: `${totalOf(pool, MEMBERS)} of ${all.length} healthy`,
+    brief: `${totalOf(pool, MEMBERS)} of ${servers.listed} healthy`,
     rows: [
       ["arrived", String(arrived)],
       ["responses", String(responded)],
@@ -261,6 +261,7 @@ function describe(
       ["retried", String(rpc.edges[EDGES.requests]!.layers.counts.retries)],
       ...(waiting > 0 ? [["queued", String(waiting)] as const] : []),
       ...all
+        .filter(({ isListed }) => isListed)
         .slice(0, 16)
         .map((server): [string, string] => [names(server.node), formatBackendStatus(server)]),
     ],

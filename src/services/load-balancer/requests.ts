@@ -18,6 +18,7 @@ import {
   type CallResult,
 } from "../../rpc/index.ts";
 import {
+  HEALTH_CHECK,
   isLoad,
   isProbe,
   isReadOnly,
@@ -25,14 +26,11 @@ import {
   type Cancel,
   type ClientRequest,
   type NodeId,
-  type Operation,
 } from "../../runtime/index.ts";
 import { checkRate } from "../rate-limit.ts";
 import type { Backends } from "./backends.ts";
 import { onHealthCheckResult } from "./servers.ts";
 import { EDGES, type Pending } from "./state.ts";
-
-const HEALTH_CHECK: Operation = { f: "check", key: "", value: null };
 
 export function onRequest(backends: Backends, client: NodeId, request: ClientRequest): void {
   const { state, ctx } = backends;
@@ -93,7 +91,8 @@ export function onCancel(backends: Backends, cancel: Cancel): void {
 /** Sends a health check to every backend and schedules the next round. */
 export function runHealthChecks(backends: Backends): void {
   const { state, ctx } = backends;
-  state.servers.all.forEach(({ node: pinned }, handle) => {
+  state.servers.all.forEach(({ node: pinned, isListed }, handle) => {
+    if (!isListed) return;
     const options = { handle, isReadOnly: true, nodeDraw: 0, jitter: 0, context: undefined, pinned };
     beginCall(backends, EDGES.healthChecks, HEALTH_CHECK, options);
   });

@@ -1,6 +1,6 @@
 import { GOLDEN_FRACTION, mean } from "../../base/index.ts";
 import { matchesFailure, type Failure } from "../../rpc/index.ts";
-import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
+import type { Context, Countdown, Members, NodeId } from "../../runtime/index.ts";
 import { unblock } from "./connection-queues.ts";
 import { RING_POINTS, ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
@@ -25,6 +25,10 @@ export interface Servers {
   warming: number[];
   /** The time at which the weights of `warming` were last updated, in microseconds. */
   warmedUs: number;
+  /** The revision of the replica set's member list that `isListed` reflects. */
+  revision: number;
+  /** The number of backends for which `isListed` is true. */
+  listed: number;
   /** The latest `pass` that stride scheduling has chosen. */
   pass: number;
 }
@@ -37,6 +41,8 @@ export interface Server {
   /** The number of consecutive identical health check results: positive for passes, negative for failures. */
   streak: number;
   isDown: boolean;
+  /** False for a node of a replica set that is not in its member list. */
+  isListed: boolean;
   /** Whether an operator is draining the backend. Requests in flight continue, but it gets no new ones. */
   isDraining: boolean;
   /** The end of the current ejection, in microseconds, or 0 if the backend is not ejected. */
@@ -77,7 +83,9 @@ export function createServers(
   options: BalancerOptions,
   isDown: (node: NodeId) => boolean,
   start: number,
+  members?: Members,
 ): Servers {
+  const listed = members && new Set(members.nodes);
   const weights = names.map((name) => (Object.hasOwn(options.weights, name) ? options.weights[name]! : 1));
   // The credit that a backend pays for a turn is the total weight of the backends with which it competes.
   const turnCredit = mean(weights) * Math.min(nodes.length, options.shuffleShardSize ?? Infinity);
@@ -90,6 +98,7 @@ export function createServers(
       inFlight: 0,
       streak: 0,
       isDown: isDown(node),
+      isListed: listed?.has(node) ?? true,
       isDraining: false,
       ejectedUntilUs: 0,
       failures: [],
@@ -104,7 +113,18 @@ export function createServers(
   for (const server of all) if (isInRotation(server)) countWeight(weightCounts, server, 1);
   const pool = createPool(Array.from(all.keys()), (index) => memberOf(all[index]!, options));
   const turn = Math.floor(start * all.length);
-  return { all, pool, turn, start, weightCounts, warming: [], warmedUs: 0, pass: 0 };
+  return {
+    all,
+    pool,
+    turn,
+    start,
+    weightCounts,
+    warming: [],
+    warmedUs: 0,
+    pass: 0,
+    revision: members?.revision ?? 0,
+    listed: listed?.size ?? all.length,
+  };
 }
 
 /** Returns a pool's view of a backend, or undefined if the backend is not in rotation. */
@@ -210,8 +230,8 @@ function countWeight(counts: Map<number, number>, { weight }: Server, by: 1 | -1
   else counts.set(weight, count);
 }
 
-function isInRotation({ weight, isDown, isDraining, ejectedUntilUs }: Server): boolean {
-  return weight > 0 && !isDown && !isDraining && ejectedUntilUs === 0;
+function isInRotation({ weight, isDown, isListed, isDraining, ejectedUntilUs }: Server): boolean {
+  return weight > 0 && isListed && !isDown && !isDraining && ejectedUntilUs === 0;
 }
 
 /**
@@ -235,6 +255,7 @@ export function onHealthCheckResult(
 ): void {
   const { servers, options, triggered } = state;
   const server = servers.all[index]!;
+  if (!server.isListed) return;
   const { unhealthyThreshold, healthyThreshold } = options.healthCheck!;
   server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
   const changes = server.isDown ? server.streak >= healthyThreshold : -server.streak >= unhealthyThreshold;
@@ -260,8 +281,7 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   const { passiveHealthCheck } = options;
   const server = servers.all[index]!;
   if (passiveHealthCheck === undefined || !matchesFailure(passiveHealthCheck.on, failure)) return;
-  if (server.ejectedUntilUs > 0 || servers.all.length === 1 || ctx.suppresses("ejections", server.node))
-    return;
+  if (server.ejectedUntilUs > 0 || servers.listed <= 1 || ctx.suppresses("ejections", server.node)) return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
   if (nowUs - server.failures[0]! > passiveHealthCheck.window) triggered["passiveHealthCheck.window"] = true;
@@ -278,6 +298,27 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   updateRotation(state, index, ctx);
   ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
+}
+
+/** Applies any changes to the member list of a replica set. A replica that joins has no history of failures. */
+export function syncMembers(state: BalancerState, ctx: Context): void {
+  const { servers, options, triggered } = state;
+  const members = ctx.membersOf(options.calls);
+  if (members === undefined || members.revision === servers.revision) return;
+  const listed = new Set(members.nodes);
+  servers.revision = members.revision;
+  servers.listed = listed.size;
+  servers.all.forEach((server, index) => {
+    if (server.isListed === listed.has(server.node)) return;
+    server.isListed = !server.isListed;
+    if (server.isListed) {
+      triggered.slowStart = true;
+      ctx.cancelTimer("return", index);
+      Object.assign(server, { streak: 0, isDown: false, ejectedUntilUs: 0, failures: [] });
+      server.inRotationSinceUs = ctx.monotonicTime();
+    }
+    updateRotation(state, index, ctx);
+  });
 }
 
 /** Returns an ejected backend to rotation. */

@@ -84,7 +84,9 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
   // With active health checks, exclude a backend that is not running yet (`initiallyDown`) from the initial rotation.
   // Without them, include it, because nothing would add it later.
-  const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
+  const members = ctx.membersOf(options.calls);
+  const startsDown = (node: NodeId): boolean =>
+    options.healthCheck !== undefined && members === undefined && ctx.isStoppedSpare(node);
   const edge: EdgeOptions = {
     to: options.calls,
     policy: options.policy,
@@ -100,6 +102,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
       options,
       startsDown,
       startOf(config, ctx),
+      members,
     ),
     rpc: createRpcClient(
       [edge, { ...edge, isProbe: true }, { ...edge, policy: checkPolicy, target: "random", isProbe: true }],

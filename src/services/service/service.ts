@@ -319,6 +319,7 @@ export const entry = createProgramEntry({
   link: linkService,
   metrics: serviceMetrics,
   isFlat: true,
+  isManageable: true,
   scaling: serviceScaling,
 });
 

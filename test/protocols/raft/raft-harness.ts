@@ -129,6 +129,8 @@ export class RaftHarness {
       replicas,
       peers: replicas.slice(1),
       resolve: () => [],
+      membersOf: () => undefined,
+      control: undefined as never,
       hasRoles: () => false,
       isStore: () => true,
       isStoppedSpare: () => false,

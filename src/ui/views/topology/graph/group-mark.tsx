@@ -151,6 +151,7 @@ export const ICONS: Readonly<Record<CallGroup["kind"], string>> = {
   cache: "M2 -11L-7 2H0L-2 11L7 -2H0Z",
   queue: "M-11 -7H11V7H-11M6 -7V7M1 -7V7M-4 -7V7",
   stream: "M-11 -7H11M-11 0H11M-11 7H11M5 -10V-4M-3 -3V3M2 4V10",
+  controller: "M-6 0A6 6 0 1 1 0 6M-9 -3L-6 0L-3 -3",
   store: "M-9 -7a9 4 0 0 0 18 0a9 4 0 0 0 -18 0V7a9 4 0 0 0 18 0V-7",
 };
 

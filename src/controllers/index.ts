@@ -1,0 +1,2 @@
+export * from "./registry.ts";
+export type { ACTIONS } from "./replica-set/actions.ts";

@@ -1,0 +1,268 @@
+/** The node that manages the replicas of a service. */
+import { clone, formatNumber, pluralize } from "../../base/index.ts";
+import { onCallTimer, onDisconnect, onResponse, RPC_TIMERS, takeResult } from "../../rpc/index.ts";
+import {
+  CLIENT_MESSAGES,
+  createProgramEntry,
+  type ClientReply,
+  type Context,
+  type ControllerAction,
+  type NodeDescription,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
+import { ACTIONS, STRATEGY_KEYS, type Strategy } from "./actions.ts";
+import { decide, recommend } from "./autoscaler.ts";
+import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
+import { planReplicaSet } from "./plan.ts";
+import { readReplicas } from "./readings.ts";
+import {
+  adopt,
+  checkProcess,
+  onLifecycleTimer,
+  onProbeResult,
+  onProbeTimer,
+  updateReadiness,
+} from "./replicas.ts";
+import { deploy, reconcile, scale, totalOf } from "./rollout.ts";
+import {
+  createProber,
+  createState,
+  explain,
+  PROBES,
+  type Controller,
+  type ControllerState,
+  type ProbeName,
+} from "./state.ts";
+
+/** The interval at which the controller checks all replicas, in case a partition hid a change. */
+const RESYNC_INTERVAL_US = 10_000_000;
+
+/** The options that can remain without effect, each with the evidence that it did. */
+const EVIDENCE = {
+  livenessProbe: "no replica restarted",
+  restartBackoff: "no replica restarted twice",
+  replacementDelay: "no replica was replaced",
+  terminationGracePeriod: "no replica was killed with requests in flight",
+};
+
+/** Runs the probes, restarts, rollouts and autoscaler of one service, and publishes its ready replicas to its callers. */
+export const controllerProgram: Program<ControllerState, ClientReply, ControllerOptions> = {
+  name: "controller",
+  messages: { Request: CLIENT_MESSAGES["Request"]! },
+  timers: ["lifecycle", "reconcile", "resync", "publish", "autoscale", ...PROBES, ...RPC_TIMERS],
+  init: (options, ctx) => start(createState(options, ctx), ctx),
+  onRestart(_durable, ctx, options, saved) {
+    const state = saved === undefined ? createState(options, ctx) : clone(saved as ControllerState);
+    ctx.setTimer("reconcile", 0);
+    ctx.setTimer("publish", 0);
+    return start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
+  },
+  onMessage: (state, from, message, ctx) =>
+    handle(state, ctx, (controller) => onResponse(controller, from, message)),
+  onTimer: (state, name, ctx, key) => handle(state, ctx, (controller) => onTimer(controller, name, key)),
+  network: {
+    onDisconnect: (state, peer, reason, ctx) =>
+      handle(state, ctx, (controller) => onDisconnect(controller, peer, reason)),
+  },
+  timing: { ignoresWallClock: true },
+  controller: {
+    onAction: (state, action, ctx) => handle(state, ctx, (controller) => onAction(controller, action)),
+    onNodeChange: (_state, ctx) => ctx.setTimer("resync", 0),
+  },
+  admin: {
+    commands: ["pause-rollout", "resume-rollout", "ready", "unready"],
+    undoCommands: { "pause-rollout": "resume-rollout", unready: "ready" },
+    commandTargets: "many",
+    onCommand: (state, command, target, ctx) =>
+      handle(state, ctx, (controller) => onCommand(controller, command, target)),
+  },
+  config: {
+    untriggeredOptions: ({ triggered }) =>
+      Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !triggered.has(key) && text])),
+  },
+  metrics: {
+    measures: {
+      "desired-replicas": { kind: "gauge", description: "replicas that the controller wants" },
+      "ready-replicas": { kind: "gauge", description: "replicas that are ready" },
+    },
+    measure,
+    isSteady: () => true,
+    saveAccounting: (state) => state,
+    measureDown: (saved) => measure(saved as ControllerState),
+  },
+  recovery: { isAdaptive: () => true },
+  display: {
+    kind: "controller",
+    describe,
+    notes: ["decision", "observation", "desired-replicas", "replica"],
+    keyEvents: ["decision"],
+    assumptions: [
+      "A controller does the work of both the Kubernetes control plane and the kubelets. While it is down, paused or cut off from a replica, that replica is not probed, started, restarted or stopped.",
+      "A controller's state is durable. Its commands and metric readings take no time, and all callers learn of a change at the same time.",
+      "A probe queues like a request and takes the service's own `serviceTime`, but makes no calls. A failed liveness probe kills the process immediately.",
+    ],
+  },
+};
+
+export const entry = createProgramEntry({
+  program: controllerProgram,
+  options: replicaSetSchema as never,
+  scaling: { reason: "its decisions depend on the number of replicas" },
+  manages: {
+    actions: ACTIONS,
+    exclusiveKeys: STRATEGY_KEYS,
+    plan: (config, system, replicas) => planReplicaSet(config as ReplicaSetConfig, system, replicas),
+  },
+});
+
+function start(state: ControllerState, ctx: Context, resyncUs = RESYNC_INTERVAL_US): ControllerState {
+  const { autoscale } = state.options;
+  for (const replica of state.replicas.values()) adopt({ state, rpc: state.rpc, ctx }, replica);
+  ctx.annotate("desired-replicas", state.options.system, state.desired);
+  ctx.setTimer("resync", resyncUs);
+  if (autoscale !== undefined) ctx.setTimer("autoscale", autoscale.interval);
+  return state;
+}
+
+/** Handles an event, and then the probes that it ended. */
+function handle<T>(state: ControllerState, ctx: Context, handler: (controller: Controller) => T): T {
+  const controller = { state, rpc: state.rpc, ctx };
+  const value = handler(controller);
+  for (let result = takeResult(state.rpc); result !== undefined; result = takeResult(state.rpc))
+    onProbeResult(controller, result);
+  return value;
+}
+
+function onTimer(controller: Controller, name: string, key: number): void {
+  const { state, ctx } = controller;
+  if (name === "lifecycle") onLifecycleTimer(controller, state.replicas.get(key)!);
+  else if (name.endsWith("Probe")) onProbeTimer(controller, state.replicas.get(key)!, name as ProbeName);
+  else if (name === "autoscale") autoscale(controller);
+  else if (name === "publish") publish(controller);
+  else if (name === "reconcile") {
+    reconcile(controller);
+    updateMembers(controller);
+  } else if (name === "resync") {
+    ctx.setTimer("resync", RESYNC_INTERVAL_US);
+    for (const replica of state.replicas.values()) checkProcess(controller, replica);
+    if (state.sets.some(({ nodes, desired }) => nodes.length < desired)) ctx.setTimer("reconcile", 0);
+  } else onCallTimer(controller, name, key);
+}
+
+function onAction(controller: Controller, action: ControllerAction): string | undefined {
+  const { state } = controller;
+  if (action.do === "scale") {
+    if (action.replicas === state.desired)
+      return `${pluralize(state.desired, "replica")} were already desired`;
+    scale(controller, action.replicas);
+  } else {
+    if (action.version === state.version && !state.isRollingOut)
+      return `${action.version} is already deployed`;
+    deploy(controller, action.version, action.strategy as Strategy);
+  }
+  updateMembers(controller);
+  return undefined;
+}
+
+function onCommand(controller: Controller, command: string, target: NodeId | undefined): string | undefined {
+  const { state, ctx } = controller;
+  if (command.endsWith("-rollout")) {
+    const isPaused = command === "pause-rollout";
+    if (state.isPaused === isPaused) return `rollouts are ${isPaused ? "already" : "not"} paused`;
+    state.isPaused = isPaused;
+    ctx.setTimer("reconcile", 0);
+    return undefined;
+  }
+  const replica = target === undefined ? undefined : state.replicas.get(target);
+  if (replica === undefined)
+    return `the command's \`target\` must be an existing replica of ${state.options.system}`;
+  const isOpen = command === "ready";
+  if (replica.isGateOpen === isOpen) return `the readiness gate is already ${isOpen ? "open" : "closed"}`;
+  replica.isGateOpen = isOpen;
+  updateReadiness(controller, replica);
+  return undefined;
+}
+
+/** Observes the metric, decides on a number of replicas, and acts on it. As in Kubernetes, 0 replicas turn this off. */
+function autoscale(controller: Controller): void {
+  const { state, ctx } = controller;
+  const { options, desired, history } = state;
+  const config = options.autoscale!;
+  const { metric = "cpu-utilization", target, minReplicas } = config;
+  const readings = readReplicas(controller);
+  const recommendation = recommend(config, readings, desired);
+  ctx.setTimer("autoscale", config.interval);
+  if (desired > 0 && desired < minReplicas) {
+    explain(controller, `scales from ${desired} to ${minReplicas} replicas: \`minReplicas\``);
+    scale(controller, minReplicas);
+  }
+  if (desired < minReplicas || recommendation === undefined) return;
+  const nowUs = ctx.monotonicTime();
+  const { replicas, limitedBy } = decide(
+    config,
+    options.maxReplicas,
+    history,
+    recommendation.replicas,
+    desired,
+    nowUs,
+  );
+  const format = (value: number): string =>
+    metric === "request-rate" ? `${formatNumber(value * 1e6)}/s` : `${value}%`;
+  const inputs = `${metric} is ${format(recommendation.value)} on ${recommendation.counted} of ${pluralize(readings.length, "replica")}, and the target is ${format(target)}`;
+  const limit =
+    limitedBy === undefined ? "" : `; ${recommendation.replicas} recommended, limited by ${limitedBy}`;
+  if (replicas === desired) {
+    if (ctx.traced) ctx.annotate("observation", `keeps ${pluralize(desired, "replica")}: ${inputs}${limit}`);
+    return;
+  }
+  explain(controller, `scales from ${desired} to ${pluralize(replicas, "replica")}: ${inputs}${limit}`);
+  scale(controller, replicas);
+}
+
+/** Sends the list of ready replicas to the callers, if it has changed. */
+function updateMembers(controller: Controller): void {
+  const { state, ctx } = controller;
+  if (!state.hasMembersChanged) return;
+  state.hasMembersChanged = false;
+  const nodes = state.sets
+    .flatMap((set) => (set.isStandby ? [] : set.nodes))
+    .filter((node) => state.replicas.get(node)!.phase === "ready")
+    .sort((a, b) => a - b);
+  state.unpublished.push({ dueUs: ctx.monotonicTime() + state.options.discoveryDelay, nodes });
+  publish(controller);
+}
+
+function publish({ state: { unpublished, options }, ctx }: Controller): void {
+  const nowUs = ctx.monotonicTime();
+  while (unpublished.length > 0 && unpublished[0]!.dueUs <= nowUs)
+    ctx.control.publish(options.system, unpublished.shift()!.nodes);
+  if (unpublished.length > 0) ctx.setTimer("publish", unpublished[0]!.dueUs - nowUs);
+}
+
+function measure({ desired, sets }: ControllerState): number[] {
+  return [desired, totalOf(sets, "ready")];
+}
+
+function describe({
+  desired,
+  sets,
+  replicas,
+  isPaused,
+  isRollingOut,
+  version,
+}: ControllerState): NodeDescription {
+  const draining = sets.reduce((count, { nodes }) => count - nodes.length, replicas.size);
+  return {
+    brief: `${totalOf(sets, "ready")} of ${desired} ready`,
+    rows: [
+      ["desired", String(desired)],
+      ...sets.map(
+        (set) =>
+          [set.version, `${set.ready}/${set.desired} ready${set.isStandby ? ", standby" : ""}`] as const,
+      ),
+      ["draining", String(draining)],
+      ...(isRollingOut ? [["rollout", `${version}, ${isPaused ? "paused" : "in progress"}`] as const] : []),
+    ],
+  };
+}

@@ -1,0 +1,196 @@
+/** The keys of a service that make a controller manage its replicas. */
+import * as z from "zod";
+import {
+  distribution,
+  duration,
+  field,
+  identifier,
+  positiveDuration,
+  rate,
+  wholeNumber,
+  type NodeId,
+  type ReplicaSlot,
+} from "../../runtime/index.ts";
+import { err, ok } from "../../base/index.ts";
+
+export const MAX_REPLICAS = 10_000;
+
+const probe = z.strictObject({
+  interval: positiveDuration.prefault("10s").describe("Time between probes (`periodSeconds`)."),
+  timeout: positiveDuration.prefault("1s").describe("Time after which a probe fails."),
+  failureThreshold: wholeNumber(1).prefault(3).describe("Consecutive failures at which the probe acts."),
+  initialDelay: duration.prefault("0").describe("Time from the start of a replica until its first probe."),
+});
+
+const percent = field<number>("a percentage", ["70%"], (text) => {
+  const match = /^([1-9]\d{0,3})%$/.exec(String(text).trim());
+  return match === null
+    ? err({ problem: `"${text}" is not a whole percentage above 0`, accepted: ["70%"] })
+    : ok(Number(match[1]));
+});
+
+const scalingPolicy = z.strictObject({
+  type: z.enum(["replicas", "percent"]).describe("The unit of `value`."),
+  value: wholeNumber(1, MAX_REPLICAS).describe("The largest change within one `period`."),
+  period: positiveDuration.describe("The time over which changes are added up."),
+});
+
+function scalingRules(window: string, policies: z.input<typeof scalingPolicy>[]) {
+  return z
+    .strictObject({
+      stabilizationWindow: duration
+        .prefault(window)
+        .describe("A change goes only as far as every recommendation in this time allows."),
+      policies: z.array(scalingPolicy).min(1).prefault(policies).describe("Limits on the rate of change."),
+      selectPolicy: z
+        .enum(["max", "min", "disabled"])
+        .default("max")
+        .describe("Whether the policy that allows the largest or the smallest change applies."),
+    })
+    .prefault({});
+}
+
+const DOUBLING = { type: "percent", value: 100, period: "15s" } as const;
+
+const behavior = z.strictObject({
+  scaleUp: scalingRules("0", [{ type: "replicas", value: 4, period: "15s" }, DOUBLING]).describe(
+    "Rules for adding replicas.",
+  ),
+  scaleDown: scalingRules("5min", [DOUBLING]).describe("Rules for removing replicas."),
+});
+
+const autoscaler = {
+  minReplicas: wholeNumber(1, MAX_REPLICAS)
+    .prefault(1)
+    .describe("The fewest replicas that the autoscaler keeps."),
+  interval: positiveDuration
+    .prefault("15s")
+    .describe("Time between decisions. Each decision uses the mean since the previous one."),
+  behavior: behavior
+    .optional()
+    .describe(
+      "Stabilization windows and rate limits. Without this key, the autoscaler follows the highest recommendation of the last 5 minutes, and each step goes to at most twice the replicas, or 4.",
+    ),
+};
+
+const autoscale = z.discriminatedUnion("metric", [
+  z.strictObject({
+    metric: z.literal("cpu-utilization").optional(),
+    target: percent.describe("Mean CPU utilization to maintain."),
+    cpuRequest: z
+      .number()
+      .positive()
+      .optional()
+      .describe("The cores per replica that count as 100%. Default: `cores`, or else `concurrency`."),
+    ...autoscaler,
+  }),
+  z.strictObject({
+    metric: z.literal("utilization"),
+    target: percent.describe("Mean fraction of slots in use to maintain."),
+    ...autoscaler,
+  }),
+  z.strictObject({
+    metric: z.literal("request-rate"),
+    target: rate
+      .refine((perUs) => perUs > 0, "`target` must be greater than 0")
+      .describe("Arrivals per replica to maintain."),
+    ...autoscaler,
+  }),
+]);
+
+/** Every key is optional, because a service without any has no controller. `DEFAULTS` has the defaults. */
+export const replicaSetSchema = z
+  .strictObject({
+    maxReplicas: wholeNumber(1, MAX_REPLICAS).describe(
+      "The most replicas that `autoscale` or a `scale` fault can request. Default: `replicas`.",
+    ),
+    versions: z
+      .record(identifier, z.record(z.string(), z.unknown()))
+      .describe(
+        "The versions that a `deploy` fault can roll out, each with the options in which it differs. The service as written is `v1`. `shop.v2` selects a version's replicas.",
+      ),
+    zones: z
+      .array(identifier)
+      .min(1)
+      .max(26)
+      .describe("Zones over which the replicas are spread evenly. `zone.a` selects a zone's replicas."),
+    startupTime: distribution.describe(
+      "Time from the start or restart of a replica until it accepts requests. Default: 0.",
+    ),
+    discoveryDelay: duration.describe(
+      "Time until callers learn that a replica has become ready, unready or draining. Default: 0.",
+    ),
+    preStopDelay: duration.describe(
+      "Time for which a draining replica keeps running even if it is idle, so that callers can learn of its removal. Default: 1s.",
+    ),
+    terminationGracePeriod: duration.describe(
+      "Time after which a draining replica is killed, even if it has requests in flight. Default: 30s.",
+    ),
+    replacementDelay: duration.describe(
+      "Time after which a replica that a `crash` fault keeps down is replaced on another node. Default: 5min.",
+    ),
+    restartBackoff: z
+      .strictObject({
+        initialBackoff: duration
+          .prefault("10s")
+          .describe("Delay before the second restart. It doubles with each further one."),
+        maxBackoff: duration
+          .prefault("5min")
+          .describe("The longest delay. Running for twice this time resets the backoff."),
+      })
+      .refine(({ initialBackoff, maxBackoff }) => initialBackoff <= maxBackoff, {
+        message: "`initialBackoff` must be at most `maxBackoff`",
+        path: ["initialBackoff"],
+      })
+      .describe(
+        "Delays between the restarts of a replica (CrashLoopBackOff). The first restart is immediate.",
+      ),
+    startupProbe: probe.describe(
+      "Holds back the other probes until it succeeds once. Restarts a replica that fails it.",
+    ),
+    readinessProbe: probe
+      .extend({
+        successThreshold: wholeNumber(1)
+          .prefault(1)
+          .describe("Consecutive successes that make a replica ready."),
+      })
+      .describe(
+        "Stops the traffic to a replica that fails it. Without this probe, a replica is ready as soon as it accepts requests.",
+      ),
+    livenessProbe: probe.describe("Restarts a replica that fails it."),
+    readinessGate: z
+      .boolean()
+      .describe("Whether a new replica stays unready until its controller gets the `admin` command `ready`."),
+    autoscale: autoscale.describe(
+      "Adjusts the number of replicas, as the Kubernetes 1.34 HorizontalPodAutoscaler does. Requires `maxReplicas`.",
+    ),
+  })
+  .partial();
+
+export type ReplicaSetConfig = z.output<typeof replicaSetSchema>;
+export type Autoscale = z.output<typeof autoscale>;
+export type ScalingRules = z.output<typeof behavior>["scaleUp"];
+export type Probe = z.output<typeof probe> & { readonly successThreshold?: number };
+
+export const DEFAULTS = {
+  discoveryDelay: 0,
+  preStopDelay: 1_000_000,
+  terminationGracePeriod: 30_000_000,
+  replacementDelay: 300_000_000,
+  restartBackoff: { initialBackoff: 10_000_000, maxBackoff: 300_000_000 },
+};
+
+export type ControllerOptions = Omit<ReplicaSetConfig, keyof typeof DEFAULTS> &
+  typeof DEFAULTS & {
+    /** The name of the managed service. */
+    readonly system: string;
+    readonly replicas: number;
+    readonly maxReplicas: number;
+    /** The service's nodes, in order. The nodes of one version are consecutive. */
+    readonly slots: readonly ReplicaSlot[];
+  };
+
+/** Returns the slot of one of the managed service's nodes. */
+export function slotOf({ slots }: ControllerOptions, nodes: readonly NodeId[], node: NodeId): ReplicaSlot {
+  return slots[node - nodes[0]!]!;
+}

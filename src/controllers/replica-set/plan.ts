@@ -1,0 +1,74 @@
+/** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
+import { formatDuration } from "../../base/index.ts";
+import { SELECTOR_KEYWORDS, type OptionProblem, type ReplicaSetPlan } from "../../runtime/index.ts";
+import { DEFAULTS, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
+
+const FIRST_VERSION = "v1";
+
+/** The most nodes that a version has beyond `maxReplicas`, for replicas that drain or have failed. */
+const MAX_SPARE_NODES = 100;
+
+export function planReplicaSet(config: ReplicaSetConfig, system: string, replicas: number): ReplicaSetPlan {
+  const { versions = {}, zones = [] } = config;
+  const maxReplicas = Math.max(replicas, config.maxReplicas ?? replicas);
+  const count = maxReplicas + Math.min(maxReplicas, MAX_SPARE_NODES);
+  const slots = [...new Set([FIRST_VERSION, ...Object.keys(versions)])].flatMap((version) =>
+    Array.from({ length: count }, (_, index) => ({
+      name: version === FIRST_VERSION ? `${system}${index + 1}` : `${system}-${version}-${index + 1}`,
+      version,
+      zone: zones[index % zones.length],
+      isInitial: version === FIRST_VERSION && index < replicas,
+    })),
+  );
+  const options = { ...DEFAULTS, ...config, system, replicas, maxReplicas, slots } as ControllerOptions;
+  return { slots, versions, maxReplicas, options, problems: problemsOf(config, options) };
+}
+
+function problemsOf(config: ReplicaSetConfig, options: ControllerOptions): OptionProblem[] {
+  const { replicas, maxReplicas, autoscale, versions = {}, zones = [], preStopDelay } = options;
+  const problems: OptionProblem[] = [];
+  const report = (option: OptionProblem["option"], problem: string, found: unknown, accepted: string): void =>
+    void problems.push({ option, problem, found: String(found), accepted: [accepted] });
+  if (config.maxReplicas !== undefined && config.maxReplicas < replicas)
+    report(
+      "maxReplicas",
+      "`maxReplicas` must be at least `replicas`",
+      config.maxReplicas,
+      `${replicas} or more`,
+    );
+  if (autoscale !== undefined && config.maxReplicas === undefined)
+    report(
+      "autoscale",
+      "`autoscale` requires `maxReplicas`",
+      "autoscale",
+      "`maxReplicas` next to `replicas`",
+    );
+  else if (autoscale !== undefined && autoscale.minReplicas > maxReplicas)
+    report(
+      ["autoscale", "minReplicas"],
+      "`minReplicas` must be at most `maxReplicas`",
+      autoscale.minReplicas,
+      `1 to ${maxReplicas}`,
+    );
+  if (config.preStopDelay !== undefined && preStopDelay > options.terminationGracePeriod)
+    report(
+      "preStopDelay",
+      "`preStopDelay` is part of the `terminationGracePeriod`, so it cannot be longer",
+      formatDuration(preStopDelay),
+      `at most ${formatDuration(options.terminationGracePeriod)}`,
+    );
+  for (const key of Object.keys(versions).filter((one) =>
+    [FIRST_VERSION, ...SELECTOR_KEYWORDS].includes(one),
+  ))
+    problems.push({
+      option: "versions",
+      key,
+      problem: `"${key}" cannot name a new version: it is ${key === FIRST_VERSION ? "the service as written" : "a keyword in faults"}`,
+      found: key,
+      accepted: ["another name, such as v2"],
+    });
+  const repeated = zones.findIndex((zone, index) => zones.indexOf(zone) < index);
+  if (repeated >= 0)
+    report(["zones", repeated], "a zone must be listed once", zones[repeated], "another name");
+  return problems;
+}

@@ -1,0 +1,275 @@
+/** The life cycle of single replicas: placement, startup, probes, restarts and termination, as in a kubelet. */
+import { formatDuration, groupBy, pluralize, pow } from "../../base/index.ts";
+import { beginCall, type CallResult } from "../../rpc/index.ts";
+import { HEALTH_CHECK, type NodeId, type ReplicaPhase } from "../../runtime/index.ts";
+import { readCounter } from "./readings.ts";
+import { slotOf } from "./options.ts";
+import {
+  createReplica,
+  explain,
+  PROBES,
+  type Controller,
+  type ProbeName,
+  type Replica,
+  type VersionSet,
+} from "./state.ts";
+
+/** The interval at which a draining replica is checked for requests in flight. */
+const DRAIN_POLL_US = 100_000;
+/** The delay before another attempt to act on an unreachable replica. */
+const UNREACHABLE_RETRY_US = 1_000_000;
+
+/** Sets the desired size of a version's set, and creates or deletes replicas. Unready replicas go first, then the newest. */
+export function resize(controller: Controller, set: VersionSet, desired: number): void {
+  const { replicas } = controller.state;
+  set.desired = desired;
+  if (set.nodes.length < desired) place(controller, set);
+  if (set.nodes.length <= desired) return;
+  const isReady = (node: NodeId): number => Number(replicas.get(node)!.phase === "ready");
+  const deleted = new Set(set.nodes.toSorted((a, b) => isReady(b) - isReady(a)).slice(desired));
+  set.nodes = set.nodes.filter((node) => !deleted.has(node));
+  for (const node of deleted) terminate(controller, replicas.get(node)!);
+}
+
+/** Creates the replicas that a set lacks, each in the zone with the fewest of them that has an available node. */
+function place(controller: Controller, set: VersionSet): void {
+  const { state, ctx } = controller;
+  const { options, replicas } = state;
+  const all = ctx.resolve(options.system);
+  const zoneOf = (node: NodeId): string | undefined => slotOf(options, all, node).zone;
+  const isAvailable = (node: NodeId): boolean =>
+    slotOf(options, all, node).version === set.version &&
+    !replicas.has(node) &&
+    !ctx.control.hasFailed(node) &&
+    ctx.control.canReach(node);
+  const existing = groupBy(set.nodes, zoneOf);
+  const zones = Array.from(groupBy(all.filter(isAvailable), zoneOf), ([zone, free]) => ({
+    free: free.toReversed(),
+    count: existing.get(zone)?.length ?? 0,
+  }));
+  while (set.nodes.length < set.desired) {
+    const [zone] = zones.filter(({ free }) => free.length > 0).sort((a, b) => a.count - b.count);
+    if (zone === undefined) return;
+    zone.count++;
+    const node = zone.free.pop()!;
+    const replica = createReplica(
+      node,
+      state.sets.indexOf(set),
+      ctx.monotonicTime(),
+      options.readinessGate !== true,
+    );
+    replicas.set(node, replica);
+    set.nodes.push(node);
+    ctx.control.setPhase(node, replica.phase);
+    boot(controller, replica);
+  }
+}
+
+/** Starts a replica's process. It accepts requests after its `startupTime`, but its probes begin now. */
+function boot(controller: Controller, replica: Replica): void {
+  const { state, ctx } = controller;
+  const { options } = state;
+  replica.process = "booting";
+  replica.bootedUs = ctx.monotonicTime();
+  replica.streaks = [0, 0, 0];
+  replica.hasPassedStartup = options.startupProbe === undefined;
+  replica.passesReadiness = options.readinessProbe === undefined;
+  wakeIn(controller, replica, options.startupTime === undefined ? 0 : ctx.sampleUs(options.startupTime));
+  for (const name of PROBES) {
+    const probe = options[name];
+    if (probe !== undefined) ctx.setTimer(name, probe.initialDelay, replica.node);
+  }
+}
+
+/** Sets the timers of a replica that the controller finds when it starts. Its probes are at a random point of their cycle. */
+export function adopt({ state: { options }, ctx }: Controller, { node, dueUs }: Replica): void {
+  if (dueUs < Infinity) ctx.setTimer("lifecycle", Math.max(0, dueUs - ctx.monotonicTime()), node);
+  for (const name of PROBES) {
+    const probe = options[name];
+    if (probe !== undefined) ctx.setTimer(name, Math.floor(ctx.random() * probe.interval), node);
+  }
+}
+
+function wakeIn({ ctx }: Controller, replica: Replica, delayUs: number): void {
+  replica.dueUs = ctx.monotonicTime() + delayUs;
+  ctx.setTimer("lifecycle", delayUs, replica.node);
+}
+
+/** Takes the next step of a replica's life cycle. */
+export function onLifecycleTimer(controller: Controller, replica: Replica): void {
+  const { state, ctx } = controller;
+  const { node } = replica;
+  replica.dueUs = Infinity;
+  if (!ctx.control.canReach(node)) wakeIn(controller, replica, UNREACHABLE_RETRY_US);
+  else if (replica.phase === "draining") drain(controller, replica);
+  else if (replica.process === "backoff") boot(controller, replica);
+  else if (replica.process === "failed") replace(controller, replica);
+  else if (ctx.control.hasFailed(node)) checkProcess(controller, replica);
+  else {
+    ctx.control.start(node);
+    replica.process = "running";
+    replica.reading = state.options.autoscale && readCounter(controller, node);
+    updateReadiness(controller, replica);
+  }
+}
+
+function replace(controller: Controller, replica: Replica): void {
+  const { state, ctx } = controller;
+  const set = state.sets[replica.set]!;
+  state.triggered.add("replacementDelay");
+  explain(
+    controller,
+    `replaces ${ctx.nameOf(replica.node)}: down for ${formatDuration(state.options.replacementDelay)}`,
+  );
+  set.nodes = set.nodes.filter((node) => node !== replica.node);
+  remove(controller, replica);
+}
+
+/** Reacts if a replica's node has failed or recovered, or if its process has exited. */
+export function checkProcess(controller: Controller, replica: Replica): void {
+  const { state, ctx } = controller;
+  const { node, process, phase } = replica;
+  if (phase === "draining" || !ctx.control.canReach(node)) return;
+  const hasFailed = ctx.control.hasFailed(node);
+  if (hasFailed && process !== "failed") {
+    ctx.control.stop(node);
+    replica.process = "failed";
+    updateReadiness(controller, replica);
+    wakeIn(controller, replica, state.options.replacementDelay);
+  } else if (!hasFailed && process === "failed") boot(controller, replica);
+  else if (process === "running" && !ctx.control.isRunning(node))
+    restart(controller, replica, "its process exited");
+}
+
+/** Kills a replica's process, and starts it again after the backoff. */
+function restart(controller: Controller, replica: Replica, reason: string): void {
+  const { state, ctx } = controller;
+  const { initialBackoff, maxBackoff } = state.options.restartBackoff;
+  const ranUs = ctx.monotonicTime() - replica.bootedUs;
+  if (ranUs > 2 * maxBackoff) replica.restarts = 0;
+  const doublings = Math.min(replica.restarts - 1, 50);
+  // A process that is killed in the instant of its start must not restart in that instant, or time would stop.
+  const backoffUs = Math.max(
+    ranUs === 0 ? UNREACHABLE_RETRY_US : 0,
+    doublings < 0 ? 0 : Math.min(maxBackoff, initialBackoff * pow(2, doublings)),
+  );
+  if (replica.restarts++ > 0) state.triggered.add("restartBackoff");
+  explain(
+    controller,
+    `restarts ${ctx.nameOf(replica.node)}${backoffUs === 0 ? "" : ` in ${formatDuration(backoffUs)}`}: ${reason}`,
+  );
+  setPhase(controller, replica, "restarting");
+  ctx.control.stop(replica.node);
+  replica.process = "backoff";
+  wakeIn(controller, replica, backoffUs);
+}
+
+/** Sends a probe if it applies now, and schedules the next. */
+export function onProbeTimer(controller: Controller, replica: Replica, name: ProbeName): void {
+  const { state, ctx } = controller;
+  const { node, process, hasPassedStartup } = replica;
+  const isStartup = name === "startupProbe";
+  if (replica.phase === "draining" || process === "backoff" || process === "failed") return;
+  if (isStartup && hasPassedStartup) return;
+  ctx.setTimer(name, state.options[name]!.interval, node);
+  if ((!isStartup && !hasPassedStartup) || !ctx.control.canReach(node)) return;
+  // A process that does not listen yet refuses the connection.
+  if (process === "booting") recordProbe(controller, replica, name, false);
+  else {
+    const options = {
+      handle: node,
+      isReadOnly: true,
+      nodeDraw: 0,
+      jitter: 0,
+      context: undefined,
+      pinned: node,
+    };
+    beginCall(controller, PROBES.indexOf(name), HEALTH_CHECK, options);
+  }
+}
+
+export function onProbeResult(controller: Controller, { call, type }: CallResult): void {
+  const replica = controller.state.replicas.get(call.handle);
+  const isCurrent =
+    replica?.process === "running" && replica.phase !== "draining" && call.sinceUs >= replica.bootedUs;
+  if (isCurrent && controller.ctx.control.canReach(call.handle))
+    recordProbe(controller, replica, PROBES[call.edge]!, type === "ok");
+}
+
+function recordProbe(controller: Controller, replica: Replica, name: ProbeName, hasPassed: boolean): void {
+  const { state, ctx } = controller;
+  const { failureThreshold, successThreshold = 1 }: { failureThreshold: number; successThreshold?: number } =
+    state.options[name]!;
+  const at = PROBES.indexOf(name);
+  const before = replica.streaks[at]!;
+  const streak = (replica.streaks[at] = hasPassed ? Math.max(0, before) + 1 : Math.min(0, before) - 1);
+  if (streak < successThreshold && -streak < failureThreshold) return;
+  const reason = `${pluralize(-streak, `${name.replace("Probe", "")} probe`)} failed`;
+  if (name === "readinessProbe") {
+    if (!hasPassed && replica.phase === "ready")
+      explain(controller, `marks ${ctx.nameOf(replica.node)} unready: ${reason}`);
+    replica.passesReadiness = hasPassed;
+  } else if (name === "startupProbe" && hasPassed) replica.hasPassedStartup = true;
+  else if (!hasPassed) {
+    state.triggered.add(name);
+    restart(controller, replica, reason);
+  }
+  updateReadiness(controller, replica);
+}
+
+/** Must be called whenever a condition for a replica's readiness changes. */
+export function updateReadiness(controller: Controller, replica: Replica): void {
+  const { phase, process, hasPassedStartup, passesReadiness, isGateOpen } = replica;
+  const isReady = process === "running" && hasPassedStartup && passesReadiness && isGateOpen;
+  if (phase !== "draining" && isReady !== (phase === "ready"))
+    setPhase(controller, replica, isReady ? "ready" : "unready");
+}
+
+function setPhase({ state, ctx }: Controller, replica: Replica, phase: ReplicaPhase): void {
+  const change = Number(phase === "ready") - Number(replica.phase === "ready");
+  state.sets[replica.set]!.ready += change;
+  state.hasMembersChanged ||= change !== 0;
+  if (change > 0) replica.readyUs = ctx.monotonicTime();
+  replica.phase = phase;
+  ctx.control.setPhase(replica.node, phase);
+  // Changes at the same instant are handled together.
+  ctx.setTimer("reconcile", 0);
+}
+
+function terminate(controller: Controller, replica: Replica): void {
+  const { preStopDelay, terminationGracePeriod } = controller.state.options;
+  replica.killUs = controller.ctx.monotonicTime() + terminationGracePeriod;
+  setPhase(controller, replica, "draining");
+  wakeIn(
+    controller,
+    replica,
+    replica.process === "running" ? Math.min(preStopDelay, terminationGracePeriod) : 0,
+  );
+}
+
+/** Stops a draining replica once it is idle or its grace period is over. */
+function drain(controller: Controller, replica: Replica): void {
+  const { state, ctx } = controller;
+  const [inFlight = 0] = ctx.control.measure(replica.node, ["in-flight"]);
+  const leftUs = replica.killUs - ctx.monotonicTime();
+  if (inFlight > 0 && leftUs > 0) {
+    wakeIn(controller, replica, Math.min(leftUs, DRAIN_POLL_US));
+    return;
+  }
+  if (inFlight > 0) {
+    state.triggered.add("terminationGracePeriod");
+    explain(
+      controller,
+      `kills ${ctx.nameOf(replica.node)}: its grace period ended with ${pluralize(inFlight, "request")} in flight`,
+    );
+  }
+  remove(controller, replica);
+}
+
+function remove(controller: Controller, replica: Replica): void {
+  const { state, ctx } = controller;
+  setPhase(controller, replica, "gone");
+  ctx.control.stop(replica.node);
+  state.replicas.delete(replica.node);
+  for (const name of PROBES) ctx.cancelTimer(name, replica.node);
+}

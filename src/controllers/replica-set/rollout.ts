@@ -1,0 +1,193 @@
+/**
+ * Divides the desired replicas among versions. Rolling updates and proportional scaling follow the Kubernetes Deployment
+ * controller, as measured on version 1.34. Draining replicas count nowhere.
+ */
+import { sum } from "../../base/index.ts";
+import type { Amount, Strategy } from "./actions.ts";
+import { resize } from "./replicas.ts";
+import {
+  createSet,
+  DEFAULT_STRATEGY,
+  explain,
+  type Controller,
+  type ControllerState,
+  type VersionSet,
+} from "./state.ts";
+
+/** Starts to replace all replicas with those of a version. */
+export function deploy(controller: Controller, version: string, strategy: Strategy): void {
+  const { state } = controller;
+  const { rolling, recreate, blueGreen } = strategy;
+  state.version = version;
+  state.strategy = (rolling ?? recreate ?? blueGreen) === undefined ? DEFAULT_STRATEGY : strategy;
+  state.isRollingOut = true;
+  reconcile(controller);
+}
+
+/** Changes the desired number of replicas. During a rolling update, each version keeps its share. */
+export function scale(controller: Controller, desired: number): void {
+  const { state, ctx } = controller;
+  const before = state.desired;
+  state.desired = desired;
+  ctx.annotate("desired-replicas", state.options.system, desired);
+  const active = state.sets.filter((set) => set.desired > 0 && !set.isStandby);
+  const newest = state.sets.find(({ version }) => version === state.version);
+  if (active.length === 1) resize(controller, active[0]!, desired);
+  else if (active.length > 1 && newest?.desired === desired && newest.ready === desired)
+    for (const set of active) resize(controller, set, set === newest ? desired : 0);
+  else if (active.length > 1) scaleProportionally(controller, active, before);
+  else if (state.isPaused) resize(controller, newest ?? state.sets.at(-1)!, desired);
+  reconcile(controller);
+}
+
+function scaleProportionally(controller: Controller, active: readonly VersionSet[], before: number): void {
+  const { desired, strategy } = controller.state;
+  const allowed = desired === 0 ? 0 : desired + limitsOf(strategy, desired).surge;
+  const allowedBefore = before + limitsOf(strategy, before).surge;
+  let left = allowed - totalOf(active, "desired");
+  // Among sets of equal size, the newer one grows first, and the older one shrinks first.
+  const ordered = (left > 0 ? active.toReversed() : active).toSorted((a, b) => b.desired - a.desired);
+  const limit = left > 0 ? Math.min : Math.max;
+  const sizes = ordered.map(({ desired: size }) => {
+    const change = left === 0 ? 0 : limit(left, Math.round((size * allowed) / allowedBefore) - size);
+    left -= change;
+    return size + change;
+  });
+  sizes[0] = Math.max(0, sizes[0]! + left);
+  ordered.forEach((set, index) => resize(controller, set, sizes[index]!));
+}
+
+/** Advances the rollout as far as its strategy allows, and creates any replicas that were waiting for a node. */
+export function reconcile(controller: Controller): void {
+  const { state } = controller;
+  if (!state.isPaused) {
+    const before = state.sets.map(({ desired }) => desired);
+    advance(controller, newestSet(state));
+    if (state.isRollingOut) explainProgress(controller, before);
+  }
+  for (const set of state.sets) resize(controller, set, set.desired);
+}
+
+function newestSet(state: ControllerState): VersionSet {
+  const { sets, version } = state;
+  if (!sets.some((set) => set.version === version)) sets.push(createSet(version));
+  return sets.find((set) => set.version === version)!;
+}
+
+function advance(controller: Controller, newest: VersionSet): void {
+  const { state } = controller;
+  const { recreate, blueGreen } = state.strategy;
+  const old = state.sets.filter((set) => set !== newest);
+  if (blueGreen !== undefined) {
+    switchWhenReady(controller, newest, old, blueGreen.scaleDownDelay);
+    return;
+  }
+  for (const set of state.sets.filter(({ isStandby }) => isStandby)) {
+    if (set !== newest) resize(controller, set, 0);
+    setStandby(state, set, false);
+  }
+  if (recreate === undefined) {
+    while (roll(controller, newest, old));
+    return;
+  }
+  for (const set of old) resize(controller, set, 0);
+  if (state.replicas.size === newest.nodes.length || newest.desired > 0)
+    resize(controller, newest, state.desired);
+}
+
+/** Takes one step of a rolling update. Returns whether it changed anything. */
+function roll(controller: Controller, newest: VersionSet, old: readonly VersionSet[]): boolean {
+  const { sets, desired, strategy } = controller.state;
+  const { surge, unavailable } = limitsOf(strategy, desired);
+  const total = totalOf(sets, "desired");
+  const size = Math.min(desired, newest.desired + Math.max(0, desired + surge - total));
+  if (size !== newest.desired) {
+    resize(controller, newest, size);
+    return true;
+  }
+  const minReady = desired - unavailable;
+  const allowance = total - minReady - (newest.desired - newest.ready);
+  if (allowance <= 0) return false;
+  shrink(controller, old, allowance, (set) => set.desired - set.ready);
+  shrink(controller, old, totalOf(sets, "ready") - minReady, (set) => set.desired);
+  return totalOf(sets, "desired") < total;
+}
+
+/** Removes up to `count` replicas, from the oldest set first. */
+function shrink(
+  controller: Controller,
+  sets: readonly VersionSet[],
+  count: number,
+  removableOf: (set: VersionSet) => number,
+): void {
+  let left = count;
+  for (const set of sets) {
+    const removed = Math.min(left, removableOf(set));
+    if (removed <= 0) continue;
+    resize(controller, set, set.desired - removed);
+    left -= removed;
+  }
+}
+
+function switchWhenReady(
+  controller: Controller,
+  newest: VersionSet,
+  old: readonly VersionSet[],
+  delayUs: number,
+): void {
+  const { state, ctx } = controller;
+  const nowUs = ctx.monotonicTime();
+  const serving = old.filter(({ isStandby, desired }) => !isStandby && desired > 0);
+  if (serving.length === 0 || newest.desired === 0) setStandby(state, newest, serving.length > 0);
+  resize(controller, newest, state.desired);
+  if (serving.length > 0 && newest.ready === state.desired) {
+    explain(
+      controller,
+      `switches the traffic to ${newest.version}: all ${newest.ready} of its replicas are ready`,
+    );
+    setStandby(state, newest, false);
+    newest.keptUntilUs = 0;
+    for (const set of serving) {
+      setStandby(state, set, true);
+      set.keptUntilUs = nowUs + delayUs;
+      ctx.setTimer("reconcile", delayUs, 1 + state.sets.indexOf(set));
+    }
+  }
+  for (const set of old) if (set.isStandby && set.keptUntilUs <= nowUs) resize(controller, set, 0);
+}
+
+function setStandby(state: ControllerState, set: VersionSet, isStandby: boolean): void {
+  state.hasMembersChanged ||= set.isStandby !== isStandby;
+  set.isStandby = isStandby;
+}
+
+function explainProgress(controller: Controller, before: readonly number[]): void {
+  const { state } = controller;
+  const { sets, version, desired } = state;
+  const changes = sets.flatMap((set, index) =>
+    set.desired === (before[index] ?? 0) ? [] : `${set.version} from ${before[index] ?? 0} to ${set.desired}`,
+  );
+  const ready = totalOf(sets, "ready");
+  if (changes.length > 0)
+    explain(
+      controller,
+      `scales ${changes.join(" and ")}, which leaves ${ready} of ${desired} desired replicas ready`,
+    );
+  if (totalOf(sets, "desired") > desired || newestSet(state).ready < desired) return;
+  state.isRollingOut = false;
+  explain(controller, `completes the rollout of ${version}`);
+}
+
+function limitsOf({ rolling }: Strategy, desired: number): { surge: number; unavailable: number } {
+  if (rolling === undefined) return { surge: 0, unavailable: 0 };
+  const countOf = ({ value, isPercent }: Amount): number => (isPercent ? (value * desired) / 100 : value);
+  const [surge, unavailable] = [
+    Math.ceil(countOf(rolling.maxSurge)),
+    Math.floor(countOf(rolling.maxUnavailable)),
+  ];
+  return { surge, unavailable: Math.min(desired, surge + unavailable === 0 ? 1 : unavailable) };
+}
+
+export function totalOf(sets: readonly VersionSet[], field: "desired" | "ready"): number {
+  return sum(sets.map((set) => set[field]));
+}

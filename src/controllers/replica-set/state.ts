@@ -1,0 +1,160 @@
+import { callPolicy, createRpcClient, type Caller, type RpcClient } from "../../rpc/index.ts";
+import type { Context, NodeId, ReplicaPhase } from "../../runtime/index.ts";
+import { rollingSchema, type Strategy } from "./actions.ts";
+import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
+import type { ControllerOptions } from "./options.ts";
+
+/** The probes, in the order of the RPC client's edges. Each is also the name of a timer, keyed by node. */
+export const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
+export type ProbeName = (typeof PROBES)[number];
+
+export interface ControllerState {
+  readonly options: ControllerOptions;
+  readonly rpc: RpcClient;
+  /** The desired number of replicas, over all versions. */
+  desired: number;
+  /** The versions that have been deployed, in the order of their first deployment. */
+  readonly sets: VersionSet[];
+  /** The version that the latest deployment requested. */
+  version: string;
+  strategy: Strategy;
+  isPaused: boolean;
+  /** Whether the latest deployment has yet to replace all replicas. */
+  isRollingOut: boolean;
+  /** All replicas, including those that drain. */
+  readonly replicas: Map<NodeId, Replica>;
+  /** The member lists that callers have yet to learn of, oldest first. */
+  readonly unpublished: { readonly dueUs: number; readonly nodes: readonly NodeId[] }[];
+  /** Whether the member list may have changed since it was last computed. */
+  hasMembersChanged: boolean;
+  readonly history: AutoscalerHistory;
+  /** The time of the autoscaler's previous reading. */
+  readUs: number;
+  /** The options that have had an effect. */
+  readonly triggered: Set<string>;
+}
+
+/** The replicas of one version, like a Kubernetes ReplicaSet. */
+export interface VersionSet {
+  readonly version: string;
+  /** Exceeds the length of `nodes` while no node is available for a new replica. */
+  desired: number;
+  /** The nodes of the replicas that are not draining, oldest first. */
+  nodes: NodeId[];
+  ready: number;
+  /** Whether a blue/green deployment keeps traffic away from the set. */
+  isStandby: boolean;
+  /** For a standby set that a blue/green deployment has replaced, the time until which it keeps its replicas. */
+  keptUntilUs: number;
+}
+
+export interface Replica {
+  readonly node: NodeId;
+  /** The index in `sets`. */
+  readonly set: number;
+  phase: ReplicaPhase;
+  /**
+   * - `booting`: within its `startupTime`.
+   * - `backoff`: waiting for a restart.
+   * - `failed`: kept down by a fault.
+   */
+  process: "booting" | "running" | "backoff" | "failed";
+  /** The time of the replica's `lifecycle` timer, or Infinity. */
+  dueUs: number;
+  /** Negative infinity for the replicas that exist at the start of the run, as are `bootedUs` and `readyUs`. */
+  readonly createdUs: number;
+  /** The start of the current process. */
+  bootedUs: number;
+  /** The time at which the replica last became ready. Undefined if it never has. */
+  readyUs: number | undefined;
+  /** The time at which a draining replica is killed. */
+  killUs: number;
+  /** The restarts since the backoff was last reset. */
+  restarts: number;
+  /** Consecutive results of each of `PROBES`: positive for successes, negative for failures. */
+  streaks: [number, number, number];
+  hasPassedStartup: boolean;
+  passesReadiness: boolean;
+  isGateOpen: boolean;
+  /** The counter and the clock at the autoscaler's previous reading. Undefined until the process first runs. */
+  reading: readonly [counter: number, timeUs: number] | undefined;
+}
+
+/** One event's view of a controller. */
+export interface Controller extends Caller {
+  readonly state: ControllerState;
+}
+
+const NO_POLICY = callPolicy.parse({});
+export const DEFAULT_STRATEGY: Strategy = { rolling: rollingSchema.parse({}) };
+
+export function createState(options: ControllerOptions, ctx: Context): ControllerState {
+  const { system, replicas, slots } = options;
+  const { version } = slots[0]!;
+  const nodes = ctx.resolve(system).slice(0, replicas);
+  const initial = (node: NodeId): Replica => ({
+    ...createReplica(node, 0, -Infinity, true),
+    phase: "ready",
+    process: "running",
+    readyUs: -Infinity,
+    hasPassedStartup: true,
+    passesReadiness: true,
+    reading: [0, 0],
+  });
+  return {
+    options,
+    rpc: createProber(options, ctx),
+    desired: replicas,
+    sets: [{ ...createSet(version), desired: replicas, nodes, ready: replicas }],
+    version,
+    strategy: DEFAULT_STRATEGY,
+    isPaused: false,
+    isRollingOut: false,
+    replicas: new Map(nodes.map((node) => [node, initial(node)])),
+    unpublished: [],
+    hasMembersChanged: false,
+    history: createHistory(replicas, 0),
+    readUs: 0,
+    triggered: new Set(),
+  };
+}
+
+export function createProber(options: ControllerOptions, ctx: Context): RpcClient {
+  const edges = PROBES.map((name) => ({
+    to: options.system,
+    policy: { ...NO_POLICY, timeoutUs: options[name]?.timeout ?? Infinity },
+    target: "random" as const,
+    ordinal: 0,
+    isProbe: true,
+  }));
+  return createRpcClient(edges, ctx);
+}
+
+export function createSet(version: string): VersionSet {
+  return { version, desired: 0, nodes: [], ready: 0, isStandby: false, keptUntilUs: 0 };
+}
+
+export function createReplica(node: NodeId, set: number, createdUs: number, isGateOpen: boolean): Replica {
+  return {
+    node,
+    set,
+    phase: "starting",
+    process: "booting",
+    dueUs: Infinity,
+    createdUs,
+    bootedUs: createdUs,
+    readyUs: undefined,
+    killUs: Infinity,
+    restarts: 0,
+    streaks: [0, 0, 0],
+    hasPassedStartup: false,
+    passesReadiness: false,
+    isGateOpen,
+    reading: undefined,
+  };
+}
+
+/** Records a decision as a key event. */
+export function explain({ ctx }: Controller, text: string): void {
+  ctx.annotate("decision", text);
+}

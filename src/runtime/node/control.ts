@@ -1,0 +1,102 @@
+/** Lets a controller start and stop the replicas of a system, and tell callers which of them to use. */
+import type { Cluster } from "../cluster.ts";
+import { addOutage, endOutages } from "../faults/outages.ts";
+import type { NodeId } from "../program/program.ts";
+import { measureNode } from "../recording/samples.ts";
+import type { Node } from "./node.ts";
+
+/**
+ * The phase of a replica that a controller manages:
+ *
+ * - `starting`: it has been created, and has not been ready yet.
+ * - `ready`: callers send it requests.
+ * - `unready`: it was ready before, but fails its readiness probe or has crashed.
+ * - `restarting`: its process was killed, and has not been ready since.
+ * - `draining`: it has been deleted, and finishes its requests.
+ * - `gone`: its node has no replica. It may never have had one.
+ */
+export type ReplicaPhase = "starting" | "ready" | "unready" | "restarting" | "draining" | "gone";
+
+/** A node that is reserved for a replica of one version in one zone. */
+export interface ReplicaSlot {
+  readonly version: string;
+  readonly zone: string | undefined;
+  /** Whether the node has a ready replica at the start of the run. */
+  readonly isInitial: boolean;
+}
+
+/** The replicas that callers of a system use. Immutable. */
+export interface Members {
+  /** Increases with every change. */
+  readonly revision: number;
+  /** In ascending order. Can be empty. */
+  readonly nodes: readonly NodeId[];
+}
+
+/** The outage of a replica whose process the controller has not started. */
+export const STOPPED = { id: 0, kind: "stopped" } as const;
+
+/** The actions of a controller's node. They take effect immediately. */
+export class Control {
+  readonly #cluster: Cluster;
+  readonly #self: NodeId;
+
+  constructor(cluster: Cluster, self: NodeId) {
+    this.#cluster = cluster;
+    this.#self = self;
+  }
+
+  /** Returns false if a partition or a cut link separates this node from another, in either direction. */
+  canReach(id: NodeId): boolean {
+    const { network } = this.#cluster;
+    return !network.isBlocked(this.#self, id) && !network.isBlocked(id, this.#self);
+  }
+
+  /** Returns whether a fault keeps a node down, so that `start` would not start its process. */
+  hasFailed(id: NodeId): boolean {
+    return this.#cluster.nodes[id]!.outages.some(({ kind }) => kind === "down");
+  }
+
+  /** Returns whether a node has a process. It may be paused. */
+  isRunning(id: NodeId): boolean {
+    return this.#cluster.nodes[id]!.status !== "down";
+  }
+
+  start(id: NodeId): void {
+    endOutages(this.#cluster, this.#change(id), ({ kind }) => kind === "stopped");
+  }
+
+  /** Kills a node's process, as a crash does. The node stays down until `start`. */
+  stop(id: NodeId): void {
+    const node = this.#change(id);
+    if (!node.outages.includes(STOPPED)) addOutage(this.#cluster, node, STOPPED);
+  }
+
+  /** Records a replica's phase for metrics and display. */
+  setPhase(id: NodeId, phase: ReplicaPhase): void {
+    this.#cluster.nodes[id]!.phase = phase;
+    this.#cluster.recorder.note(id, "replica", phase, 0);
+  }
+
+  /** Replaces a system's member list. `nodes` must be in ascending order. */
+  publish(system: string, nodes: readonly NodeId[]): void {
+    const { members } = this.#cluster;
+    members.set(system, { revision: members.get(system)!.revision + 1, nodes });
+  }
+
+  /** Returns the current values of some of a node's `Program.metrics.measures`. A missing one is 0. */
+  measure(id: NodeId, names: readonly string[]): number[] {
+    const node = this.#cluster.nodes[id]!;
+    const declared = Object.keys(node.program.metrics?.measures ?? {});
+    const values = measureNode(node, this.#cluster.nowUs);
+    return names.map((name) => values[declared.indexOf(name)] ?? 0);
+  }
+
+  /** Returns a node that is about to change outside of its own events. */
+  #change(id: NodeId): Node {
+    const { samples, nodes, nowUs } = this.#cluster;
+    samples.gauges?.beforeEvent(undefined, nowUs);
+    samples.markChanged(id);
+    return nodes[id]!;
+  }
+}

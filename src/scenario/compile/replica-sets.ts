@@ -1,0 +1,60 @@
+/** Gives each service that has a replica set its reserved nodes and its controller. See docs/replica-sets.md. */
+import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
+import type { Diagnostic } from "../parse/diagnostic.ts";
+import type { Sections } from "../parse/parsed-sections.ts";
+import { programs } from "../programs.ts";
+import { MAX_NODES } from "../schema/scenario-schema.ts";
+import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
+import { optionProblem } from "../validate/nodes.ts";
+
+export function expandReplicaSets(sections: Sections): {
+  readonly values: Sections;
+  readonly problems: readonly Diagnostic[];
+} {
+  const managed = Object.entries<ClusterSettings>(sections.services ?? {}).filter(
+    ([, { managedBy }]) => managedBy,
+  );
+  if (managed.length === 0) return { values: sections, problems: [] };
+  const services: Record<string, ClusterSettings> = { ...sections.services };
+  const problems: Diagnostic[] = [];
+  let reserved = 0;
+  for (const [name, settings] of managed) {
+    const { nodes, initiallyDown, managedBy } = settings;
+    const [path, controller] = [["services", name], controllerOf(name)];
+    const report = (key: string, problem: string): void =>
+      void problems.push({ path: [...path, key], atKey: true, problem });
+    if (typeof nodes !== "number")
+      report("replicas", "a replica set requires a number of `replicas`, not a list of names");
+    if (initiallyDown !== 0)
+      report("initiallyDown", "a replica set has no spares; add replicas with a `scale` fault");
+    if (controller in services)
+      problems.push({
+        path: ["services", controller],
+        atKey: true,
+        problem: `"${controller}" is the name of the controller of "${name}"`,
+      });
+    if (typeof nodes !== "number" || controller in services) continue;
+    const replicaSet = programs[CONTROLLER_PROGRAM]!.manages!.plan(managedBy, name, nodes);
+    problems.push(...replicaSet.problems.map((problem) => optionProblem(problem, path)));
+    reserved += replicaSet.slots.length;
+    if (reserved > MAX_NODES) {
+      report(
+        "maxReplicas",
+        `the replica sets reserve ${reserved} nodes for their versions, but the limit is ${MAX_NODES}`,
+      );
+      break;
+    }
+    services[name] = { ...settings, nodes: replicaSet.slots.map((slot) => slot.name), replicaSet };
+    services[controller] = {
+      program: CONTROLLER_PROGRAM,
+      nodes: 1,
+      nodeOptions: {},
+      initiallyDown: 0,
+      disk: settings.disk,
+      clocks: {},
+      cpuPerEvent: 0,
+      options: replicaSet.options,
+    };
+  }
+  return { values: { ...sections, services }, problems };
+}

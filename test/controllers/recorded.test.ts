@@ -1,0 +1,143 @@
+/**
+ * Replays decisions that were recorded from the controller manager of Kubernetes 1.34.3, while a script reported the
+ * status and the metrics of the pods. See docs/replica-sets.md.
+ */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { createHistory, decide, recommend } from "../../src/controllers/replica-set/autoscaler.ts";
+import { replicaSetSchema } from "../../src/controllers/replica-set/options.ts";
+import type { ControllerState } from "../../src/controllers/replica-set/state.ts";
+import type { Fault } from "../../src/runtime/index.ts";
+import { toFault } from "../../src/scenario/compile/fault-plan.ts";
+import { createRun } from "../../src/scenario/index.ts";
+import { open } from "../scenario/open.ts";
+import { textOf } from "./scenario.ts";
+
+function read<T>(name: string): T[] {
+  const lines = readFileSync(`test/controllers/fixtures/${name}.ndjson`, "utf8").trim().split("\n");
+  return lines.map((line) => JSON.parse(line) as T);
+}
+
+interface Rollout {
+  readonly name: string;
+  readonly replicas: number;
+  readonly maxSurge: string | number;
+  readonly maxUnavailable: string | number;
+  /** An input, and the ready and desired replicas of each version once the controller has settled. */
+  readonly steps: readonly (readonly [input: string, state: string])[];
+}
+
+const rollouts = read<Rollout>("rollouts");
+const cases = read<Decision | Trace>("autoscaler");
+
+it("has all recorded cases", () => {
+  expect([rollouts.length, cases.length]).toEqual([49, 50]);
+});
+
+it.each(rollouts)("reproduces the rollout $name", ({ replicas, maxSurge, maxUnavailable, steps }) => {
+  const versions = Array.from({ length: 11 }, (_, index) => `v${index + 2}: {}`).join(", ");
+  const shop = `replicas: ${replicas}, maxReplicas: 40, readinessGate: true, versions: { ${versions} }`;
+  const faults = `{ at: 0, deploy: shop, version: v1, rolling: { maxSurge: ${maxSurge}, maxUnavailable: ${maxUnavailable} }, disabled: true }`;
+  const scenario = open(textOf({ shop, faults, until: "1h" }));
+  const { cluster } = createRun(scenario);
+  const deployment = toFault(scenario.document.faults[0]!);
+  const stateOf = () => cluster.nodeNamed("shop-controller1")!.state as ControllerState;
+  const nodes = ["shop-controller"];
+  const scale = (count: string): Fault => ({ do: "scale", nodes, system: "shop", replicas: Number(count) });
+  const faultsOf = (input: string): Fault[] => {
+    const [verb = "", version = "", count] = input.split(" ");
+    if (verb === "scale") return [scale(version)];
+    if (verb === "apply")
+      return [...(count === undefined ? [] : [scale(count)]), { ...deployment, version } as Fault];
+    if (version === "") return [{ do: "admin", nodes, request: `${verb}-rollout`, target: [] }];
+    const target = cluster.nodes
+      .filter(({ spec, phase }) => spec.slot?.version === version && phase !== "gone" && phase !== "draining")
+      .filter(({ phase }) => (phase === "ready") === (verb === "unready"))
+      .slice(0, Number(count ?? Infinity));
+    return [{ do: "admin", nodes, request: verb, target: target.map(({ name }) => name) }];
+  };
+  let planIndex = 0;
+  cluster.run(0);
+  const states = steps.map(([input, expected], step) => {
+    for (const fault of faultsOf(input)) cluster.addFault({ atUs: (3 * step + 1) * 1e6, fault }, planIndex++);
+    cluster.run((3 * step + 3.5) * 1e6);
+    const sets = expected
+      .split(" ")
+      .map((_, at) => stateOf().sets.find(({ version }) => version === `v${at + 1}`));
+    return [input, sets.map((set) => `${set?.ready ?? 0}/${set?.nodes.length ?? 0}`).join(" ")];
+  });
+  expect(states).toEqual(steps);
+});
+
+interface Decision {
+  readonly target: number;
+  /** The number of pods, their state, and their CPU utilization in percent. */
+  readonly pods: readonly (readonly [count: number, state: string, value: number | null])[];
+  readonly replicas: number;
+}
+
+it.each(cases.filter((one) => "pods" in one))(
+  "reproduces the autoscaler decision %#",
+  ({ target, pods, replicas }) => {
+    const readings = pods.flatMap(([count, state, value]) =>
+      Array.from({ length: count }, () => ({
+        value: value ?? undefined,
+        isPending: state === "pending",
+        isReady: state === "ready",
+        wasEverReady: state !== "never-ready" && state !== "pending",
+        isYoung: state === "unready-young",
+      })),
+    );
+    expect(recommend({ target }, readings, readings.length)?.replicas).toBe(replicas);
+  },
+);
+
+interface Rules {
+  readonly stabilizationWindowSeconds: number;
+  readonly policies: readonly {
+    readonly type: string;
+    readonly value: number;
+    readonly periodSeconds: number;
+  }[];
+  readonly selectPolicy: string;
+}
+
+interface Trace {
+  readonly target: number;
+  readonly start: number;
+  readonly max: number;
+  readonly behavior: Readonly<Record<"scaleUp" | "scaleDown", Rules>>;
+  /** The total CPU use in each period of 15 s, in percent of one pod's request. */
+  readonly load: readonly number[];
+  readonly replicas: readonly number[];
+}
+
+it.each(cases.filter((one) => "load" in one))("reproduces the autoscaler trace %#", (trace) => {
+  const rulesOf = ({ stabilizationWindowSeconds, policies, selectPolicy }: Rules) => ({
+    stabilizationWindow: `${stabilizationWindowSeconds}s`,
+    selectPolicy: selectPolicy.toLowerCase(),
+    policies: policies.map(({ type, value, periodSeconds }) => ({
+      type: type === "Pods" ? "replicas" : "percent",
+      value,
+      period: `${periodSeconds}s`,
+    })),
+  });
+  const behavior = { scaleUp: rulesOf(trace.behavior.scaleUp), scaleDown: rulesOf(trace.behavior.scaleDown) };
+  const config = replicaSetSchema.parse({ autoscale: { target: `${trace.target}%`, behavior } }).autoscale!;
+  const history = createHistory(trace.start, 0);
+  let current = trace.start;
+  const counts = trace.load.map((load, period) => {
+    const reading = {
+      value: load / current,
+      isPending: false,
+      isReady: true,
+      wasEverReady: true,
+      isYoung: false,
+    };
+    const readings = Array.from({ length: current }, () => reading);
+    const recommended = recommend(config, readings, current)!.replicas;
+    current = decide(config, trace.max, history, recommended, current, period * 15e6).replicas;
+    return current;
+  });
+  expect(counts).toEqual(trace.replicas);
+});

@@ -1,0 +1,290 @@
+import { describe, expect, it } from "vitest";
+import { formatInputError } from "../../src/base/index.ts";
+import { Trace } from "../../src/kernel/index.ts";
+import { Cluster } from "../../src/runtime/index.ts";
+import { createRun, parseScenario } from "../../src/scenario/index.ts";
+import { open } from "../scenario/open.ts";
+import { simulate, textOf, type Setup } from "./scenario.ts";
+
+const BALANCER = "lb: { program: load-balancer, calls: shop }";
+const FRONT = "front: { concurrency: 1000, serviceTime: 0, calls: shop, policy: { timeout: 1s } }";
+const CALLERS = [
+  ["clients", undefined, "shop"],
+  ["a load balancer", BALANCER, "lb"],
+  ["a service", FRONT, "front"],
+] as const;
+
+describe.each(CALLERS)("called by %s", (_, others, calls) => {
+  const callers = (rate: string) => ({ ...(others && { others }), users: `calls: ${calls}, rate: ${rate}` });
+
+  it("sends requests only to ready replicas, and loses none while scaling", () => {
+    const { metrics } = simulate({
+      ...callers("100/s"),
+      shop: "replicas: 2, maxReplicas: 4, concurrency: 50, serviceTime: 200ms, startupTime: 5s",
+      faults: "{ at: 5s, scale: shop, to: 4 }, { at: 20s, scale: shop, to: 1 }",
+      until: "30s",
+      metrics: [
+        "availability",
+        "requests of shop3 shop4 to 10s",
+        "requests of shop3 shop4 from 10s to 20s",
+        "requests of shop2 shop3 shop4 from 20.1s",
+      ],
+    });
+    expect(metrics).toEqual([1, 0, expect.toSatisfy((count: number) => Math.abs(count - 500) < 70), 0]);
+  });
+
+  it("rejects requests while no replica is ready", () => {
+    const { metrics } = simulate({
+      ...callers("100/s, arrivals: constant"),
+      shop: "replicas: 3, concurrency: 10, startupTime: 4s, versions: { v2: {} }",
+      faults: "{ at: 5s, deploy: shop, version: v2, recreate: {} }",
+      until: "20s",
+      metrics: ["operations-fail", "ready-replicas min", "replicas max"],
+    });
+    // The outage is the `preStopDelay` of 1 s plus the startup.
+    expect(metrics).toEqual([expect.closeTo(500, -0.6), 0, 3]);
+  });
+
+  it("loses the requests that reach a stopped replica before its callers learn of that", () => {
+    const lost = (preStopDelay: string): number | null =>
+      simulate({
+        ...callers("200/s"),
+        shop: `replicas: 2, maxReplicas: 2, concurrency: 10, serviceTime: 0, discoveryDelay: 3s, preStopDelay: ${preStopDelay}`,
+        faults: "{ at: 5s, scale: shop, to: 1 }",
+        until: "20s",
+        metrics: ["operations-fail"],
+      }).metrics[0]!;
+    expect(Math.abs(lost("0")! - 300)).toBeLessThan(55);
+    expect(lost("3.1s")).toBe(0);
+  });
+});
+
+describe("deployments", () => {
+  const deployment = (strategy: string, more = ""): Setup => ({
+    shop: "replicas: 10, concurrency: 10, startupTime: 5s..10s, versions: { v2: { errorRate: 20% } }",
+    users: "calls: shop, rate: 100/s",
+    faults: `{ at: 5s, deploy: shop, version: v2, ${strategy} }${more}`,
+    until: "100s",
+  });
+
+  it("keeps a rolling update between 8 ready and 13 replicas", () => {
+    const metrics = [
+      "replicas max",
+      "ready-replicas min",
+      "ready-replicas min of shop.v2 from 60s",
+      "replicas max of shop.v1 from 60s",
+      "availability from 60s",
+    ];
+    expect(simulate({ ...deployment("rolling: {}"), metrics }).metrics).toEqual([
+      13,
+      8,
+      10,
+      0,
+      expect.closeTo(0.8, 1.6),
+    ]);
+  });
+
+  it("switches all traffic in one step with blue/green, and back without a startup", () => {
+    const { metrics, notes } = simulate({
+      ...deployment("blueGreen: {}", ", { at: 30s, deploy: shop, version: v1, blueGreen: {} }"),
+      metrics: [
+        "requests of shop.v2 to 10s",
+        "requests of shop.v1 from 16s to 30s",
+        "requests of shop.v2 from 30.1s",
+        "replicas max",
+        "replicas max from 60s",
+      ],
+    });
+    expect(metrics).toEqual([0, 0, 0, 20, 10]);
+    expect(notes("decision").findLast(({ text }) => text.startsWith("switches"))).toMatchObject({ at: 30 });
+  });
+
+  it("kills a replica whose requests outlast the grace period", () => {
+    const { notes } = simulate({
+      shop: "replicas: 2, maxReplicas: 2, concurrency: 100, serviceTime: 1min, terminationGracePeriod: 10s",
+      users: "calls: shop, rate: 2/s",
+      faults: "{ at: 5s, scale: shop, to: 1 }",
+      until: "20s",
+    });
+    expect(notes("replica").map(({ at, text }) => [at, text])).toEqual([
+      [5, "draining"],
+      [15, "gone"],
+    ]);
+  });
+});
+
+describe("probes", () => {
+  it("doubles the restart backoff of a replica that its liveness probe kills during startup", () => {
+    const { notes, metrics } = simulate({
+      shop: "maxReplicas: 2, startupTime: 45s, livenessProbe: {}",
+      faults: "{ at: 10s, scale: shop, to: 2 }",
+      until: "200s",
+      metrics: ["ready-replicas max", "restarts of shop2"],
+    });
+    // Each process lives for 20 s, and the backoff is 0, 10, 20 and 40 s.
+    expect(notes("decision").map(({ at }) => at)).toEqual([30, 50, 80, 120, 180]);
+    expect(metrics).toEqual([1, 5]);
+  });
+
+  it("protects a slow startup with a startup probe", () => {
+    const { notes } = simulate({
+      shop: "maxReplicas: 2, startupTime: 45s, livenessProbe: {}, startupProbe: { failureThreshold: 10 }",
+      faults: "{ at: 10s, scale: shop, to: 2 }",
+      until: "200s",
+    });
+    expect(notes("replica").map(({ at, text }) => [at, text])).toEqual([
+      [10, "starting"],
+      [expect.closeTo(60, 1), "ready"],
+    ]);
+  });
+
+  it("removes a paused replica after three readiness probes, without a restart", () => {
+    const { notes } = simulate({
+      shop: "replicas: 2, readinessProbe: { interval: 2s, successThreshold: 2 }",
+      faults: "{ at: 10s, pause: shop1, for: 20s }",
+      until: "60s",
+    });
+    const [unready, ready, ...rest] = notes("replica");
+    expect([unready!.text, ready!.text, rest]).toEqual(["unready", "ready", []]);
+    expect(Math.abs(unready!.at - 16)).toBeLessThanOrEqual(1);
+    expect(Math.abs(ready!.at - 32.5)).toBeLessThanOrEqual(1.6);
+  });
+});
+
+describe("failures", () => {
+  it("replaces the replicas of a lost zone in the other zones", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 6, zones: [a, b, c], startupTime: 10s, replacementDelay: 1min",
+      users: "calls: shop, rate: 20/s",
+      faults: "{ at: 10s, crash: zone.a }",
+      until: "100s",
+      metrics: [
+        "ready-replicas max from 10s to 80s",
+        "ready-replicas min of zone.b from 80s",
+        "ready-replicas min of zone.c from 80s",
+        "availability from 11s",
+      ],
+    });
+    expect(metrics).toEqual([4, 3, 3, 1]);
+  });
+
+  it("starts a replica again when its crash ends", () => {
+    const { notes } = simulate({
+      shop: "replicas: 2, startupTime: 10s",
+      faults: "{ at: 10s, crash: shop1, for: 5s }",
+      until: "60s",
+    });
+    expect(notes("replica").map(({ at, text }) => [at, text])).toEqual([
+      [10, "unready"],
+      [25, "ready"],
+    ]);
+  });
+
+  it.each(["crash: shop-controller", "pause: shop-controller", "isolate: shop-controller"])(
+    "continues a rollout after %s",
+    (fault) => {
+      const { metrics } = simulate({
+        shop: "replicas: 4, startupTime: 5s, livenessProbe: { interval: 1s, initialDelay: 6s }, versions: { v2: {} }",
+        users: "calls: shop, rate: 20/s",
+        faults: `{ at: 5s, deploy: shop, version: v2 }, { at: 7s, ${fault}, for: 30s }`,
+        until: "100s",
+        metrics: [
+          "ready-replicas max of shop.v2 to 37s",
+          "ready-replicas min of shop.v2 from 90s",
+          "availability",
+        ],
+      });
+      expect(metrics).toEqual([0, 4, 1]);
+    },
+  );
+
+  it("does not start reserved nodes when faults end", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 2, maxReplicas: 5",
+      faults: "{ at: 1s, crash: shop, for: 1s }, { at: 3s, restart: all }, { at: 4s, heal: all }",
+      until: "10s",
+      metrics: ["replicas max", "ready-replicas min from 2s"],
+    });
+    expect(metrics).toEqual([2, 2]);
+  });
+});
+
+describe("the autoscaler", () => {
+  const stepsOf = (setup: Setup): number[] =>
+    simulate(setup)
+      .notes("desired-replicas")
+      .map(({ value }) => value);
+  /** 28 replicas' worth of work, of which the excess is rejected. */
+  const overload = (autoscale: string): Setup => ({
+    shop: `replicas: 2, maxReplicas: 50, serviceTime: constant(20ms), maxInFlight: 3, autoscale: { ${autoscale}, behavior: {} }`,
+    others: "lb: { program: load-balancer, calls: shop, algorithm: least-connections }",
+    users: "calls: lb, rate: 1400/s, arrivals: constant",
+    until: "110s",
+  });
+
+  it("reaches its target faster by request rate than by utilization, which cannot exceed 100%", () => {
+    expect(stepsOf(overload("metric: request-rate, target: 35.5/s"))).toEqual([2, 6, 12, 24, 40]);
+    expect(stepsOf(overload("target: 70%"))).toEqual([2, 3, 5, 8, 12, 18, 26, 38]);
+  });
+
+  it("scales down 5 minutes after the last high recommendation", () => {
+    const { notes } = simulate({
+      shop: "replicas: 8, maxReplicas: 8, autoscale: { target: 50%, minReplicas: 2 }",
+      until: "10min",
+    });
+    expect(notes("decision")).toMatchObject([
+      { at: 300, text: expect.stringContaining("from 8 to 2 replicas") as string },
+    ]);
+  });
+});
+
+it("continues from a checkpoint in the middle of a rollout", () => {
+  const { cluster } = createRun(
+    open(
+      textOf({
+        shop: "replicas: 4, maxReplicas: 9, startupTime: 1s..9s, discoveryDelay: 2s, readinessProbe: { interval: 1s }, autoscale: { target: 20% }, versions: { v2: {} }",
+        others: BALANCER,
+        users: "calls: lb, rate: 150/s",
+        faults: "{ at: 5s, deploy: shop, version: v2 }, { at: 11s, crash: shop-controller, for: 3s }",
+        until: "60s",
+      }),
+    ),
+  );
+  cluster.run(12e6);
+  const checkpoint = cluster.checkpoint();
+  cluster.run(Infinity);
+  const copy = Cluster.restore(cluster.spec, "1", checkpoint, new Trace("off"));
+  copy.run(Infinity);
+  expect([copy.fingerprint(), copy.stateHash()]).toEqual([cluster.fingerprint(), cluster.stateHash()]);
+});
+
+it.each([
+  ["replicas: 5, maxReplicas: 4", "", "`maxReplicas` must be at least `replicas`"],
+  [
+    "maxReplicas: 4, autoscale: { target: 50%, minReplicas: 5 }",
+    "",
+    "`minReplicas` must be at most `maxReplicas`",
+  ],
+  ["autoscale: { target: 50% }", "", "requires `maxReplicas`"],
+  ["versions: { v2: { errorRat: 1% } }", "", 'did you mean "errorRate"'],
+  ["versions: { v1: {} }", "", "the service as written"],
+  ["maxReplicas: 4", "{ at: 1s, scale: shop, to: 5 }", "0 to 4"],
+  ["replicas: 2", "{ at: 1s, scale: shop, to: 1 }", "`scale` requires `maxReplicas`"],
+  ["versions: { v2: {} }", "{ at: 1s, deploy: shop, version: v3 }", 'unknown version "v3"'],
+  [
+    "versions: { v2: {} }",
+    "{ at: 1s, deploy: shop, version: v2, rolling: { maxSurge: 0, maxUnavailable: 0% } }",
+    "cannot both be 0",
+  ],
+  [
+    "versions: { v2: {} }",
+    "{ at: 1s, deploy: shop, version: v2, rolling: {}, recreate: {} }",
+    "one strategy",
+  ],
+  ["zones: [a, b]", "{ at: 1s, crash: zone.c }", '"zone.c"'],
+  ["maxReplicas: 10000, versions: { v2: {}, v3: {} }", "", "reserve 30300 nodes"],
+])("rejects { %s } with the faults [%s]", (shop, faults, expected) => {
+  const parsed = parseScenario(textOf({ shop, faults, until: "10s" }), "shop.yaml");
+  expect(parsed.ok || formatInputError(parsed.error[0]!)).toMatch(/^shop\.yaml:[35]:\d+/);
+  expect(parsed.ok || formatInputError(parsed.error[0]!)).toContain(expected);
+});
