@@ -15,6 +15,7 @@ const ROWS: Readonly<Record<string, () => void | Promise<void>>> = {
   threshold,
   "idle-fleet": idleFleet,
   replicas,
+  "replica-sets": replicaSets,
   users,
   sweep,
   keys,
@@ -114,6 +115,29 @@ async function replicas(): Promise<void> {
       });
     });
   }
+}
+
+function replicaSets(): void {
+  const run = (api: string): Command =>
+    current(
+      "run",
+      `${FOLDER}/growing-fleet.yaml`,
+      ...set(
+        `run.until=${size(120)}s`,
+        `services.api={ concurrency: 200, serviceTime: exponential(50ms), ${api} }`,
+      ),
+    );
+  const autoscale = (perReplica: number): string =>
+    `autoscale: { metric: request-rate, target: ${perReplica}/s, interval: ${size(5_000)}ms }`;
+  const { growing, fixed, unused, tight } = measureCommands({
+    growing: run(`replicas: 10, maxReplicas: 1000, startupTime: 0s..${size(4_000)}ms, ${autoscale(4)}`),
+    fixed: run("replicas: 1000"),
+    unused: run(`replicas: 10, maxReplicas: 10000, ${autoscale(500)}`),
+    tight: run(`replicas: 10, maxReplicas: 10, ${autoscale(500)}`),
+  });
+  reportRatio("growing from 10 to 1,000 replicas ÷ a static 1,000", "seconds", growing, fixed, 1.5);
+  reportRatio("an unused maxReplicas of 10,000 ÷ one of 10", "seconds", unused, tight, 1.1);
+  reportRatio("  memory", "megabytes", unused, tight, 1.1);
 }
 
 function users(): void {

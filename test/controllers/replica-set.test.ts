@@ -99,6 +99,19 @@ describe("deployments", () => {
     expect(notes("decision").findLast(({ text }) => text.startsWith("switches"))).toMatchObject({ at: 30 });
   });
 
+  it("keeps an overloaded service from growing while a rollout is stuck", () => {
+    const desiredWith = (faults: string): number | null =>
+      simulate({
+        shop: "replicas: 10, maxReplicas: 40, serviceTime: 1s, autoscale: { target: 70% }, versions: { v2: { startupTime: 1h } }",
+        users: "calls: shop, rate: 60/s",
+        faults,
+        until: "70s",
+        metrics: ["desired-replicas max"],
+      }).metrics[0]!;
+    // As recorded: 8 replicas at 100% and 5 at an assumed 0% give 61%, so the change would go against the ratio.
+    expect([desiredWith(""), desiredWith("{ at: 0, deploy: shop, version: v2 }")]).toEqual([40, 10]);
+  });
+
   it("kills a replica whose requests outlast the grace period", () => {
     const { notes } = simulate({
       shop: "replicas: 2, maxReplicas: 2, concurrency: 100, serviceTime: 1min, terminationGracePeriod: 10s",

@@ -1,7 +1,9 @@
+import type { ZodObject } from "zod";
 import { formatInputError } from "../../src/base/index.ts";
 import type { ProgramEntry } from "../../src/runtime/index.ts";
 import { parseScenario, type JsonSchema, type Scenario } from "../../src/scenario/index.ts";
 import { programs } from "../../src/scenario/programs.ts";
+import { nameable } from "../../src/scenario/schema/scenario-schema.ts";
 import { format, formsOf, valuesWith, type Data } from "./draw-value.ts";
 
 /**
@@ -24,13 +26,11 @@ const systemForms = formsOf(format.properties!["services"]!.additionalProperties
 /** Schemas of the keys that every system has, such as `disk` and `clocks`. */
 export const systemFields = systemForms.find(({ properties }) => "options" in properties!)!.properties!;
 
-export const components: readonly Component[] = Object.entries(programs).map(([name, entry]) => {
+export const components: readonly Component[] = nameable(programs).map(([name, entry]) => {
   const form = systemForms.find(({ properties }) => properties!["program"]!.const === name)!.properties!;
   const fields =
     entry.isFlat === true
-      ? Object.fromEntries(
-          Object.entries(form).filter(([key]) => key !== "replicas" && !(key in systemFields)),
-        )
+      ? Object.fromEntries(Object.entries(form).filter(([key]) => key in (entry.options as ZodObject).shape))
       : form["options"]!.properties!;
   const calling = (system: string): Data =>
     valuesWith({ properties: fields }, system).find((options) => {

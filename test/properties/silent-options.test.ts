@@ -3,11 +3,10 @@ import { valuesOf } from "../../src/base/index.ts";
 import { createRun, untriggeredSettings, warningsOf, withValueAt } from "../../src/scenario/index.ts";
 import { documentJsonSchema } from "../../src/scenario/schema/json-schema.ts";
 import { valueAtPath } from "../../src/scenario/parse/source-location.ts";
-import { programs } from "../../src/scenario/programs.ts";
 import { schemasAt, type JsonSchema } from "../../src/scenario/schema/schema-walk.ts";
 import { isNeutral } from "../../src/scenario/warnings/ineffective-settings.ts";
 import { workloads } from "../../src/workloads/registry.ts";
-import { tryParse } from "./components.ts";
+import { components, tryParse } from "./components.ts";
 import type { Data } from "./draw-value.ts";
 
 const SLO_OPTIONS = ["slo", "slo.target", "slo.latency", "priorRate"];
@@ -57,7 +56,7 @@ const STORES: Partial<Record<string, Data>> = {
 const S = ["services", "s"];
 const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   ...Object.fromEntries(
-    Object.keys(programs).map((program) => {
+    components.map(({ name: program }) => {
       const kind = ["spanner", "transactional"].includes(program) ? { kind: "transactions" } : {};
       return [program, [scenarioOf({ program }, { ...CLIENTS, ...kind }), [...S, "options"]]];
     }),

@@ -11,6 +11,7 @@ import { protection } from "./protection.ts";
 import { published, type Published } from "./published.ts";
 import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
+import { replicaSets } from "./replica-sets.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
 import { formatFigureValue, tableHead, tableRow } from "./table.ts";
@@ -29,6 +30,7 @@ const experiments = [
   ...retries,
   ...transients,
   ...endpoints,
+  ...replicaSets,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

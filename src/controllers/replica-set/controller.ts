@@ -7,6 +7,7 @@ import {
   type ClientReply,
   type Context,
   type ControllerAction,
+  type Invariant,
   type NodeDescription,
   type NodeId,
   type Program,
@@ -44,6 +45,23 @@ const EVIDENCE = {
   restartBackoff: "no replica restarted twice",
   replacementDelay: "no replica was replaced",
   terminationGracePeriod: "no replica was killed with requests in flight",
+};
+
+const replicaCounts: Invariant<ControllerState> = {
+  name: "replica-counts",
+  description: "No version has more ready replicas than replicas, or more replicas than it should have.",
+  source: "Kubernetes documentation, ReplicaSet",
+  isSelfCheck: true,
+  ghost: () => null,
+  check(_ghost, { sets }) {
+    const set = sets.find(
+      ({ ready, nodes, desired }) => ready < 0 || ready > nodes.length || nodes.length > desired,
+    );
+    return (
+      set &&
+      `${set.version} has ${set.ready} ready of ${set.nodes.length} replicas, and should have ${set.desired}`
+    );
+  },
 };
 
 /** Runs the probes, restarts, rollouts and autoscaler of one service, and publishes its ready replicas to its callers. */
@@ -91,6 +109,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     saveAccounting: (state) => state,
     measureDown: (saved) => measure(saved as ControllerState),
   },
+  safety: { invariants: [replicaCounts] },
   recovery: { isAdaptive: () => true },
   display: {
     kind: "controller",

@@ -105,7 +105,10 @@ export const replicaSetSchema = z
       "The most replicas that `autoscale` or a `scale` fault can request. Default: `replicas`.",
     ),
     versions: z
-      .record(identifier, z.record(z.string(), z.unknown()))
+      .record(
+        identifier,
+        z.looseObject({ startupTime: distribution.optional().describe("The startup time of this version.") }),
+      )
       .describe(
         "The versions that a `deploy` fault can roll out, each with the options in which it differs. The service as written is `v1`. `shop.v2` selects a version's replicas.",
       ),

@@ -1,5 +1,5 @@
 /** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
-import { formatDuration } from "../../base/index.ts";
+import { formatDuration, withoutKeys } from "../../base/index.ts";
 import { SELECTOR_KEYWORDS, type OptionProblem, type ReplicaSetPlan } from "../../runtime/index.ts";
 import { DEFAULTS, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 
@@ -21,7 +21,16 @@ export function planReplicaSet(config: ReplicaSetConfig, system: string, replica
     })),
   );
   const options = { ...DEFAULTS, ...config, system, replicas, maxReplicas, slots } as ControllerOptions;
-  return { slots, versions, maxReplicas, options, problems: problemsOf(config, options) };
+  const overrides = Object.entries(versions).map(
+    ([version, own]) => [version, withoutKeys(own, ["startupTime"])] as const,
+  );
+  return {
+    slots,
+    versions: Object.fromEntries(overrides),
+    maxReplicas,
+    options,
+    problems: problemsOf(config, options),
+  };
 }
 
 function problemsOf(config: ReplicaSetConfig, options: ControllerOptions): OptionProblem[] {

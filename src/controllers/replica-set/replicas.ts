@@ -74,7 +74,9 @@ function boot(controller: Controller, replica: Replica): void {
   replica.streaks = [0, 0, 0];
   replica.hasPassedStartup = options.startupProbe === undefined;
   replica.passesReadiness = options.readinessProbe === undefined;
-  wakeIn(controller, replica, options.startupTime === undefined ? 0 : ctx.sampleUs(options.startupTime));
+  const startupTime =
+    options.versions?.[state.sets[replica.set]!.version]?.startupTime ?? options.startupTime;
+  wakeIn(controller, replica, startupTime === undefined ? 0 : ctx.sampleUs(startupTime));
   for (const name of PROBES) {
     const probe = options[name];
     if (probe !== undefined) ctx.setTimer(name, probe.initialDelay, replica.node);
