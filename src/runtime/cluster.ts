@@ -137,6 +137,8 @@ export class Cluster {
   lastNode: NodeId = 0;
 
   readonly #groups: Groups;
+  /** The number of nodes that start at time 0. */
+  readonly #initialNodes: number;
   /**
    * Looks up a node's name. The closure is a field initializer because, if the constructor created it, V8 would retain
    * each cluster until the next full garbage collection. That costs 50 MB over a thousand short runs.
@@ -160,6 +162,7 @@ export class Cluster {
     this.observer = this.recorder.observer;
     this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;
     this.nodes = this.#createNodes(streamSource);
+    this.#initialNodes = this.nodes.filter(({ phase }) => phase !== "gone").length;
     const initial = this.nodes.filter(({ phase }) => phase === "ready");
     for (const [system, nodes] of groupBy(initial, (node) => node.spec.group!))
       this.members.set(system, { revision: 0, nodes: nodes.map(({ id }) => id) });
@@ -261,7 +264,7 @@ export class Cluster {
     return (
       kernel.queue.nextSequence +
       samples.taken.length * (WORK_PER_SAMPLE + nodes.length) +
-      Math.min(kernel.events, nodes.length) * WORK_PER_CHECK
+      Math.min(kernel.events, this.#initialNodes) * WORK_PER_CHECK
     );
   }
 
@@ -312,7 +315,7 @@ export class Cluster {
     const { kernel, samples } = this;
     const { queue } = kernel;
     // Once all nodes have started, events add to `work` only by scheduling others.
-    const isStarting = kernel.events < this.nodes.length;
+    const isStarting = kernel.events < this.#initialNodes;
     const maxSequence = maxWork - this.work + queue.nextSequence;
     while (
       kernel.events < maxEvents &&

@@ -8,8 +8,6 @@ import {
   positiveDuration,
   rate,
   wholeNumber,
-  type NodeId,
-  type ReplicaSlot,
 } from "../../runtime/index.ts";
 import { err, ok } from "../../base/index.ts";
 
@@ -189,11 +187,17 @@ export type ControllerOptions = Omit<ReplicaSetConfig, keyof typeof DEFAULTS> &
     readonly system: string;
     readonly replicas: number;
     readonly maxReplicas: number;
-    /** The service's nodes, in order. The nodes of one version are consecutive. */
-    readonly slots: readonly ReplicaSlot[];
+    /** The number of nodes that each version reserves. They are consecutive, in the order of `versionNames`. */
+    readonly nodesPerVersion: number;
   };
 
-/** Returns the slot of one of the managed service's nodes. */
-export function slotOf({ slots }: ControllerOptions, nodes: readonly NodeId[], node: NodeId): ReplicaSlot {
-  return slots[node - nodes[0]!]!;
+export const FIRST_VERSION = "v1";
+
+export function versionNames({ versions = {} }: ReplicaSetConfig): string[] {
+  return [...new Set([FIRST_VERSION, ...Object.keys(versions)])];
+}
+
+/** Returns the zone of the node at an index among the nodes of its version. */
+export function zoneAt({ zones }: ReplicaSetConfig, index: number): string | undefined {
+  return zones?.[index % zones.length];
 }

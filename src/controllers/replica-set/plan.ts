@@ -1,26 +1,38 @@
 /** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
 import { formatDuration, withoutKeys } from "../../base/index.ts";
 import { SELECTOR_KEYWORDS, type OptionProblem, type ReplicaSetPlan } from "../../runtime/index.ts";
-import { DEFAULTS, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
-
-const FIRST_VERSION = "v1";
+import {
+  DEFAULTS,
+  FIRST_VERSION,
+  versionNames,
+  zoneAt,
+  type ControllerOptions,
+  type ReplicaSetConfig,
+} from "./options.ts";
 
 /** The most nodes that a version has beyond `maxReplicas`, for replicas that drain or have failed. */
 const MAX_SPARE_NODES = 100;
 
 export function planReplicaSet(config: ReplicaSetConfig, system: string, replicas: number): ReplicaSetPlan {
-  const { versions = {}, zones = [] } = config;
+  const { versions = {} } = config;
   const maxReplicas = Math.max(replicas, config.maxReplicas ?? replicas);
   const count = maxReplicas + Math.min(maxReplicas, MAX_SPARE_NODES);
-  const slots = [...new Set([FIRST_VERSION, ...Object.keys(versions)])].flatMap((version) =>
+  const slots = versionNames(config).flatMap((version) =>
     Array.from({ length: count }, (_, index) => ({
       name: version === FIRST_VERSION ? `${system}${index + 1}` : `${system}-${version}-${index + 1}`,
       version,
-      zone: zones[index % zones.length],
+      zone: zoneAt(config, index),
       isInitial: version === FIRST_VERSION && index < replicas,
     })),
   );
-  const options = { ...DEFAULTS, ...config, system, replicas, maxReplicas, slots } as ControllerOptions;
+  const options = {
+    ...DEFAULTS,
+    ...config,
+    system,
+    replicas,
+    maxReplicas,
+    nodesPerVersion: count,
+  } as ControllerOptions;
   const overrides = Object.entries(versions).map(
     ([version, own]) => [version, withoutKeys(own, ["startupTime"])] as const,
   );

@@ -3,7 +3,7 @@ import { formatDuration, groupBy, pluralize, pow } from "../../base/index.ts";
 import { beginCall, type CallResult } from "../../rpc/index.ts";
 import { HEALTH_CHECK, type NodeId, type ReplicaPhase } from "../../runtime/index.ts";
 import { readCounter } from "./readings.ts";
-import { slotOf } from "./options.ts";
+import { versionNames, zoneAt } from "./options.ts";
 import {
   createReplica,
   explain,
@@ -35,13 +35,12 @@ export function resize(controller: Controller, set: VersionSet, desired: number)
 function place(controller: Controller, set: VersionSet): void {
   const { state, ctx } = controller;
   const { options, replicas } = state;
-  const all = ctx.resolve(options.system);
-  const zoneOf = (node: NodeId): string | undefined => slotOf(options, all, node).zone;
+  const first = versionNames(options).indexOf(set.version) * options.nodesPerVersion;
+  const all = ctx.resolve(options.system).slice(first, first + options.nodesPerVersion);
+  const { control } = ctx;
+  const zoneOf = (node: NodeId): string | undefined => zoneAt(options, node - all[0]!);
   const isAvailable = (node: NodeId): boolean =>
-    slotOf(options, all, node).version === set.version &&
-    !replicas.has(node) &&
-    !ctx.control.hasFailed(node) &&
-    ctx.control.canReach(node);
+    !replicas.has(node) && !control.hasFailed(node) && control.canReach(node);
   const existing = groupBy(set.nodes, zoneOf);
   const zones = Array.from(groupBy(all.filter(isAvailable), zoneOf), ([zone, free]) => ({
     free: free.toReversed(),

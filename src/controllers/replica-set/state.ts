@@ -2,7 +2,7 @@ import { callPolicy, createRpcClient, type Caller, type RpcClient } from "../../
 import type { Context, NodeId, ReplicaPhase } from "../../runtime/index.ts";
 import { rollingSchema, type Strategy } from "./actions.ts";
 import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
-import type { ControllerOptions } from "./options.ts";
+import { FIRST_VERSION, type ControllerOptions } from "./options.ts";
 
 /** The probes, in the order of the RPC client's edges. Each is also the name of a timer, keyed by node. */
 export const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
@@ -89,8 +89,7 @@ const NO_POLICY = callPolicy.parse({});
 export const DEFAULT_STRATEGY: Strategy = { rolling: rollingSchema.parse({}) };
 
 export function createState(options: ControllerOptions, ctx: Context): ControllerState {
-  const { system, replicas, slots } = options;
-  const { version } = slots[0]!;
+  const { system, replicas } = options;
   const nodes = ctx.resolve(system).slice(0, replicas);
   const initial = (node: NodeId): Replica => ({
     ...createReplica(node, 0, -Infinity, true),
@@ -105,8 +104,8 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     options,
     rpc: createProber(options, ctx),
     desired: replicas,
-    sets: [{ ...createSet(version), desired: replicas, nodes, ready: replicas }],
-    version,
+    sets: [{ ...createSet(FIRST_VERSION), desired: replicas, nodes, ready: replicas }],
+    version: FIRST_VERSION,
     strategy: DEFAULT_STRATEGY,
     isPaused: false,
     isRollingOut: false,
