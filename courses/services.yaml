@@ -33,3 +33,7 @@ steps:
     because: Recovery often starts with an alert. An alert sees only what its objective measures.
   - lesson: services/trace-sampling
     because: An alert says that requests are failing. A trace shows why, but only if the trace was sampled.
+  - lesson: services/liveness-death-spiral
+    because: Automation can act on a failure before anyone reads an alert. It can also make the failure worse.
+  - lesson: services/stuck-rollout
+    because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.

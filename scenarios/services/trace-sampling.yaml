@@ -34,7 +34,7 @@ claims:
   - { description: "Tail sampling keeps every failure and stores about 5% of all traces.", with: { failures: 100% }, expect: "metric(server-requests of traces endpoint failure) == metric(server-errors of shop) and metric(requests of traces) > 0.04 * metric(operations) and metric(requests of traces) < 0.06 * metric(operations)" }
   - { description: "Head sampling at 10% stores about 250 traces and still misses most failures.", with: { failures: 10%, successes: 10% }, expect: "metric(requests of traces) > 220 and metric(requests of traces) < 280 and metric(server-requests of traces endpoint failure) > 0 and metric(server-requests of traces endpoint failure) < 0.2 * metric(server-errors of shop)" }
 lesson: ./trace-sampling.md
-next: pairs/cap
+next: services/liveness-death-spiral
 view:
   result: "{requests of traces} traces show {server-requests of traces endpoint failure} of {server-errors of shop} failures"
   figure:

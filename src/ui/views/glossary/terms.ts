@@ -456,6 +456,29 @@ export const terms: readonly Term[] = [
     lesson: "services/burn-rate-alerts",
   },
   {
+    names: ["liveness probe"],
+    description: "A periodic test request. A replica that fails several in a row is restarted.",
+    lesson: "services/liveness-death-spiral",
+  },
+  {
+    names: ["CrashLoopBackOff"],
+    description:
+      "The Kubernetes status of a replica that waits for a restart. The wait doubles each time, up to 5 minutes.",
+    lesson: "services/liveness-death-spiral",
+  },
+  {
+    names: ["autoscaler"],
+    description:
+      "A controller that adds or removes replicas to keep a metric, such as CPU utilization, at a target.",
+    lesson: "services/stuck-rollout",
+  },
+  {
+    names: ["rolling update"],
+    description:
+      "A deployment that replaces a few replicas at a time, and waits for the new ones to become ready.",
+    lesson: "services/stuck-rollout",
+  },
+  {
     names: ["raft/election-safety"],
     description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",
