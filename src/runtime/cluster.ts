@@ -162,7 +162,7 @@ export class Cluster {
     this.nodes = this.#createNodes(streamSource);
     const initial = this.nodes.filter(({ phase }) => phase === "ready");
     for (const [system, nodes] of groupBy(initial, (node) => node.spec.group!))
-      this.members.set(system, { revision: 0, nodes: nodes.map(({ id }) => id) });
+      this.members.set(system, { nodes: nodes.map(({ id }) => id), unready: [] });
     this.contexts = this.nodes.map(({ context }) => context);
     this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges, spec.summedFleets);
     this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));

@@ -105,6 +105,13 @@ export function consumerEdges(consumers: readonly ConsumerOptions[], ctx: Contex
   ];
 }
 
+/** Returns a test for whether a node of a consumer system may get messages. In a replica set, only the members may. */
+export function listingOf(consumer: string, ctx: Context): (node: NodeId) => boolean {
+  const members = ctx.membersOf(consumer);
+  const listed = members && new Set(members.nodes);
+  return (node) => listed?.has(node) ?? true;
+}
+
 /** How long a broker or a write-behind cache waits after its policy has refused to send a message, in microseconds. */
 export const REFUSAL_PAUSE_US = 10_000;
 

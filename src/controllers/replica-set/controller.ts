@@ -225,18 +225,17 @@ function updateMembers(controller: Controller): void {
   const { state, ctx } = controller;
   if (!state.hasMembersChanged) return;
   state.hasMembersChanged = false;
-  const nodes = state.sets
-    .flatMap((set) => (set.isStandby ? [] : set.nodes))
-    .filter((node) => state.replicas.get(node)!.phase === "ready")
-    .sort((a, b) => a - b);
-  state.unpublished.push({ dueUs: ctx.monotonicTime() + state.options.discoveryDelay, nodes });
+  const all = state.sets.flatMap((set) => (set.isStandby ? [] : set.nodes)).sort((a, b) => a - b);
+  const isReady = (node: NodeId): boolean => state.replicas.get(node)!.phase === "ready";
+  const members = { nodes: all.filter(isReady), unready: all.filter((node) => !isReady(node)) };
+  state.unpublished.push({ dueUs: ctx.monotonicTime() + state.options.discoveryDelay, members });
   publish(controller);
 }
 
 function publish({ state: { unpublished, options }, ctx }: Controller): void {
   const nowUs = ctx.monotonicTime();
   while (unpublished.length > 0 && unpublished[0]!.dueUs <= nowUs)
-    ctx.control.publish(options.system, unpublished.shift()!.nodes);
+    ctx.control.publish(options.system, unpublished.shift()!.members);
   if (unpublished.length > 0) ctx.setTimer("publish", unpublished[0]!.dueUs - nowUs);
 }
 

@@ -1,5 +1,5 @@
 import { callPolicy, createRpcClient, type Caller, type RpcClient } from "../../rpc/index.ts";
-import type { Context, NodeId, ReplicaPhase } from "../../runtime/index.ts";
+import type { Context, Members, NodeId, ReplicaPhase } from "../../runtime/index.ts";
 import { rollingSchema, type Strategy } from "./actions.ts";
 import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
 import type { ControllerOptions } from "./options.ts";
@@ -24,7 +24,7 @@ export interface ControllerState {
   /** All replicas, including those that drain. */
   readonly replicas: Map<NodeId, Replica>;
   /** The member lists that callers have yet to learn of, oldest first. */
-  readonly unpublished: { readonly dueUs: number; readonly nodes: readonly NodeId[] }[];
+  readonly unpublished: { readonly dueUs: number; readonly members: Members }[];
   /** Whether the member list may have changed since it was last computed. */
   hasMembersChanged: boolean;
   readonly history: AutoscalerHistory;

@@ -3,6 +3,7 @@ import type { Cluster } from "../cluster.ts";
 import { addOutage, endOutages } from "../faults/outages.ts";
 import type { NodeId } from "../program/program.ts";
 import { measureNode } from "../recording/samples.ts";
+import { execute } from "./lifecycle.ts";
 import type { Node } from "./node.ts";
 
 /**
@@ -27,10 +28,10 @@ export interface ReplicaSlot {
 
 /** The replicas that callers of a system use. Immutable. */
 export interface Members {
-  /** Increases with every change. */
-  readonly revision: number;
   /** In ascending order. Can be empty. */
   readonly nodes: readonly NodeId[];
+  /** The replicas that are missing from `nodes` because they are not ready, as opposed to deleted or on standby. */
+  readonly unready: readonly NodeId[];
 }
 
 /** The outage of a replica whose process the controller has not started. */
@@ -78,10 +79,12 @@ export class Control {
     this.#cluster.recorder.note(id, "replica", phase, 0);
   }
 
-  /** Replaces a system's member list. `nodes` must be in ascending order. */
-  publish(system: string, nodes: readonly NodeId[]): void {
-    const { members } = this.#cluster;
-    members.set(system, { revision: members.get(system)!.revision + 1, nodes });
+  /** Replaces a system's member list, and tells the programs that keep state about each member. */
+  publish(system: string, list: Members): void {
+    this.#cluster.members.set(system, list);
+    for (const { id, program } of this.#cluster.nodes)
+      if (program.network?.onMembership !== undefined)
+        execute(this.#change(id), { kind: "membership", system });
   }
 
   /** Returns the current values of some of a node's `Program.metrics.measures`. A missing one is 0. */

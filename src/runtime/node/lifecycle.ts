@@ -128,10 +128,11 @@ export function resume(cluster: Cluster, node: Node): void {
   settleUnapplied(cluster, node, "resume");
 }
 
-/** A change that a fault makes to a running program. */
+/** A change that a fault or a controller makes to a running program. */
 export type Command =
   | { readonly kind: "reconfigure"; readonly to: Readonly<Record<string, unknown>> }
   | { readonly kind: "load"; readonly load: Load | undefined }
+  | { readonly kind: "membership"; readonly system: string }
   | { readonly kind: "node-change" };
 
 /** Runs the command's handler. A paused node runs no code, so it defers the command until it resumes. */
@@ -141,6 +142,7 @@ export function execute(node: Node, command: Command): void {
   if (status === "paused") node.deferred = [...node.deferred, command];
   else if (command.kind === "reconfigure") program.config!.onReconfigure!(state, command.to, context);
   else if (command.kind === "node-change") program.controller!.onNodeChange(state, context);
+  else if (command.kind === "membership") program.network!.onMembership!(state, command.system, context);
   else program.client!.onLoad!(state, command.load, context);
 }
 

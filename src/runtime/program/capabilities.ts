@@ -33,6 +33,11 @@ export interface NetworkCapability<S, M> {
    * lost. The next message to that peer dials a new connection.
    */
   onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
+  /**
+   * Called when the member list of any replica set changes (see `Context.membersOf`). A paused node is told when it
+   * resumes.
+   */
+  onMembership?(state: S, system: string, ctx: Context): void;
   /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
   sizeBytes?(message: M): number;
 }

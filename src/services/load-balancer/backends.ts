@@ -19,7 +19,7 @@ import {
   type Waiter,
 } from "./connection-queues.ts";
 import { findBySum, MEMBERS, OPEN, totalOf } from "./pool.ts";
-import { addInFlight, indexOf, isFull, onFailure, syncMembers } from "./servers.ts";
+import { addInFlight, indexOf, isFull, onFailure } from "./servers.ts";
 import { EDGES, type BalancerState } from "./state.ts";
 
 /**
@@ -36,7 +36,6 @@ export class Backends implements Caller, Selector {
     this.state = state;
     this.rpc = state.rpc;
     this.ctx = ctx;
-    syncMembers(state, ctx);
   }
 
   get selector(): Selector {

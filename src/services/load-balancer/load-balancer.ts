@@ -31,7 +31,7 @@ import {
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
 import { MEMBERS, totalOf } from "./pool.ts";
-import { drain, healthCountdowns, onEjectionEnd, type Server } from "./servers.ts";
+import { drain, healthCountdowns, onEjectionEnd, onMembership, type Server } from "./servers.ts";
 import {
   balancerCalls,
   balancerDemand,
@@ -71,6 +71,11 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       const backends = new Backends(state, ctx);
       onDisconnect(backends, peer, reason);
       settle(backends);
+    },
+    onMembership(state, system, ctx) {
+      if (system !== state.options.calls) return;
+      onMembership(state, ctx);
+      settle(new Backends(state, ctx));
     },
   },
   timing: { workTimers: ["work"], ignoresWallClock: true },

@@ -25,8 +25,6 @@ export interface Servers {
   warming: number[];
   /** The time at which the weights of `warming` were last updated, in microseconds. */
   warmedUs: number;
-  /** The revision of the replica set's member list that `isListed` reflects. */
-  revision: number;
   /** The number of backends for which `isListed` is true. */
   listed: number;
   /** The latest `pass` that stride scheduling has chosen. */
@@ -122,7 +120,6 @@ export function createServers(
     warming: [],
     warmedUs: 0,
     pass: 0,
-    revision: members?.revision ?? 0,
     listed: listed?.size ?? all.length,
   };
 }
@@ -300,13 +297,10 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
 }
 
-/** Applies any changes to the member list of a replica set. A replica that joins has no history of failures. */
-export function syncMembers(state: BalancerState, ctx: Context): void {
+/** Applies a change to the member list of a replica set. A replica that joins has no history of failures. */
+export function onMembership(state: BalancerState, ctx: Context): void {
   const { servers, options, triggered } = state;
-  const members = ctx.membersOf(options.calls);
-  if (members === undefined || members.revision === servers.revision) return;
-  const listed = new Set(members.nodes);
-  servers.revision = members.revision;
+  const listed = new Set(ctx.membersOf(options.calls)!.nodes);
   servers.listed = listed.size;
   servers.all.forEach((server, index) => {
     if (server.isListed === listed.has(server.node)) return;

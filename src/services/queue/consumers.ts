@@ -1,8 +1,8 @@
 import { isSessionOf } from "../../rpc/index.ts";
 import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
-import { beginHeartbeat } from "../broker.ts";
+import { beginHeartbeat, listingOf } from "../broker.ts";
 import { callOf, endDelivery, expire } from "./failures.ts";
-import { releaseSlots } from "./free-slots.ts";
+import { isAvailable, releaseSlots } from "./free-slots.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
 
 /** The heartbeat interval for an unresponsive consumer, in microseconds. */
@@ -14,9 +14,25 @@ export const HEARTBEAT_INTERVAL_US = 1_000_000;
  */
 export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
+    if (!consumer.isListed) return;
     consumer.isUnresponsive = !ctx.hasRoles(state.options.consumer) && ctx.isStoppedSpare(consumer.node);
     if (consumer.isUnresponsive) suspect(state, index, ctx);
     else sendHeartbeat(state, index, ctx);
+  });
+}
+
+/**
+ * Applies a change to the member list of a replica set. A replica that joins gets messages immediately. Its heartbeat
+ * frees the prefetch slots of any deliveries that an earlier process on its node lost.
+ */
+export function onMembership(state: QueueState, ctx: Context): void {
+  const isListed = listingOf(state.options.consumer, ctx);
+  state.consumers.forEach((consumer, index) => {
+    if (consumer.isListed === isListed(consumer.node)) return;
+    consumer.isListed = !consumer.isListed;
+    consumer.isUnresponsive = false;
+    clearSuspicion(state, index, ctx);
+    if (consumer.isListed) sendHeartbeat(state, index, ctx);
   });
 }
 
@@ -34,7 +50,7 @@ function sendHeartbeat({ consumers, options, rpc }: QueueState, index: number, c
 /** Suspends deliveries to a consumer until it responds to a heartbeat, canceling any backoff. */
 export function suspect(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
-  if (consumer.isSuspected) return;
+  if (consumer.isSuspected || !consumer.isListed) return;
   ctx.cancelTimer("resume", index);
   consumer.isSuspected = true;
   consumer.isSuspended = true;
@@ -70,7 +86,7 @@ export function probe(state: QueueState, index: number, ctx: Context): void {
   consumer.isProbing = consumer.slowDeliveries.size > 0;
   if (!consumer.isProbing) return;
   ctx.setTimer("heartbeat", HEARTBEAT_INTERVAL_US, index);
-  if (consumer.isSuspended) return;
+  if (!isAvailable(consumer)) return;
   consumer.pendingHeartbeats++;
   sendHeartbeat(state, index, ctx);
 }

@@ -1,5 +1,5 @@
 import { createFifo, dequeue, enqueue, type Fifo } from "../../base/index.ts";
-import type { QueueState } from "./state.ts";
+import type { Consumer, QueueState } from "./state.ts";
 
 /**
  * The free prefetch slots of all consumers, in the order in which new deliveries will take them. When several slots of
@@ -23,21 +23,26 @@ export function releaseSlots({ freeSlots }: QueueState, consumer: number, count:
   if (count > 0) enqueue(freeSlots.released, { consumer, count });
 }
 
+/** Returns whether a consumer may get new messages. */
+export function isAvailable({ isListed, isSuspended }: Consumer): boolean {
+  return isListed && !isSuspended;
+}
+
 /**
  * Returns the index of the consumer that gets the next delivery, or undefined if no consumer has a free prefetch slot.
- * Suspended consumers are skipped, and their free slots are set aside in `withheld` until they resume.
+ * Unavailable consumers are skipped, and their free slots are set aside in `withheld` until they resume.
  */
 export function nextConsumer({ freeSlots, consumers, options, triggered }: QueueState): number | undefined {
   for (; freeSlots.everUsed < options.prefetch * consumers.length; freeSlots.everUsed++) {
     const index = freeSlots.everUsed % consumers.length;
-    if (!consumers[index]!.isSuspended) return index;
+    if (isAvailable(consumers[index]!)) return index;
     consumers[index]!.withheld++;
     triggered.prefetch = true;
   }
   const { released } = freeSlots;
   for (; released.head < released.items.length; dequeue(released)) {
     const { consumer, count } = released.items[released.head]!;
-    if (!consumers[consumer]!.isSuspended) return consumer;
+    if (isAvailable(consumers[consumer]!)) return consumer;
     consumers[consumer]!.withheld += count;
     triggered.prefetch = true;
   }

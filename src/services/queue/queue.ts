@@ -29,6 +29,7 @@ import { queueMetrics } from "./metrics.ts";
 import {
   onHeartbeatReply,
   onHeartbeatTimeout,
+  onMembership,
   onSlowDelivery,
   onStoreHeartbeat,
   probe,
@@ -44,6 +45,7 @@ import {
   onVisibilityTimeout,
   overdueCooldowns,
 } from "./deliveries.ts";
+import { isAvailable } from "./free-slots.ts";
 import { drop, onDue, restore, store } from "./messages.ts";
 import { queueCalls, queueDemand, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState, type Sender } from "./state.ts";
@@ -112,6 +114,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   network: {
     onDisconnect(state, peer, reason, ctx) {
       onConsumerDisconnect(state, peer, reason, ctx);
+      dispatch(state, ctx);
+    },
+    onMembership(state, system, ctx) {
+      if (system !== state.options.consumer) return;
+      onMembership(state, ctx);
       dispatch(state, ctx);
     },
   },
@@ -209,7 +216,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     // consumer would get no new messages even if the delivery ended.
     outstanding: ({ deliveries, consumers }) =>
       deliveries.items.flatMap((one) =>
-        one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
+        one === undefined || (one.isOverdue && !isAvailable(consumers[one.consumer]!)) ? [] : one.sentUs,
       ),
     isAdaptive: () => true,
     saturation: ({ saturation }) => [saturation],

@@ -14,7 +14,7 @@ import {
   type DeferredRequest,
   type RpcClient,
 } from "../../rpc/index.ts";
-import { consumerEdges } from "../broker.ts";
+import { consumerEdges, listingOf } from "../broker.ts";
 import { createFreeSlots, type FreeSlots } from "./free-slots.ts";
 import { resolveQueueOptions, type QueueOptions, type QueueConfig } from "./options.ts";
 
@@ -210,6 +210,11 @@ export interface Consumer {
    */
   node: NodeId;
   /**
+   * False for a node of a replica set that is not in its member list. It gets no messages or heartbeats and is never
+   * suspected, but it can finish the deliveries that it has.
+   */
+  isListed: boolean;
+  /**
    * The start time of the consumer's process, in microseconds, as reported in its latest heartbeat response. A change
    * reveals a restart. Undefined until the first response.
    *
@@ -286,7 +291,10 @@ export interface Consumer {
 export function createQueueState(config: QueueConfig, ctx: Context, durable?: Durable): QueueState {
   const options = resolveQueueOptions(config);
   const nodes = ctx.resolve(options.consumer);
-  const consumers = (ctx.hasRoles(options.consumer) ? nodes.slice(0, 1) : nodes).map(createConsumer);
+  const isListed = listingOf(options.consumer, ctx);
+  const consumers = (ctx.hasRoles(options.consumer) ? nodes.slice(0, 1) : nodes).map((node) =>
+    createConsumer(node, isListed(node)),
+  );
   return {
     options,
     rpc: createRpcClient(consumerEdges([options], ctx), ctx),
@@ -336,9 +344,10 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
   };
 }
 
-function createConsumer(node: NodeId): Consumer {
+function createConsumer(node: NodeId, isListed: boolean): Consumer {
   return {
     node,
+    isListed,
     startedUs: undefined,
     isSuspended: false,
     isSuspected: false,

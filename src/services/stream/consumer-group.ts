@@ -1,7 +1,7 @@
 import { createSlab, DenseMap, type Slab } from "../../base/index.ts";
 import type { DeferredRequest } from "../../rpc/index.ts";
 import type { Context, Durable, NodeId, Saturation } from "../../runtime/index.ts";
-import type { ConsumerOptions } from "../broker.ts";
+import { listingOf, type ConsumerOptions } from "../broker.ts";
 import type { GroupOptions } from "./options.ts";
 import type { PartitionLog } from "./partition-log.ts";
 
@@ -114,6 +114,8 @@ export type Position = "processedUpTo" | "next";
 
 export interface Member {
   readonly node: NodeId;
+  /** False for a node of a replica set that is not in its member list. It gets no new messages and cannot join. */
+  isListed: boolean;
   isInGroup: boolean;
   /**
    * Whether the member has exceeded `maxPollInterval`. It leaves the group on its next heartbeat response or, if it is
@@ -164,11 +166,14 @@ export function createGroup(
   { committed, processedUpTo, startOf }: PersistedGroup,
   ctx: Context,
 ): ConsumerGroup {
+  const isListed = listingOf(options.consumer, ctx);
   return {
     name,
     index,
     options,
-    members: ctx.resolve(options.consumer).map((node) => createMember(node, startOf(node), ctx)),
+    members: ctx
+      .resolve(options.consumer)
+      .map((node) => createMember(node, isListed(node), startOf(node), ctx)),
     committed,
     processedUpTo,
     next: processedUpTo.slice(),
@@ -207,15 +212,27 @@ export function createGroup(
  * @param startedUs - The start time of the member's process as last persisted. Null if the member was out of the group
  *   when the stream crashed, and undefined if no start time is known, as at the start of a run.
  */
-function createMember(node: NodeId, startedUs: number | null | undefined, ctx: Context): Member {
+function createMember(
+  node: NodeId,
+  isListed: boolean,
+  startedUs: number | null | undefined,
+  ctx: Context,
+): Member {
   return {
     node,
-    isInGroup: startedUs === undefined ? !ctx.isStoppedSpare(node) : startedUs !== null,
+    isListed,
+    isInGroup: isListed && (startedUs === undefined ? !ctx.isStoppedSpare(node) : startedUs !== null),
     isOverdue: false,
     isCommitPending: false,
     startedUs: startedUs ?? undefined,
     lateDeliveries: 0,
   };
+}
+
+/** Returns text such as `2 of 3 consumers`: those in the group, and those that are in it or may join it. */
+export function formatMembers({ members }: ConsumerGroup): string {
+  const known = members.filter(({ isInGroup, isListed }) => isInGroup || isListed);
+  return `${known.filter(({ isInGroup }) => isInGroup).length} of ${known.length} consumers`;
 }
 
 /** Returns the number of deliveries in flight to current members. */

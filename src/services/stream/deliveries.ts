@@ -31,7 +31,8 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
   // This preserves the order within the partition.
   const isFree = inFlight.length === 0 || deliveries.items[inFlight[0]!]!.member === member;
   if (member < 0 || isPaused[partition] === 1 || !isFree) return;
-  if (group.members[member]!.startedUs === undefined) return;
+  const { startedUs, isListed } = group.members[member]!;
+  if (startedUs === undefined || !isListed) return;
   if (!skipDeleted(state, group, partition, ctx)) return;
   const { length } = state.logs[partition]!.messages;
   while (inFlight.length < group.options.maxPollRecords && next[partition]! < length) {

@@ -1,10 +1,11 @@
 import { isSessionOf } from "../../rpc/index.ts";
 import { queueUntilSynced, type Context } from "../../runtime/index.ts";
-import { beginHeartbeat } from "../broker.ts";
+import { beginHeartbeat, listingOf } from "../broker.ts";
 import { commit, commitAll, commitMember, persistPosition } from "./commits.ts";
 import {
   addUnconfirmed,
   cells,
+  formatMembers,
   seek,
   setNext,
   settle,
@@ -24,10 +25,14 @@ export const HEARTBEAT_US = 3_000_000;
 
 /**
  * Sends a heartbeat to every consumer node configured for a group, and schedules the next round. This includes nodes
- * that have left the group or not yet joined it, because they join by responding.
+ * that have left the group or not yet joined it, because they join by responding. A node that a replica set does not
+ * list gets heartbeats only while it is in the group or has deliveries.
  */
 export function sendHeartbeats(state: StreamState, group: ConsumerGroup, ctx: Context): void {
-  group.members.forEach((_, memberIndex) => sendHeartbeat(state, group, memberIndex, ctx));
+  const busy = new Set(group.deliveries.items.map((delivery) => delivery?.member));
+  group.members.forEach(({ isListed, isInGroup }, memberIndex) => {
+    if (isListed || isInGroup || busy.has(memberIndex)) sendHeartbeat(state, group, memberIndex, ctx);
+  });
   const intervalUs = Math.min(HEARTBEAT_US, Math.ceil(group.options.sessionTimeout / 3));
   ctx.setTimer("heartbeat", intervalUs, group.index);
 }
@@ -58,10 +63,57 @@ export function requestCommits(state: StreamState, group: ConsumerGroup, ctx: Co
 
 /** Starts the session timers of all members, and the heartbeats. */
 export function openSessions(group: ConsumerGroup, ctx: Context): void {
-  group.members.forEach((_, memberIndex) =>
-    ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex)),
-  );
+  group.members.forEach(({ isListed }, memberIndex) => {
+    if (isListed) ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex));
+  });
   ctx.setTimer("heartbeat", 0, group.index);
+}
+
+/**
+ * Applies a change to the member list of a replica set. Deleted replicas leave the group immediately. A new replica
+ * joins when it responds to a heartbeat. An unready replica may have crashed, so it leaves only when it responds to a
+ * heartbeat or its session expires.
+ */
+export function onMembership(state: StreamState, group: ConsumerGroup, ctx: Context): void {
+  const isListed = listingOf(group.options.consumer, ctx);
+  const unready = new Set(ctx.membersOf(group.options.consumer)!.unready);
+  const deleted: number[] = [];
+  group.members.forEach((member, memberIndex) => {
+    if (member.isListed === isListed(member.node)) return;
+    member.isListed = !member.isListed;
+    if (member.isListed || unready.has(member.node)) sendHeartbeat(state, group, memberIndex, ctx);
+    else if (member.isInGroup) deleted.push(memberIndex);
+  });
+  if (deleted.length > 0) leaveGracefully(state, group, deleted, ctx);
+  deliverAll(state, group, ctx);
+}
+
+/**
+ * Commits the offsets of some members and removes them with one rebalance, like Kafka's LeaveGroup request. They finish
+ * their deliveries before the new owners continue, so no partition rewinds.
+ */
+function leaveGracefully(
+  state: StreamState,
+  group: ConsumerGroup,
+  leaving: readonly number[],
+  ctx: Context,
+): void {
+  for (const memberIndex of leaving) {
+    const member = group.members[memberIndex]!;
+    commitMember(state, group, memberIndex, ctx);
+    member.isInGroup = false;
+    persistMember(state, group, member, ctx);
+  }
+  const name = ctx.nameOf(group.members[leaving[0]!]!.node);
+  rebalance(state, group, leaving.length === 1 ? `${name} leaves` : `${leaving.length} consumers leave`, ctx);
+}
+
+/** Returns whether a consumer is in its group, or has left gracefully and has yet to finish its deliveries. */
+function holdsPartitions({ members, deliveries }: ConsumerGroup, memberIndex: number): boolean {
+  return (
+    members[memberIndex]!.isInGroup ||
+    deliveries.items.some((one) => one?.member === memberIndex && !one.isLate)
+  );
 }
 
 /**
@@ -85,14 +137,17 @@ export function onHeartbeat(
   if (isFirst || hasRestarted) persistMember(state, group, member, ctx);
   ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex));
   if (hasRestarted) endLateDeliveries(state, group, memberIndex, ctx);
-  if (hasRestarted && member.isInGroup) {
+  if (hasRestarted && holdsPartitions(group, memberIndex)) {
     member.isOverdue = false;
     revokePartitions(state, group, memberIndex, false, ctx, startedUs);
-    rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
+    if (member.isInGroup && member.isListed)
+      rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
+    else deliverAll(state, group, ctx);
   }
   if (hasRestarted && group.options.commit === "before") confirmLosses(group, memberIndex, ctx);
   if (member.isCommitPending) commitMember(state, group, memberIndex, ctx);
   if (member.isOverdue) leave(state, group, memberIndex, "slow", ctx);
+  else if (member.isInGroup && !member.isListed) leaveGracefully(state, group, [memberIndex], ctx);
   else rejoin(state, group, memberIndex, ctx);
   if (isFirst) deliverAll(state, group, ctx);
 }
@@ -103,7 +158,7 @@ export function onHeartbeat(
  */
 export function rejoin(state: StreamState, group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   const member = group.members[memberIndex]!;
-  if (member.isInGroup || member.lateDeliveries > 0) return;
+  if (member.isInGroup || !member.isListed || member.lateDeliveries > 0) return;
   member.isInGroup = true;
   persistMember(state, group, member, ctx);
   rebalance(state, group, `${ctx.nameOf(member.node)} joins`, ctx);
@@ -119,13 +174,16 @@ export function leave(
 ): void {
   const member = group.members[memberIndex]!;
   if (reason === "dead") endLateDeliveries(state, group, memberIndex, ctx);
-  if (!member.isInGroup) return;
+  member.isOverdue = false;
+  if (!holdsPartitions(group, memberIndex)) return;
+  const wasInGroup = member.isInGroup;
   member.isInGroup = false;
   persistMember(state, group, member, ctx);
-  member.isOverdue = false;
   revokePartitions(state, group, memberIndex, reason === "slow", ctx);
   const name = ctx.nameOf(member.node);
-  rebalance(state, group, reason === "dead" ? `${name} timed out` : `${name} is too slow`, ctx);
+  if (wasInGroup)
+    rebalance(state, group, reason === "dead" ? `${name} timed out` : `${name} is too slow`, ctx);
+  else deliverAll(state, group, ctx);
 }
 
 function persistMember(state: StreamState, { name }: ConsumerGroup, member: Member, ctx: Context): void {
@@ -242,11 +300,7 @@ function rebalance(state: StreamState, group: ConsumerGroup, reason: string, ctx
   });
   group.rebalances++;
   const memberCount = group.members.filter(({ isInGroup }) => isInGroup).length;
-  ctx.annotate(
-    "rebalance",
-    `${group.name}: ${reason}; ${memberCount} of ${group.members.length} consumers`,
-    memberCount,
-  );
+  ctx.annotate("rebalance", `${group.name}: ${reason}; ${formatMembers(group)}`, memberCount);
   ctx.setTimer("rebalance", options.rebalanceDuration, group.index);
 }
 

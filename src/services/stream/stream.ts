@@ -34,6 +34,7 @@ import {
   assignPartitions,
   HEARTBEAT_US,
   leave,
+  onMembership,
   onRebalanced,
   openSessions,
   requestCommits,
@@ -58,7 +59,7 @@ import {
   type StreamAccounting,
   type StreamState,
 } from "./state.ts";
-import type { ConsumerGroup } from "./consumer-group.ts";
+import { formatMembers, type ConsumerGroup } from "./consumer-group.ts";
 import { deliver } from "./deliveries.ts";
 import { addMessage } from "./partition-log.ts";
 
@@ -139,13 +140,11 @@ function describeStream(state: StreamState, names: NodeNames): NodeDescription {
 }
 
 function formatProgress(state: StreamState, group: ConsumerGroup): string {
-  const { members } = group;
   const { redelivered } = state.rpc.edges[group.index]!;
   const lost = countLost(state, group, BEFORE_EXPIRY);
-  const present = members.filter(({ isInGroup }) => isInGroup).length;
   return [
     `${countFrom(state, group, "processedUpTo", BEFORE_EXPIRY)} behind`,
-    `${present} of ${members.length} consumers`,
+    formatMembers(group),
     ...(redelivered > 0 ? [`${redelivered} redelivered`] : []),
     ...(lost > 0 ? [`${lost} lost`] : []),
   ].join(", ");
@@ -189,6 +188,11 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     onDisconnect(state, peer, reason, ctx) {
       const { rpc, groups } = state;
       onDisconnect({ rpc, ctx }, peer, reason, ({ edge }) => groups[edge]?.options.policy === undefined);
+      takeResults(state, ctx);
+    },
+    onMembership(state, system, ctx) {
+      for (const group of state.groups)
+        if (group.options.consumer === system) onMembership(state, group, ctx);
       takeResults(state, ctx);
     },
   },
