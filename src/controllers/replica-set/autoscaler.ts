@@ -70,8 +70,23 @@ export function recommend(
   const replicas = Math.ceil(adjusted * count);
   const isReversed =
     added > 0 && (ratio > 1 !== adjusted > 1 || (adjusted > 1 ? replicas < current : replicas > current));
-  const isTolerated = adjusted >= 1 - TOLERANCE && adjusted <= 1 + TOLERANCE;
-  return { replicas: isTolerated || isReversed ? current : replicas, value, counted: values.length };
+  return {
+    replicas: isTolerated(adjusted) || isReversed ? current : replicas,
+    value,
+    counted: values.length,
+  };
+}
+
+/**
+ * Returns the number of replicas for an external metric with an `AverageValue` target. The metric's total is shared
+ * among all existing replicas, whether they are ready or not.
+ */
+export function recommendForTotal(total: number, target: number, existing: number): number {
+  return isTolerated(total / (target * existing)) ? existing : Math.ceil(total / target);
+}
+
+function isTolerated(ratio: number): boolean {
+  return ratio >= 1 - TOLERANCE && ratio <= 1 + TOLERANCE;
 }
 
 export interface Decision {

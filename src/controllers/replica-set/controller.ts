@@ -1,5 +1,5 @@
 /** The node that manages the replicas of a service. */
-import { clone, formatNumber, pluralize } from "../../base/index.ts";
+import { clone, pluralize } from "../../base/index.ts";
 import { onCallTimer, onDisconnect, onResponse, RPC_TIMERS, takeResult } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -12,10 +12,10 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { ACTIONS, STRATEGY_KEYS, type Strategy } from "./actions.ts";
-import { decide, recommend } from "./autoscaler.ts";
+import { decide } from "./autoscaler.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
-import { readReplicas } from "./readings.ts";
+import { observe } from "./readings.ts";
 import {
   adopt,
   checkProcess,
@@ -112,7 +112,7 @@ export const entry = createProgramEntry({
   manages: {
     actions: ACTIONS,
     exclusiveKeys: STRATEGY_KEYS,
-    plan: (config, system, replicas) => planReplicaSet(config as ReplicaSetConfig, system, replicas),
+    plan: (config, ...rest) => planReplicaSet(config as ReplicaSetConfig, ...rest),
   },
 });
 
@@ -189,9 +189,8 @@ function autoscale(controller: Controller): void {
   const { state, ctx } = controller;
   const { options, desired, history } = state;
   const config = options.autoscale!;
-  const { metric = "cpu-utilization", target, minReplicas } = config;
-  const readings = readReplicas(controller);
-  const recommendation = recommend(config, readings, desired);
+  const { minReplicas } = config;
+  const recommendation = observe(controller);
   ctx.setTimer("autoscale", config.interval);
   if (desired > 0 && desired < minReplicas) {
     explain(controller, `scales from ${desired} to ${minReplicas} replicas: \`minReplicas\``);
@@ -207,9 +206,7 @@ function autoscale(controller: Controller): void {
     desired,
     nowUs,
   );
-  const format = (value: number): string =>
-    metric === "request-rate" ? `${formatNumber(value * 1e6)}/s` : `${value}%`;
-  const inputs = `${metric} is ${format(recommendation.value)} on ${recommendation.counted} of ${pluralize(readings.length, "replica")}, and the target is ${format(target)}`;
+  const { inputs } = recommendation;
   const limit =
     limitedBy === undefined ? "" : `; ${recommendation.replicas} recommended, limited by ${limitedBy}`;
   if (replicas === desired) {

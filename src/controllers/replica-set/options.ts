@@ -65,7 +65,9 @@ const autoscaler = {
     .describe("The fewest replicas that the autoscaler keeps."),
   interval: positiveDuration
     .prefault("15s")
-    .describe("Time between decisions. Each decision uses the mean since the previous one."),
+    .describe(
+      "Time between decisions. Each decision uses the current queue length, or the mean of another metric since the previous one.",
+    ),
   behavior: behavior
     .optional()
     .describe(
@@ -94,6 +96,12 @@ const autoscale = z.discriminatedUnion("metric", [
     target: rate
       .refine((perUs) => perUs > 0, "`target` must be greater than 0")
       .describe("Arrivals per replica to maintain."),
+    ...autoscaler,
+  }),
+  z.strictObject({
+    metric: z.literal("queue-length"),
+    source: identifier.describe("The queue or stream whose waiting messages are counted."),
+    target: wholeNumber(1).describe("Waiting messages per replica to maintain."),
     ...autoscaler,
   }),
 ]);

@@ -8,7 +8,12 @@ const FIRST_VERSION = "v1";
 /** The most nodes that a version has beyond `maxReplicas`, for replicas that drain or have failed. */
 const MAX_SPARE_NODES = 100;
 
-export function planReplicaSet(config: ReplicaSetConfig, system: string, replicas: number): ReplicaSetPlan {
+export function planReplicaSet(
+  config: ReplicaSetConfig,
+  system: string,
+  replicas: number,
+  queues: readonly string[],
+): ReplicaSetPlan {
   const { versions = {}, zones = [] } = config;
   const maxReplicas = Math.max(replicas, config.maxReplicas ?? replicas);
   const count = maxReplicas + Math.min(maxReplicas, MAX_SPARE_NODES);
@@ -21,10 +26,14 @@ export function planReplicaSet(config: ReplicaSetConfig, system: string, replica
     })),
   );
   const options = { ...DEFAULTS, ...config, system, replicas, maxReplicas, slots } as ControllerOptions;
-  return { slots, versions, maxReplicas, options, problems: problemsOf(config, options) };
+  return { slots, versions, maxReplicas, options, problems: problemsOf(config, options, queues) };
 }
 
-function problemsOf(config: ReplicaSetConfig, options: ControllerOptions): OptionProblem[] {
+function problemsOf(
+  config: ReplicaSetConfig,
+  options: ControllerOptions,
+  queues: readonly string[],
+): OptionProblem[] {
   const { replicas, maxReplicas, autoscale, versions = {}, zones = [], preStopDelay } = options;
   const problems: OptionProblem[] = [];
   const report = (option: OptionProblem["option"], problem: string, found: unknown, accepted: string): void =>
@@ -50,6 +59,13 @@ function problemsOf(config: ReplicaSetConfig, options: ControllerOptions): Optio
       autoscale.minReplicas,
       `1 to ${maxReplicas}`,
     );
+  if (autoscale?.metric === "queue-length" && !queues.includes(autoscale.source))
+    problems.push({
+      option: ["autoscale", "source"],
+      problem: "`source` must name a queue or a stream under `services`",
+      found: autoscale.source,
+      accepted: queues,
+    });
   if (config.preStopDelay !== undefined && preStopDelay > options.terminationGracePeriod)
     report(
       "preStopDelay",

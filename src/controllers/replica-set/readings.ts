@@ -1,7 +1,44 @@
-/** Reads the metric of an autoscaler from the replicas. */
+/** Reads the metric of an autoscaler from the replicas or from a queue. */
+import { formatNumber, pluralize, sum } from "../../base/index.ts";
 import type { NodeId } from "../../runtime/index.ts";
-import { INITIALIZATION_PERIOD_US, type ReplicaReading } from "./autoscaler.ts";
+import { INITIALIZATION_PERIOD_US, recommend, recommendForTotal, type ReplicaReading } from "./autoscaler.ts";
 import type { Controller, Replica } from "./state.ts";
+
+/** A recommended number of replicas, and a description of the readings behind it. */
+export interface Observation {
+  readonly replicas: number;
+  readonly inputs: string;
+}
+
+/** Reads the autoscaler's metric. Returns undefined if there is no reading. */
+export function observe(controller: Controller): Observation | undefined {
+  const { options, desired } = controller.state;
+  const config = options.autoscale!;
+  if (config.metric === "queue-length") return observeQueue(controller, config.source, config.target);
+  const { metric = "cpu-utilization", target } = config;
+  const readings = readReplicas(controller);
+  const recommendation = recommend(config, readings, desired);
+  if (recommendation === undefined) return undefined;
+  const { replicas, value, counted } = recommendation;
+  const format = (amount: number): string =>
+    metric === "request-rate" ? `${formatNumber(amount * 1e6)}/s` : `${amount}%`;
+  return {
+    replicas,
+    inputs: `${metric} is ${format(value)} on ${counted} of ${pluralize(readings.length, "replica")}, and the target is ${format(target)}`,
+  };
+}
+
+/** Requires a reading from every node of the source, because a partial sum would cause a scale-down. */
+function observeQueue({ state, ctx }: Controller, source: string, target: number): Observation | undefined {
+  const nodes = ctx.resolve(source);
+  const lengths = nodes.flatMap((node) => ctx.control.queueLength(node, state.options.system) ?? []);
+  if (lengths.length < nodes.length) return undefined;
+  const [total, existing] = [sum(lengths), sum(state.sets.map(({ desired }) => desired))];
+  return {
+    replicas: recommendForTotal(total, target, existing),
+    inputs: `queue-length of ${source} is ${total} for ${pluralize(existing, "replica")}, and the target is ${target} per replica`,
+  };
+}
 
 /** Returns the counter behind the autoscaler's metric, and the clock by which its increase is divided. */
 export function readCounter({ state, ctx }: Controller, node: NodeId): [counter: number, timeUs: number] {
@@ -15,7 +52,7 @@ export function readCounter({ state, ctx }: Controller, node: NodeId): [counter:
 }
 
 /** Returns a reading of each replica that is not draining, and starts the next interval. */
-export function readReplicas(controller: Controller): ReplicaReading[] {
+function readReplicas(controller: Controller): ReplicaReading[] {
   const { state, ctx } = controller;
   const [fromUs, nowUs] = [state.readUs, ctx.monotonicTime()];
   state.readUs = nowUs;

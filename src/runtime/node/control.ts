@@ -95,6 +95,13 @@ export class Control {
     return names.map((name) => values[declared.indexOf(name)] ?? 0);
   }
 
+  /** Returns a node's `ForwardingCapability.queueLength`, or undefined if the node is down, paused or unreachable. */
+  queueLength(id: NodeId, consumer: string): number | undefined {
+    const { program, state, status } = this.#cluster.nodes[id]!;
+    if (status !== "up" || !this.canReach(id)) return undefined;
+    return program.forwarding!.queueLength!(state, consumer, this.#cluster.nowUs);
+  }
+
   /** Returns a node that is about to change outside of its own events. */
   #change(id: NodeId): Node {
     const { samples, nodes, nowUs } = this.#cluster;

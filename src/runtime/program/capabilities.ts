@@ -372,6 +372,11 @@ export interface ForwardingCapability<S, O> {
    */
   readonly isAsync?: true;
   /**
+   * Returns the number of messages that wait for delivery, which an autoscaler of the system `consumer` can follow. A
+   * program with several consumers counts only the messages for that one, if it is among them.
+   */
+  queueLength?(state: S, consumer: string, nowUs: number): number;
+  /**
    * The kinds of request metadata, such as the tenant or deadline, that the program passes on in its downstream calls.
    * Default: none.
    */

@@ -56,7 +56,13 @@ export interface ProgramEntry {
     readonly actions: Readonly<Record<string, z.ZodRawShape>>;
     /** The keys of which an action can have only one. */
     readonly exclusiveKeys: readonly string[];
-    readonly plan: (options: unknown, system: string, replicas: number) => ReplicaSetPlan;
+    /** `queues` names the systems that report a queue length. */
+    readonly plan: (
+      options: unknown,
+      system: string,
+      replicas: number,
+      queues: readonly string[],
+    ) => ReplicaSetPlan;
   };
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;

@@ -17,6 +17,9 @@ export function expandReplicaSets(sections: Sections): {
   if (managed.length === 0) return { values: sections, problems: [] };
   const services: Record<string, ClusterSettings> = { ...sections.services };
   const problems: Diagnostic[] = [];
+  const queues = Object.keys(services).filter(
+    (name) => programs[services[name]!.program]!.program.forwarding?.queueLength !== undefined,
+  );
   let reserved = 0;
   for (const [name, settings] of managed) {
     const { nodes, initiallyDown, managedBy } = settings;
@@ -34,7 +37,7 @@ export function expandReplicaSets(sections: Sections): {
         problem: `"${controller}" is the name of the controller of "${name}"`,
       });
     if (typeof nodes !== "number" || controller in services) continue;
-    const replicaSet = programs[CONTROLLER_PROGRAM]!.manages!.plan(managedBy, name, nodes);
+    const replicaSet = programs[CONTROLLER_PROGRAM]!.manages!.plan(managedBy, name, nodes, queues);
     problems.push(...replicaSet.problems.map((problem) => optionProblem(problem, path)));
     reserved += replicaSet.slots.length;
     if (reserved > MAX_NODES) {

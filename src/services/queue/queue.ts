@@ -180,6 +180,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   },
   forwarding: {
     isAsync: true,
+    queueLength: (state, _consumer, nowUs) => queueMeasures.due.of(state, nowUs),
     blocksProducers: ({ overflow }) => overflow === "block",
     pendingWrites: pendingOperations,
     atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),

@@ -117,6 +117,15 @@ export function undeliveredOf(state: StreamState, nowUs: number): { count: numbe
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
 
+/** Counts the unsent messages of the groups that deliver to a system. If none does, counts those of all groups. */
+export function queueLengthOf(state: StreamState, consumer: string, nowUs: number): number {
+  const own = state.groups.filter(({ options }) => options.consumer === consumer);
+  return (own.length > 0 ? own : state.groups).reduce(
+    (sum, group) => sum + countFrom(state, group, "next", nowUs),
+    0,
+  );
+}
+
 /** Returns the unsent messages of the group that has the most, among the groups that poll one record at a time. */
 export function orderedBacklog({ logs, groups }: StreamState): LogRecord[] {
   const backlogs = groups

@@ -28,7 +28,7 @@ import {
 import { policyRecovery } from "../broker.ts";
 import { onPoll, onReply, onRetry, replay, takeResults } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
-import { measureStream, streamMeasures, undeliveredOf, orderedBacklog } from "./measures.ts";
+import { measureStream, queueLengthOf, streamMeasures, undeliveredOf, orderedBacklog } from "./measures.ts";
 import { streamMetrics } from "./metrics.ts";
 import {
   assignPartitions,
@@ -268,6 +268,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   server: { unsupportedOperations: ["read"], partitions: ({ partitions }) => partitions },
   forwarding: {
     isAsync: true,
+    queueLength: queueLengthOf,
     consumerGroups: ({ consumerGroups }) => Object.keys(consumerGroups).length,
     pendingWrites: unprocessed,
     atMostOnceDeliveries: ({ groups }) =>
