@@ -412,7 +412,8 @@ export class Cluster {
 
   /** Checks a replica's state against its group's invariants after an event. */
   checkInvariants(node: Node): void {
-    if (node.isReplica && this.checksInvariants) this.monitors.check(node, this.kernel);
+    if (node.isReplica && this.checksInvariants && node.status !== "down")
+      this.monitors.check(node, this.kernel);
   }
 
   send(from: NodeId, to: NodeId, message: Message): void {

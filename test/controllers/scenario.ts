@@ -26,7 +26,7 @@ export function textOf({
   return `lightcone: 2
 title: T
 services: { shop: { ${shop} }${others === undefined ? "" : `, ${others}`} }
-clients: { users: { policy: { timeout: 5s }, mix: { read: 1 }, ${users} } }
+clients: { users: { policy: { timeout: 5s }, ${users.includes("mix:") ? "" : "mix: { read: 1 }, "}${users} } }
 faults: [${faults}]
 run: { until: ${until} }
 seed: ${seed}

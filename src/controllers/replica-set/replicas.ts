@@ -138,7 +138,7 @@ export function checkProcess(controller: Controller, replica: Replica): void {
     wakeIn(controller, replica, state.options.replacementDelay);
   } else if (!hasFailed && process === "failed") boot(controller, replica);
   else if (process === "running" && !ctx.control.isRunning(node))
-    restart(controller, replica, "its process exited");
+    restart(controller, replica, ctx.control.exitReason(node) ?? "its process exited");
 }
 
 /** Kills a replica's process, and starts it again after the backoff. */

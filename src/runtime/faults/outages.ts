@@ -10,7 +10,7 @@ import { markUsed } from "./unused-faults.ts";
 /**
  * The effect of one active fault on one node, as plain data. `id` is the ID of that fault. The kind `lie` is a disk
  * that acknowledges writes without persisting them, and `cost` is a slow CPU. `stopped` is not due to a fault: the
- * node's controller has not started its process.
+ * node's controller has not started its process, or the process has exited.
  *
  * Faults may overlap. Each kind of effect lasts until the last fault of that kind ends.
  */
@@ -24,7 +24,7 @@ export type Outage =
        */
       readonly takeover?: { readonly timeUs: number; readonly reason: string };
     }
-  | { readonly id: number; readonly kind: "stopped" }
+  | { readonly id: number; readonly kind: "stopped"; readonly exitReason?: string }
   | { readonly id: number; readonly kind: "drift"; readonly ppm: number }
   | { readonly id: number; readonly kind: "cost"; readonly costUs: number; readonly factor: number }
   | {
@@ -57,7 +57,7 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
   }
-  if (outage.kind === "down") notifyController(cluster, node);
+  if (outage.kind === "down" || "exitReason" in outage) notifyController(cluster, node);
   if (outage.kind === "down" || outage.kind === "stopped") crash(cluster, node);
   else if (outage.kind === "paused") pause(cluster, node);
   else apply(cluster, node, outage.kind);

@@ -37,7 +37,7 @@ export interface Members {
 /** The outage of a replica whose process the controller has not started. */
 export const STOPPED = { id: 0, kind: "stopped" } as const;
 
-/** The actions of a controller's node. They take effect immediately. */
+/** The actions of a controller's node, and `exit` for its replicas. They take effect immediately. */
 export class Control {
   readonly #cluster: Cluster;
   readonly #self: NodeId;
@@ -70,7 +70,20 @@ export class Control {
   /** Kills a node's process, as a crash does. The node stays down until `start`. */
   stop(id: NodeId): void {
     const node = this.#change(id);
-    if (!node.outages.includes(STOPPED)) addOutage(this.#cluster, node, STOPPED);
+    if (!node.outages.some(({ kind }) => kind === "stopped")) addOutage(this.#cluster, node, STOPPED);
+  }
+
+  /**
+   * Ends the calling replica's own process, as a crash does, and leaves the restart to its controller. It must be the
+   * last action of a message or timer handler.
+   */
+  exit(reason: string): void {
+    addOutage(this.#cluster, this.#cluster.nodes[this.#self]!, { ...STOPPED, exitReason: reason });
+  }
+
+  /** Returns the reason that a node's process gave to `exit`. Undefined if it has not exited, or has started again. */
+  exitReason(id: NodeId): string | undefined {
+    return this.#cluster.nodes[id]!.outages.find((outage) => outage.kind === "stopped")?.exitReason;
   }
 
   /** Records a replica's phase for metrics and display. */

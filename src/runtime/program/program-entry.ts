@@ -47,6 +47,8 @@ export interface ProgramEntry {
   readonly scaling?: ((options: unknown) => Scaling) | { readonly reason: string };
   /** Whether a controller can start and stop the program's nodes, so that it accepts the keys of a replica set. */
   readonly isManageable?: boolean;
+  /** The options with which a node can exit. Each makes its system a replica set, so that the node is restarted. */
+  readonly exitOptions?: readonly string[];
   /**
    * Set for the controller of replica sets, which scenarios do not name. Its `options` are written in the entry of the
    * service that it manages, and a controller is added for each service that sets any.

@@ -178,7 +178,7 @@ export interface Context {
    * reserved nodes.
    */
   membersOf(group: string): Members | undefined;
-  /** For programs with the `controller` capability only. */
+  /** For programs with the `controller` capability, and the replicas that they manage, only. */
   readonly control: Control;
   /**
    * Returns true if the nodes of the named system (`group`) have roles such as leader and follower, so that a caller

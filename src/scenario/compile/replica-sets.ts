@@ -12,17 +12,28 @@ export function expandReplicaSets(sections: Sections): {
   readonly problems: readonly Diagnostic[];
 } {
   const managed = Object.entries<ClusterSettings>(sections.services ?? {}).filter(
-    ([, { managedBy }]) => managedBy,
+    ([, settings]) => settings.managedBy !== undefined || exitOptionPaths(settings).length > 0,
   );
-  if (managed.length === 0) return { values: sections, problems: [] };
+  const problems: Diagnostic[] = (sections.cluster ? exitOptionPaths(sections.cluster) : []).map((path) => ({
+    path: ["cluster", ...path],
+    atKey: true,
+    problem: `\`${path.at(-1)}\` requires a replica set, so the service must be under \`services\``,
+  }));
+  if (managed.length === 0) return { values: sections, problems };
+  const manages = programs[CONTROLLER_PROGRAM]?.manages;
+  // The web app loads the remaining programs after a failure, and then tries again.
+  if (manages === undefined)
+    return {
+      values: sections,
+      problems: [{ path: ["services"], problem: "the controller of replica sets is not loaded" }],
+    };
   const services: Record<string, ClusterSettings> = { ...sections.services };
-  const problems: Diagnostic[] = [];
   const queues = Object.keys(services).filter(
     (name) => programs[services[name]!.program]!.program.forwarding?.queueLength !== undefined,
   );
   let reserved = 0;
   for (const [name, settings] of managed) {
-    const { nodes, initiallyDown, managedBy } = settings;
+    const { nodes, initiallyDown, managedBy = {} } = settings;
     const [path, controller] = [["services", name], controllerOf(name)];
     const report = (key: string, problem: string): void =>
       void problems.push({ path: [...path, key], atKey: true, problem });
@@ -37,7 +48,7 @@ export function expandReplicaSets(sections: Sections): {
         problem: `"${controller}" is the name of the controller of "${name}"`,
       });
     if (typeof nodes !== "number" || controller in services) continue;
-    const replicaSet = programs[CONTROLLER_PROGRAM]!.manages!.plan(managedBy, name, nodes, queues);
+    const replicaSet = manages.plan(managedBy, name, nodes, queues);
     problems.push(...replicaSet.problems.map((problem) => optionProblem(problem, path)));
     reserved += replicaSet.slots.length;
     if (reserved > MAX_NODES) {
@@ -60,4 +71,14 @@ export function expandReplicaSets(sections: Sections): {
     };
   }
   return { values: { ...sections, services }, problems };
+}
+
+/** Returns the paths at which a system sets any of its program's `exitOptions`. */
+function exitOptionPaths({ program, options, nodeOptions }: ClusterSettings): string[][] {
+  return (programs[program]!.exitOptions ?? []).flatMap((key) => [
+    ...(Object.hasOwn(options as object, key) ? [["options", key]] : []),
+    ...Object.entries(nodeOptions).flatMap(([node, own]) =>
+      Object.hasOwn(own, key) ? [["nodeOptions", node, key]] : [],
+    ),
+  ]);
 }

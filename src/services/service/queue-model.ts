@@ -34,6 +34,7 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     contention: true,
     pauses: options.pauses === undefined,
     coldStart: options.coldStart === undefined,
+    memory: options.memory === undefined,
     warmUp: options.warmUp === undefined,
   };
 }

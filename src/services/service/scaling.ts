@@ -73,6 +73,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       blocking: false,
       cancellable: false,
       cores: false,
+      memory: options.memory !== undefined && COLLAPSES,
       contention: options.contention !== undefined && COLLAPSES,
       pauses:
         options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",

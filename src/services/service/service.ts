@@ -75,8 +75,8 @@ import {
   type ServiceOptions,
 } from "./options.ts";
 import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
-import { createService, type ServiceState } from "./state.ts";
-import { groupBy, meanValue, PersistentMap, quantileValue } from "../../base/index.ts";
+import { createService, isOutOfMemory, type ServiceState } from "./state.ts";
+import { groupBy, meanValue, PersistentMap, pluralize, quantileValue } from "../../base/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { reorderQueue, waitingHandles } from "./waiting-queue.ts";
 
@@ -192,6 +192,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     else if (message.kind === "Response") onResponse(execution, from, message);
     else onCancel(execution, message);
     settle(execution);
+    if (isOutOfMemory(state))
+      ctx.control.exit(`OOM-killed with ${pluralize(state.occupancy.count, "request")} in flight`);
   },
   onTimer(state, name, ctx, key) {
     const execution = executionOf(state, ctx);
@@ -320,6 +322,7 @@ export const entry = createProgramEntry({
   metrics: serviceMetrics,
   isFlat: true,
   isManageable: true,
+  exitOptions: ["memory"],
   scaling: serviceScaling,
 });
 
@@ -344,6 +347,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   return {
     concurrency: options.concurrency > 1 && isOneSlot && !state.hadOverlap && "never two concurrent requests",
     maxInFlight: refused === 0 && "no request rejected",
+    memory: !isOutOfMemory(state) && "never exceeded",
     queueSize: refused === 0 && "no request rejected",
     "maxInFlight.minLimit":
       adaptiveLimit !== undefined && !adaptiveLimit.triggered.least && "stopped no decrease",

@@ -278,6 +278,11 @@ export function inFlightCount({ occupancy, checks }: ServiceState): number {
   return occupancy.count + checks.inSystem;
 }
 
+/** Returns whether the requests in flight exceed the `memory` limit. Health checks use no memory. */
+export function isOutOfMemory({ options: { memory }, occupancy }: ServiceState): boolean {
+  return memory !== undefined && memory.base + memory.perRequest * occupancy.count > memory.limit;
+}
+
 /** Returns the current limit on requests in flight, or undefined if there is none. */
 export function inFlightLimit({
   options: { maxInFlight },
