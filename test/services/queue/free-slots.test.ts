@@ -10,7 +10,11 @@ import {
 import type { QueueState } from "../../../src/services/queue/state.ts";
 
 function stateOf(count: number, prefetch: number): QueueState {
-  const consumers = Array.from({ length: count }, () => ({ isSuspended: false, withheld: 0 }));
+  const consumers = Array.from({ length: count }, () => ({
+    isListed: true,
+    isSuspended: false,
+    withheld: 0,
+  }));
   return {
     freeSlots: createFreeSlots(),
     consumers,
