@@ -13,7 +13,7 @@ import { Kernel, NO_CAUSE, Trace, type KernelCheckpoint, type TraceLevel } from 
 import { readClock } from "./node/clock.ts";
 import { ConnectionTable, type ConnectionsCheckpoint } from "./network/connection-table.ts";
 import { sendConnected } from "./network/connections.ts";
-import type { Members } from "./node/control.ts";
+import { Control, type Members } from "./node/control.ts";
 import type { DiskSpec } from "./node/disk.ts";
 import { dispatchNextEvent } from "./dispatch.ts";
 import { markCopy } from "./network/message-outcome.ts";
@@ -165,7 +165,7 @@ export class Cluster {
     this.#initialNodes = this.nodes.filter(({ phase }) => phase !== "gone").length;
     const initial = this.nodes.filter(({ phase }) => phase === "ready");
     for (const [system, nodes] of groupBy(initial, (node) => node.spec.group!))
-      this.members.set(system, { revision: 0, nodes: nodes.map(({ id }) => id) });
+      this.members.set(system, { nodes: nodes.map(({ id }) => id), unready: [] });
     this.contexts = this.nodes.map(({ context }) => context);
     this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges, spec.summedFleets);
     this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
@@ -404,6 +404,10 @@ export class Cluster {
     return readClock(this.nodes[id]!.clock, this.nowUs);
   }
 
+  controlOf(id: NodeId): Control {
+    return new Control(this, id);
+  }
+
   nameOf(id: NodeId): string {
     return this.#names(id);
   }
@@ -415,7 +419,8 @@ export class Cluster {
 
   /** Checks a replica's state against its group's invariants after an event. */
   checkInvariants(node: Node): void {
-    if (node.isReplica && this.checksInvariants) this.monitors.check(node, this.kernel);
+    if (node.isReplica && this.checksInvariants && node.status !== "down")
+      this.monitors.check(node, this.kernel);
   }
 
   send(from: NodeId, to: NodeId, message: Message): void {

@@ -3,7 +3,8 @@ import type { Cluster } from "../cluster.ts";
 import { addOutage, endOutages } from "../faults/outages.ts";
 import type { NodeId } from "../program/program.ts";
 import { measureNode } from "../recording/samples.ts";
-import type { Node } from "./node.ts";
+import { execute } from "./lifecycle.ts";
+import { STOPPED, type Node } from "./node.ts";
 
 /**
  * The phase of a replica that a controller manages:
@@ -27,16 +28,13 @@ export interface ReplicaSlot {
 
 /** The replicas that callers of a system use. Immutable. */
 export interface Members {
-  /** Increases with every change. */
-  readonly revision: number;
   /** In ascending order. Can be empty. */
   readonly nodes: readonly NodeId[];
+  /** The replicas that are missing from `nodes` because they are not ready, as opposed to deleted or on standby. */
+  readonly unready: readonly NodeId[];
 }
 
-/** The outage of a replica whose process the controller has not started. */
-export const STOPPED = { id: 0, kind: "stopped" } as const;
-
-/** The actions of a controller's node. They take effect immediately. */
+/** The actions of a controller's node, and `exit` for its replicas. They take effect immediately. */
 export class Control {
   readonly #cluster: Cluster;
   readonly #self: NodeId;
@@ -69,7 +67,20 @@ export class Control {
   /** Kills a node's process, as a crash does. The node stays down until `start`. */
   stop(id: NodeId): void {
     const node = this.#change(id);
-    if (!node.outages.includes(STOPPED)) addOutage(this.#cluster, node, STOPPED);
+    if (!node.outages.some(({ kind }) => kind === "stopped")) addOutage(this.#cluster, node, STOPPED);
+  }
+
+  /**
+   * Ends the calling replica's own process, as a crash does, and leaves the restart to its controller. It must be the
+   * last action of a message or timer handler.
+   */
+  exit(reason: string): void {
+    addOutage(this.#cluster, this.#cluster.nodes[this.#self]!, { ...STOPPED, exitReason: reason });
+  }
+
+  /** Returns the reason that a node's process gave to `exit`. Undefined if it has not exited, or has started again. */
+  exitReason(id: NodeId): string | undefined {
+    return this.#cluster.nodes[id]!.outages.find((outage) => outage.kind === "stopped")?.exitReason;
   }
 
   /** Records a replica's phase for metrics and display. */
@@ -78,10 +89,12 @@ export class Control {
     this.#cluster.recorder.note(id, "replica", phase, 0);
   }
 
-  /** Replaces a system's member list. `nodes` must be in ascending order. */
-  publish(system: string, nodes: readonly NodeId[]): void {
-    const { members } = this.#cluster;
-    members.set(system, { revision: members.get(system)!.revision + 1, nodes });
+  /** Replaces a system's member list, and tells the programs that keep state about each member. */
+  publish(system: string, list: Members): void {
+    this.#cluster.members.set(system, list);
+    for (const { id, program } of this.#cluster.nodes)
+      if (program.network?.onMembership !== undefined)
+        execute(this.#change(id), { kind: "membership", system });
   }
 
   /** Returns the current values of some of a node's `Program.metrics.measures`. A missing one is 0. */
@@ -90,6 +103,13 @@ export class Control {
     const declared = Object.keys(node.program.metrics?.measures ?? {});
     const values = measureNode(node, this.#cluster.nowUs);
     return names.map((name) => values[declared.indexOf(name)] ?? 0);
+  }
+
+  /** Returns a node's `ForwardingCapability.queueLength`, or undefined if the node is down, paused or unreachable. */
+  queueLength(id: NodeId, consumer: string): number | undefined {
+    const { program, state, status } = this.#cluster.nodes[id]!;
+    if (status !== "up" || !this.canReach(id)) return undefined;
+    return program.forwarding!.queueLength!(state, consumer, this.#cluster.nowUs);
   }
 
   /** Returns a node that is about to change outside of its own events. */

@@ -2,7 +2,7 @@ import { clone, type DenseMap } from "../../base/index.ts";
 import type { EventFields, RandomStream } from "../../kernel/index.ts";
 import { createClock, INITIAL_WORK_CLOCK, type Clock, type WorkClock } from "./clock.ts";
 import type { Cluster } from "../cluster.ts";
-import { STOPPED, type ReplicaPhase, type ReplicaSlot } from "./control.ts";
+import type { ReplicaPhase, ReplicaSlot } from "./control.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
 import type { Groups } from "../groups.ts";
 import type { Command } from "./lifecycle.ts";
@@ -76,6 +76,9 @@ export interface NodeSpec {
 export function countClients(nodes: readonly { readonly spec: NodeSpec }[]): number {
   return nodes.reduce((sum, { spec }) => sum + (spec.users ?? 1), 0);
 }
+
+/** The outage of a replica whose process the controller has not started. */
+export const STOPPED = { id: 0, kind: "stopped" } as const;
 
 export type NodeStatus = "up" | "down" | "paused";
 

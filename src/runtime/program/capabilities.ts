@@ -33,6 +33,11 @@ export interface NetworkCapability<S, M> {
    * lost. The next message to that peer dials a new connection.
    */
   onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
+  /**
+   * Called when the member list of any replica set changes (see `Context.membersOf`). A paused node is told when it
+   * resumes.
+   */
+  onMembership?(state: S, system: string, ctx: Context): void;
   /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
   sizeBytes?(message: M): number;
 }
@@ -366,6 +371,11 @@ export interface ForwardingCapability<S, O> {
    * the downstream system, so a scenario may have a call cycle through this program, such as service → queue → service.
    */
   readonly isAsync?: true;
+  /**
+   * Returns the number of messages that wait for delivery, which an autoscaler of the system `consumer` can follow. A
+   * program with several consumers counts only the messages for that one, if it is among them.
+   */
+  queueLength?(state: S, consumer: string, nowUs: number): number;
   /**
    * The kinds of request metadata, such as the tenant or deadline, that the program passes on in its downstream calls.
    * Default: none.

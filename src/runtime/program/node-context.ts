@@ -4,7 +4,7 @@ import { BugError, foldList, hashText } from "../../base/index.ts";
 import { sampleUs, type Distribution } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
-import { Control, type Members } from "../node/control.ts";
+import type { Control, Members } from "../node/control.ts";
 import { issueWrite, sync } from "../node/disk.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
@@ -90,7 +90,7 @@ export class NodeContext implements Context {
   }
 
   get control(): Control {
-    return new Control(this.#cluster, this.self);
+    return this.#cluster.controlOf(this.self);
   }
 
   hasRoles(group: string): boolean {

@@ -47,6 +47,8 @@ export interface ProgramEntry {
   readonly scaling?: ((options: unknown) => Scaling) | { readonly reason: string };
   /** Whether a controller can start and stop the program's nodes, so that it accepts the keys of a replica set. */
   readonly isManageable?: boolean;
+  /** The options with which a node can exit. Each makes its system a replica set, so that the node is restarted. */
+  readonly exitOptions?: readonly string[];
   /**
    * Set for the controller of replica sets, which scenarios do not name. Its `options` are written in the entry of the
    * service that it manages, and a controller is added for each service that sets any.
@@ -56,7 +58,13 @@ export interface ProgramEntry {
     readonly actions: Readonly<Record<string, z.ZodRawShape>>;
     /** The keys of which an action can have only one. */
     readonly exclusiveKeys: readonly string[];
-    readonly plan: (options: unknown, system: string, replicas: number) => ReplicaSetPlan;
+    /** `queues` names the systems that report a queue length. */
+    readonly plan: (
+      options: unknown,
+      system: string,
+      replicas: number,
+      queues: readonly string[],
+    ) => ReplicaSetPlan;
   };
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;

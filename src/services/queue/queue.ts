@@ -29,6 +29,7 @@ import { queueMetrics } from "./metrics.ts";
 import {
   onHeartbeatReply,
   onHeartbeatTimeout,
+  onMembership,
   onSlowDelivery,
   onStoreHeartbeat,
   probe,
@@ -44,6 +45,7 @@ import {
   onVisibilityTimeout,
   overdueCooldowns,
 } from "./deliveries.ts";
+import { isAvailable } from "./free-slots.ts";
 import { drop, onDue, restore, store } from "./messages.ts";
 import { queueCalls, queueDemand, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState, type Sender } from "./state.ts";
@@ -114,6 +116,11 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
       onConsumerDisconnect(state, peer, reason, ctx);
       dispatch(state, ctx);
     },
+    onMembership(state, system, ctx) {
+      if (system !== state.options.consumer) return;
+      onMembership(state, ctx);
+      dispatch(state, ctx);
+    },
   },
   timing: { ignoresWallClock: true },
   admin: {
@@ -173,6 +180,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   },
   forwarding: {
     isAsync: true,
+    queueLength: (state, _consumer, nowUs) => queueMeasures.due.of(state, nowUs),
     blocksProducers: ({ overflow }) => overflow === "block",
     pendingWrites: pendingOperations,
     atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
@@ -209,7 +217,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     // consumer would get no new messages even if the delivery ended.
     outstanding: ({ deliveries, consumers }) =>
       deliveries.items.flatMap((one) =>
-        one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
+        one === undefined || (one.isOverdue && !isAvailable(consumers[one.consumer]!)) ? [] : one.sentUs,
       ),
     isAdaptive: () => true,
     saturation: ({ saturation }) => [saturation],
