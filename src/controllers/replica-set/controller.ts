@@ -12,7 +12,7 @@ import {
   type NodeId,
   type Program,
 } from "../../runtime/index.ts";
-import { ACTIONS, STRATEGY_KEYS, type Strategy } from "./actions.ts";
+import { ACTIONS, STRATEGY_KEYS } from "./actions.ts";
 import { decide } from "./autoscaler.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
@@ -157,7 +157,7 @@ function onTimer(controller: Controller, name: string, key: number): void {
   const { state, ctx } = controller;
   if (name === "lifecycle") onLifecycleTimer(controller, state.replicas.get(key)!);
   else if (name.endsWith("Probe")) onProbeTimer(controller, state.replicas.get(key)!, name as ProbeName);
-  else if (name === "autoscale") autoscale(controller);
+  else if (name === "autoscale") runAutoscaler(controller);
   else if (name === "publish") publish(controller);
   else if (name === "reconcile") {
     reconcile(controller);
@@ -178,7 +178,7 @@ function onAction(controller: Controller, action: ControllerAction): string | un
   } else {
     if (action.version === state.version && !state.isRollingOut)
       return `${action.version} is already deployed`;
-    deploy(controller, action.version, action.strategy as Strategy);
+    deploy(controller, action.version, action.strategy);
   }
   updateMembers(controller);
   return undefined;
@@ -204,7 +204,7 @@ function onCommand(controller: Controller, command: string, target: NodeId | und
 }
 
 /** Observes the metric, decides on a number of replicas, and acts on it. As in Kubernetes, 0 replicas turn this off. */
-function autoscale(controller: Controller): void {
+function runAutoscaler(controller: Controller): void {
   const { state, ctx } = controller;
   const { options, desired, history } = state;
   const config = options.autoscale!;
