@@ -283,6 +283,8 @@ export interface Selector {
   release(node: NodeId): void;
   /** Returns whether an eligible node remains at which the call has not failed. */
   hasUntriedNode(call: Call): boolean;
+  /** Called for any response to an unfinished attempt, including an error. `sentUs` is on the monotonic clock. */
+  onResponse(node: NodeId, sentUs: number): void;
   onFailure(node: NodeId, failure: Failure): void;
   /** Called when an attempt leaves the queue without getting a connection. */
   onWaitEnded(call: Call, hasTimedOut: boolean): void;

@@ -48,7 +48,7 @@ function onCallResponse(caller: Caller, call: Call, from: NodeId, response: Clie
     if (!isSuccess(response) || call.attempts === 0) return false;
     edge.layers.triggered.acceptLateResponses = true;
     if (!policy.acceptLateResponses) return false;
-  }
+  } else selectorOf(caller, call)?.onResponse(attempt.node, attempt.sentUs);
   if (call.tokens !== undefined && (token !== undefined || tokens !== undefined)) {
     call.newTokens = { ...call.newTokens, ...tokens, ...(token !== undefined && { [to]: token }) };
     call.tokens = { ...call.tokens, ...call.newTokens };

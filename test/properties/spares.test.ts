@@ -12,8 +12,10 @@ const RULES = [
   "random",
   "power-of-two-choices",
   "least-connections",
+  "least-response-time",
   "hash",
   "consistent-hash",
+  "rendezvous-hash",
 ];
 const SPARES = "replicas: 4, initiallyDown: 2";
 const METRICS = [

@@ -19,7 +19,7 @@ import {
   type Waiter,
 } from "./connection-queues.ts";
 import { findBySum, MEMBERS, OPEN, totalOf } from "./pool.ts";
-import { addInFlight, indexOf, isFull, onFailure, syncMembers } from "./servers.ts";
+import { addInFlight, indexOf, isFull, onFailure, recordResponseTime, syncMembers } from "./servers.ts";
 import { EDGES, type BalancerState } from "./state.ts";
 
 /**
@@ -94,6 +94,12 @@ export class Backends implements Caller, Selector {
 
   hasUntriedNode(call: Call): boolean {
     return hasCandidate(this.state, this.#routed(call), this.ctx);
+  }
+
+  onResponse(node: NodeId, sentUs: number): void {
+    const { state, ctx } = this;
+    if (state.options.algorithm === "least-response-time")
+      recordResponseTime(state, indexOf(state.servers, node)!, ctx.monotonicTime() - sentUs);
   }
 
   onFailure(node: NodeId, failure: Failure): void {

@@ -18,6 +18,7 @@ import {
   WEIGHT,
   type Pool,
 } from "./pool.ts";
+import { rendezvous, weightTreeOf } from "./rendezvous.ts";
 import {
   loadOf,
   MAX_SCANNED_BACKENDS,
@@ -91,7 +92,7 @@ export function hasCandidate(state: BalancerState, routed: Routed, ctx: Context)
 }
 
 export function isHashed({ algorithm }: BalancerOptions): boolean {
-  return algorithm === "hash" || algorithm === "consistent-hash";
+  return algorithm.endsWith("hash");
 }
 
 function excludedBy({ policy }: BalancerOptions, { failed }: Routed): readonly number[] {
@@ -122,7 +123,9 @@ function shardFor(
 /** Returns the pool of a shard, or of all backends. A shard's pool is built for each request, because shards overlap. */
 function poolOf({ servers, options }: Fleet, shard: Shard | undefined): Pool {
   if (shard === undefined) return servers.pool;
-  return createPool(shard.backends, (backend) => memberOf(servers.all[backend]!, options));
+  return createPool(shard.backends, (backend) =>
+    memberOf(servers.all[backend]!, options, servers.isPanicking),
+  );
 }
 
 /** Runs a query while some backends are removed from a pool. */
@@ -140,6 +143,14 @@ function choose(fleet: Fleet, pool: Pool, rotation: { turn: number }, key: strin
   if (members === 0) return "none";
   if (algorithm === "hash") return findBySum(pool, MEMBERS, hashText(key) % members);
   if (algorithm === "consistent-hash") return ringOf(calls, ctx).lookup(hashText(key), pool);
+  if (algorithm === "rendezvous-hash") {
+    const { servers } = fleet;
+    return rendezvous(
+      key,
+      pool,
+      pool === servers.pool ? servers.weightTree! : weightTreeOf(pool, servers.all),
+    );
+  }
   if (totalOf(pool, OPEN) === 0) return "full";
   // Weights matter only if they differ, either as configured or because of slow start.
   const isWeighted = fleet.servers.weightCounts.size > 1 || totalOf(pool, WARMING) > 0;

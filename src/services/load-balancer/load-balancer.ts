@@ -30,7 +30,6 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { MEMBERS, totalOf } from "./pool.ts";
 import { drain, healthCountdowns, onEjectionEnd, type Server } from "./servers.ts";
 import {
   balancerCalls,
@@ -148,7 +147,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
         kind: "gauge",
         description: "requests in flight at backends, or waiting to be retried",
       },
-      healthy: { kind: "gauge", description: "backends in rotation" },
+      healthy: { kind: "gauge", description: "healthy backends in rotation" },
       "burst-usage": {
         kind: "gauge",
         description: "requests admitted in excess of the sustained rate limit",
@@ -168,7 +167,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.ejections,
       state.waitingLoad,
       Math.max(0, requestEdge(state).inFlight - state.waitingLoad - requestEdge(state).layers.waiting),
-      totalOf(state.servers.pool, MEMBERS),
+      state.servers.counts.healthy,
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
     ],
     isSteady: ({ limiter, options }, nowUs) => burstInUse(limiter, options.rateLimit, nowUs) === 0,
@@ -184,10 +183,14 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
         : pending.items.flatMap((one) => one?.arrivedUs ?? []),
     isAdaptive: (state) =>
       (state.options.passiveHealthCheck ?? state.options.healthCheck ?? state.options.rateLimit) !==
-        undefined || isAdaptiveCaller(requestEdge(state)),
+        undefined ||
+      state.options.algorithm === "least-response-time" ||
+      isAdaptiveCaller(requestEdge(state)),
     queueModel(state) {
-      const { passiveHealthCheck, healthCheck, rateLimit, connections, serviceTime } = state.options;
-      return (passiveHealthCheck ?? healthCheck ?? rateLimit ?? connections ?? serviceTime) === undefined
+      const { passiveHealthCheck, healthCheck, rateLimit, connections, serviceTime, algorithm } =
+        state.options;
+      return algorithm !== "least-response-time" &&
+        (passiveHealthCheck ?? healthCheck ?? rateLimit ?? connections ?? serviceTime) === undefined
         ? queueModelOf([requestEdge(state)])
         : undefined;
     },
@@ -250,9 +253,9 @@ function describe(
   { servers, arrived, responded, throttled, failed, rpc, waiting }: BalancerState,
   names: NodeNames,
 ): NodeDescription {
-  const { all, pool } = servers;
+  const { all, counts, isPanicking } = servers;
   return {
-    brief: `${totalOf(pool, MEMBERS)} of ${servers.listed} healthy`,
+    brief: `${counts.healthy} of ${servers.listed} healthy${isPanicking ? ", panic mode" : ""}`,
     rows: [
       ["arrived", String(arrived)],
       ["responses", String(responded)],

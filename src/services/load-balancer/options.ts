@@ -1,14 +1,22 @@
 import * as z from "zod";
 import { policyOverride, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
-import { duration, positiveDuration, wholeNumber, type Distribution } from "../../runtime/index.ts";
+import {
+  duration,
+  positiveDuration,
+  probability,
+  wholeNumber,
+  type Distribution,
+} from "../../runtime/index.ts";
 
 export const BALANCING_ALGORITHMS = [
   "round-robin",
   "random",
   "power-of-two-choices",
   "least-connections",
+  "least-response-time",
   "hash",
   "consistent-hash",
+  "rendezvous-hash",
 ] as const;
 export type BalancingAlgorithm = (typeof BALANCING_ALGORITHMS)[number];
 
@@ -32,6 +40,8 @@ export interface BalancerOptions {
   readonly policy: CallPolicy;
   readonly healthCheck: HealthChecks | undefined;
   readonly passiveHealthCheck: Ejection | undefined;
+  /** The fraction of healthy backends below which health is ignored. 0 disables panic mode. */
+  readonly panicThreshold: number;
   readonly slowStart: number;
   readonly connections: Connections | undefined;
   /** The number of backends per tenant. Default: all. */
@@ -82,7 +92,7 @@ export const balancerPresetFields = {
     .enum(BALANCING_ALGORITHMS)
     .optional()
     .describe(
-      "Algorithm that selects the node for a request. `round-robin` rotates through the nodes. `random` picks any node. `power-of-two-choices` samples two nodes and picks the one with fewer requests in flight. `least-connections` picks the node with the fewest. `hash` takes the key's hash modulo the number of nodes, and `consistent-hash` looks it up on a hash ring. Default: round-robin.",
+      "Algorithm that selects the node for a request. `round-robin` rotates through the nodes. `random` picks any node. `power-of-two-choices` samples two nodes and picks the one with fewer requests in flight. `least-connections` picks the node with the fewest. `least-response-time` picks the node with the lowest product of mean response time and requests in flight, including the new one. `hash` takes the key's hash modulo the number of nodes, `consistent-hash` looks it up on a hash ring, and `rendezvous-hash` ranks the nodes by a hash of the key and the node. Default: round-robin.",
     ),
   choiceCount: wholeNumber(2, 100)
     .optional()
@@ -129,7 +139,12 @@ export const balancerPresetFields = {
     .partial()
     .optional()
     .describe(
-      "Passive health checks (outlier detection). A node at which client requests fail is ejected, unless the system has just one node. There is no ejection cap or panic mode, so all nodes can be ejected together.",
+      "Passive health checks (outlier detection). A node at which client requests fail is ejected, unless the system has just one node. There is no ejection cap, so all nodes can be ejected together; see `panicThreshold`.",
+    ),
+  panicThreshold: probability
+    .optional()
+    .describe(
+      "Fraction of healthy nodes below which the load balancer ignores health and uses unhealthy and ejected nodes too (panic mode). Envoy uses 50%. Default: 0, which disables it.",
     ),
   slowStart: duration
     .optional()

@@ -67,6 +67,11 @@ export function includes(pool: Pool, field: number, backend: number): boolean {
   return pool.backends[at] === backend && pool.tree[(pool.firstLeaf + at) * FIELDS + field]! > 0;
 }
 
+/** Returns whether the range of a node of the tree contains a member. */
+export function hasMembers({ tree }: Pool, node: number): boolean {
+  return tree[node * FIELDS + MEMBERS]! > 0;
+}
+
 /** Lists the backends that count toward `MEMBERS` or `OPEN`, in ascending order. */
 export function listOf(pool: Pool, field: number): number[] {
   const found: number[] = [];

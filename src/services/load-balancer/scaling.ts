@@ -13,14 +13,16 @@ export function balancerScaling(config: BalancerConfig): Scaling {
     obstacles: obstaclesIn<BalancerOptions>({
       calls: false,
       algorithm:
-        options.algorithm.endsWith("hash") &&
-        "the load of a hot key stays on one backend, so backends are not loaded equally",
+        (options.algorithm.endsWith("hash") &&
+          "the load of a hot key stays on one backend, so backends are not loaded equally") ||
+        (options.algorithm === "least-response-time" && NOT_VALIDATED),
       choiceCount: (options.choiceCount ?? 2) > 2 && "the choices would cover most of a smaller fleet",
       withReplacement: false,
       weights: Object.keys(options.weights).length > 0 && "the backends are not uniform",
       policy: false,
       healthCheck: options.healthCheck !== undefined && OUT_OF_ROTATION,
       passiveHealthCheck: options.passiveHealthCheck !== undefined && OUT_OF_ROTATION,
+      panicThreshold: options.panicThreshold > 0 && NOT_VALIDATED,
       slowStart: options.slowStart > 0 && NOT_VALIDATED,
       connections: options.connections !== undefined && NOT_VALIDATED,
       shuffleShardSize:

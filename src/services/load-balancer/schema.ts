@@ -111,7 +111,7 @@ export const balancerOptions = z.strictObject({
     .record(z.string(), z.number().min(0).max(1_000))
     .default({})
     .describe(
-      "Weights of nodes, by name. With `round-robin` and `random`, requests are proportional to weight. `least-connections` and `power-of-two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; hash algorithms ignore other weights. Default: 1.",
+      "Weights of nodes, by name. With `round-robin` and `random`, requests are proportional to weight, and with `rendezvous-hash`, keys are. `least-response-time` divides its score by the weight. `least-connections` and `power-of-two-choices` compare requests in flight per unit of weight, and break ties in proportion to weight. Weight 0 excludes a node; `hash` and `consistent-hash` ignore other weights. Default: 1.",
     ),
   shuffleShardSize: wholeNumber(1)
     .optional()
@@ -130,8 +130,16 @@ export type BalancerConfig = z.output<typeof balancerOptions> & { readonly linke
 
 export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig): BalancerOptions {
   const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
-  const { algorithm, choiceCount, withReplacement, healthCheck, passiveHealthCheck, slowStart, connections } =
-    override(preset, knobs);
+  const {
+    algorithm,
+    choiceCount,
+    withReplacement,
+    healthCheck,
+    passiveHealthCheck,
+    panicThreshold,
+    slowStart,
+    connections,
+  } = override(preset, knobs);
   const policy = policyOf({ preset, ...own });
   return {
     calls,
@@ -145,6 +153,7 @@ export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig):
     policy,
     healthCheck,
     passiveHealthCheck: passiveHealthCheck && resolveEjection(passiveHealthCheck),
+    panicThreshold: panicThreshold ?? 0,
     slowStart: slowStart ?? 0,
     connections:
       connections?.max === undefined
@@ -282,6 +291,9 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
   const isHashed =
     (algorithm === "hash" || algorithm === "consistent-hash") &&
     `\`algorithm: ${algorithm}\` ignores weights`;
+  const isUnchecked =
+    (healthCheck ?? passiveHealthCheck) === undefined &&
+    "without `healthCheck` or `passiveHealthCheck`, no node is taken out of rotation";
   const common = weightValues.length < usage.calleeReplicas ? 1 : weightValues[0];
   const areEqual =
     weightValues.length > 0 &&
@@ -319,13 +331,12 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     "passiveHealthCheck.window":
       passiveHealthCheck?.maxFailures === 1 &&
       "the first failure ejects a node, so the window matters only if `passiveHealthCheck.maxFailures` is above 1",
+    panicThreshold: isUnchecked,
     slowStart:
       hasNoChoice ||
       isHashed ||
-      (healthCheck === undefined &&
-        passiveHealthCheck === undefined &&
-        !usage.isOperated &&
-        "without `healthCheck` or `passiveHealthCheck`, no node is taken out of rotation"),
+      (algorithm === "rendezvous-hash" && "`algorithm: rendezvous-hash` uses only the configured weights") ||
+      (!usage.isOperated && isUnchecked),
     shuffleShardSize:
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
@@ -356,7 +367,7 @@ export function balancerDemand(
     healthCheck,
     shuffleShardSize,
     weights: Object.keys(weights).length > 0,
-    algorithm: algorithm.endsWith("hash"),
+    algorithm: algorithm.endsWith("hash") || algorithm === "least-response-time",
   });
   const own =
     serviceTime === undefined ? NO_DEMAND : inSequence([context.delay(serviceTime), context.event()]);

@@ -5,6 +5,7 @@ import { unblock } from "./connection-queues.ts";
 import { RING_POINTS, ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
 import { createPool, includes, MEMBERS, setMember, totalOf, type Member, type Pool } from "./pool.ts";
+import { weightTreeOf } from "./rendezvous.ts";
 import type { BalancerState } from "./state.ts";
 
 /** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
@@ -31,7 +32,16 @@ export interface Servers {
   listed: number;
   /** The latest `pass` that stride scheduling has chosen. */
   pass: number;
+  /** The number of backends with each `Server.health`. */
+  readonly counts: Record<Health, number>;
+  /** Whether so few backends are healthy that the unhealthy ones are in rotation too. */
+  isPanicking: boolean;
+  /** Set for `rendezvous-hash`. See `weightTreeOf`. */
+  readonly weightTree: Float64Array | undefined;
 }
+
+/** An `excluded` backend gets no requests even in panic mode: it is draining, is not listed, or has a weight of 0. */
+type Health = "healthy" | "unhealthy" | "excluded";
 
 export interface Server {
   readonly node: NodeId;
@@ -59,6 +69,11 @@ export interface Server {
   credit: number;
   /** The virtual time of the backend's next turn under stride scheduling. */
   pass: number;
+  /** The result of `healthOf` that `Servers.counts` reflects. */
+  health: Health;
+  /** For `least-response-time`, the latest response times in microseconds, oldest first. */
+  responseTimesUs: number[];
+  responseTimeSumUs: number;
 }
 
 /** The part of a load balancer's state that selection uses. */
@@ -72,6 +87,9 @@ export const MAX_SCANNED_BACKENDS = 64;
 
 /** The number of steps in which weights rise during slow start in a large fleet. */
 const SLOW_START_STEPS = 100;
+
+/** The number of responses over which `least-response-time` averages, as in Traefik. */
+const RESPONSE_TIME_SAMPLES = 100;
 
 /** The fraction of its weight with which a backend begins slow start. */
 const MIN_WEIGHT_FRACTION = 0.01;
@@ -107,11 +125,18 @@ export function createServers(
       effectiveWeight: weight,
       credit: start === 0 ? 0 : (0.5 - phase) * turnCredit,
       pass: phase / weight,
+      health: "excluded",
+      responseTimesUs: [],
+      responseTimeSumUs: 0,
     };
   });
   const weightCounts = new Map<number, number>();
-  for (const server of all) if (isInRotation(server)) countWeight(weightCounts, server, 1);
-  const pool = createPool(Array.from(all.keys()), (index) => memberOf(all[index]!, options));
+  const counts = { healthy: 0, unhealthy: 0, excluded: all.length };
+  for (const server of all) {
+    countHealth(counts, server);
+    if (isInRotation(server, false)) countWeight(weightCounts, server, 1);
+  }
+  const pool = createPool(Array.from(all.keys()), (index) => memberOf(all[index]!, options, false));
   const turn = Math.floor(start * all.length);
   return {
     all,
@@ -124,14 +149,17 @@ export function createServers(
     pass: 0,
     revision: members?.revision ?? 0,
     listed: listed?.size ?? all.length,
+    counts,
+    isPanicking: false,
+    weightTree: options.algorithm === "rendezvous-hash" ? weightTreeOf(pool, all) : undefined,
   };
 }
 
 /** Returns a pool's view of a backend, or undefined if the backend is not in rotation. */
-export function memberOf(server: Server, options: BalancerOptions): Member | undefined {
-  if (!isInRotation(server)) return undefined;
+export function memberOf(server: Server, options: BalancerOptions, isPanicking: boolean): Member | undefined {
+  if (!isInRotation(server, isPanicking)) return undefined;
   const { isWarming, effectiveWeight: weight, pass } = server;
-  const load = options.algorithm === "least-connections" ? loadOf(server) : 0;
+  const load = options.algorithm === "least-connections" ? loadOf(server) : expectedTimeOf(server);
   return { isOpen: !isFull(server, options), isWarming, weight, load, pass };
 }
 
@@ -140,13 +168,31 @@ export function loadOf({ inFlight, effectiveWeight }: Server): number {
   return inFlight / effectiveWeight;
 }
 
+/** Returns the score of `least-response-time`. It is 0 until a response is recorded, and so under other algorithms. */
+function expectedTimeOf({
+  responseTimesUs: { length },
+  responseTimeSumUs,
+  inFlight,
+  effectiveWeight,
+}: Server): number {
+  return length === 0 ? 0 : ((responseTimeSumUs / length) * (inFlight + 1)) / effectiveWeight;
+}
+
+export function recordResponseTime(fleet: Fleet, index: number, elapsedUs: number): void {
+  const server = fleet.servers.all[index]!;
+  server.responseTimeSumUs += elapsedUs;
+  if (server.responseTimesUs.push(elapsedUs) > RESPONSE_TIME_SAMPLES)
+    server.responseTimeSumUs -= server.responseTimesUs.shift()!;
+  updateMember(fleet, index);
+}
+
 export function isFull({ inFlight }: Server, { connections }: BalancerOptions): boolean {
   return connections !== undefined && inFlight >= connections.max;
 }
 
 /** Copies a backend's current state into a pool. */
 export function updateMember({ servers, options }: Fleet, index: number, pool = servers.pool): void {
-  setMember(pool, index, memberOf(servers.all[index]!, options));
+  setMember(pool, index, memberOf(servers.all[index]!, options, servers.isPanicking));
 }
 
 export function addInFlight(fleet: Fleet, index: number, by: 1 | -1): void {
@@ -154,8 +200,8 @@ export function addInFlight(fleet: Fleet, index: number, by: 1 | -1): void {
   const server = servers.all[index]!;
   const wasFull = isFull(server, options);
   server.inFlight += by;
-  if (options.algorithm === "least-connections" || wasFull !== isFull(server, options))
-    updateMember(fleet, index);
+  const affectsLoad = options.algorithm === "least-connections" || server.responseTimesUs.length > 0;
+  if (affectsLoad || wasFull !== isFull(server, options)) updateMember(fleet, index);
 }
 
 /** Raises the weights of the backends in slow start, linearly over time. */
@@ -192,11 +238,12 @@ function phaseOf(index: number, start: number): number {
   return (start + (index + 1) * GOLDEN_FRACTION) % 1;
 }
 
-/** Must be called whenever a backend may have left or entered rotation. */
+/** Must be called whenever the health of a backend may have changed, and be followed by `updatePanic`. */
 function updateRotation(fleet: BalancerState, index: number, ctx: Context): void {
   const { servers } = fleet;
   const server = servers.all[index]!;
-  const isMember = isInRotation(server);
+  countHealth(servers.counts, server);
+  const isMember = isInRotation(server, servers.isPanicking);
   if (isMember === includes(servers.pool, MEMBERS, index)) return;
   for (const backend of remappedBy(fleet, index, isMember, ctx)) unblock(fleet.queues, backend);
   countWeight(servers.weightCounts, server, isMember ? 1 : -1);
@@ -209,6 +256,26 @@ function updateRotation(fleet: BalancerState, index: number, ctx: Context): void
   if (server.isWarming && !wasWarming) servers.warming.push(index);
 }
 
+/** Enters or leaves panic mode, as the fraction of healthy backends requires. */
+export function updatePanic(state: BalancerState, ctx: Context): void {
+  const { servers, options, triggered } = state;
+  const { healthy, unhealthy } = servers.counts;
+  const isPanicking = healthy / (healthy + unhealthy) < options.panicThreshold;
+  if (isPanicking === servers.isPanicking) return;
+  servers.isPanicking = isPanicking;
+  triggered.panicThreshold = true;
+  servers.all.forEach((server, index) => {
+    if (server.health !== "unhealthy") return;
+    // Slow start would keep the load on the few healthy backends.
+    server.inRotationSinceUs = -Infinity;
+    updateRotation(state, index, ctx);
+  });
+  ctx.annotate(
+    "health",
+    `panic mode ${isPanicking ? "starts" : "ends"}: ${healthy} of ${healthy + unhealthy} backends are healthy`,
+  );
+}
+
 /** Returns the backends whose waiting requests may get another backend when one joins or leaves the rotation. */
 function remappedBy(
   { servers, options, queues }: BalancerState,
@@ -217,9 +284,10 @@ function remappedBy(
   ctx: Context,
 ): number[] {
   const { pool } = servers;
-  const isLocal = options.algorithm === "consistent-hash" && totalOf(pool, MEMBERS) > 0;
+  const hasRing = options.algorithm === "consistent-hash";
+  const isLocal = (hasRing || options.algorithm === "rendezvous-hash") && totalOf(pool, MEMBERS) > 0;
   if (isLocal && !joins) return [index];
-  if (isLocal && queues.blocked.size > RING_POINTS)
+  if (isLocal && hasRing && queues.blocked.size > RING_POINTS)
     return [index, ...ringOf(options.calls, ctx).successorsOf(index, pool)];
   return Array.from(queues.blocked.keys());
 }
@@ -230,8 +298,19 @@ function countWeight(counts: Map<number, number>, { weight }: Server, by: 1 | -1
   else counts.set(weight, count);
 }
 
-function isInRotation({ weight, isDown, isListed, isDraining, ejectedUntilUs }: Server): boolean {
-  return weight > 0 && isListed && !isDown && !isDraining && ejectedUntilUs === 0;
+function countHealth(counts: Servers["counts"], server: Server): void {
+  counts[server.health]--;
+  server.health = healthOf(server);
+  counts[server.health]++;
+}
+
+function healthOf({ weight, isDown, isListed, isDraining, ejectedUntilUs }: Server): Health {
+  if (weight === 0 || !isListed || isDraining) return "excluded";
+  return isDown || ejectedUntilUs > 0 ? "unhealthy" : "healthy";
+}
+
+function isInRotation({ health }: Server, isPanicking: boolean): boolean {
+  return health === "healthy" || (isPanicking && health === "unhealthy");
 }
 
 /**
@@ -270,6 +349,7 @@ export function onHealthCheckResult(
     "health",
     `${ctx.nameOf(server.node)} ${server.isDown ? "is marked unhealthy" : "is back in rotation"}`,
   );
+  updatePanic(state, ctx);
 }
 
 /**
@@ -298,9 +378,10 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   updateRotation(state, index, ctx);
   ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
+  updatePanic(state, ctx);
 }
 
-/** Applies any changes to the member list of a replica set. A replica that joins has no history of failures. */
+/** Applies any changes to the member list of a replica set. A replica that joins has no history of failures or response times. */
 export function syncMembers(state: BalancerState, ctx: Context): void {
   const { servers, options, triggered } = state;
   const members = ctx.membersOf(options.calls);
@@ -315,10 +396,12 @@ export function syncMembers(state: BalancerState, ctx: Context): void {
       triggered.slowStart = true;
       ctx.cancelTimer("return", index);
       Object.assign(server, { streak: 0, isDown: false, ejectedUntilUs: 0, failures: [] });
+      Object.assign(server, { responseTimesUs: [], responseTimeSumUs: 0 });
       server.inRotationSinceUs = ctx.monotonicTime();
     }
     updateRotation(state, index, ctx);
   });
+  updatePanic(state, ctx);
 }
 
 /** Returns an ejected backend to rotation. */
@@ -330,6 +413,7 @@ export function onEjectionEnd(state: BalancerState, index: number, ctx: Context)
   server.inRotationSinceUs = ctx.monotonicTime();
   updateRotation(state, index, ctx);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is back in rotation`);
+  updatePanic(state, ctx);
 }
 
 /** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
@@ -352,6 +436,7 @@ export function drain(
   }
   updateRotation(state, index, ctx);
   ctx.annotate("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
+  updatePanic(state, ctx);
   return undefined;
 }
 

@@ -13,7 +13,7 @@ import type { BalancerOptions } from "./options.ts";
 import { resolveBalancerOptions, type BalancerConfig } from "./schema.ts";
 import { createQueues, type ConnectionQueues } from "./connection-queues.ts";
 import type { Shards } from "./shards.ts";
-import { createServers, type Servers } from "./servers.ts";
+import { createServers, updatePanic, type Servers } from "./servers.ts";
 
 /**
  * The text that the report of unused settings shows for each load balancer setting, as evidence that the setting never
@@ -27,6 +27,7 @@ export const EVIDENCE = {
   "healthCheck.healthyThreshold": "no backend passed a check while it was down",
   passiveHealthCheck: "no backend ejected",
   "passiveHealthCheck.window": "no failure left the window",
+  panicThreshold: "enough backends stayed healthy",
   slowStart: "no backend returned",
 } as const;
 
@@ -94,7 +95,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
     ordinal: ctx.index,
   };
   const checkPolicy = { ...NO_POLICY, timeoutUs: options.healthCheck?.timeout ?? Infinity };
-  return {
+  const state: BalancerState = {
     options,
     servers: createServers(
       nodes,
@@ -125,6 +126,8 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
     responded: 0,
     ejections: 0,
   };
+  updatePanic(state, ctx);
+  return state;
 }
 
 /**
