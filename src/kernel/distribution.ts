@@ -45,6 +45,11 @@ export function sampleUs(distribution: Distribution, random: RandomStream): numb
   return roundAndClampUs(draw(distribution, random));
 }
 
+/** Like {@link sampleUs}, for times such as a node's lifetime that can exceed `MAX_SAMPLE_US`. */
+export function sampleUncappedUs(distribution: Distribution, random: RandomStream): number {
+  return Math.min(Math.max(0, Math.round(draw(distribution, random))), Number.MAX_SAFE_INTEGER);
+}
+
 /** Rounds a sample to whole microseconds and clamps it between 0 and `MAX_SAMPLE_US`. */
 function roundAndClampUs(us: number): number {
   // Equivalent to Math.round here, but avoids its branch, which is unpredictable for random inputs.

@@ -4,6 +4,7 @@ import {
   formatFlowYaml,
   parseScenario,
   storeCapabilities,
+  withoutFailures,
   type Scenario,
 } from "../../scenario/index.ts";
 import { findSkippedChecks } from "../applicable.ts";
@@ -79,7 +80,7 @@ const DRAWN_BY_TRIALS = [
  */
 export const RESERVED_BY_FUZZ: Readonly<Record<string, string>> = {
   seed: "each trial has its own seed; use --seed for another search",
-  ...reserve(["faults", "nemesis"], "each trial draws its own faults"),
+  ...reserve(["faults", "nemesis", "cluster.failures"], "each trial draws its own faults"),
   ...reserve(
     DRAWN_BY_TRIALS.map((key) => `workload.${key}`).filter((path) => path !== "workload.mix"),
     "each trial draws its own operations",
@@ -101,7 +102,7 @@ export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
   const data = dataOf(scenario.text);
   const { checks, untilUs } = scenario;
   const skippedChecks = findSkippedChecks(scenario);
-  const preserved = pickKeys(data, PRESERVED_SECTIONS);
+  const preserved = withoutFailures(pickKeys(data, PRESERVED_SECTIONS));
   const workload = workloadOf(scenario, data);
   return {
     preserved,

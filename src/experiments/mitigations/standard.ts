@@ -6,7 +6,9 @@ import {
   DEFAULT_POLICY,
   formatFlowYaml,
   formatPath,
+  hasFailures,
   isSystem,
+  systemsOf,
   Topology,
   valueAtPath,
   type CallPolicy,
@@ -128,20 +130,21 @@ export function standardMitigations(
 ): (Mitigation | SkippedMitigation)[] {
   const site = siteOf(scenario, diagnosis);
   const others = (diagnosis?.others ?? []).map((one) => siteOf(scenario, one));
+  const failsRandomly = systemsOf(scenario.document).some(hasFailures);
+  const hasFaults = failsRandomly || scenario.document.faults.length > 0;
   // Timeouts that are too short cause failures without a fault, or without any congestion.
-  const isUnprovoked = scenario.document.faults.length === 0 || site.path.length === 0;
+  const isUnprovoked = !hasFaults || site.path.length === 0;
   const canSlowDown = scenario.document.faults.some((fault) =>
     ["reconfigure", "slow-node", "slow-link"].some((kind) => kind in fault),
   );
   const proposers = {
     ...STANDARD,
     ...(site.path.length > 1 && AT_BOTTLENECK),
-    ...(scenario.document.faults.length > 0 &&
-      callsWithoutTimeout(site).length > 0 && { Timeouts: addTimeouts }),
+    ...(hasFaults && callsWithoutTimeout(site).length > 0 && { Timeouts: addTimeouts }),
     ...(site.retrying.some((call) => holdsDuringBackoff(site, call)) && {
       "Shorter backoff": shorterBackoff,
     }),
-    ...(scenario.document.faults.some((fault) => "crash" in fault) &&
+    ...((failsRandomly || scenario.document.faults.some((fault) => "crash" in fault)) &&
       typeof healthChecks(site) !== "string" && {
         "Health checks and more capacity": healthChecksWithHeadroom,
       }),

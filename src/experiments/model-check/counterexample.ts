@@ -1,10 +1,10 @@
-import { dataOf, formatFlowYaml, type Scenario } from "../../scenario/index.ts";
+import { dataOf, formatFlowYaml, withoutFailures, type Scenario } from "../../scenario/index.ts";
 import type { NodeEvent } from "./local-steps.ts";
 import type { Search } from "./search.ts";
 import { Cost } from "./bounds.ts";
 import { MOVE_WIDTH } from "./cells.ts";
 
-/** The sections that are copied unchanged from the checked scenario into the generated counterexample scenario. */
+/** The sections that are copied from the checked scenario into the counterexample, without their `failures`. */
 const PRESERVED_SECTIONS = ["cluster", "services"] as const;
 
 /** One step of a counterexample, in words. */
@@ -37,7 +37,7 @@ export function formatCounterexample(
   steps: readonly PathStep[],
   { description, check }: { readonly description: string; readonly check?: string },
 ): Counterexample {
-  const data = dataOf(scenario.text);
+  const data = withoutFailures(dataOf(scenario.text));
   const entries = new FaultPlanWriter(scenario, search).write(steps);
   const faults = entries.flat();
   const hasOperations = steps.some(({ event }) => search.cells.events.all[event]!.do === "operation");

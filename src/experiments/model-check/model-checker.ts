@@ -1,5 +1,6 @@
 import {
   compile,
+  hasFailures,
   hasInstantFsync,
   toOperation,
   type Scenario,
@@ -182,6 +183,9 @@ export class ModelChecker {
     const written = this.#scenario.written as { readonly cluster?: object };
     return [
       ...RUN_ONLY_CLUSTER_KEYS.filter((key) => key in (written.cluster ?? {})).map((key) => `cluster.${key}`),
+      ...systemsOf(this.#scenario.document)
+        .filter(hasFailures)
+        .map(({ path }) => `${path.join(".")}.failures`),
       ...RUN_ONLY_SECTIONS.filter((section) => section in written),
     ];
   }

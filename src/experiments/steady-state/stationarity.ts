@@ -1,6 +1,13 @@
 import { formatDuration } from "../../base/index.ts";
 import { describeFault, type Distribution, type PlannedFault } from "../../runtime/index.ts";
-import { clientGroupsOf, compile, systemsInUse, type Scenario } from "../../scenario/index.ts";
+import {
+  clientGroupsOf,
+  compile,
+  hasFailures,
+  systemsInUse,
+  systemsOf,
+  type Scenario,
+} from "../../scenario/index.ts";
 
 /** The workload options that can make the load change over time, such as a start time, an end time or a rate curve. */
 interface LoadSchedule {
@@ -37,6 +44,7 @@ export function findScheduledChange(
     return `\`faults[${repeating}]\` is scheduled every ${formatDuration(everyUs)}`;
   }
   if (scenario.document.nemesis !== undefined) return "the nemesis injects faults at random times";
+  if (systemsOf(scenario.document).some(hasFailures)) return "`failures` crashes nodes at random times";
   for (const { name = "workload", workload } of groups) {
     const step = (workload as LoadSchedule).script?.find(({ at }) => at > 0);
     if (step !== undefined) return `"${name}" has a scripted operation at ${formatDuration(step.at)}`;

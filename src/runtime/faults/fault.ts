@@ -206,9 +206,9 @@ export interface PlannedFault {
   readonly fault: Fault;
   /**
    * Set if the fault belongs to a repeating series that would continue after the end of the run. `isEndless` means that
-   * the series has no `until`.
+   * the series has no `until`. Random failures have no `everyUs`.
    */
-  readonly series?: { readonly everyUs: number; readonly isEndless: boolean };
+  readonly series?: { readonly everyUs?: number; readonly isEndless: boolean };
 }
 
 /** Returns a short label for the timeline, such as `crash n3` or `partition n1 n2 | n3 n4 n5`. */

@@ -1,5 +1,6 @@
 import { describeFault, type PlannedFault } from "../../runtime/index.ts";
 import { RandomStreams } from "../../kernel/index.ts";
+import { hasFailures, planFailures } from "./failures.ts";
 import { planFaults, type PlannedEntry } from "./fault-plan.ts";
 import { planNemesis } from "./nemesis.ts";
 import type { Scenario } from "../scenario.ts";
@@ -13,7 +14,7 @@ export interface Plan {
   readonly initial: readonly PlannedFault[];
   /** The scenario's faults in source order, including disabled ones. */
   readonly entries: readonly PlannedEntry[];
-  /** The faults that the nemesis generates. */
+  /** The faults that the nemesis generates, followed by the random failures of nodes. */
   readonly drawn: readonly PlannedFault[];
 }
 
@@ -25,22 +26,28 @@ export function planOf({ document, replicas, untilUs }: Scenario, seed: string):
   // Create the random streams only if there are faults to plan. A sweep has many short runs, often without faults, for
   // which this setup cost would be significant.
   const streams = faults.length === 0 && nemesis === undefined ? undefined : new RandomStreams(seed);
-  const nodes = systemsOf(document).flatMap(sparesOf);
+  const systems = systemsOf(document);
+  const nodes = systems.flatMap(sparesOf);
   return {
     initial: nodes.length === 0 ? [] : [{ atUs: 0, fault: { do: "crash", nodes } }],
     entries: faults.length === 0 ? [] : planFaults(faults, untilUs, streams!.get("fault-times")),
-    drawn: nemesis === undefined ? [] : planNemesis(nemesis, replicas, untilUs, streams!.get("nemesis")),
+    drawn: [
+      ...(nemesis === undefined ? [] : planNemesis(nemesis, replicas, untilUs, streams!.get("nemesis"))),
+      ...(systems.some(hasFailures) ? planFailures(systems, untilUs, seed) : []),
+    ],
   };
 }
 
 /**
- * Returns whether the scenario has neither faults nor a nemesis, in which case the plan does not depend on the seed.
+ * Returns whether the scenario has no faults, nemesis or random failures, so that the plan does not depend on the seed.
  */
-export function isPlanEmpty({ document: { faults, nemesis } }: Scenario): boolean {
-  return faults.length === 0 && nemesis === undefined;
+export function isPlanEmpty({ document }: Scenario): boolean {
+  return (
+    document.faults.length === 0 && document.nemesis === undefined && !systemsOf(document).some(hasFailures)
+  );
 }
 
-/** Returns the enabled faults, excluding those of the nemesis. Their order breaks ties between simultaneous faults. */
+/** Returns the enabled faults, excluding the `drawn` ones. Their order breaks ties between simultaneous faults. */
 export function enabledFaults({ initial, entries }: Plan): PlannedFault[] {
   const enabled = entries.filter(({ disabled }) => !disabled);
   return [
@@ -67,7 +74,7 @@ export interface TimelineFault {
 
 /**
  * Returns all planned faults: every occurrence of the scenario's entries in order, then the crash of the initially down
- * nodes, then the faults of the nemesis.
+ * nodes, then the faults of the nemesis and the random failures.
  */
 export function plannedFaults(scenario: Scenario, seed: string): readonly TimelineFault[] {
   const { entries, initial, drawn } = planOf(scenario, seed);

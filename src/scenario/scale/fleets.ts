@@ -175,6 +175,7 @@ function examineSystem(system: System, systems: readonly System[], isLossy: bool
       ...Object.entries({ nodeOptions, initiallyDown, clocks }).flatMap(([key, value]) =>
         refuseIf(isSet(value), [...path, key], NOT_UNIFORM),
       ),
+      ...refuseIf(settings.failures !== undefined, [...path, "failures"], "its faults affect single nodes"),
       ...refuseIf(isSet(cpuPerEvent), [...path, "cpuPerEvent"], NOT_VALIDATED),
     ],
   };

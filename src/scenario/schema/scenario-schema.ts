@@ -6,6 +6,7 @@ import {
   distribution,
   duration,
   keyedUnion,
+  positiveDistribution,
   positiveDuration,
   probability,
   signedDuration,
@@ -145,6 +146,10 @@ const network = z.strictObject({
 
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
+const exponentialByDefault = positiveDistribution.transform((time): typeof time =>
+  time.kind === "constant" ? { kind: "exponential", meanUs: time.us } : time,
+);
+
 const commonCluster = {
   nodes: z
     .union([wholeNumber(1, MAX_PROTOCOL_NODES), z.array(name).min(1).max(MAX_PROTOCOL_NODES)])
@@ -185,6 +190,16 @@ const commonCluster = {
     .union([duration, z.record(name, duration)])
     .prefault("0")
     .describe("CPU time to process one event, either for all nodes or by node."),
+  failures: z
+    .strictObject({
+      mtbf: exponentialByDefault.describe("Time from a node's start or repair to its next failure."),
+      mttr: exponentialByDefault.describe("Time to repair a node."),
+      until: positiveDuration.optional().describe("Time after which no node fails."),
+    })
+    .optional()
+    .describe(
+      "Random crashes, independent for each node. A plain duration is the mean of an exponential distribution.",
+    ),
 };
 
 type ClusterForms = [ReturnType<typeof clusterForm>];
@@ -237,6 +252,7 @@ function serviceForm(
         disk,
         clocks,
         cpuPerEvent,
+        failures,
         ...own
       } = form;
       const keys = Object.keys(own).filter((key) => key in managed);
@@ -248,6 +264,7 @@ function serviceForm(
         disk,
         clocks,
         cpuPerEvent,
+        ...(failures && { failures }),
         options: withoutKeys(own, keys),
         ...(keys.length > 0 && {
           managedBy: Object.fromEntries(keys.map((key) => [key, (own as Record<string, unknown>)[key]])),

@@ -380,7 +380,10 @@ class FlowModel {
   #demandOf([system, request]: Target, missing: Target[]): Demand {
     const { program, options, disk, nodeOptions } = system.settings;
     const optionsPath = system.optionsAt.join(".");
-    this.#omit(system.path.join("."), { nodeOptions: Object.keys(nodeOptions).length > 0 });
+    this.#omit(system.path.join("."), {
+      nodeOptions: Object.keys(nodeOptions).length > 0,
+      failures: system.settings.failures,
+    });
     const cpuUs = cpuBoundsUs(system)[this.#isBestCase ? 0 : 1];
     const event = (): Demand =>
       holding({ ...NO_DEMAND, latencyUs: cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);

@@ -10,6 +10,7 @@ import {
   type NamedNode,
 } from "../compile/fault-plan.ts";
 import type { FaultEntry, Nemesis } from "../schema/fault-schema.ts";
+import { findExcessFailures, MAX_FAILURES } from "../compile/failures.ts";
 import { expectedNemesisFaults, MAX_NEMESIS_FAULTS } from "../compile/nemesis.ts";
 import type { Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
@@ -25,6 +26,7 @@ export function checkFaults(sections: Sections, nodes: Nodes): Diagnostic[] {
   return [
     ...checkCount(faults, run?.until ?? 0),
     ...(nemesis === undefined ? [] : checkNemesisCount(nemesis, run?.until ?? 0)),
+    ...checkFailureCount(nodes.systems, run?.until ?? 0),
     ...faults.flatMap((fault, index) => {
       const path = ["faults", index];
       if (fault === undefined) return [];
@@ -59,6 +61,13 @@ function checkNemesisCount(nemesis: Nemesis, untilUs: number): Diagnostic[] {
   if (expectedFaults <= MAX_NEMESIS_FAULTS) return [];
   const problem = `the nemesis would generate ${Math.round(expectedFaults)} faults, more than ${MAX_NEMESIS_FAULTS}`;
   return [{ path: ["nemesis", "every"], problem }];
+}
+
+function checkFailureCount(systems: readonly System[], untilUs: number): Diagnostic[] {
+  const system = findExcessFailures(systems, untilUs);
+  if (system === undefined) return [];
+  const problem = `the run would have more than ${MAX_FAILURES} random failures; raise "mtbf", or shorten the run`;
+  return [{ path: [...system.path, "failures", "mtbf"], problem }];
 }
 
 function checkTiming({ at, every, until }: FaultEntry, untilUs: number, path: Path): Diagnostic[] {

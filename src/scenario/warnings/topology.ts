@@ -1,3 +1,4 @@
+import { meanUs } from "../../kernel/index.ts";
 import { reachable } from "../../base/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import { isAlwaysCalled, SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
@@ -75,7 +76,7 @@ export class Topology {
   readonly edges: readonly Edge[];
   /** The pairs of systems or client groups whose nodes can exchange messages in both directions. */
   readonly channels: readonly (readonly [Owner, Owner])[];
-  /** The entries of `faults` that are not disabled. */
+  /** The entries of `faults` that are not disabled, and one crash that stands for the `failures` of each system. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
   readonly #options = new Map<System, readonly unknown[]>();
@@ -88,7 +89,14 @@ export class Topology {
     this.scenario = scenario;
     this.systems = systemsOf(document);
     this.groups = clientGroupsOf(document);
-    this.faults = document.faults.filter(({ disabled }) => !disabled);
+    this.faults = [
+      ...document.faults.filter(({ disabled }) => !disabled),
+      ...this.systems.flatMap(({ replicas, settings: { failures } }): FaultEntry[] =>
+        failures === undefined
+          ? []
+          : [{ at: failures.mtbf, crash: [...replicas], for: meanUs(failures.mttr), disabled: false }],
+      ),
+    ];
     for (const owner of [...this.systems, ...this.groups])
       for (const name of [owner.name ?? "", ...(isSystem(owner) ? owner.replicas : owner.clients)])
         this.#owners.set(name, owner);

@@ -81,6 +81,7 @@ export function untriggeredSettings(
   const settings = [
     ...topology.systems.flatMap((system) => [
       ...untriggeredOnAll(system.replicas, system.optionsAt),
+      ...untriggeredFailures(system, cluster),
       ...perNodeSettings(system, "nodeOptions", system.settings.nodeOptions),
     ]),
     ...topology.groups.flatMap((group) => [
@@ -101,6 +102,20 @@ export function untriggeredSettings(
       !warned.has(setting) &&
       !Array.from(setting.matchAll(/\./g)).some(({ index }) => named.has(setting.slice(0, index))),
   );
+}
+
+function untriggeredFailures(
+  { path, replicas, settings: { failures } }: System,
+  { spec }: Cluster,
+): UntriggeredSetting[] {
+  if (failures === undefined) return [];
+  const setting = formatPath([...path, "failures"]);
+  const names = new Set(replicas);
+  if (spec.drawnFaults?.some(({ fault }) => fault.do === "crash" && names.has(fault.nodes[0]!)) !== true)
+    return [{ setting, evidence: "no node failed" }];
+  return (failures.until ?? 0) >= spec.untilUs
+    ? [{ setting: `${setting}.until`, evidence: "the run ended first" }]
+    : [];
 }
 
 /**

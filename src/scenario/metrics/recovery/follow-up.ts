@@ -341,11 +341,11 @@ export function copyOf(
 }
 
 /**
- * Returns whether the scenario has repeating faults (`every`). These are scheduled only up to `run.until`, so they stop
+ * Returns whether the scenario has repeating faults (`every`, `failures`). These are scheduled only up to `run.until`, so they stop
  * repeating if the simulation is continued past that time.
  */
 export function omitsRepetitions({ spec }: Cluster): boolean {
-  return spec.faults.some(({ series }) => series !== undefined);
+  return [...spec.faults, ...(spec.drawnFaults ?? [])].some(({ series }) => series !== undefined);
 }
 
 /**

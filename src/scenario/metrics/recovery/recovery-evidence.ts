@@ -302,6 +302,7 @@ function repeatingFault(
   { spec, notes }: Cluster,
   disturbances: readonly Disturbance[],
 ): RecoveryEvidence["repeatingFault"] {
+  const all = [...spec.faults, ...(spec.drawnFaults ?? [])];
   const find = (among: readonly Disturbance[]): PlannedFault | undefined => {
     const entries = new Set(among.flatMap(idsOf));
     const starts = new Set(
@@ -309,11 +310,11 @@ function repeatingFault(
         fault !== undefined && entries.has(value) ? `${timeUs} ${JSON.stringify(fault.fault)}` : [],
       ),
     );
-    return spec.faults.find(
+    return all.find(
       (one) => one.series !== undefined && starts.has(`${one.atUs} ${JSON.stringify(one.fault)}`),
     );
   };
-  if (spec.faults.every(({ series }) => series === undefined)) return undefined;
+  if (all.every(({ series }) => series === undefined)) return undefined;
   const lasting = find(disturbances.filter(({ isLasting }) => isLasting));
   const planned = lasting ?? find(disturbances);
   return (
@@ -342,7 +343,9 @@ export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): str
 }
 
 function describeSeries({ fault, series }: PlannedFault): string {
-  return `"${describeFault(fault)}" keeps repeating every ${formatTime(series!.everyUs)}`;
+  const { everyUs } = series!;
+  if (everyUs === undefined) return "`failures` keeps crashing nodes";
+  return `"${describeFault(fault)}" keeps repeating every ${formatTime(everyUs)}`;
 }
 
 function lastingIn(cluster: Cluster, { names, endUs }: RecoveryEvidence): Disturbance[] {
