@@ -160,7 +160,7 @@ cluster: { program: raft, disk: { flushInterval: 1s }, ${failures} }
 workload: { clients: 1, rate: 10/s }
 run: { until: 1s }`);
 
-  it("plans each seed anew", () => expect(isPlanEmpty(service())).toBe(false));
+  it("plans each seed separately", () => expect(isPlanEmpty(service())).toBe(false));
 
   it("finds no steady state", () => expect(findScheduledChange(service())).toContain("`failures`"));
 

@@ -517,7 +517,7 @@ export interface Usage {
    * backward.
    */
   readonly hasClockBehind: boolean;
-  /** Whether the scenario sends this system an operator command, which is written as an `admin` fault. */
+  /** Whether this system gets an operator command (an `admin` fault), or calls a replica set, which a controller operates. */
   readonly isOperated: boolean;
   /** Whether any link uses connections. */
   readonly hasConnections: boolean;

@@ -392,7 +392,9 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     hasClockBehind:
       Object.values(system.settings.clocks).some(({ offset }) => offset < 0) ||
       faults.some((fault) => "clock-step" in fault && fault.by < 0 && isTarget(fault["clock-step"])),
-    isOperated: faults.some((fault) => "admin" in fault && isTarget(fault.admin)),
+    isOperated:
+      faults.some((fault) => "admin" in fault && isTarget(fault.admin)) ||
+      Array.from(callees).some(({ settings }) => settings.replicaSet !== undefined),
     hasConnections: linksOf(topology).some(([, link]) => link.connections !== undefined),
     hasReads: isModelChecked || flows.some(({ kind }) => kind === "reads"),
     hasWrites: isModelChecked || flows.some(({ kind }) => kind === "writes"),

@@ -3,9 +3,12 @@
  * has an independent score that is exponentially distributed with its weight as the rate. The lowest score in rotation
  * wins. Scores do not depend on the rotation, so a backend that leaves it moves only its own keys.
  *
- * To avoid scoring every backend, scores are generated from the root of the pool's tree down. A subtree's lowest score
- * belongs to either child, in proportion to its weight. The other child's lowest score exceeds it by an exponential
- * amount, because that distribution is memoryless.
+ * To avoid scoring every backend, scores are generated down the pool's tree. A subtree's lowest score belongs to either
+ * child, in proportion to its weight. The other child's lowest score exceeds it by an exponential amount, because that
+ * distribution is memoryless.
+ *
+ * The generation starts at the subtrees with the leaves 0, 1, 2–3, 4–7 and so on, and unused leaves have a weight of 1.
+ * A backend's scores are therefore the same in a fleet with more backends of the default weight.
  */
 import { hashText, ln } from "../../base/index.ts";
 import { hasMembers, type Pool } from "./pool.ts";
@@ -15,7 +18,7 @@ export function weightTreeOf(
   { backends, firstLeaf }: Pool,
   all: readonly { readonly weight: number }[],
 ): Float64Array {
-  const weights = new Float64Array(2 * firstLeaf);
+  const weights = new Float64Array(2 * firstLeaf).fill(1);
   backends.forEach((backend, at) => (weights[firstLeaf + at] = all[backend]!.weight));
   for (let node = firstLeaf - 1; node > 0; node--)
     weights[node] = weights[2 * node]! + weights[2 * node + 1]!;
@@ -28,27 +31,31 @@ export function weightTreeOf(
  * @param weights - The result of `weightTreeOf` for this pool.
  */
 export function rendezvous(key: string, pool: Pool, weights: Float64Array): number {
+  const { firstLeaf, backends } = pool;
   let winner: number | undefined;
   let lowest = Infinity;
+  /** Hashes the key and a node to (0, 1). The node's in-order number does not depend on the size of the tree. */
+  const uniform = (purpose: string, node: number): number => {
+    const leaves = firstLeaf >> (31 - Math.clz32(node));
+    return (hashText(`${purpose}${2 * (node * leaves - firstLeaf) + leaves} ${key}`) + 0.5) / 0x1_0000_0000;
+  };
   const canWin = (node: number, score: number): boolean =>
     (winner === undefined || score < lowest) && hasMembers(pool, node);
+  const visitAbove = (node: number, score: number): void => {
+    if (canWin(node, score)) visit(node, score - ln(uniform("score", node)) / weights[node]!);
+  };
   const visit = (node: number, score: number): void => {
     if (!canWin(node, score)) return;
-    if (node >= pool.firstLeaf) {
-      winner = pool.backends[node - pool.firstLeaf];
+    if (node >= firstLeaf) {
+      winner = backends[node - firstLeaf];
       lowest = score;
       return;
     }
-    const first = uniformOf(key, 2 * node) < weights[2 * node]! / weights[node]! ? 2 * node : 2 * node + 1;
-    const second = first ^ 1;
-    visit(first, score);
-    if (canWin(second, score)) visit(second, score - ln(uniformOf(key, 2 * node + 1)) / weights[second]!);
+    const child = uniform("child", node) < weights[2 * node]! / weights[node]! ? 2 * node : 2 * node + 1;
+    visit(child, score);
+    visitAbove(child ^ 1, score);
   };
-  visit(1, 0);
+  for (let left = 2; left <= firstLeaf; left *= 2) visitAbove(left + 1, 0);
+  visitAbove(firstLeaf, 0);
   return winner!;
-}
-
-/** Hashes a key and a number to (0, 1). */
-function uniformOf(key: string, draw: number): number {
-  return (hashText(`${draw} ${key}`) + 0.5) / 0x1_0000_0000;
 }

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { createPool, setMember } from "../../../src/services/load-balancer/pool.ts";
 import { rendezvous, weightTreeOf } from "../../../src/services/load-balancer/rendezvous.ts";
-import type { Run } from "../../../src/scenario/index.ts";
+import { warningsOf, type Run } from "../../../src/scenario/index.ts";
+import { open } from "../../scenario/open.ts";
 import { runOf, WITH_CONNECTIONS } from "../harness.ts";
 
 const MEMBER = { isOpen: true, isWarming: false, weight: 1, load: 0, pass: 0 };
@@ -59,6 +60,15 @@ describe("rendezvous-hash", () => {
       expect(after.map((owner, key) => owner !== before[key])).toEqual(before.map((one) => one === removed));
       before = after;
     }
+  });
+
+  it.each([1, 2, 8, 9])("moves one key in n + 1 to a backend that is added to %i", (size) => {
+    const [before, after] = [size, size + 1].map((length) =>
+      fleetOf(Array.from({ length }, () => 1)).owners(5_000),
+    );
+    const moved = after!.filter((owner, key) => owner !== before![key]);
+    expect(new Set(moved)).toEqual(new Set([size]));
+    expectShare(moved.length, 5_000, 1 / (size + 1));
   });
 
   it.each([1, 2, 10, 100, 5_000])("scores few of 10,000 backends if one in %i is in rotation", (stride) => {
@@ -191,4 +201,36 @@ describe("panicThreshold", () => {
       failed,
     );
   });
+});
+
+it.each(["rendezvous-hash", "least-response-time"])(
+  "%s drains its connection queues as panic mode starts and ends",
+  (algorithm) => {
+    const run = runOf(
+      `b: { program: load-balancer, calls: s, algorithm: ${algorithm}, connections: { max: 1, queueTimeout: 1min }, panicThreshold: 50%, passiveHealthCheck: { ejectionDuration: 50ms } }
+s: { replicas: 5, serviceTime: exponential(20ms), errorRate: 50% }`,
+      "p: { calls: b, rate: 1000/s, keys: 50, maxOperations: 400, mix: { read: 1 }, policy: {} }",
+      "",
+      "20s",
+    );
+    expect(offered(run).reduce((a, b) => a + b)).toBe(400);
+  },
+);
+
+it.each([
+  ["panicThreshold: 50%", "", "panicThreshold"],
+  ["algorithm: rendezvous-hash, healthCheck: {}, slowStart: 1s", "", "slowStart"],
+  ["algorithm: rendezvous-hash, weights: { s1: 2 }", "", undefined],
+  ["slowStart: 1s", ", maxReplicas: 4", undefined],
+])("warns only about an option without effect: %s%s", (front, backends, option) => {
+  const warnings = warningsOf(
+    open(`lightcone: 2
+title: T
+services: { b: { program: load-balancer, calls: s, ${front} }, s: { replicas: 2${backends} } }
+clients: { p: { calls: b, rate: 10/s } }
+run: { until: 10s }`),
+  );
+  expect(warnings.flatMap((warning) => /^`services\.b\.(\w+)`/.exec(warning)?.[1] ?? [])).toEqual(
+    option === undefined ? [] : [option],
+  );
 });
