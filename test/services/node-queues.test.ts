@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createRun, isCensored, parseScenario } from "../../src/scenario/index.ts";
-import { programs } from "../../src/scenario/programs.ts";
+import { PROGRAM_NAMES } from "../scenario/program-names.ts";
 
 const OPEN_LOOP = "rate: 20/s, arrivals: constant";
 
@@ -32,7 +32,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   chain: "nodes: 2",
 };
 const WITHOUT_CLIENTS = new Set(["clocks", "ping", "sentinel", "two-phase-commit"]);
-const SERVERS = Object.keys(programs).filter((program) => !WITHOUT_CLIENTS.has(program));
+const SERVERS = PROGRAM_NAMES.filter((program) => !WITHOUT_CLIENTS.has(program));
 
 describe.each(SERVERS)("requests that wait at a node of %s", (program) => {
   const settings = SETTINGS[program] ?? "nodes: 1";

@@ -4,6 +4,7 @@ import { NAME } from "../../runtime/index.ts";
 import { keysAt, schemasAt } from "../schema/json-schema.ts";
 import { findTermAlias } from "../schema/aliases.ts";
 import { programs } from "../programs.ts";
+import { nameable } from "../schema/scenario-schema.ts";
 import { missing, type Diagnostic, type SchemaExplainer } from "./diagnostic.ts";
 import { valueAtPath, type Path } from "./source-location.ts";
 import { DEFAULT_PROGRAM } from "../../services/index.ts";
@@ -180,8 +181,12 @@ function reconfigureTargets(section: "services" | "clients", map: Path, data: un
 }
 
 function programsWith(option: string): string[] {
-  return Object.keys(programs).filter((name) =>
-    Object.hasOwn((programs[name]!.options as Partial<z.ZodObject>).shape ?? {}, option),
+  const has = ({ options }: (typeof programs)[string]): boolean =>
+    Object.hasOwn((options as Partial<z.ZodObject>).shape ?? {}, option);
+  // A controller's options are written in the system that it manages.
+  const isManaged = Object.values(programs).some((entry) => entry.manages !== undefined && has(entry));
+  return nameable(programs).flatMap(([name, entry]) =>
+    has(entry) || (isManaged && entry.isManageable === true) ? name : [],
   );
 }
 
@@ -215,9 +220,9 @@ function otherProgramHint(path: Path): string | undefined {
   if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);
   if (owners.length === 0) return undefined;
-  const nested = Object.keys(programs)
-    .filter((name) => !owners.includes(name))
-    .flatMap((name) => optionsWith(key, name).map((option) => `${name} (in "${option}")`));
+  const nested = nameable(programs)
+    .filter(([name]) => !owners.includes(name))
+    .flatMap(([name]) => optionsWith(key, name).map((option) => `${name} (in "${option}")`));
   return `"${key}" is an option of ${[...owners, ...nested].map((name) => `program: ${name}`).join(", ")}`;
 }
 

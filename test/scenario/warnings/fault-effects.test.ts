@@ -3,6 +3,7 @@ import { createDigest, formatDigest, mixValue, valuesOf } from "../../../src/bas
 import { createRun, parseScenario, warningsOf } from "../../../src/scenario/index.ts";
 import { documentJsonSchema } from "../../../src/scenario/schema/json-schema.ts";
 import { programs } from "../../../src/scenario/programs.ts";
+import { PROGRAM_NAMES } from "../program-names.ts";
 
 const SPAN = { for: "300ms" };
 const LINK = ["s1", "all"];
@@ -120,7 +121,7 @@ it("has an example of every kind of fault", () => {
   }
 });
 
-describe.each(Object.keys(programs))("a fault on %s", (program) => {
+describe.each(PROGRAM_NAMES)("a fault on %s", (program) => {
   it("changes the run if and only if it is not reported", () => {
     const base = baseOf(program);
     const { behavior, observed, isIdle } = outcomeOf(base)!;

@@ -5,6 +5,7 @@ import { queue } from "../../../src/services/queue/queue.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 import { services } from "../../../src/services/index.ts";
+import { PROGRAM_NAMES } from "../../scenario/program-names.ts";
 
 const BACKEND = "b: { program: single-node, nodes: 1 }";
 const QUEUE = "{ program: queue, consumer: w }";
@@ -53,13 +54,11 @@ function outage(system: string, faults: string, network = ""): number[] {
 }
 
 const consumersOf = (broker: string): string[] =>
-  Object.keys(programs).filter(
-    (program) => parseScenario(scenarioOf(systemOf(program), "", broker), "test.yaml").ok,
-  );
+  PROGRAM_NAMES.filter((program) => parseScenario(scenarioOf(systemOf(program), "", broker), "test.yaml").ok);
 const consumers = consumersOf(QUEUE);
 
 it("covers every program that can be a consumer", () => {
-  expect(Object.keys(programs).filter((program) => !consumers.includes(program))).toEqual([
+  expect(PROGRAM_NAMES.filter((program) => !consumers.includes(program))).toEqual([
     "clocks",
     "ping",
     "sentinel",

@@ -1,0 +1,11 @@
+import { expect, it } from "vitest";
+import { open } from "../scenario/open.ts";
+
+it("attributes a misplaced replica-set key to the service, not to its controller", () => {
+  const text = `lightcone: 2
+title: T
+services: { c: { program: cache, calls: s, readinessProbe: {} }, s: {} }
+clients: { p: { calls: c, rate: 1/s } }
+run: { until: 1s }`;
+  expect(() => open(text)).toThrow('"readinessProbe" is an option of program: service');
+});
