@@ -9,7 +9,7 @@
  * be the cause, so the app imports the rest and tries again.
  */
 import { err, ok, type Result } from "../base/index.ts";
-import { controllers } from "../controllers/index.ts";
+import { CONTROLLER_PROGRAM, controllers } from "../controllers/index.ts";
 import { protocols } from "../protocols/index.ts";
 import type { ProgramEntry, ProgramLoader, ProgramRegistry } from "../runtime/index.ts";
 import { DEFAULT_PROGRAM, services } from "../services/index.ts";
@@ -58,7 +58,7 @@ export async function loadPrograms(names: readonly string[] = Object.keys(active
 
 /**
  * Loads the programs that a scenario's unvalidated data names. Loads all programs if the data names none, or names an
- * unknown one.
+ * unknown one. A service can have the keys of a replica set, which the controller defines, so that is loaded with it.
  */
 export function loadProgramsOf(data: unknown): Promise<boolean> {
   const systems = Object.values(valueAtPath(data, ["services"]) ?? {});
@@ -67,7 +67,8 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
     ...systems.map((system) => valueAtPath(system, ["program"]) ?? DEFAULT_PROGRAM),
   ].filter((name) => typeof name === "string");
   const areKnown = names.length > 0 && names.every((name) => Object.hasOwn(active, name));
-  return loadPrograms(areKnown ? [...new Set(names)] : undefined);
+  const implicit = systems.length > 0 && names.includes(DEFAULT_PROGRAM) ? [CONTROLLER_PROGRAM] : [];
+  return loadPrograms(areKnown ? [...new Set([...names, ...implicit])] : undefined);
 }
 
 /** Replaces the active registry for the whole thread. To replace it temporarily, use `withRegistry`. */

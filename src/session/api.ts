@@ -17,6 +17,7 @@ import {
   type PartitionView,
   type PendingMessage,
   type RecordedEntry,
+  type ReplicaSlot,
   type ResourceView,
 } from "../runtime/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
@@ -404,6 +405,8 @@ export interface NodeInfo {
    * client group to tell apart.
    */
   readonly group?: string;
+  /** Set for a node of a replica set. `controller` is the ID of the node that starts and stops it. */
+  readonly slot?: ReplicaSlot & { readonly controller: number };
   /** For a client, the system that it calls, if the run has several. */
   readonly calls?: string;
   /** For a client node that several clients share, their number. */
@@ -715,7 +718,7 @@ export interface ReplicaValues {
 }
 
 export interface NodeFrame {
-  readonly status: "up" | "down" | "paused";
+  readonly status: NodeStatus;
   readonly role?: string;
   readonly term?: number;
   readonly rows: readonly (readonly [label: string, value: string])[];
@@ -902,3 +905,6 @@ export interface DeferredEvaluation {
   /** The number of events in the run. */
   readonly events: number;
 }
+
+/** `down` is a crash. A `stopped` node belongs to a replica set, and its controller has not started a process on it. */
+export type NodeStatus = "up" | "down" | "paused" | "stopped";

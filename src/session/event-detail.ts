@@ -53,7 +53,7 @@ function formatEventForDisplay(cluster: Cluster, trace: Trace, index: number): s
 }
 
 /** Annotation kinds whose text is a single word and needs the kind as a prefix. */
-const STATES: readonly string[] = ["role", "status"];
+const STATES: readonly string[] = ["role", "status", "replica"];
 
 /**
  * Formats a remark that a node added to the trace, prefixed with the node's name, such as `n4: commits 12` or

@@ -64,9 +64,11 @@ function nodeFrame(
         released,
       )
     : { rows: [] };
-  const { disk } = node;
+  const { disk, outages } = node;
+  const isStopped =
+    outages.some(({ kind }) => kind === "stopped") && !outages.some(({ kind }) => kind === "down");
   return {
-    status: node.status,
+    status: isStopped ? "stopped" : node.status,
     ...(isDescribed ? node.program.replication?.roleOf?.(node.state) : {}),
     ...description,
     ...(queuedFrom === undefined ? {} : { queuedFrom }),

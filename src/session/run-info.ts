@@ -269,6 +269,7 @@ function nodeInfo(
     ...(own.load !== undefined && { hasLoad: true }),
     ...(own.sloLatencyUs !== undefined && { sloLatencyUs: own.sloLatencyUs }),
     ...(group === undefined ? {} : { group }),
+    ...(spec.slot && { slot: spec.slot }),
     ...(calls === undefined ? {} : { calls }),
     ...(spec.users !== undefined && { users: spec.users }),
     ...(clients === undefined ? {} : { workload: clients.kind }),

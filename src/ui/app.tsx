@@ -6,7 +6,8 @@ import { useDeniedCopy } from "./shared/browser/copy-text.ts";
 import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
 import { HomePage } from "./pages/home/home-page.tsx";
-import { RunPage } from "./pages/run/run-page.tsx";
+// The styles of the tabs load later, and must override these.
+import "./pages/run/lab.css";
 import { DropFile } from "./views/file-import/open-file.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
@@ -55,6 +56,7 @@ const PAGES: { readonly [Name in SiteRoute["page"]]: FunctionComponent<SiteRoute
 /** Pages that stay mounted when only their parameters change. Every other page starts afresh on each navigation. */
 const KEEPS_STATE: ReadonlySet<Route["page"]> = new Set(["courses", "glossary", "docs", "matrix", "find"]);
 
+const RunPage = onDemand(async () => (await import("./pages/run/run-page.tsx")).RunPage);
 const NotFoundPage = onDemand(
   async () => (await import("./pages/not-found/not-found-page.tsx")).NotFoundPage,
 );

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
+import { controllers } from "../../src/controllers/index.ts";
 import { protocols } from "../../src/protocols/index.ts";
 import type { ProgramLoader } from "../../src/runtime/index.ts";
 import {
@@ -13,7 +14,7 @@ import {
 import { services } from "../../src/services/index.ts";
 import { createSession, type ScenarioSource, type SessionApi } from "../../src/session/index.ts";
 
-const builtIn = { ...protocols, ...services };
+const builtIn = { ...protocols, ...services, ...controllers };
 afterEach(() => setRegistry(builtIn));
 
 /** Activates a copy of the built-in registry in which nothing is loaded, as in a new worker. */
@@ -43,6 +44,15 @@ describe("a session", () => {
     },
   );
 
+  it("loads the controller with a service, when it opens or is edited", async () => {
+    const text = "lightcone: 2\ntitle: Set\nservices: { shop: { maxReplicas: 2 } }\nrun: { until: 1s }\n";
+    expect((await newSession().open({ file: "set.yaml", text })).ok).toBe(true);
+    expect(Object.keys(programs)).toEqual(["service", "controller"]);
+    const session = newSession();
+    await session.open(source("raft"));
+    expect((await session.edit({ do: "text", text })).ok).toBe(true);
+  });
+
   it("loads the program that a setting selects", async () => {
     const opened = await newSession().open({ ...source("raft"), set: [["cluster.program", "abd"]] });
     expect(opened).toMatchObject({ ok: true, value: { nodes: [{ program: "abd" }, {}, {}] } });
@@ -50,7 +60,7 @@ describe("a session", () => {
 
   it("lists all programs in the error for an unknown one", async () => {
     expect(await newSession().open(source("chian"))).toMatchObject({
-      error: [{ nearest: "chain", accepted: Object.keys(builtIn) }],
+      error: [{ nearest: "chain", accepted: Object.keys({ ...protocols, ...services }) }],
     });
   });
 

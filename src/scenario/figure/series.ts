@@ -21,6 +21,9 @@ const define = (
 /** The unit of the series that `cumulative` can sum. */
 export const RATE_UNIT = "req/s";
 
+/** The unit of the series that require a replica set. */
+export const REPLICA_UNIT = "replicas";
+
 export const SERIES = {
   "offered-load": define(
     "Offered load",
@@ -109,6 +112,14 @@ export const SERIES = {
     "hits",
   ),
   "healthy-backends": define("Backends in rotation", "nodes", "replicas", "Backends in rotation.", "healthy"),
+  "desired-replicas": define("Desired", REPLICA_UNIT, "replicas", "Replicas that the controller wants."),
+  "ready-replicas": define("Ready", REPLICA_UNIT, "replicas", "Replicas that are ready."),
+  replicas: define(
+    "Replicas",
+    REPLICA_UNIT,
+    "replicas",
+    "Replicas, whether ready or not, without those that drain.",
+  ),
   "sagas-completed": define("Completed", "sagas", "replicas", "Sagas that succeeded so far.", "holders"),
   "sagas-compensated": define("Compensated", "sagas", "replicas", "Sagas rolled back so far.", "holders"),
   "sagas-unfinished": define("Unfinished", "sagas", "replicas", "Sagas in progress or lost.", "holders"),
@@ -124,7 +135,7 @@ export type SeriesName = keyof typeof SERIES;
 /** A parsed entry of `view.figure.series`: `NAME [of TARGET] [by node | as LABEL]`. */
 export interface SeriesRequest {
   readonly name: string;
-  /** A system, client group or node. */
+  /** A system, client group or node, or a version or zone of a replica set. */
   readonly of: string | undefined;
   /** Whether to draw one line for each node. */
   readonly isByNode: boolean;

@@ -6,6 +6,7 @@ import {
   parseFigureMetric,
   parseSeries,
   RATE_UNIT,
+  REPLICA_UNIT,
   SERIES,
   type SeriesName,
 } from "../figure/series.ts";
@@ -14,6 +15,7 @@ import { parseMetric, type MetricNames } from "../metrics/metric-request.ts";
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
+import { replicaGroupsOf } from "../topology/systems.ts";
 
 type Key = keyof Figure;
 
@@ -80,11 +82,11 @@ function checkVariants({ series = [], variants }: Figure, yaml: DataToValidate):
   return variants.flatMap((one, index) => validateSettingNames(yaml, one.with ?? {}, [...path, index]));
 }
 
-/** Returns the names of the systems or client groups and of their nodes. */
+/** Returns the names of the systems or client groups, of their nodes, and of versions and zones. */
 function targetsOf({ systems, groups, replicas, clients }: Nodes): Record<"clients" | "replicas", string[]> {
   return {
     clients: [...groups.flatMap(({ name }) => name ?? []), ...clients],
-    replicas: [...systems.flatMap(({ name }) => name ?? []), ...replicas],
+    replicas: [...systems.flatMap(({ name }) => name ?? []), ...replicaGroupsOf(systems).keys(), ...replicas],
   };
 }
 
@@ -140,7 +142,7 @@ function checkOneSeries(text: string, nodes: Nodes): Omit<Diagnostic, "path"> | 
   const known = Object.keys(SERIES);
   if (!known.includes(name))
     return { problem: `unknown series "${name}"`, found: name, names: known, accepted: known };
-  const { scope, measure } = SERIES[name as SeriesName];
+  const { scope, measure, unit } = SERIES[name as SeriesName];
   const targets = targetsOf(nodes);
   const names = scope === "both" ? [...targets.clients, ...targets.replicas] : targets[scope];
   if (of !== undefined && !names.includes(of)) {
@@ -158,8 +160,13 @@ function checkOneSeries(text: string, nodes: Nodes): Omit<Diagnostic, "path"> | 
   }
   if (names.length === 0) return { problem: `\`${name}\` requires clients` };
   const systems = nodes.systems.filter(
-    (one) => of === undefined || one.name === of || one.replicas.includes(of),
+    (one) =>
+      of === undefined || one.name === of || one.replicas.includes(of) || replicaGroupsOf([one]).has(of),
   );
+  if (unit === REPLICA_UNIT && !systems.some(({ settings }) => settings.replicaSet))
+    return { problem: `\`${name}\` requires a replica set` };
+  const isPart = request.isByNode || (of !== undefined && systems[0]?.name !== of);
+  if (name === "desired-replicas" && isPart) return { problem: `\`${name}\` applies only to whole services` };
   const isSampled = hasServices(nodes.systems.map(({ program }) => ({ isReplica: true, program })));
   if (
     measure !== undefined &&

@@ -75,7 +75,7 @@ export {
 export { isStaleRead, replicaFlaw, violatingOperations } from "./trace/staleness.ts";
 export { contactOf, isAboutRoles, isBackground, usualContactOf } from "./trace/traffic.ts";
 export { LinkRecords } from "./trace/link-records.ts";
-export { type NodePhase, type NodeStatus, isActiveLeader, phaseAt } from "./trace/node-history.ts";
+export { type NodePhase, isActiveLeader, phaseAt } from "./trace/node-history.ts";
 export {
   formatClientOperation,
   formatSuccess,

@@ -74,10 +74,7 @@ export class RunData {
     this.operations = new Operations(info.historyModel !== undefined);
     this.lanes = new LaneIndex(this.columns, names.length);
     this.classes = new EventClasses(names.length, info.tags.length);
-    this.nodes = new NodeHistory(
-      names.length,
-      info.nodes.map((node) => node.termLabel),
-    );
+    this.nodes = new NodeHistory(info.nodes);
     this.samples = info.measures.length > 0 ? new Samples() : undefined;
     const soleBySystem = new Map<string | undefined, number>();
     for (const [node, { kind, group }] of info.nodes.entries())

@@ -1,6 +1,7 @@
 import { EventKind, isDrop, type FaultPayload, type Note } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import { formatMessagePayload, formatTraceEvent } from "../event-labels.ts";
+import { stopsProcess } from "../analysis/trace/node-history.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";
 import { faultSlices, LANE, line, processOf, type SliceLine } from "./trace-event.ts";
@@ -193,14 +194,22 @@ class InFlightCounter {
   }
 }
 
-/** Yields each node's status over time as consecutive slices: its role and term, down, or paused. */
+/** Yields each node's status over time as consecutive slices: its role and term or its replica phase, down, or paused. */
 function* roleSlices({ cluster }: ExportInput): Generator<SliceLine> {
   const roles: (string | undefined)[] = cluster.nodes.map(() => undefined);
   const shown: (string | undefined)[] = roles.slice();
+  const stopped = new Set<number>();
   for (const note of valuesOf(cluster.notes)) {
-    if (note.kind !== "role" && note.kind !== "status") continue;
+    if (!["role", "status", "replica"].includes(note.kind)) continue;
+    const isManaged = cluster.nodes[note.node]!.spec.slot !== undefined;
+    if (note.kind === "replica") {
+      roles[note.node] = note.text === "gone" ? undefined : note.text;
+      if (stopsProcess(note.text)) stopped.add(note.node);
+      else if (shown[note.node] === "down") continue;
+    } else if (note.text === "up") stopped.delete(note.node);
+    else if (stopped.has(note.node)) continue;
     if (note.kind === "role") roles[note.node] = `${note.text}, term ${note.value}`;
-    if (note.text === "down") roles[note.node] = undefined;
+    if (note.text === "down" && !isManaged) roles[note.node] = undefined;
     const name = note.kind === "status" && note.text !== "up" ? note.text : roles[note.node];
     if (name === shown[note.node]) continue;
     const lines = [

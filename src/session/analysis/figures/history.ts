@@ -28,7 +28,9 @@ export function historyOf(
 ): History {
   const { info, data } = run;
   const { lanes = [nodesNamed(info, "clients").length > 0 ? "clients" : "replicas"], from = 0 } = figure;
-  const nodes = Array.from(new Set(lanes.flatMap((name) => nodesNamed(info, name))));
+  const nodes = Array.from(new Set(lanes.flatMap((name) => nodesNamed(info, name)))).filter(
+    (node) => !data.nodes.isUnused(node),
+  );
   const shown = nodes.slice(0, MAX_LANES);
   const violations = checks && violatingOperations(run, checks);
   const operations = shown.map((node) =>

@@ -1,6 +1,6 @@
 import { countLeading, percentile, sum } from "../../../base/index.ts";
 import { NO_CAUSE } from "../../../kernel/index.ts";
-import { isMessage } from "../../../runtime/index.ts";
+import { isMessage, type ReplicaPhase } from "../../../runtime/index.ts";
 import type { SeriesName } from "../../../scenario/index.ts";
 import type { CheckView, RunInfo } from "../../api.ts";
 import { estimateThroughputLimit, limitApplies } from "../load/bottleneck.ts";
@@ -145,6 +145,9 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   "cache-size": (source) => source.peak("entries") ?? NONE,
   "unflushed-writes": (source) => source.level("unwritten"),
   "healthy-backends": (source) => (_, toUs) => Math.max(0, ...source.levels("healthy", toUs)),
+  "desired-replicas": (source) => (_, toUs) => source.load.desiredReplicas(source.nodes, toUs),
+  "ready-replicas": (source) => source.replicas(["ready"]),
+  replicas: (source) => source.replicas(["starting", "ready", "unready", "restarting"]),
   "sagas-completed": (source) => source.level("sagas-completed"),
   "sagas-compensated": (source) => source.level("sagas-compensated"),
   "sagas-unfinished": (source) => (_, toUs) =>
@@ -233,6 +236,12 @@ class Source {
 
   level(measure: string): Reader {
     return (_, toUs) => this.total(measure, toUs);
+  }
+
+  /** Counts the replicas that are in one of some phases at the end of the interval. */
+  replicas(phases: readonly (ReplicaPhase | undefined)[]): Reader {
+    return (_, toUs) =>
+      this.nodes.filter((node) => phases.includes(this.load.replicaPhaseOf(node, toUs))).length;
   }
 
   /** Returns the rate of the sum of some counters, or undefined if the nodes have none of them. */

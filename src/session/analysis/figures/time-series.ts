@@ -8,6 +8,7 @@ import {
   type Figure,
   type SeriesName,
 } from "../../../scenario/index.ts";
+import { selectorsOfSlot } from "../../../runtime/index.ts";
 import type { RunInfo } from "../../api.ts";
 import { isMeasured, type CallGroup } from "../load/call-graph.ts";
 import { loadOf, type RunLoad } from "../load/run-load.ts";
@@ -58,12 +59,14 @@ export function defineSuccess(info: RunInfo): string | undefined {
 /** Charts look up their nodes on every render. */
 const selections = new WeakMap<RunInfo["nodes"], Map<string, readonly number[]>>();
 
-/** Returns the IDs of the nodes that a name selects: a node, system or client group, `clients` or `replicas`. */
+/** Returns the IDs of the nodes that a name selects: a node, system, version, zone or client group, `clients` or `replicas`. */
 export function nodesNamed({ nodes }: RunInfo, target: string): readonly number[] {
   let known = selections.get(nodes);
   if (known === undefined) selections.set(nodes, (known = new Map()));
   if (!known.has(target)) {
-    const named = nodes.flatMap(({ name, group }, id) => (name === target || group === target ? id : []));
+    const named = nodes.flatMap(({ name, group, slot }, id) =>
+      [name, group, ...(slot ? selectorsOfSlot(group!, slot) : [])].includes(target) ? id : [],
+    );
     known.set(
       target,
       named.length > 0 ? named : nodes.flatMap(({ kind }, id) => (`${kind}s` === target ? id : [])),
@@ -108,6 +111,9 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
   "consumer-lag": { tone: "ink", area: {} },
   "resource-holders": { tone: "blue", area: {} },
   "resource-waiters": { tone: "fault", dash: "dash-dot" },
+  "desired-replicas": { tone: "ink", dash: "dashed" },
+  "ready-replicas": { tone: "ok", area: {} },
+  replicas: { tone: "blue", dash: "dotted" },
   "sagas-completed": { tone: "ok" },
   "sagas-compensated": { tone: "blue", dash: "dashed" },
   "sagas-unfinished": { tone: "fault", area: {} },
@@ -140,7 +146,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
       return [at - 1, at, at + 1].some(isStalled) ? age : undefined;
     });
   };
-  const requests = (spec.series ?? LOAD_SERIES).flatMap((text) => requestsOf(info, text));
+  const requests = (spec.series ?? LOAD_SERIES).flatMap((text) => requestsOf(run, text));
   const lines = requests.filter(({ name }) => !LIMIT_SERIES.includes(name));
   const isOneName = lines.every(({ name }) => name === lines[0]!.name);
   const hasLooks = new Set(lines.map(({ name }) => name)).size === lines.length;
@@ -240,12 +246,19 @@ interface Request {
   readonly nodes: readonly number[];
 }
 
-function requestsOf(info: RunInfo, text: string): Request[] {
+function requestsOf({ info, data }: RunSoFar, text: string): Request[] {
   const { of, label, isByNode, ...request } = parseSeries(text)!;
   const name = request.name as SeriesName;
   const nodes = nodesNamed(info, of ?? (SERIES[name].scope === "replicas" ? "replicas" : "clients"));
   if (!isByNode) return [{ name, of, label, nodes }];
-  return nodes.map((node) => ({ name, of: info.nodes[node]!.name, label, nodes: [node] }));
+  const used = nodes.filter((node) => !data.nodes.isUnused(node));
+  // A chart requires at least one line.
+  return (used.length > 0 ? used : nodes.slice(0, 1)).map((node) => ({
+    name,
+    of: info.nodes[node]!.name,
+    label,
+    nodes: [node],
+  }));
 }
 
 function runningTotal(rates: SeriesValues, timesUs: readonly number[], fromUs: number): SeriesValues {
@@ -361,9 +374,16 @@ export function standardCharts(
   const latency = atClients("Latency", info.isCounted ? ["latency-mean"] : ["latency-p99", "latency-p50"]);
   const [first, second] = selected !== undefined && own !== undefined ? [own, overall] : [overall, own];
   const isSampled = data.samples !== undefined;
+  const [replicas, ...otherReplicas] = (selected === undefined ? systems : [selected])
+    .filter(({ controller }) => controller !== undefined)
+    .map(({ name }) => ({
+      title: `Replicas of ${name}`,
+      series: [`desired-replicas of ${name}`, `ready-replicas of ${name}`],
+    }));
   return {
-    main: [first, latency, queue],
+    main: [first, latency, replicas ?? queue],
     more: [
+      ...(replicas === undefined ? [] : [queue, ...otherReplicas]),
       atClients(SERIES.errors.label, ["errors"]),
       atClients(SERIES.availability.label, ["availability"]),
       ...(isSampled ? [atClients(SERIES.attempts.label, ["attempts"])] : []),

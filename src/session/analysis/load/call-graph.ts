@@ -23,6 +23,8 @@ export interface CallGroup {
    * name.
    */
   readonly through: ReadonlyMap<string, string>;
+  /** For a replica set, the name of its controller. */
+  readonly controller?: string;
 }
 
 /** Returns all groups of a run in scenario order. As in the node list, clients come last. */
@@ -54,10 +56,12 @@ export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
     const called = outgoing.get(name) ?? [];
     const own = members.get(name)!;
     const kind = kindOf(own[0]!);
+    const { slot } = nodes[own[0]!]!;
     return {
       name,
       kind,
       nodes: own,
+      ...(slot && { controller: nodes[slot.controller]!.group! }),
       users: nodes[own[0]!]!.users,
       calls: called.flatMap(({ to }) => (members.has(to) ? [to] : [])),
       through: new Map(called.flatMap(({ to, by }) => (by === undefined ? [] : [[to, by]]))),
@@ -69,7 +73,7 @@ const CLIENTS = "clients";
 
 /** Returns whether a group reports load metrics. Only such groups have charts and an incident timeline. */
 export function isMeasured({ kind }: CallGroup): boolean {
-  return kind !== "clients" && kind !== "load-balancer" && kind !== "store";
+  return !["clients", "load-balancer", "store", "controller"].includes(kind);
 }
 
 type Edge = RunInfo["calls"][number];

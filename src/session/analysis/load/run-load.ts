@@ -1,7 +1,8 @@
 import { sum, addToGroup, countLeading, formatTime, mean, percentile } from "../../../base/index.ts";
 import { strictestSlo } from "../../../metrics/index.ts";
-import type { FaultSpan, NodeInfo, RunInfo } from "../../api.ts";
-import { phaseAt, type NodeStatus } from "../trace/node-history.ts";
+import type { ReplicaPhase } from "../../../runtime/index.ts";
+import type { FaultSpan, NodeInfo, NodeStatus, RunInfo } from "../../api.ts";
+import { phaseAt } from "../trace/node-history.ts";
 import type { RunData } from "../run-data.ts";
 import { Samples } from "../trace/samples.ts";
 import { Alerts, GroupSeries } from "./alerts.ts";
@@ -453,9 +454,31 @@ export class RunLoad {
     return values;
   }
 
-  /** Returns whether a node is up, paused, or down at a time. */
+  /** Returns whether a node is up, paused, down or stopped at a time. */
   statusOf(node: number, timeUs: number): NodeStatus {
     return phaseAt(this.#data, node, timeUs)?.status ?? "up";
+  }
+
+  /** Returns the phase of a node of a replica set at a time, or undefined for any other node. */
+  replicaPhaseOf(node: number, timeUs: number): ReplicaPhase | undefined {
+    return phaseAt(this.#data, node, timeUs)?.replica;
+  }
+
+  /** Returns the nodes that exist at a time: all but the reserved nodes that have no replica then. */
+  existing(nodes: readonly number[], timeUs: number): number[] {
+    return nodes.filter((node) => this.replicaPhaseOf(node, timeUs) !== "gone");
+  }
+
+  /** Returns the number of replicas that the controllers of some nodes want at a time. */
+  desiredReplicas(nodes: readonly number[], timeUs: number): number {
+    const notes = this.#data.notesOf("desired-replicas");
+    const controllers = new Set(nodes.flatMap((node) => this.#info.nodes[node]!.slot?.controller ?? []));
+    return sum(
+      Array.from(
+        controllers,
+        (id) => notes.findLast((note) => note.node === id && note.timeUs <= timeUs)?.value ?? 0,
+      ),
+    );
   }
 
   /** Returns the time of the latest sample, status change, or role change at or before `timeUs`. */
@@ -473,7 +496,11 @@ export class RunLoad {
     // Find the time of the sample that the UI shows at `timeUs`. That is normally the last sample at or before
     // `timeUs`. If the user is viewing a time before the run's first sample, it is that first sample.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
-    return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
+    return nodes.some((node) => {
+      const [before, now] = [this.statusOf(node, sampleUs), this.statusOf(node, timeUs)];
+      // A replica that has just started has no requests yet.
+      return before !== now && before !== "stopped";
+    });
   }
 
   /** Returns whether a load balancer has a node out of rotation at the time of the sample with index `row`. */

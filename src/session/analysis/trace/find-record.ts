@@ -100,7 +100,7 @@ export async function findEntryTransition(
  */
 function lastEventWhileUp(data: RunData, node: number, event: number): number {
   const phase = data.nodes.at(node, event);
-  return phase.status === "down" ? phase.event - 1 : event;
+  return phase.status === "down" || phase.status === "stopped" ? phase.event - 1 : event;
 }
 
 function hasEntryState(

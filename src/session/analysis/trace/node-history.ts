@@ -1,8 +1,7 @@
 import { countLeading, isLeadingRole } from "../../../base/index.ts";
-import type { Note } from "../../../runtime/index.ts";
+import type { Note, ReplicaPhase } from "../../../runtime/index.ts";
+import type { NodeInfo, NodeStatus } from "../../api.ts";
 import type { RunData } from "../run-data.ts";
-
-export type NodeStatus = "up" | "down" | "paused";
 
 /**
  * A period during which a node's role, term and status stay the same. It starts at the trace index `event` and lasts
@@ -14,15 +13,19 @@ export interface NodePhase {
   readonly role: string;
   readonly term: number;
   readonly status: NodeStatus;
+  /** Set for a node of a replica set. A change also starts a new period. */
+  readonly replica?: ReplicaPhase;
   /** The protocol's name for a term. Default: "term". */
   readonly termLabel?: string | undefined;
 }
 
 const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "up" };
+const INITIAL: NodePhase = { ...UNKNOWN, replica: "ready" };
+const RESERVED: NodePhase = { ...UNKNOWN, status: "stopped", replica: "gone" };
 
 /**
- * Tracks how each node's role, term and status (up, down or paused) change during a run. Built from the `role` and
- * `status` annotations in the trace.
+ * Tracks how each node's role, term and status change during a run. Built from the `role`, `status` and `replica`
+ * annotations in the trace.
  */
 export class NodeHistory {
   readonly #phases: NodePhase[][];
@@ -30,20 +33,34 @@ export class NodeHistory {
   readonly all: NodePhase[] = [];
   readonly #termLabels: readonly (string | undefined)[];
 
-  constructor(nodes: number, termLabels: readonly (string | undefined)[] = []) {
-    this.#termLabels = termLabels;
-    this.#phases = Array.from({ length: nodes }, () => []);
+  constructor(nodes: readonly Pick<NodeInfo, "termLabel" | "slot">[]) {
+    this.#termLabels = nodes.map(({ termLabel }) => termLabel);
+    this.#phases = nodes.map(({ slot }) => (slot === undefined ? [] : [slot.isInitial ? INITIAL : RESERVED]));
   }
 
   add(note: Note): void {
     const phases = this.#phases[note.node];
-    if (phases === undefined || (note.kind !== "role" && note.kind !== "status")) return;
+    if (phases === undefined || !["role", "status", "replica"].includes(note.kind)) return;
     const last = phases[phases.length - 1] ?? UNKNOWN;
     const termLabel = this.#termLabels[note.node];
     const at = { ...last, event: note.event, timeUs: note.timeUs, termLabel };
     if (note.kind === "role") phases.push({ ...at, role: firstWord(note.text), term: note.value });
+    else if (note.kind === "replica") {
+      const replica = note.text as ReplicaPhase;
+      phases.push({ ...at, replica, status: stopsProcess(replica) ? "stopped" : last.status });
+    } else if (note.text === "down" && last.status === "stopped") return;
     else phases.push({ ...at, status: note.text as NodeStatus });
     this.all.push(phases.at(-1)!);
+  }
+
+  /** Returns whether a node is reserved for a replica set, and has had no replica in the run so far. */
+  isUnused(node: number): boolean {
+    return this.#phases[node]?.at(-1) === RESERVED;
+  }
+
+  /** Returns the nodes that exist just after the event at trace index `event`: all but those without a replica. */
+  existing(nodes: Iterable<number>, event: number): number[] {
+    return Array.from(nodes).filter((node) => this.at(node, event).replica !== "gone");
   }
 
   /** Returns a node's role, term and status just after the event at trace index `event`. */
@@ -70,6 +87,11 @@ export class NodeHistory {
     const phases = this.#phases[node] ?? [];
     return countLeading(phases.length, (index) => phases[index]!.event <= event) - 1;
   }
+}
+
+/** Returns whether a controller stops a replica's process when it sets this phase. The `down` that follows is no crash. */
+export function stopsProcess(phase: string): boolean {
+  return phase === "gone" || phase === "restarting";
 }
 
 function firstWord(text: string): string {

@@ -16,7 +16,6 @@ import { useRun } from "../../run/state/run-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { connectToHost } from "./host-page.ts";
-import "../run/lab.css";
 import "./embed-page.css";
 
 /** Renders a run inside an iframe: a lesson's picture or the topology and diagram, with playback controls. */

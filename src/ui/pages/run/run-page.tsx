@@ -21,7 +21,6 @@ import { AWAITING_PREDICTION_TEXT } from "../../views/playback/play-actions.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
-import "./lab.css";
 
 interface Props {
   readonly route: RunRoute;

@@ -20,10 +20,10 @@ export function groupsOf(nodes: readonly NodeInfo[]): readonly NodeGroup[] {
 
 export const isSystem = ({ calls }: NodeGroup): boolean => calls === undefined;
 
-/** Returns a node's short name for display next to its group name: `store2` becomes `2`. */
+/** Returns a node's short name for display next to its group name: `store2` becomes `2`, and `shop-v2-1` becomes `v2-1`. */
 export function nameInGroup({ name, group }: Pick<NodeInfo, "name" | "group">): string {
   const number = group !== undefined && name.startsWith(group) ? name.slice(group.length) : "";
-  return /^\d+$/.test(number) ? number : name;
+  return /^(\d+|-.+-\d+)$/.test(number) ? number.replace(/^-/, "") : name;
 }
 
 /** Returns the accessible name for screen readers and voice control, such as `store 2` when only `2` is visible. */

@@ -35,7 +35,10 @@ export function ComponentPanel(): ReactNode {
   const data = useMemo(() => dataOf(text), [text]);
   const all = useMemo(() => componentsOf(data), [data]);
   const component =
-    all.find(({ name }) => name === selected) ?? all.find(({ kind }) => kind === "service") ?? all[0];
+    all.find(({ name }) => name === selected) ??
+    all.find(({ name }) => `${name}-controller` === selected) ??
+    all.find(({ kind }) => kind === "service") ??
+    all[0];
   if (usePendingAdditions() > 0) return <p>Adding the component…</p>;
   if (component === undefined) return null;
   const caller = callerOf(component, all);

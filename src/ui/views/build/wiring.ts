@@ -216,9 +216,12 @@ const WORD = /(?<![\w-]|(?<!services|clients|policies|nodeOptions)\.)\w+(?:-\w+)
 function replaceName(data: Data, root: unknown, name: string, next: string): unknown {
   // `api2` is a node of `api`, unless it is a component itself.
   const longer = componentsOf(data).filter((one) => one.name.length > name.length);
+  // A replica set also has `api-controller` and nodes such as `api-v2-1`.
+  const versions = Object.keys(mapAt(mapAt(mapAt(data, "services"), name), "versions"));
+  const suffix = new RegExp(`^(${["", "-controller", ...versions.map((one) => `-${one}-`)].join("|")})\\d*$`);
   const isOwn = (word: string): boolean =>
     word.startsWith(name) &&
-    /^\d*$/.test(word.slice(name.length)) &&
+    suffix.test(word.slice(name.length)) &&
     !longer.some((one) => word.startsWith(one.name));
   const inText = (text: string): string =>
     text.replaceAll(WORD, (word) => (isOwn(word) ? next + word.slice(name.length) : word));

@@ -31,6 +31,7 @@ function statusLabel(status: NodeStatus): string {
  */
 export function formatPhase(phase: NodePhase, isShort = false): string {
   const statusText = statusLabel(phase.status);
+  if (phase.replica !== undefined) return statusText || phase.replica;
   if (phase.status === "down") return statusText;
   const termLabel = phase.termLabel ?? "term";
   const term = phase.term > 0 ? `, ${isShort ? termLabel[0] : `${termLabel} `}${phase.term}` : "";
@@ -39,9 +40,15 @@ export function formatPhase(phase: NodePhase, isShort = false): string {
   return role === "" || isShort ? statusText : `${statusText} ${phase.role}`;
 }
 
+/** Returns whether a node is crashed or paused, or is a replica that has lost its readiness. */
+export function isFaulty({ status, replica }: Pick<NodePhase, "status" | "replica">): boolean {
+  return statusLabel(status) !== "" || replica === "unready" || replica === "restarting";
+}
+
 /** Returns the CSS classes that color text by role. */
 export function phaseTextClass(phase: NodePhase): string {
-  if (phase.status !== "up") return "tf tb";
+  if (isFaulty(phase)) return "tf tb";
+  if (phase.replica === "starting" || phase.replica === "draining") return "tc tb";
   const style = styleOfRole(phase.role);
   if (style === "leader") return "tl tb";
   return style === "candidate" ? "tc tb" : "t2";

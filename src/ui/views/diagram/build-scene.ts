@@ -48,8 +48,13 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
   };
   const filter = filterNow();
   const plotHeight = plot.bottom - plot.top;
-  const lanesHeight = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, plotHeight, textSize);
-  const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + lanesHeight, filter);
+  const unused = info.nodes.flatMap(({ name }, node) => (data.nodes.isUnused(node) ? name : []));
+  const hiddenNodes = [...new Set([...filter.hiddenNodes, ...unused])];
+  const lanesHeight = heightOfLanes(info.nodes.length - hiddenNodes.length, plotHeight, textSize);
+  const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + lanesHeight, {
+    ...filter,
+    hiddenNodes,
+  });
   const { lanes, overflow } = applyLaneScroll(laidOut, lanesHeight, plotHeight);
   const { divergence, lanesFromUs } = useDifference.getState();
   const laneOf: Scene["laneOf"][number][] = [];

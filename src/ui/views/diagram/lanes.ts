@@ -43,7 +43,8 @@ export function layoutLanes(
   bottom: number,
   { hiddenNodes, thinNodes }: LanePreferences = DEFAULT_PREFERENCES,
 ): Lane[] {
-  const ids = nodes.flatMap(({ name }, id) => (hiddenNodes.includes(name) ? [] : [id]));
+  const hidden = new Set(hiddenNodes);
+  const ids = nodes.flatMap(({ name }, id) => (hidden.has(name) ? [] : [id]));
   const clients = ids.filter((id) => nodes[id]!.kind === "client");
   const groupOf = (id: number): number =>
     partition?.groups?.findIndex((group) => group.includes(id)) ?? NO_GROUP;

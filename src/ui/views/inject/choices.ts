@@ -12,6 +12,7 @@ import {
   nodeFaults,
   systemFaults,
   type FaultChoice,
+  replicaSetActions,
 } from "./fault-entries.ts";
 import { openFaultForm, type FaultTarget } from "./fault-menu-store.ts";
 import { edit } from "../../run/engine/run-controller.ts";
@@ -53,6 +54,10 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
       hasRoles,
       atUs,
     );
+    const versions = new Set(
+      nodes.flatMap(({ group, slot }) => (group === target.name && slot ? slot.version : [])),
+    );
+    if (versions.size > 0) return [replicaSetActions(target.name, [...versions], atUs), ...faults];
     return isCache ? [flushCommand(target.name), ...faults] : faults;
   }
   if (target.kind !== "node") return [];
@@ -106,7 +111,9 @@ const MAX_LINKED_REPLICAS = 8;
  */
 export function linkTargets(nodes: readonly NodeInfo[]): Extract<FaultTarget, { kind: "link" }>[] {
   const systems = groupsOf(nodes).filter(isSystem);
-  if (systems.length > 0) return systems.flatMap((system) => pairsOf(system.nodes));
+  const existing = (ids: readonly number[]): readonly number[] =>
+    runNow().data?.nodes.existing(ids, playheadNow().event) ?? ids;
+  if (systems.length > 0) return systems.flatMap((system) => pairsOf(existing(system.nodes)));
   return pairsOf(nodes.flatMap(({ kind }, id) => (kind === "replica" ? [id] : [])));
 }
 

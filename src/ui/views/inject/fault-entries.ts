@@ -5,11 +5,13 @@ import {
   clockForm,
   cutForm,
   delayForm,
+  deployForm,
   diskForm,
   lossyLinkForm,
   messageYaml,
   operationForm,
   outageForm,
+  scaleForm,
   slowLinkForm,
   slowNodeForm,
   type FaultForm,
@@ -103,6 +105,16 @@ export function systemFaults(
     choiceOn(name, `Partition from ${other}`, `partition: [[${name}], [${other}]]`),
   );
   return [hasRoles ? leader : [], whole, partitions].filter((group) => group.length > 0);
+}
+
+/** Returns the menu items that scale a replica set and, if it has several versions, deploy one. */
+export function replicaSetActions(name: string, versions: readonly string[], atUs: number): FaultChoice[] {
+  const scale = { label: "Scale…", fullLabel: `Scale ${name}…`, form: scaleForm(name, atUs) };
+  if (versions.length === 1) return [scale];
+  return [
+    scale,
+    { label: "Deploy…", fullLabel: `Deploy a version of ${name}…`, form: deployForm(name, versions, atUs) },
+  ];
 }
 
 /** Returns the menu item that empties a cache, or one of its nodes. */

@@ -98,6 +98,33 @@ export function clockForm(node: string, atUs: number): FaultForm {
   );
 }
 
+export function scaleForm(service: string, atUs: number): FaultForm {
+  const to = { name: "to", label: "replicas", value: "1", hint: "at most maxReplicas" };
+  return plainForm(`Scale ${service}`, atUs, [to], { what: "scale", node: service });
+}
+
+export function deployForm(service: string, versions: readonly string[], atUs: number): FaultForm {
+  const fields = [
+    {
+      name: "version",
+      label: "version",
+      value: versions[1]!,
+      choices: versions.map((one) => [one, one] as const),
+    },
+    kindField({ rolling: "rolling update", recreate: "recreate", blueGreen: "blue/green" }, "strategy"),
+    argumentField("maxSurge", "max surge", "25%", ["rolling"]),
+    argumentField("maxUnavailable", "max unavailable", "25%", ["rolling"]),
+    argumentField("scaleDownDelay", "scale-down delay", "30s", ["blueGreen"]),
+  ];
+  return createInjectionForm(`Deploy a version of ${service}`, atUs, fields, (values) => {
+    const strategy = values["what"]!;
+    const options = fields.flatMap(({ name, only }: FormField) =>
+      only?.includes(strategy) ? [[name, values[name]] as const] : [],
+    );
+    return entry(["deploy", service], ["version", values["version"]], [strategy, entry(...options)]);
+  });
+}
+
 /** Creates a field for choosing one direction of a link. */
 function directionField(from: string, to: string): FormField {
   return {

@@ -4,6 +4,8 @@ import type { RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
 import { menuItem } from "./fault-menu.tsx";
@@ -49,7 +51,10 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
           {systems.length === 0 && nodeItems(replicas)}
           {systems.map(({ name, nodes }) => (
             <Submenu key={name} title={name}>
-              {[item(`All of ${name}, or its leader`, { kind: "system", name }), ...nodeItems(nodes)]}
+              {[
+                item(`All of ${name}, or its leader`, { kind: "system", name }),
+                ...nodeItems(runNow().data?.nodes.existing(nodes, playheadNow().event) ?? nodes),
+              ]}
             </Submenu>
           ))}
           <DropdownMenu.Separator className="menu-line" />

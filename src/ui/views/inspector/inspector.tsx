@@ -143,7 +143,10 @@ function ClusterList(): ReactNode {
       {groups.length === 0 ? (
         info.nodes.slice(0, MAX_NODES).map((_, node) => button(node))
       ) : data.samples !== undefined ? (
-        <ServiceGroups groups={groups} button={button} />
+        <ServiceGroups
+          groups={groups.map((one) => ({ ...one, nodes: data.nodes.existing(one.nodes, event) }))}
+          button={button}
+        />
       ) : (
         groups.map((group) => (
           <div key={group.name} className="cluster-group actions">

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { formatPhase, styleOfRole } from "../common/role-style.ts";
+import { formatPhase, isFaulty, styleOfRole } from "../common/role-style.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
@@ -36,7 +36,7 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
     <>
       <h2>
         {name}{" "}
-        <small className={`look-${phase.status === "up" ? styleOfRole(phase.role) : "fault"}`}>
+        <small className={`look-${isFaulty(phase) ? "fault" : styleOfRole(phase.role)}`}>
           {formatPhase(phase) || program}
         </small>
       </h2>

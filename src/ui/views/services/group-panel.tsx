@@ -14,16 +14,19 @@ import {
   residenceTimeBreakdown,
   type CacheLoad,
   type CallGroup,
+  type NodePhase,
+  type NodeStatus,
   type RunLoad,
 } from "../../../session/index.ts";
 import { CallTables, Resources } from "./data/call-tables.tsx";
 import { CountTable, MAX_ROWS } from "./count-table.tsx";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
-import { IncidentList } from "./incident-list.tsx";
+import { IncidentEvents, IncidentList } from "./incident-list.tsx";
 import { systemAt } from "./data/system-state.ts";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
-import { describeStopped } from "./data/load-labels.ts";
+import { describeStopped, formatCounts } from "./data/load-labels.ts";
+import { isFaulty } from "../common/role-style.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
 import { formatWholePercent } from "./data/system-labels.ts";
 import "./group-panel.css";
@@ -37,27 +40,62 @@ export function GroupPanel(): ReactNode {
   const group = now?.load.group(selected) ?? now?.load.groups.find(isMeasured) ?? now?.load.groups[0];
   if (now === undefined || group === undefined) return null;
   const { load, row, window, timeUs } = now;
+  const existing = { ...group, nodes: load.existing(group.nodes, timeUs) };
+  const replicaSet =
+    group.controller === undefined ? load.groups.find((one) => one.controller === group.name) : group;
   const facts = groupFacts(load, group, timeUs, window);
   const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
   return (
     <>
       <h2>
-        {group.name} <small className="second">{sizeOf(load, group, row)}</small>
+        {group.name} <small className="second">{sizeOf(load, existing, row)}</small>
       </h2>
       {group.kind !== "store" && stopped !== "" && <p className="look-fault">{stopped}</p>}
       {group.kind === "store" ? (
         <StoreFacts {...now} group={group} measured={facts} />
       ) : (
-        <Facts facts={facts} />
+        <Facts
+          facts={[...(replicaSet === undefined ? [] : replicaFacts(load, replicaSet, timeUs)), ...facts]}
+        />
       )}
       {group.kind === "service" && <Resources group={group} />}
-      {group.kind === "service" && group.nodes.length > 1 && <Replicas {...now} group={group} />}
+      {group.kind === "service" && group.nodes.length > 1 && existing.nodes.length > 0 && (
+        <Replicas {...now} group={existing} />
+      )}
+      {replicaSet !== undefined && <Decisions {...now} group={replicaSet} />}
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row, window)} />}
       {["service", "cache", "clients"].includes(group.kind) && <LatencyBreakdownBar {...now} group={group} />}
       <CallTables group={group} />
       {isMeasured(group) && <IncidentList {...now} service={group.name} />}
       <LoadDials {...now} group={group} />
+    </>
+  );
+}
+
+function replicaFacts(load: RunLoad, { nodes }: CallGroup, timeUs: number): Fact[] {
+  const phases = load.existing(nodes, timeUs).map((node) => load.replicaPhaseOf(node, timeUs));
+  return [
+    { label: "desired replicas", value: formatInteger(load.desiredReplicas(nodes, timeUs)) },
+    { label: "replicas", value: formatCounts(phases).join(", ") || "none" },
+  ];
+}
+
+const MAX_DECISIONS = 6;
+
+/** Lists the latest decisions of a replica set's controller, newest first. */
+function Decisions({ load, group, timeUs }: GroupProps): ReactNode {
+  const data = useRun((state) => state.data);
+  const [controller] = load.group(group.controller!)!.nodes;
+  const events = (data?.notesOf("decision") ?? [])
+    .filter((note) => note.node === controller && note.timeUs <= timeUs)
+    .slice(-MAX_DECISIONS)
+    .map((note) => ({ kind: "load" as const, timeUs: note.timeUs, text: note.text }));
+  if (events.length === 0) return null;
+  return (
+    <>
+      <h3>Controller decisions</h3>
+      <IncidentEvents events={events.toReversed()} label="Controller decisions" />
     </>
   );
 }
@@ -121,9 +159,7 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
     name: (
       <>
         <TextButton onClick={() => select({ kind: "node", node })}>{names?.[node]?.name}</TextButton>
-        {load.statusOf(node, timeUs) !== "up" && (
-          <small className="look-fault"> {load.statusOf(node, timeUs)}</small>
-        )}
+        <ReplicaState status={load.statusOf(node, timeUs)} replica={load.replicaPhaseOf(node, timeUs)} />
         {load.isEjected(node, row) && <small className="second"> ejected</small>}
       </>
     ),
@@ -137,6 +173,18 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
       total={nodes.length}
     />
   );
+}
+
+function ReplicaState({
+  status,
+  replica,
+}: {
+  readonly status: NodeStatus;
+  readonly replica: NodePhase["replica"];
+}): ReactNode {
+  if (status === "down" || status === "paused") return <small className="look-fault"> {status}</small>;
+  if (replica === undefined || replica === "ready") return null;
+  return <small className={isFaulty({ status, replica }) ? "look-fault" : "second"}> {replica}</small>;
 }
 
 /**

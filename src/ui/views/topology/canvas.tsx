@@ -142,7 +142,9 @@ const MAX_SPOKEN_NODES = 50;
 /** Summarizes the drawing for screen readers. */
 function summaryOf({ nodes }: RunInfo, data: RunData, event: number): string {
   const phases = nodes.flatMap(({ name, kind }, node) =>
-    kind === "replica" ? [[name, formatPhase(data.nodes.at(node, event))]] : [],
+    kind === "replica" && data.nodes.at(node, event).replica !== "gone"
+      ? [[name, formatPhase(data.nodes.at(node, event))]]
+      : [],
   );
   const captions = phases.filter(([, phase]) => phase !== "").map((words) => words.join(" "));
   return `${pluralize(phases.length, "node")}. ${captions.slice(0, MAX_SPOKEN_NODES).join("; ")}${captions.length > MAX_SPOKEN_NODES ? "; …" : ""}`;

@@ -57,7 +57,7 @@ export const Replica = memo(function Replica({
   const { isSelected, ...press } = usePress({ kind: "node", node }, { kind: "node", node });
   const place = scene.places[node]!;
   const { x, y, r, labelWidth } = place;
-  const { name } = info.nodes[node]!;
+  const { name, slot } = info.nodes[node]!;
   const values = phase.status === "down" || (isFigure && isAboutRoles(info)) ? undefined : frame?.values;
   const flaw = values && !isQuestionPending ? replicaFlaw(info, data, node, values, frameEvent) : "";
   const style = phase.status === "down" ? "down" : styleOfRole(phase.role);
@@ -65,7 +65,10 @@ export const Replica = memo(function Replica({
   const mark = isInGroup && textWidth(name) > r * 1.5 ? nameInGroup(info.nodes[node]!) : name;
   const hasName = textWidth(mark, mark.length <= 3 ? 9 : 12) <= r * 1.75;
   // A node without values, such as a clock, shows its brief description in their place.
-  const brief = values === undefined && phase.role === "" && phase.status === "up" ? frame?.brief : undefined;
+  const brief =
+    values === undefined && phase.role === "" && phase.status === "up" && slot === undefined
+      ? frame?.brief
+      : undefined;
   const all =
     values === undefined ? (isInGroup || brief === undefined ? [] : [brief]) : formatValues(values, 40, 3);
   const fits = all.every((text) => textWidth(text) <= r * 1.85 && text.length <= MAX_INSIDE_CHARS);
@@ -84,6 +87,9 @@ export const Replica = memo(function Replica({
     ...(hasName ? [] : [[shortName(name, Math.max(12, labelWidth / 7)), "tb"] as const]),
     ...(loadLines?.(node) ?? []),
     ...statusLines(hasTerm ? phase : { ...phase, term: 0 }, frame, flaw, isFigure, labelWidth),
+    ...(slot === undefined
+      ? []
+      : [[[slot.version, slot.zone].filter(Boolean).join(", zone "), "t2"] as const]),
     ...outside.map((text): Line => [
       text,
       flaw !== "" ? "tf tb" : isInGroup && values === undefined ? "t2" : "tb",
@@ -95,11 +101,18 @@ export const Replica = memo(function Replica({
   const half = Math.max(0, ...lines.map(([text]) => textWidth(text, 13))) / 2;
   const labelX = Math.max(half, Math.min(scene.width - half, x)) - x;
   const top = place.label !== "below" ? -r - 7 - logHeight - lines.length * LINE_HEIGHT : r + 6;
-  const description = [spokenName(name, mark), formatPhase(phase), ...all, flaw, isDifferent && "differs"];
+  const description = [
+    spokenName(name, mark),
+    formatPhase(phase),
+    slot?.version,
+    ...all,
+    flaw,
+    isDifferent && "differs",
+  ];
   return (
     <g
       transform={`translate(${x} ${y})`}
-      className={`replica ${style} ${phase.status} ${flaw === "" || values?.isLatestLeader ? "" : "is-stale"}`}
+      className={`replica ${style} ${phase.status} ${phase.replica ?? ""} ${flaw === "" || values?.isLatestLeader ? "" : "is-stale"}`}
     >
       {(place.label !== undefined || (!hasName && (isSelected || style === "leader"))) && (
         <g className="node-label">

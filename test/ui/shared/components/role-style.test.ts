@@ -12,7 +12,7 @@ const note = (node: number, text: string, value: number): Parameters<NodeHistory
 });
 
 test("uses the program's own name for a term", () => {
-  const nodes = new NodeHistory(2, [undefined, "ballot"]);
+  const nodes = new NodeHistory([{}, { termLabel: "ballot" }]);
   nodes.add(note(0, "leader", 4));
   nodes.add(note(1, "acceptor", 129));
   expect(formatPhase(nodes.at(0, 1))).toBe("leader, term 4");

@@ -5,7 +5,7 @@ import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { NodeHistory } from "../../../../src/session/analysis/trace/node-history.ts";
 
 /** A node that changes its role every 10 µs. */
-const nodes = new NodeHistory(1);
+const nodes = new NodeHistory([{}]);
 const LENGTH = 50_000;
 for (let event = 0; event < LENGTH; event++) {
   const text = event % 2 === 0 ? "leader" : "follower";

@@ -1,5 +1,5 @@
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
-import { styleOfRole, formatPhase } from "../../common/role-style.ts";
+import { styleOfRole, formatPhase, isFaulty } from "../../common/role-style.ts";
 import { shortName } from "../../../shared/components/fit-text.ts";
 import { Operations, outcomeAt } from "../../../../session/index.ts";
 import { visibleFaults } from "./draw-faults.ts";
@@ -175,7 +175,7 @@ function roleLabel(scene: Scene, node: number, event: number): [string, string, 
   const text =
     candidates.find((candidate) => scene.context.measureText(candidate).width <= maxWidth) ??
     (phase.status === "up" ? phase.role : short);
-  if (phase.status !== "up") return [text, palette.faultInk, true];
+  if (isFaulty(phase)) return [text, palette.faultInk, true];
   const style = styleOfRole(phase.role);
   if (style === "leader") return [text, palette.leader, true];
   return style === "candidate" ? [text, palette.candidateInk, true] : [text, palette.ink2, false];

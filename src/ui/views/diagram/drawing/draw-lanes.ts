@@ -6,8 +6,8 @@ import { countLeading } from "../../../../base/index.ts";
 import { strokeLine } from "./strokes.ts";
 
 /**
- * Draws lanes by role: thick for leaders, hatched for candidates, and thin for others. Stopped nodes are hatched in the
- * fault color.
+ * Draws lanes by role: thick for leaders, hatched for candidates, and thin for others. Crashed and paused nodes are hatched in the
+ * fault color. A node on which its controller runs no process has no line.
  */
 export function drawLanes(scene: Scene): void {
   const { context, palette, plot } = scene;
@@ -24,6 +24,7 @@ export function drawLanes(scene: Scene): void {
 
 function strokeLane(scene: Scene, lane: Lane, phase: NodePhase | undefined, x0: number, x1: number): void {
   const { context, palette } = scene;
+  if (phase?.status === "stopped") return;
   const { y, height: pitch } = lane;
   const height = Math.min(scene.isPhone ? palette.lane - 1 : palette.lane, pitch * 0.75);
   const box = [x0, y - height / 2, x1 - x0, height] as const;

@@ -1,3 +1,4 @@
+import { groupBy } from "../../../../base/index.ts";
 import type { Fact } from "../../../shared/components/facts.tsx";
 import { RunLoad } from "../../../../session/index.ts";
 import type { Firing } from "../../../../metrics/index.ts";
@@ -11,11 +12,19 @@ export interface SampledFact extends Fact {
  * Describes the nodes that are not running at a time: `down` if all are down, and otherwise counts such as
  * `1 of 3 paused`.
  */
-export function describeStopped(load: RunLoad, nodes: readonly number[], timeUs: number): string[] {
+export function describeStopped(load: RunLoad, all: readonly number[], timeUs: number): string[] {
+  const nodes = load.existing(all, timeUs);
   return ["down", "paused"].flatMap((status) => {
     const count = nodes.filter((node) => load.statusOf(node, timeUs) === status).length;
     return count === 0 ? [] : count === nodes.length ? status : `${count} of ${nodes.length} ${status}`;
   });
+}
+
+/** Counts the replicas of a replica set by a property, such as `3 v1` and `1 v2`. Undefined values are left out. */
+export function formatCounts(values: readonly (string | undefined)[]): string[] {
+  return Array.from(groupBy(values, (value) => value)).flatMap(([value, { length }]) =>
+    value === undefined ? [] : `${length} ${value}`,
+  );
 }
 
 /** Formats an alert, such as `SLO alert: 14.4× burn rate over 1 h`. */

@@ -21,13 +21,15 @@ export function EditTools(): ReactNode {
   if (info === undefined) return null;
   const { nodes, positions } = info;
   const isGrouped = groupsOf(nodes).length > 0;
-  const node = nodes[selected];
+  // The scenario does not list a controller, so it has no nodes to edit.
+  const node = nodes[selected]?.displayKind === "controller" ? undefined : nodes[selected];
   // Selecting a client targets the system that it calls.
   const system = isGrouped ? (node?.calls ?? node?.group) : undefined;
   const replicas = nodes.filter(
-    ({ kind, group }) => kind === "replica" && (system === undefined || group === system),
+    ({ kind, group, slot }) =>
+      kind === "replica" && slot?.isInitial !== false && (system === undefined || group === system),
   ).length;
-  const name = node?.kind === "replica" ? node.name : undefined;
+  const name = node?.kind === "replica" && node.slot?.isInitial !== false ? node.name : undefined;
   const remove = (replica: string): void =>
     void removeClusterNode(replica).then(() => {
       if (useTopologyEdit.getState().error === "") select({ kind: "none" });

@@ -9,6 +9,7 @@ import {
   type RunInfo,
 } from "../../../../session/index.ts";
 import { isWithheld, useLesson } from "../../../run/state/lesson-store.ts";
+import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { useSelection } from "../../../run/state/selection-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
@@ -48,9 +49,19 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const everyGroup = useMemo(() => callGraphOf(info), [info]);
   const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
   const all = useMemo(() => abridgeGroups(everyGroup, selected), [everyGroup, selected]);
+  // A string changes only when a replica of an expanded replica set appears or disappears.
+  const existing = usePlayhead(({ event }) =>
+    JSON.stringify(
+      all.map(({ name, nodes, controller }) =>
+        controller !== undefined && toggled.includes(name) ? data.nodes.existing(nodes, event) : null,
+      ),
+    ),
+  );
   const [layouts, fallback] = useMemo(() => {
-    const groups = all.map((group): GraphGroup => ({
+    const cells = JSON.parse(existing) as (number[] | null)[];
+    const groups = all.map((group, index): GraphGroup => ({
       ...group,
+      existing: cells[index] ?? undefined,
       title:
         info.nodes[group.nodes[0]!]!.group === undefined && group.nodes.length === 1
           ? info.nodes[group.nodes[0]!]!.name
@@ -69,13 +80,16 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
         ? info.calls
         : all.flatMap(({ name, calls: to }) => to.map((one) => ({ from: name, to: one }))));
     const names = new Set([...groups, ...added].map(({ name }) => name));
-    const edges = direct.filter(({ from, to }) => names.has(from) && names.has(to));
+    const controls = all.flatMap(({ name, controller }) =>
+      controller === undefined ? [] : { from: controller, to: name },
+    );
+    const edges = [...direct, ...controls].filter(({ from, to }) => names.has(from) && names.has(to));
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
     const layoutsOf = (shown: GraphGroup[]) => graphLayouts([...shown, ...added], distinct, isProjector);
     // A projected lesson collapses its clients before it shrinks its text.
     const collapsed = groups.map((one) => (one.kind === "clients" ? { ...one, isExpanded: false } : one));
     return [layoutsOf(groups), isProjector && isFigure ? layoutsOf(collapsed) : undefined] as const;
-  }, [info, all, preview, toggled, isFigure, isEditing, isProjector]);
+  }, [info, all, existing, preview, toggled, isFigure, isEditing, isProjector]);
   const layout = useMemo(() => {
     const full = layouts.fit(width, height, partitions);
     const found =
@@ -93,7 +107,8 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
   const now = useLoad(isFigure);
   const loadLines = (node: number): Line[] => {
     if (now === undefined || data.samples === undefined) return [];
-    const { load, row, window } = now;
+    const { load, row, window, timeUs } = now;
+    if (load.statusOf(node, timeUs) === "stopped") return [];
     const { offered, errors = 0 } = nodeRates(load, node, load.rowsOf(row, window)) ?? {};
     const rate: Line[] = offered === undefined ? [] : [[`${formatMean(offered)} req/s`, "tb"]];
     if (load.isEjected(node, row)) return [...rate, ["ejected", "tf tb"]];
@@ -135,13 +150,13 @@ function isScripted({ nodes }: RunInfo): boolean {
 
 function startsExpanded(
   info: RunInfo,
-  { name, kind, nodes }: CallGroup,
+  { name, kind, nodes, controller }: CallGroup,
   all: readonly CallGroup[],
   isFigure: boolean,
   isEditing: boolean,
 ): boolean {
   if (kind === "store" && isEditing) return true;
-  if (nodes.length > MAX_EXPANDED_NODES || all.length > 5) return false;
+  if (controller !== undefined || nodes.length > MAX_EXPANDED_NODES || all.length > 5) return false;
   if (kind === "clients") return isScripted(info);
   if (kind === "store") return isScripted(info) || (isFigure && info.measures.length === 0);
   // A lesson with a load balancer is about how its backends differ.
@@ -191,15 +206,22 @@ const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProp
         // The clients of an expanded group have their own lines.
         if (source.group.kind === "clients" && source.group.isExpanded && links.length === 0) return null;
         const isNew = source.group.nodes.length === 0 || route.target.group.nodes.length === 0;
+        const isControl = source.group.kind === "controller";
         return (
           <Edge
             key={`${from} ${to}`}
             route={route}
-            rate={hasRates && !isNew ? callRate(info, data, from, to, now.row, now.window) : undefined}
+            rate={
+              hasRates && !isNew && !isControl
+                ? callRate(info, data, from, to, now.row, now.window)
+                : undefined
+            }
             peak={now.load.peak}
             target={states.get(to)!}
             isVertical={layout.isVertical}
-            className={isNew ? "new" : path.has(from) && path.has(to) ? "to-bottleneck" : ""}
+            className={
+              isNew ? "new" : isControl ? "control" : path.has(from) && path.has(to) ? "to-bottleneck" : ""
+            }
             fault={links.find((link) => isOn(info, route, link))?.kind}
           />
         );

@@ -10,11 +10,13 @@ import { LINE_HEIGHT, meshOf, type Place, type Scene, type Wall } from "../scene
 import { coverRoutes, type Route } from "./graph-routes.ts";
 import { LabelSpace } from "./label-space.ts";
 
-export interface GraphGroup extends Pick<CallGroup, "name" | "kind" | "nodes" | "users"> {
+export interface GraphGroup extends Pick<CallGroup, "name" | "kind" | "nodes" | "users" | "controller"> {
   /** The name to show. */
   readonly title: string;
   /** Whether the group shows its nodes. */
   readonly isExpanded: boolean;
+  /** For an expanded replica set, the nodes that have a replica. The others get no cell. */
+  readonly existing?: readonly number[] | undefined;
 }
 
 export interface Call {
@@ -238,7 +240,8 @@ function sizeOf(group: GraphGroup, { r, captions, minWidth, cell = CELL }: Style
 
 const isRing = ({ kind, nodes }: GraphGroup): boolean => kind === "store" && nodes.length > 1;
 
-function gridOf({ kind, nodes: { length } }: GraphGroup): { columns: number; rows: number } {
+function gridOf({ kind, nodes, existing = nodes }: GraphGroup): { columns: number; rows: number } {
+  const length = Math.max(1, existing.length);
   // Clients form a column, so that their lines do not cross each other.
   const rows = Math.min(length, kind === "clients" ? 4 : Math.max(2, Math.floor(Math.sqrt(length))));
   return { columns: Math.ceil(length / rows), rows };
@@ -392,11 +395,9 @@ function place(
 /** Adds a group's nodes to `places`. Returns the walls between them. */
 function placeNodes(at: GroupPlace, partitions: readonly Partition[], places: Place[]): Wall[] {
   const { group, x, y, width, height, r } = at;
-  const { nodes, kind } = group;
-  if (!group.isExpanded) {
-    for (const node of nodes) places[node] = { x, y, r, labelWidth: 0, isHidden: true };
-    return [];
-  }
+  const { nodes, kind, existing = nodes } = group;
+  for (const node of nodes) places[node] = { x, y, r, labelWidth: 0, isHidden: true };
+  if (!group.isExpanded) return [];
   const box = {
     x0: x - width / 2,
     x1: x + width / 2,
@@ -422,7 +423,7 @@ function placeNodes(at: GroupPlace, partitions: readonly Partition[], places: Pl
   const [cellWidth, cellHeight] = [width / columns, (box.y1 - box.y0) / rows];
   // A store leaves space for two lines, its role and its value.
   const radius = kind === "store" ? Math.min(32, cellHeight / 2 - LINE_HEIGHT - 6) : 18;
-  nodes.forEach((node, index) => {
+  existing.forEach((node, index) => {
     places[node] = {
       x: box.x0 + (Math.floor(index / rows) + 0.5) * cellWidth,
       y: box.y0 + (index % rows) * cellHeight + radius + 6,

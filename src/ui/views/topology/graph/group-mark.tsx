@@ -5,6 +5,7 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { crossPath } from "../../../shared/components/glyphs.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { textWidth } from "../../../shared/components/fit-text.ts";
+import { termColor } from "../../../shared/components/term-color.ts";
 import { ClientStack } from "../clients.tsx";
 import { Lines, type Line } from "../label.tsx";
 import { IsFigure, Pressable } from "../pressable.tsx";
@@ -24,6 +25,8 @@ interface Props {
 
 /** More nodes are counted instead of drawn. */
 const MAX_DRAWN_NODES = 9;
+/** The squares of a replica set narrow to this distance before they are counted instead. */
+const MIN_PIP_PITCH = 5;
 
 /** Draws a system or a client group: a mark with its name and captions, or the frame around its nodes. */
 export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: Props): ReactNode {
@@ -60,7 +63,9 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
     ...captions.map(([text]) => text),
   ].filter(Boolean);
   const badges = isBottleneck ? Math.min(1, place.captions) : 0;
-  const lines = captions.slice(0, place.captions - badges);
+  // The replicas of a replica set take precedence over the last caption.
+  const reserved = group.controller !== undefined && state.nodes.length > 0 ? 1 : 0;
+  const lines = captions.slice(0, Math.max(0, place.captions - badges - reserved));
   const hasReplicas = kind === "service" && nodes.length > 1 && badges + lines.length < place.captions;
   const top = r + TITLE_HEIGHT;
   const corner = isExpanded ? { x: width / 2 - 13, y: 13 - height / 2 } : { x: r * 0.8 + 4, y: -r * 0.8 };
@@ -121,7 +126,12 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
           )}
           <Lines lines={lines} y={top + 12 + badges * (LINE_HEIGHT + 2)} />
           {hasReplicas && (
-            <Replicas nodes={state.nodes} y={top + 3 + (badges + lines.length) * LINE_HEIGHT} />
+            <Replicas
+              nodes={state.nodes}
+              max={reserved > 0 ? Math.floor(width / MIN_PIP_PITCH) : MAX_DRAWN_NODES}
+              width={width}
+              y={top + 3 + (badges + lines.length) * LINE_HEIGHT}
+            />
           )}
         </g>
       )}
@@ -151,7 +161,7 @@ export const ICONS: Readonly<Record<CallGroup["kind"], string>> = {
   cache: "M2 -11L-7 2H0L-2 11L7 -2H0Z",
   queue: "M-11 -7H11V7H-11M6 -7V7M1 -7V7M-4 -7V7",
   stream: "M-11 -7H11M-11 0H11M-11 7H11M5 -10V-4M-3 -3V3M2 4V10",
-  controller: "M-6 0A6 6 0 1 1 0 6M-9 -3L-6 0L-3 -3",
+  controller: "M-9 -2A9 9 0 0 1 8 -5M9 -11V-4H2M9 2A9 9 0 0 1 -8 5M-9 11V4H-2",
   store: "M-9 -7a9 4 0 0 0 18 0a9 4 0 0 0 -18 0V7a9 4 0 0 0 18 0V-7",
 };
 
@@ -168,7 +178,7 @@ function Shape({
 }): ReactNode {
   const { nodes, working, blocked } = state;
   if (kind === "clients") return <ClientStack count={users ?? nodes.length} r={r * 0.8} />;
-  const isAll = (status: string): boolean => nodes.length > 0 && nodes.every((one) => one === status);
+  const isAll = (status: string): boolean => nodes.length > 0 && nodes.every((one) => one.status === status);
   const thickness = r > 24 ? 6 : r > 20 ? 4 : 3;
   const ring = r - thickness / 2;
   return (
@@ -188,13 +198,11 @@ function Shape({
           </text>
         </>
       ) : kind === "store" && nodes.length > 1 && nodes.length <= MAX_DRAWN_NODES ? (
-        nodes.map((status, index) => {
+        nodes.map(({ id, status }, index) => {
           const angle = (index / nodes.length) * 2 * Math.PI;
           return (
             <circle
-              // The order of the nodes never changes.
-              // oxlint-disable-next-line react/no-array-index-key
-              key={index}
+              key={id}
               className={`pip ${status}`}
               cx={r * 0.56 * Math.sin(angle)}
               cy={-r * 0.56 * Math.cos(angle)}
@@ -229,19 +237,25 @@ function Queue({ state, place: { y, r, group } }: Pick<Props, "state" | "place">
   );
 }
 
-/** Draws a small square per replica of a service. */
-function Replicas({ nodes, y }: { readonly nodes: GroupState["nodes"]; readonly y: number }): ReactNode {
-  if (nodes.length > MAX_DRAWN_NODES)
-    return <Lines lines={[[pluralize(nodes.length, "replica"), "t2"]]} y={y + 9} />;
-  return nodes.map((status, index) => (
+interface ReplicasProps extends Pick<GroupState, "nodes"> {
+  /** More replicas are counted instead of drawn. */
+  readonly max: number;
+  readonly width: number;
+  readonly y: number;
+}
+
+/** Draws a small square per replica of a service, in the color of its version. Only a ready replica is filled. */
+function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
+  if (nodes.length > max) return <Lines lines={[[pluralize(nodes.length, "replica"), "t2"]]} y={y + 9} />;
+  const pitch = Math.min(12, width / nodes.length);
+  return nodes.map(({ id, status, version }, index) => (
     <rect
-      // The order of the nodes never changes.
-      // oxlint-disable-next-line react/no-array-index-key
-      key={index}
+      key={id}
       className={`pip replica-pip ${status}`}
-      x={(index - nodes.length / 2) * 12 + 1.5}
+      x={(index - nodes.length / 2) * pitch + 1.5}
       y={y}
-      width="9"
+      width={pitch - 3}
+      style={version === undefined ? undefined : { color: termColor(version).fill }}
       height="9"
       rx="2"
     />

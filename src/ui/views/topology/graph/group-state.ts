@@ -8,15 +8,19 @@ import {
   streamLoad,
   utilizationOf,
   type CallGroup,
+  type NodePhase,
+  type NodeStatus,
   type RunData,
   type RunInfo,
 } from "../../../../session/index.ts";
 import { formatMean, formatRate } from "../../../shared/format/time.ts";
-import { describeStopped } from "../../services/data/load-labels.ts";
+import { describeStopped, formatCounts } from "../../services/data/load-labels.ts";
 import { formatSystemLabels, formatWholePercent } from "../../services/data/system-labels.ts";
 import { systemAt } from "../../services/data/system-state.ts";
 import type { LoadNow } from "../../services/data/use-load.ts";
 import type { Line } from "../label.tsx";
+
+type NodeMark = NodeStatus | NonNullable<NodePhase["replica"]> | "ejected" | "leader";
 
 /** What the mark of a group shows at one metrics sample. */
 export interface GroupState {
@@ -27,7 +31,12 @@ export interface GroupState {
   readonly isSaturated: boolean;
   /** The length of its queue, if that is worth showing. */
   readonly queued: number;
-  readonly nodes: readonly ("up" | "down" | "paused" | "ejected" | "leader")[];
+  /** The nodes that exist. `version` counts from 1, and is set if a replica set has several. */
+  readonly nodes: readonly {
+    readonly id: number;
+    readonly status: NodeMark;
+    readonly version: number | undefined;
+  }[];
   /** Most important first. */
   readonly captions: readonly Line[];
   /** The time of the sample, which explains why a count can differ from the exact one in the inspector. */
@@ -50,19 +59,24 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
       nodes: [],
       captions: [["Click to add", "ta"]],
     };
-  const nodes = group.nodes.map((node) => {
-    const status = load.statusOf(node, timeUs);
-    if (status !== "up") return status;
-    return load.isEjected(node, row)
-      ? "ejected"
-      : isActiveLeader(phaseAt(data, node, timeUs))
-        ? "leader"
-        : "up";
-  });
+  const markOf = (node: number): NodeMark => {
+    const phase = phaseAt(data, node, timeUs);
+    if (phase?.status === "down" || phase?.status === "paused") return phase.status;
+    if (phase?.replica !== undefined && phase.replica !== "ready") return phase.replica;
+    return load.isEjected(node, row) ? "ejected" : isActiveLeader(phase) ? "leader" : "up";
+  };
+  const versionOf = (node: number): string | undefined => info.nodes[node]!.slot?.version;
+  const versions = [...new Set(group.nodes.map(versionOf))];
+  const nodes = load.existing(group.nodes, timeUs).map((id) => ({
+    id,
+    status: markOf(id),
+    version: versions.length > 1 ? versions.indexOf(versionOf(id)) + 1 : undefined,
+  }));
+  const byVersion = versions.length > 1 ? formatCounts(nodes.map(({ id }) => versionOf(id))).join(", ") : "";
   const stopped = describeStopped(load, group.nodes, timeUs).map((text): Line => [text, "tf tb"]);
   // The last sample does not describe a node that has stopped or resumed since.
   const isStale = data.samples !== undefined && load.isStale(group.nodes, timeUs);
-  const isDown = nodes.every((status) => status === "down");
+  const isDown = nodes.length > 0 && nodes.every(({ status }) => status === "down");
   const backlog =
     group.kind === "queue"
       ? queueLoad(load, group, row).waiting
@@ -85,6 +99,8 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
       ? stopped
       : [
           ...stopped,
+          ...(nodes.length === 0 ? [["no replicas", "tf tb"] as const] : []),
+          ...(byVersion === "" ? [] : [[byVersion, "t2"] as const]),
           ...(isStale ? [["no current counts", "t3"] as const] : captionsOf(info, data, now, group)),
         ],
   };
@@ -107,6 +123,18 @@ function captionsOf(
       leaders > 1 ? [`${leaders} leaders`, "tf tb"] : [status, leader === undefined ? "tf" : "tl"];
     return [...(status === "" ? [] : [lead]), [pluralize(nodes.length, "node"), "t2"]];
   }
+  if (kind === "controller") {
+    const managed = load.groups.find(({ controller }) => controller === name)!.nodes;
+    const phases = load.existing(managed, timeUs).map((node) => load.replicaPhaseOf(node, timeUs));
+    const [ready, desired] = [
+      phases.filter((one) => one === "ready").length,
+      load.desiredReplicas(managed, timeUs),
+    ];
+    return [
+      [`${ready} ready, ${desired} desired`, ready < desired ? "tc tb" : "t2"],
+      ...formatCounts(phases.filter((one) => one !== "ready")).map((text): Line => [text, "t2"]),
+    ];
+  }
   if (data.samples === undefined) return [];
   if (kind === "clients" && row < 0) return [["Clients", "t2"]];
   if (kind === "clients") {
@@ -123,7 +151,7 @@ function captionsOf(
   }
   if (kind === "load-balancer") {
     const backend = load.group(info.calls.find(({ from }) => from === name)?.to ?? "");
-    const [healthy, all] = [load.serversInUse(name, row), backend?.nodes.length ?? 0];
+    const [healthy, all] = [load.serversInUse(name, row), load.existing(backend?.nodes ?? [], timeUs).length];
     const title = nodes.length > 1 ? `${nodes.length} balancers` : "Load balancer";
     return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} in use`), [title, "t2"]];
   }
@@ -131,7 +159,8 @@ function captionsOf(
   const { rejected, failed, capacity } = load.service(name, row, window);
   const degraded = load.rate(name, "degraded", row, window) ?? 0;
   const { blocked } = utilizationOf(load, name, row, window);
-  const isBlocked = blocked > 0.5 && nodes.every((node) => load.statusOf(node, timeUs) === "up");
+  const isBlocked =
+    blocked > 0.5 && nodes.every((node) => ["up", "stopped"].includes(load.statusOf(node, timeUs)));
   return [
     ...when(rejected, `${formatRate(rejected)} rejected`),
     ...when(failed, `${formatMean(failed)} errors/s`),

@@ -1,0 +1,59 @@
+import { expect, it } from "vitest";
+import { parseScenario } from "../../src/scenario/index.ts";
+import { timeSeriesOf } from "../../src/session/index.ts";
+import { runToEnd } from "./small-run.ts";
+
+/** One replica is replaced every 2 s from 1.5 s, and an old one drains for 1 s. */
+const text = `lightcone: 2
+title: A rollout
+services:
+  shop: { replicas: 2, maxReplicas: 3, serviceTime: 1ms, startupTime: 2s, versions: { v2: { serviceTime: 2ms } } }
+clients:
+  users: { calls: shop, rate: 5/s }
+faults:
+  - { at: 1500ms, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }
+  - { at: 7500ms, scale: shop, to: 3 }
+  - { at: 10500ms, crash: shop-v2-1 }
+run: { until: 11s }
+`;
+
+it("tells a replica that its controller stops from one that crashes", async () => {
+  const { info, data, session } = await runToEnd(text);
+  const statuses = (name: string): string[] => {
+    const phases = data.nodes.phases(info.nodes.findIndex((node) => node.name === name));
+    return [...new Set(phases.map(({ replica, status }) => `${replica} ${status}`))];
+  };
+  expect(statuses("shop1")).toEqual(["ready up", "draining up", "gone stopped"]);
+  expect(statuses("shop3")).toEqual(["gone stopped"]);
+  expect(statuses("shop-v2-1").at(-1)).toBe("unready down");
+  const { nodes } = await session.frame({ event: data.columns.length - 1 });
+  expect(info.nodes.filter((_, id) => nodes[id]!.status === "down")).toMatchObject([{ name: "shop-v2-1" }]);
+  const exported = await (await session.exportRun("perfetto")).content.text();
+  expect(exported.match(/"name":"down"/g)).toHaveLength(1);
+});
+
+it("charts the desired replicas, and the ready replicas of each version", async () => {
+  const { info, data } = await runToEnd(text);
+  const series = ["desired-replicas", "ready-replicas of shop.v1", "ready-replicas of shop.v2", "replicas"];
+  const run = { info, data, computedUs: info.untilUs, done: true };
+  const chart = timeSeriesOf(run, { series, interval: 1e6 }, Infinity);
+  expect(chart.series.map(({ values }) => values)).toEqual([
+    [2, 2, 2, 2, 2, 2, 2, 3, 3, 3, 3],
+    [2, 2, 2, 1, 1, 0, 0, 0, 0, 0, 0],
+    [0, 0, 0, 1, 1, 2, 2, 2, 2, 3, 2],
+    [2, 3, 3, 3, 3, 2, 2, 3, 3, 3, 3],
+  ]);
+});
+
+it.each([
+  ["ready-replicas of shop.v2", undefined],
+  ["throughput of shop.v2", undefined],
+  ["desired-replicas of shop.v2", "`desired-replicas` applies only to whole services"],
+  ["ready-replicas of shop-controller", "`ready-replicas` requires a replica set"],
+])("validates the series %s", (series, problem) => {
+  const parsed = parseScenario(
+    `${text}view: { figure: { kind: time-series, series: [${series}] } }`,
+    "a.yaml",
+  );
+  expect(parsed.ok ? undefined : parsed.error[0]!.problem).toBe(problem);
+});
