@@ -9,7 +9,7 @@ import {
   type Visit,
 } from "./browser.ts";
 import { inspector, openFaults, openInspector, openTab, waitForFingerprint } from "./run-page-steps.ts";
-import { scenarioUrl } from "./scenario-url.ts";
+import { scenarioUrl, shownBranchIncludes, waitForUrlState } from "./scenario-url.ts";
 
 /** From 2 s, one replica is replaced every 4 s, and an old one drains for 3 s. */
 const text = `lightcone: 2
@@ -58,24 +58,34 @@ browserTest.for([
   expect(problems).toEqual([]);
 });
 
-browserTest("charts the replicas, lists the decisions, and scales from the fault menu", async ({ visit }) => {
-  const { page, problems } = await openAt(visit, 19_000_000);
-  await mark(page, /^shop, utilization \d+%, 3 v2/).waitFor();
-  await page.getByText("Replicas of shop").first().waitFor();
-  await openInspector(page, "Selection");
-  await inspector(page).getByRole("heading", { name: "Controller decisions" }).waitFor();
-  expect(await axeFindings(inspector(page))).toEqual([]);
-  await openFaults(mark(page, /^shop, /));
-  await page.getByRole("menuitem", { name: "Scale…" }).click();
-  await page.getByRole("textbox", { name: "replicas" }).fill("5");
-  await page.getByRole("button", { name: "Inject", exact: true }).click();
-  await page
-    .getByText("Injected at 19.000 seconds")
-    .or(page.locator(".timeline [title*='cale shop']"))
-    .first()
-    .waitFor({ state: "attached" });
-  expect(problems).toEqual([]);
-});
+browserTest(
+  "charts the replicas, lists the decisions, and scales and deploys from the fault menu",
+  async ({ visit }) => {
+    const { page, problems } = await openAt(visit, 19_000_000);
+    await mark(page, /^shop, utilization \d+%, 3 v2/).waitFor();
+    await page.getByText("Replicas of shop").first().waitFor();
+    await openInspector(page, "Selection");
+    await inspector(page).getByRole("heading", { name: "Controller decisions" }).waitFor();
+    expect(await axeFindings(inspector(page))).toEqual([]);
+    await openFaults(mark(page, /^shop, /));
+    await page.getByRole("menuitem", { name: "Scale…" }).click();
+    await page.getByRole("textbox", { name: "replicas" }).fill("5");
+    await page.getByRole("button", { name: "Inject", exact: true }).click();
+    await waitForUrlState(page, "the scale fault", (packed) =>
+      shownBranchIncludes(packed, "scale: shop, to: 5"),
+    );
+    await openFaults(mark(page, /^shop, /));
+    await page.getByRole("menuitem", { name: "Deploy…" }).click();
+    await page.getByRole("combobox", { name: "version" }).selectOption("v1");
+    await page.getByRole("combobox", { name: "strategy" }).selectOption("recreate");
+    await page.getByRole("button", { name: "Inject", exact: true }).click();
+    await waitForUrlState(page, "the deploy fault", (packed) =>
+      shownBranchIncludes(packed, "version: v1, recreate: {"),
+    );
+    await screenshot(page, "replica-sets-inspector");
+    expect(problems).toEqual([]);
+  },
+);
 
 browserTest("offers the keys of a replica set in the editor, but not its controller", async ({ visit }) => {
   const { page, problems } = await openAt(visit, 0);

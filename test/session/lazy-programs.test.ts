@@ -45,7 +45,8 @@ describe("a session", () => {
   );
 
   it("loads the controller with a service, when it opens or is edited", async () => {
-    const text = "lightcone: 2\ntitle: Set\nservices: { shop: { maxReplicas: 2 } }\nrun: { until: 1s }\n";
+    const text =
+      "lightcone: 2\ntitle: Set\nservices: { shop: { serviceTime: 1ms, maxReplicas: 2 } }\nrun: { until: 1s }\n";
     expect((await newSession().open({ file: "set.yaml", text })).ok).toBe(true);
     expect(Object.keys(programs)).toEqual(["service", "controller"]);
     const session = newSession();

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { timeSeriesOf } from "../../src/session/index.ts";
+import { loadOf, timeSeriesOf } from "../../src/session/index.ts";
 import { runToEnd } from "./small-run.ts";
 
 /** One replica is replaced every 2 s from 1.5 s, and an old one drains for 1 s. */
@@ -43,6 +43,15 @@ it("charts the desired replicas, and the ready replicas of each version", async 
     [0, 0, 0, 1, 1, 2, 2, 2, 2, 3, 2],
     [2, 3, 3, 3, 3, 2, 2, 3, 3, 3, 3],
   ]);
+});
+
+it("estimates the capacity from the replicas that run at the time", async () => {
+  const { info, data } = await runToEnd(text.replace("5/s", "100/s"));
+  const load = loadOf(info, data);
+  const capacityAt = (timeUs: number): number | undefined =>
+    load.service("shop", load.rowAt(timeUs)).capacity;
+  expect(capacityAt(1_400_000)).toBeCloseTo(2 / 0.001, 0);
+  expect(capacityAt(9_400_000)).toBeCloseTo(2 / 0.002, 0);
 });
 
 it.each([

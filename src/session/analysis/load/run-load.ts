@@ -521,7 +521,7 @@ export class RunLoad {
     const { nodes } = this.group(group)!;
     if (nodes.length === 1) return false;
     const timeUs = this.timeAt(row);
-    const [fromUs, toUs] = this.periodAt(timeUs);
+    const [fromUs, toUs] = this.#steadyPeriodAt(group, timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
     // Every sample of a period asks about the same period, and the answer reads every replica.
@@ -549,6 +549,17 @@ export class RunLoad {
     let [fromUs, toUs] = [0, Infinity];
     for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
       for (const edgeUs of [startUs, endUs])
+        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
+        else toUs = Math.min(toUs, edgeUs);
+    return [fromUs, toUs];
+  }
+
+  /** Returns the part of `periodAt` in which the replicas of a replica set do not change either. */
+  #steadyPeriodAt(group: string, timeUs: number): readonly [fromUs: number, toUs: number] {
+    let [fromUs, toUs] = this.periodAt(timeUs);
+    const { nodes, controller } = this.group(group)!;
+    for (const node of controller === undefined ? [] : nodes)
+      for (const { timeUs: edgeUs } of this.#data.nodes.phases(node))
         if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
         else toUs = Math.min(toUs, edgeUs);
     return [fromUs, toUs];
@@ -665,7 +676,7 @@ export class RunLoad {
       group,
       nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused"),
     );
-    const [fromUs, toUs] = this.periodAt(this.timeAt(row));
+    const [fromUs, toUs] = this.#steadyPeriodAt(group, this.timeAt(row));
     const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];
     const done = (first: number, last: number): number =>
       sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));

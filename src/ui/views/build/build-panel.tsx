@@ -174,8 +174,8 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
   return () => controller.abort();
 }
 
-/** Returns the name of the component under the pointer. */
+/** Returns the name of the component under the pointer. A controller is not one, because it cannot be wired. */
 function groupAt(target: EventTarget | null): string | undefined {
-  const found = target instanceof Element ? target.closest("[data-group]") : null;
+  const found = target instanceof Element ? target.closest("[data-group]:not(.controller)") : null;
   return found instanceof SVGElement ? found.dataset["group"] : undefined;
 }

@@ -84,6 +84,11 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   return [...groups, leaderCommands(name, transferTargets)];
 }
 
+/** Leaves out the reserved nodes that have no replica at the playhead. */
+export function existingNow(nodes: readonly number[]): readonly number[] {
+  return runNow().data?.nodes.existing(nodes, playheadNow().event) ?? nodes;
+}
+
 /** Executes a menu choice: opens its form, or adds its entry to the fault plan. */
 export function chooseFault(choice: FaultChoice): void {
   if ("form" in choice) {
@@ -111,9 +116,7 @@ const MAX_LINKED_REPLICAS = 8;
  */
 export function linkTargets(nodes: readonly NodeInfo[]): Extract<FaultTarget, { kind: "link" }>[] {
   const systems = groupsOf(nodes).filter(isSystem);
-  const existing = (ids: readonly number[]): readonly number[] =>
-    runNow().data?.nodes.existing(ids, playheadNow().event) ?? ids;
-  if (systems.length > 0) return systems.flatMap((system) => pairsOf(existing(system.nodes)));
+  if (systems.length > 0) return systems.flatMap((system) => pairsOf(existingNow(system.nodes)));
   return pairsOf(nodes.flatMap(({ kind }, id) => (kind === "replica" ? [id] : [])));
 }
 

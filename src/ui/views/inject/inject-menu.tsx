@@ -4,10 +4,8 @@ import type { RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
-import { playheadNow } from "../../run/state/playhead-store.ts";
-import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
+import { existingNow, inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
 import { menuItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
 import { menuContainer } from "./menu-container.ts";
@@ -53,7 +51,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
             <Submenu key={name} title={name}>
               {[
                 item(`All of ${name}, or its leader`, { kind: "system", name }),
-                ...nodeItems(runNow().data?.nodes.existing(nodes, playheadNow().event) ?? nodes),
+                ...nodeItems(existingNow(nodes)),
               ]}
             </Submenu>
           ))}

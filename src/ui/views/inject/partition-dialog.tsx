@@ -6,6 +6,7 @@ import { announce } from "../../shared/components/announcer.tsx";
 import { groupsOf, type NodeGroup } from "../../run/data/groups.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
+import { existingNow } from "./choices.ts";
 import { isPartition, partitionYaml, formatPartitionSides, type Sides } from "./partition-sides.ts";
 import { endPartition } from "./partition-store.ts";
 import { Dialog } from "../../shared/components/dialog.tsx";
@@ -71,7 +72,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
         >
           {name}
         </Checkbox>
-        {nodes.slice(0, MAX_LISTED).map(renderNode)}
+        {existingNow(nodes).slice(0, MAX_LISTED).map(renderNode)}
       </div>
     );
   };

@@ -14,8 +14,14 @@ export function KeyEvents(): ReactNode {
   const kinds = narratedKinds(data.keyEvents);
   const listed: KeyEvent[] = [];
   let next = data.keyEvents.next(-1, kinds);
-  for (; next !== undefined && listed.length < MAX_LISTED; next = data.keyEvents.next(next.event, kinds))
+  for (; next !== undefined && listed.length < MAX_LISTED; next = data.keyEvents.next(next.event, kinds)) {
     listed.push(next);
+    // A controller's decision can share its event with the fault that caused it.
+    const fault = data.keyEvents.last(next.event, ["fault"]);
+    const decision = data.keyEvents.last(next.event, ["annotation"]);
+    if (fault?.event === next.event && decision?.event === next.event && kinds.includes("annotation"))
+      listed.splice(-1, 1, fault, decision);
+  }
   if (listed.length === 0) return null;
   const items = listed.map(({ event, timeUs, text }) => ({
     time: formatSeconds(timeUs, data.samples === undefined ? 3 : 1),
@@ -27,7 +33,7 @@ export function KeyEvents(): ReactNode {
   }));
   return (
     <>
-      <h3>{next === undefined ? "Key events" : `First ${MAX_LISTED} key events`}</h3>
+      <h3>{next === undefined ? "Key events" : `First ${listed.length} key events`}</h3>
       <TimedList label="Key events" items={items} />
     </>
   );

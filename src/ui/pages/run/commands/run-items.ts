@@ -23,6 +23,7 @@ import type { SearchItem } from "../../../views/search/search-store.ts";
 import { parseDuration } from "../../../../base/index.ts";
 import {
   choicesFor,
+  existingNow,
   chooseFault,
   inFlightTargets,
   linkTargets,
@@ -64,9 +65,13 @@ export function runItems(): SearchItem[] {
   const { info, data } = runNow();
   if (info === undefined || data === undefined) return [];
   const { event, seenEvent } = playheadNow();
-  const nodes = info.nodes.map(({ name }, node) =>
-    createItem("node", name, formatPhase(data.nodes.at(node, event)), () => select({ kind: "node", node })),
-  );
+  const nodes = data.nodes
+    .existing(info.nodes.keys(), event)
+    .map((node) =>
+      createItem("node", info.nodes[node]!.name, formatPhase(data.nodes.at(node, event)), () =>
+        select({ kind: "node", node }),
+      ),
+    );
   const marks = useBookmarks
     .getState()
     .marks.map((mark) =>
@@ -159,8 +164,8 @@ export function faultItems(): SearchItem[] {
   if (info === undefined || isHidden("changes")) return [];
   const names = info.nodes.map(({ name }) => name);
   const nodesOf = (kind: string): FaultTarget[] =>
-    info.nodes
-      .flatMap((one, node) => (one.kind === kind ? [{ kind: "node" as const, node }] : []))
+    existingNow([...info.nodes.keys()])
+      .flatMap((node) => (info.nodes[node]!.kind === kind ? [{ kind: "node" as const, node }] : []))
       .slice(0, MAX_LISTED_TARGETS);
   const systems = groupsOf(info.nodes).filter(isSystem);
   const targets: FaultTarget[] = [

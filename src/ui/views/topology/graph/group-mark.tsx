@@ -5,7 +5,6 @@ import { useRun } from "../../../run/state/run-store.ts";
 import { crossPath } from "../../../shared/components/glyphs.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { textWidth } from "../../../shared/components/fit-text.ts";
-import { termColor } from "../../../shared/components/term-color.ts";
 import { ClientStack } from "../clients.tsx";
 import { Lines, type Line } from "../label.tsx";
 import { IsFigure, Pressable } from "../pressable.tsx";
@@ -75,6 +74,7 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
     isBottleneck && "bottleneck",
     nodes.length === 0 && "new",
     isExpanded && "expanded",
+    kind === "controller" && kind,
   ];
   return (
     <g className={className.filter(Boolean).join(" ")} data-group={name} transform={`translate(${x} ${y})`}>
@@ -237,6 +237,8 @@ function Queue({ state, place: { y, r, group } }: Pick<Props, "state" | "place">
   );
 }
 
+const VERSION_COLORS = ["var(--ink-2)", "var(--leader)", "var(--ok)", "var(--accent)"];
+
 interface ReplicasProps extends Pick<GroupState, "nodes"> {
   /** More replicas are counted instead of drawn. */
   readonly max: number;
@@ -255,7 +257,7 @@ function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
       x={(index - nodes.length / 2) * pitch + 1.5}
       y={y}
       width={pitch - 3}
-      style={version === undefined ? undefined : { color: termColor(version).fill }}
+      style={{ color: VERSION_COLORS[version % VERSION_COLORS.length] }}
       height="9"
       rx="2"
     />

@@ -31,11 +31,11 @@ export interface GroupState {
   readonly isSaturated: boolean;
   /** The length of its queue, if that is worth showing. */
   readonly queued: number;
-  /** The nodes that exist. `version` counts from 1, and is set if a replica set has several. */
+  /** The nodes that exist. `version` is an index into the versions of a replica set, or else 0. */
   readonly nodes: readonly {
     readonly id: number;
     readonly status: NodeMark;
-    readonly version: number | undefined;
+    readonly version: number;
   }[];
   /** Most important first. */
   readonly captions: readonly Line[];
@@ -70,7 +70,7 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
   const nodes = load.existing(group.nodes, timeUs).map((id) => ({
     id,
     status: markOf(id),
-    version: versions.length > 1 ? versions.indexOf(versionOf(id)) + 1 : undefined,
+    version: versions.indexOf(versionOf(id)),
   }));
   const byVersion = versions.length > 1 ? formatCounts(nodes.map(({ id }) => versionOf(id))).join(", ") : "";
   const stopped = describeStopped(load, group.nodes, timeUs).map((text): Line => [text, "tf tb"]);
@@ -151,7 +151,11 @@ function captionsOf(
   }
   if (kind === "load-balancer") {
     const backend = load.group(info.calls.find(({ from }) => from === name)?.to ?? "");
-    const [healthy, all] = [load.serversInUse(name, row), load.existing(backend?.nodes ?? [], timeUs).length];
+    // A load balancer does not know the replicas that are not ready.
+    const known = backend?.nodes.filter(
+      (node) => (load.replicaPhaseOf(node, load.timeAt(row)) ?? "ready") === "ready",
+    );
+    const [healthy, all] = [load.serversInUse(name, row), known?.length ?? 0];
     const title = nodes.length > 1 ? `${nodes.length} balancers` : "Load balancer";
     return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} in use`), [title, "t2"]];
   }
