@@ -46,8 +46,11 @@ describe("a session", () => {
 
   it("loads the controller with a service, when it opens or is edited", async () => {
     const text =
-      "lightcone: 2\ntitle: Set\nservices: { shop: { serviceTime: 1ms, maxReplicas: 2 } }\nrun: { until: 1s }\n";
-    expect((await newSession().open({ file: "set.yaml", text })).ok).toBe(true);
+      "lightcone: 2\ntitle: Set\nservices: { shop: { serviceTime: 1ms, maxReplicas: 2 } }\nclients: { users: { calls: shop, rate: 1/s } }\nrun: { until: 1s }\n";
+    expect(await newSession().open({ file: "set.yaml", text })).toEqual({
+      ok: true,
+      value: expect.anything(),
+    });
     expect(Object.keys(programs)).toEqual(["service", "controller"]);
     const session = newSession();
     await session.open(source("raft"));

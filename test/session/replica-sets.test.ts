@@ -51,6 +51,8 @@ it("estimates the capacity from the replicas that run at the time", async () => 
   const capacityAt = (timeUs: number): number | undefined =>
     load.service("shop", load.rowAt(timeUs)).capacity;
   expect(capacityAt(1_400_000)).toBeCloseTo(2 / 0.001, 0);
+  // A replica drains.
+  expect(capacityAt(6_400_000)).toBeUndefined();
   expect(capacityAt(9_400_000)).toBeCloseTo(2 / 0.002, 0);
 });
 

@@ -81,6 +81,7 @@ export interface ServiceLoad {
    *
    * - No replica is running.
    * - One replica gets significantly more work than the others, so it would saturate first.
+   * - A running replica of a replica set is not ready.
    * - There is too little data.
    */
   readonly capacity: number | undefined;
@@ -621,7 +622,12 @@ export class RunLoad {
     if (!this.#series.has(group)) return undefined;
     const { nodes } = this.group(group)!;
     const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
-    if (paused.length === nodes.length) return undefined;
+    // The slots of a replica that runs but is not ready are counted, although it gets no requests.
+    const isIdle = (node: number): boolean => {
+      const { status, replica = "ready" } = phaseAt(this.#data, node, this.timeAt(row)) ?? {};
+      return status === "up" && replica !== "ready";
+    };
+    if (paused.length === nodes.length || nodes.some(isIdle)) return undefined;
     const running = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) !== "paused");
     const at = this.#totalsWithout(group, paused);
     const [slots, busyAtEnd] = [at("concurrency", row), at("active", row)];
