@@ -1,7 +1,8 @@
 import { sum, addToGroup, countLeading, formatTime, mean, percentile } from "../../../base/index.ts";
 import { strictestSlo } from "../../../metrics/index.ts";
-import type { FaultSpan, NodeInfo, RunInfo } from "../../api.ts";
-import { phaseAt, type NodeStatus } from "../trace/node-history.ts";
+import type { ReplicaPhase } from "../../../runtime/index.ts";
+import type { FaultSpan, NodeInfo, NodeStatus, RunInfo } from "../../api.ts";
+import { phaseAt } from "../trace/node-history.ts";
 import type { RunData } from "../run-data.ts";
 import { Samples } from "../trace/samples.ts";
 import { Alerts, GroupSeries } from "./alerts.ts";
@@ -80,6 +81,7 @@ export interface ServiceLoad {
    *
    * - No replica is running.
    * - One replica gets significantly more work than the others, so it would saturate first.
+   * - A running replica of a replica set is not ready.
    * - There is too little data.
    */
   readonly capacity: number | undefined;
@@ -453,9 +455,31 @@ export class RunLoad {
     return values;
   }
 
-  /** Returns whether a node is up, paused, or down at a time. */
+  /** Returns whether a node is up, paused, down or stopped at a time. */
   statusOf(node: number, timeUs: number): NodeStatus {
     return phaseAt(this.#data, node, timeUs)?.status ?? "up";
+  }
+
+  /** Returns the phase of a node of a replica set at a time, or undefined for any other node. */
+  replicaPhaseOf(node: number, timeUs: number): ReplicaPhase | undefined {
+    return phaseAt(this.#data, node, timeUs)?.replica;
+  }
+
+  /** Returns the nodes that exist at a time: all but the reserved nodes that have no replica then. */
+  existing(nodes: readonly number[], timeUs: number): number[] {
+    return nodes.filter((node) => this.replicaPhaseOf(node, timeUs) !== "gone");
+  }
+
+  /** Returns the number of replicas that the controllers of some nodes want at a time. */
+  desiredReplicas(nodes: readonly number[], timeUs: number): number {
+    const notes = this.#data.notesOf("desired-replicas");
+    const controllers = new Set(nodes.flatMap((node) => this.#info.nodes[node]!.slot?.controller ?? []));
+    return sum(
+      Array.from(
+        controllers,
+        (id) => notes.findLast((note) => note.node === id && note.timeUs <= timeUs)?.value ?? 0,
+      ),
+    );
   }
 
   /** Returns the time of the latest sample, status change, or role change at or before `timeUs`. */
@@ -473,7 +497,11 @@ export class RunLoad {
     // Find the time of the sample that the UI shows at `timeUs`. That is normally the last sample at or before
     // `timeUs`. If the user is viewing a time before the run's first sample, it is that first sample.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
-    return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
+    return nodes.some((node) => {
+      const [before, now] = [this.statusOf(node, sampleUs), this.statusOf(node, timeUs)];
+      // A replica that has just started has no requests yet.
+      return before !== now && before !== "stopped";
+    });
   }
 
   /** Returns whether a load balancer has a node out of rotation at the time of the sample with index `row`. */
@@ -494,7 +522,7 @@ export class RunLoad {
     const { nodes } = this.group(group)!;
     if (nodes.length === 1) return false;
     const timeUs = this.timeAt(row);
-    const [fromUs, toUs] = this.periodAt(timeUs);
+    const [fromUs, toUs] = this.#steadyPeriodAt(group, timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
     // Every sample of a period asks about the same period, and the answer reads every replica.
@@ -522,6 +550,17 @@ export class RunLoad {
     let [fromUs, toUs] = [0, Infinity];
     for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
       for (const edgeUs of [startUs, endUs])
+        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
+        else toUs = Math.min(toUs, edgeUs);
+    return [fromUs, toUs];
+  }
+
+  /** Returns the part of `periodAt` in which the replicas of a replica set do not change either. */
+  #steadyPeriodAt(group: string, timeUs: number): readonly [fromUs: number, toUs: number] {
+    let [fromUs, toUs] = this.periodAt(timeUs);
+    const { nodes, controller } = this.group(group)!;
+    for (const node of controller === undefined ? [] : nodes)
+      for (const { timeUs: edgeUs } of this.#data.nodes.phases(node))
         if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
         else toUs = Math.min(toUs, edgeUs);
     return [fromUs, toUs];
@@ -583,7 +622,12 @@ export class RunLoad {
     if (!this.#series.has(group)) return undefined;
     const { nodes } = this.group(group)!;
     const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
-    if (paused.length === nodes.length) return undefined;
+    // The slots of a replica that runs but is not ready are counted, although it gets no requests.
+    const isIdle = (node: number): boolean => {
+      const { status, replica = "ready" } = phaseAt(this.#data, node, this.timeAt(row)) ?? {};
+      return status === "up" && replica !== "ready";
+    };
+    if (paused.length === nodes.length || nodes.some(isIdle)) return undefined;
     const running = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) !== "paused");
     const at = this.#totalsWithout(group, paused);
     const [slots, busyAtEnd] = [at("concurrency", row), at("active", row)];
@@ -638,7 +682,7 @@ export class RunLoad {
       group,
       nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused"),
     );
-    const [fromUs, toUs] = this.periodAt(this.timeAt(row));
+    const [fromUs, toUs] = this.#steadyPeriodAt(group, this.timeAt(row));
     const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];
     const done = (first: number, last: number): number =>
       sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));

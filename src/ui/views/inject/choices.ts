@@ -12,6 +12,7 @@ import {
   nodeFaults,
   systemFaults,
   type FaultChoice,
+  replicaSetActions,
 } from "./fault-entries.ts";
 import { openFaultForm, type FaultTarget } from "./fault-menu-store.ts";
 import { edit } from "../../run/engine/run-controller.ts";
@@ -53,6 +54,10 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
       hasRoles,
       atUs,
     );
+    const versions = new Set(
+      nodes.flatMap(({ group, slot }) => (group === target.name && slot ? slot.version : [])),
+    );
+    if (versions.size > 0) return [replicaSetActions(target.name, [...versions], atUs), ...faults];
     return isCache ? [flushCommand(target.name), ...faults] : faults;
   }
   if (target.kind !== "node") return [];
@@ -77,6 +82,11 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
     [];
   const transferTargets = others.slice(0, MAX_TRANSFER_TARGETS).map((node) => node.name);
   return [...groups, leaderCommands(name, transferTargets)];
+}
+
+/** Leaves out the reserved nodes that have no replica at the playhead. */
+export function existingNow(nodes: readonly number[]): readonly number[] {
+  return runNow().data?.nodes.existing(nodes, playheadNow().event) ?? nodes;
 }
 
 /** Executes a menu choice: opens its form, or adds its entry to the fault plan. */
@@ -106,7 +116,7 @@ const MAX_LINKED_REPLICAS = 8;
  */
 export function linkTargets(nodes: readonly NodeInfo[]): Extract<FaultTarget, { kind: "link" }>[] {
   const systems = groupsOf(nodes).filter(isSystem);
-  if (systems.length > 0) return systems.flatMap((system) => pairsOf(system.nodes));
+  if (systems.length > 0) return systems.flatMap((system) => pairsOf(existingNow(system.nodes)));
   return pairsOf(nodes.flatMap(({ kind }, id) => (kind === "replica" ? [id] : [])));
 }
 

@@ -5,7 +5,7 @@ import { formatSeconds } from "../../shared/format/time.ts";
 import { OutlineButton } from "../../shared/components/controls.tsx";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
+import { existingNow, inFlightTargets, linkTargets, MAX_LISTED_TARGETS, chooseFault } from "./choices.ts";
 import { menuItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
 import { menuContainer } from "./menu-container.ts";
@@ -49,7 +49,10 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
           {systems.length === 0 && nodeItems(replicas)}
           {systems.map(({ name, nodes }) => (
             <Submenu key={name} title={name}>
-              {[item(`All of ${name}, or its leader`, { kind: "system", name }), ...nodeItems(nodes)]}
+              {[
+                item(`All of ${name}, or its leader`, { kind: "system", name }),
+                ...nodeItems(existingNow(nodes)),
+              ]}
             </Submenu>
           ))}
           <DropdownMenu.Separator className="menu-line" />
