@@ -1,5 +1,13 @@
 import { err, formatFaultLabel, formatInputError, ok, parseRate, type Result } from "../base/index.ts";
-import { clientGroupsOf, ENGINE, plannedFaults, type Param, type Scenario } from "../scenario/index.ts";
+import {
+  clientGroupsOf,
+  ENGINE,
+  initialReplicasOf,
+  plannedFaults,
+  systemsOf,
+  type Param,
+  type Scenario,
+} from "../scenario/index.ts";
 import { conditionSettings, parseSearchCondition } from "./threshold/condition.ts";
 import { parseRange, type ValueRange } from "./threshold/range.ts";
 import { constantSettings, parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep.ts";
@@ -125,13 +133,17 @@ function toPerSecond(perUs: number): number {
 
 /** Describes each service's capacity as a name and a text, such as `orders` and `3 × 4 slots, maxInFlight 130`. */
 function describeServices({ document }: Scenario): LoadSearchPlan["constants"] {
-  return Object.entries(document.services ?? {}).flatMap(([name, { nodes, options }]) => {
+  return systemsOf(document).flatMap((system) => {
+    const {
+      name,
+      settings: { options },
+    } = system;
     const { concurrency, maxInFlight } = options as {
       readonly concurrency?: number;
       readonly maxInFlight?: unknown;
     };
-    if (concurrency === undefined) return [];
-    const count = typeof nodes === "number" ? nodes : nodes.length;
+    if (name === undefined || concurrency === undefined) return [];
+    const count = initialReplicasOf(system).length;
     return [
       [
         name,

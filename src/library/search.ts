@@ -1,9 +1,11 @@
 /** Library functions that search for violations. */
 import * as z from "zod";
+import { InvalidInputError } from "../base/index.ts";
 import {
   formatScenarioYaml,
   MAX_MODEL_STATES,
   ModelChecker,
+  whyNotCheckable,
   FUZZ_JOBS,
   Fuzzer,
   modelCheckVerdict,
@@ -145,6 +147,9 @@ export async function modelCheck(
   );
   return withScenario(scenario, parsed, function* (source) {
     const loaded = parseSource(source);
+    const problem = whyNotCheckable(loaded);
+    if (problem !== undefined)
+      throw new InvalidInputError([{ file: loaded.file, line: 0, column: 0, problem }]);
     const checker = new ModelChecker(loaded);
     const limits = { states: parsed.maxStates, bytes: loaded.limits.memoryBytes };
     let stopReason;

@@ -130,7 +130,13 @@ export { parseQuantity, settingQuantities, type SettingQuantity } from "./settin
 export { findParamPath, settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
 export { calledReplicas, hasNoStore, historyMismatchOf } from "./topology/stores.ts";
-export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";
+export {
+  callsBetween,
+  clientGroupsOf,
+  initialReplicasOf,
+  isController,
+  systemsOf,
+} from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
 export {

@@ -16,6 +16,7 @@ import { decide, recommend } from "./autoscaler.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
 import { readReplicas } from "./readings.ts";
+import { recovery } from "./recovery.ts";
 import {
   adopt,
   checkProcess,
@@ -40,7 +41,7 @@ const RESYNC_INTERVAL_US = 10_000_000;
 
 /** The options that can remain without effect, each with the evidence that it did. */
 const EVIDENCE = {
-  livenessProbe: "no replica restarted",
+  livenessProbe: "never restarted a replica",
   restartBackoff: "no replica restarted twice",
   replacementDelay: "no replica was replaced",
   terminationGracePeriod: "no replica was killed with requests in flight",
@@ -91,7 +92,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     saveAccounting: (state) => state,
     measureDown: (saved) => measure(saved as ControllerState),
   },
-  recovery: { isAdaptive: () => true },
+  recovery,
   display: {
     kind: "controller",
     describe,
@@ -108,7 +109,6 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
 export const entry = createProgramEntry({
   program: controllerProgram,
   options: replicaSetSchema as never,
-  scaling: { reason: "its decisions depend on the number of replicas" },
   manages: {
     actions: ACTIONS,
     exclusiveKeys: STRATEGY_KEYS,

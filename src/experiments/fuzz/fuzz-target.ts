@@ -2,8 +2,11 @@ import { withoutKeys } from "../../base/index.ts";
 import {
   dataOf,
   formatFlowYaml,
+  initialReplicasOf,
+  isController,
   parseScenario,
   storeCapabilities,
+  systemsOf,
   type Scenario,
 } from "../../scenario/index.ts";
 import { findSkippedChecks } from "../applicable.ts";
@@ -106,7 +109,9 @@ export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
   return {
     preserved,
     ...smallerOf(scenario, preserved, workload),
-    replicas: scenario.replicas,
+    replicas: systemsOf(scenario.document).flatMap((system) =>
+      isController(system) ? [] : initialReplicasOf(system),
+    ),
     hasLeader: storeCapabilities(scenario).hasRoles,
     workload,
     requiredChecks: checks.filter((name) => !skippedChecks.some(([one]) => one === name)),

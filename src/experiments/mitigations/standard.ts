@@ -6,6 +6,7 @@ import {
   DEFAULT_POLICY,
   formatFlowYaml,
   formatPath,
+  initialReplicasOf,
   isSystem,
   Topology,
   valueAtPath,
@@ -298,9 +299,11 @@ function guardedOf(
   );
   const { throughput, capacity: saturated = throughput, nodes = [] } = diagnosis?.bottleneck ?? {};
   // Limits apply to each replica, so idle replicas must not lower those of the saturated ones.
-  const isUneven = kindOf(bottleneck) === "service" && nodes.length < bottleneck.replicas.length;
+  const isUneven = kindOf(bottleneck) === "service" && nodes.length < sizeOf(bottleneck, diagnosis);
   const capacity =
-    saturated !== undefined && isUneven ? (saturated * bottleneck.replicas.length) / nodes.length : saturated;
+    saturated !== undefined && isUneven
+      ? (saturated * sizeOf(bottleneck, diagnosis)) / nodes.length
+      : saturated;
   const isBypassed = kindOf(bottleneck) === "service" && Array.from(sources).some((one) => !isSystem(one));
   // Redeliveries lower a queue's throughput. Without them, it would equal the capacity of its consumer.
   const isConsumer = kindOf(queue) === "queue" && redelivers(queue, diagnosis) && path.length === 2;
@@ -496,10 +499,10 @@ function acquireTimeout({ scenario, path, diagnosis, timeoutUs }: Site): Proposa
 }
 
 /** By Little's law, a queue of this length drains in half of the timeout. */
-function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs }: Site): Proposal {
+function boundedQueue({ system: queue, throughput }: Guarded, { timeoutUs, diagnosis }: Site): Proposal {
   if (!["service", "queue"].includes(kindOf(queue))) return NO_OPTION;
   const { concurrency = 1, queueSize = Infinity, maxLength, maxInFlight = Infinity } = optionsOf(queue);
-  const drained = Math.round((throughput * timeoutUs) / 2e6 / queue.replicas.length);
+  const drained = Math.round((throughput * timeoutUs) / 2e6 / sizeOf(queue, diagnosis));
   const size = drained > 0 ? drained : concurrency;
   const current =
     maxLength ??
@@ -555,7 +558,7 @@ function rateLimit(site: Site): Proposal {
     ["unavailable", "deadlock", "lost-calls"].includes(kind)
   )
     return "no capacity was measured";
-  const isUneven = (diagnosis?.bottleneck?.nodes.length ?? 0) < site.path.at(-1)!.replicas.length;
+  const isUneven = (diagnosis?.bottleneck?.nodes.length ?? 0) < sizeOf(site.path.at(-1)!, diagnosis);
   if (
     isUneven &&
     site.scenario.document.faults.some((fault) => "slow-node" in fault || "reconfigure" in fault)
@@ -567,7 +570,7 @@ function rateLimit(site: Site): Proposal {
     const written = valueAtPath(site.scenario.written, [...queue.optionsAt, "rateLimit"]);
     if (kind === "rate-limit") return PRESENT;
     const key = typeof written === "object" ? "rateLimit.rate" : "rateLimit";
-    const rate = rateOf(queue.replicas.length);
+    const rate = rateOf(sizeOf(queue, diagnosis));
     return changeOption(queue, key, `${rate}/s`, `${rate} req/s${perReplica(queue)}`);
   }
   if (clientCalls.length === 0 || clientCalls.some(({ to }) => to !== queue))
@@ -645,7 +648,7 @@ function failingBackends({ scenario, edges }: Site): Edge[] {
   const topology = new Topology(scenario);
   // Only a crash or a pause names exactly the nodes that it affects.
   const failing = topology.faults.flatMap((fault): readonly Edge["from"][] => {
-    if ("load" in fault) return [];
+    if ("load" in fault || "scale" in fault) return [];
     const nodes = "crash" in fault ? fault.crash : "pause" in fault ? fault.pause : undefined;
     return nodes === undefined ? topology.systems : topology.ownersOf(nodes);
   });
@@ -736,7 +739,7 @@ function leastConnections({ path, edges, diagnosis }: Site): Proposal {
   const service = path.at(-1);
   const saturated = diagnosis?.bottleneck?.nodes.length ?? Infinity;
   const isUneven =
-    service !== undefined && kindOf(service) === "service" && saturated < service.replicas.length;
+    service !== undefined && kindOf(service) === "service" && saturated < sizeOf(service, diagnosis);
   const balancers = edges.flatMap(({ from, to }) =>
     isUneven && to === service && isSystem(from) && kindOf(from) === "load-balancer" ? from : [],
   );
@@ -792,7 +795,7 @@ function moreCapacity(site: Site): Proposal {
   const limits = edges.filter(({ from, to, concurrency }) =>
     kind === "deliveries" && from === path.at(-1)
       ? concurrency?.option === resource
-      : (concurrency?.value ?? Infinity) < 2 * (optionsOf(to).concurrency ?? 1) * to.replicas.length &&
+      : (concurrency?.value ?? Infinity) < 2 * (optionsOf(to).concurrency ?? 1) * sizeOf(to, diagnosis) &&
         path.some((one, index) => one === from && path[index + 1] === to),
   );
   return combine([
@@ -862,13 +865,7 @@ function doubleResource(site: Site): Proposal {
   if (kind !== "work" && kind !== "concurrency")
     return "there is no standard change for this kind of bottleneck";
   // With contention, more concurrency slows every request down.
-  if (contention !== undefined)
-    return typeof bottleneck.settings.nodes === "number"
-      ? {
-          change: `2× replicas${at([bottleneck])}`,
-          set: [setting(bottleneck.nodesAt, 2 * bottleneck.settings.nodes)],
-        }
-      : "replicas that are listed by name cannot be doubled";
+  if (contention !== undefined) return doubleReplicas(scenario, bottleneck);
   const services = path.filter((system) => kindOf(system) === "service");
   const hasCores = services.some((service) => optionsOf(service).cores !== undefined);
   return {
@@ -878,6 +875,24 @@ function doubleResource(site: Site): Proposal {
         doubled(scenario, service, key, optionsOf(service)[key]),
       ),
     ),
+  };
+}
+
+/** Doubles the replicas of a service. For a replica set, that includes its bounds and its `scale` faults. */
+function doubleReplicas({ written, document }: Scenario, service: System): Proposal {
+  const { name, path, nodesAt, settings } = service;
+  if (typeof settings.nodes !== "number" && settings.replicaSet === undefined)
+    return "replicas that are listed by name cannot be doubled";
+  const bounds = [["maxReplicas"], ["autoscale", "minReplicas"]].flatMap((key) => {
+    const value = valueAtPath(written, [...path, ...key]);
+    return typeof value === "number" ? [setting([...path, ...key], 2 * value)] : [];
+  });
+  const faults = document.faults.flatMap((fault, index) =>
+    "scale" in fault && fault.scale === name ? [setting(["faults", index, "to"], 2 * fault.to)] : [],
+  );
+  return {
+    change: `2× replicas${at([service])}`,
+    set: [setting(nodesAt, 2 * initialReplicasOf(service).length), ...bounds, ...faults],
   };
 }
 
@@ -904,7 +919,7 @@ function doubleRateLimits({ written }: Scenario, system: System, paths: readonly
     : { change: `2× rate limit${at([system])}`, set: Array.from(new Map(set)) };
 }
 
-/** Doubles an option of a system, whose current value is `value`, and the values that its `nodeOptions` give it. */
+/** Doubles an option of a system, whose current value is `value`, and the values that its `nodeOptions` and `versions` give it. */
 function doubled(scenario: Scenario, system: System, key: string, value: number | undefined): SweepSet {
   const path = key.split(".");
   const overrides = nodeOptionPaths(scenario, system).flatMap((nodeAt) => {
@@ -917,7 +932,7 @@ function doubled(scenario: Scenario, system: System, key: string, value: number 
   return value === undefined ? overrides : [setting([...system.optionsAt, ...path], 2 * value), ...overrides];
 }
 
-/** Repeats the changes to a system's options in the `nodeOptions` that would override them. */
+/** Repeats the changes to a system's options in the `nodeOptions` and `versions` that would override them. */
 function withNodeOptions({ scenario, edges }: Site, set: SweepSet): SweepSet {
   const copies = Array.from(new Set(edges.map(({ to }) => to))).flatMap((system) => {
     const prefix = `${formatPath(system.optionsAt)}.`;
@@ -936,8 +951,9 @@ function withNodeOptions({ scenario, edges }: Site, set: SweepSet): SweepSet {
 }
 
 function nodeOptionPaths({ written }: Scenario, { path }: System): System["path"][] {
-  const nodesAt = [...path, "nodeOptions"];
-  return Object.keys(valueAtPath(written, nodesAt) ?? {}).map((node) => [...nodesAt, node]);
+  return ["nodeOptions", "versions"].flatMap((key) =>
+    Object.keys(valueAtPath(written, [...path, key]) ?? {}).map((name) => [...path, key, name]),
+  );
 }
 
 /** Sets keys in the policies of some calls. A policy that was omitted keeps its defaults by naming their preset. */
@@ -977,6 +993,12 @@ function setting(path: System["path"], value: unknown): SweepSet[number] {
 function at(owners: readonly Edge["from"][]): string {
   const names = Array.from(new Set(owners.flatMap(({ name }) => name ?? [])));
   return names.length === 0 ? "" : ` at ${formatList(names)}`;
+}
+
+/** Returns the number of replicas that a system had in the diagnosed time. */
+function sizeOf(system: System, diagnosis: Diagnosis | undefined): number {
+  const counts = new Map(Object.entries(diagnosis?.replicas ?? {}));
+  return Math.max(1, counts.get(system.name ?? "") ?? initialReplicasOf(system).length);
 }
 
 const perReplica = ({ replicas }: System): string => (replicas.length > 1 ? " per replica" : "");

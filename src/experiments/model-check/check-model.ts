@@ -1,6 +1,6 @@
 /** Model checks a scenario in one call, with results that are plain data. */
 import { err, groupDigits, ok, type Result } from "../../base/index.ts";
-import { compile, type Scenario } from "../../scenario/index.ts";
+import { compile, systemsOf, type Scenario } from "../../scenario/index.ts";
 import type { CounterexampleStep } from "./counterexample.ts";
 import { monitorsOf } from "./ghost-states.ts";
 import { countInterleavings } from "./interleavings.ts";
@@ -13,9 +13,19 @@ export interface ModelBounds {
   readonly servesClients: boolean;
 }
 
+/** Returns why the model checker cannot run a scenario, or undefined if it can. */
+export function whyNotCheckable({ document }: Scenario): string | undefined {
+  const managed = systemsOf(document).find(({ settings }) => settings.replicaSet !== undefined);
+  return (
+    managed && `"${managed.name!}" is a replica set, but the model checker requires a fixed set of nodes`
+  );
+}
+
 /** Returns the bounds of a scenario, or the reason that there is nothing to model check. */
 export function readModelBounds(scenario: Scenario): Result<ModelBounds, string> {
   const { modelCheck: declared, cluster } = scenario.document;
+  const refusal = whyNotCheckable(scenario);
+  if (refusal !== undefined) return err(`${refusal}.`);
   // The invariants of services are about time and load, which the model checker does not model.
   const isService = cluster === undefined;
   const monitors = monitorsOf(compile(scenario));

@@ -112,6 +112,11 @@ export interface RecoveryCapability<S, O> {
    */
   isAdaptive?(state: S): boolean;
   /**
+   * Describes, as a clause, a change that a controller has begun and not finished, such as a rollout. Until it ends, a
+   * healthy system can still degrade, and a degraded one can still recover.
+   */
+  pendingChange?(state: S): string | undefined;
+  /**
    * Describes the node as part of a plain queueing network, which lets a search end a run as soon as the outcome is
    * established. Returns undefined if the node has anything besides a FIFO queue, light-tailed delays, timeouts and
    * retries, such as a circuit breaker, a cache or periodic pauses. Without this member, runs never end early.

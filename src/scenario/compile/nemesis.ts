@@ -31,8 +31,8 @@ function endOf(nemesis: Nemesis, untilUs: number): number {
 
 /**
  * Generates the faults of a nemesis in sequence, each with a random kind, target and duration. When the nemesis stops,
- * it heals the network and resumes and restarts all nodes. Targets are chosen here, except for the leader, which is
- * resolved when the fault is injected.
+ * it heals the network and resumes and restarts all nodes. Targets are chosen here, except for the leader and the replicas of a
+ * replica set, which are resolved when the fault is injected.
  */
 export function planNemesis(
   nemesis: Nemesis,

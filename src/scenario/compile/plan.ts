@@ -3,7 +3,7 @@ import { RandomStreams } from "../../kernel/index.ts";
 import { planFaults, type PlannedEntry } from "./fault-plan.ts";
 import { planNemesis } from "./nemesis.ts";
 import type { Scenario } from "../scenario.ts";
-import { sparesOf, systemsOf } from "../topology/systems.ts";
+import { initialReplicasOf, isController, sparesOf, systemsOf } from "../topology/systems.ts";
 import { formatFlowYaml } from "../edit/flow-text.ts";
 import { withoutKeys } from "../../base/index.ts";
 
@@ -20,7 +20,7 @@ export interface Plan {
 /**
  * Builds the fault plan. Fault times use the random stream `fault-times`, and the nemesis uses the stream `nemesis`.
  */
-export function planOf({ document, replicas, untilUs }: Scenario, seed: string): Plan {
+export function planOf({ document, untilUs }: Scenario, seed: string): Plan {
   const { faults, nemesis } = document;
   // Create the random streams only if there are faults to plan. A sweep has many short runs, often without faults, for
   // which this setup cost would be significant.
@@ -29,8 +29,20 @@ export function planOf({ document, replicas, untilUs }: Scenario, seed: string):
   return {
     initial: nodes.length === 0 ? [] : [{ atUs: 0, fault: { do: "crash", nodes } }],
     entries: faults.length === 0 ? [] : planFaults(faults, untilUs, streams!.get("fault-times")),
-    drawn: nemesis === undefined ? [] : planNemesis(nemesis, replicas, untilUs, streams!.get("nemesis")),
+    drawn:
+      nemesis === undefined
+        ? []
+        : planNemesis(nemesis, nemesisTargetsOf(document), untilUs, streams!.get("nemesis")),
   };
+}
+
+/** Returns a selector for each initial replica. Those of a replica set select a node that is up when the fault starts. */
+function nemesisTargetsOf(document: Scenario["document"]): string[] {
+  return systemsOf(document)
+    .filter((system) => !isController(system))
+    .flatMap((system) =>
+      initialReplicasOf(system).map((name) => (system.settings.replicaSet ? `${system.name!}.random` : name)),
+    );
 }
 
 /**

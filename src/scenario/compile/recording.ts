@@ -23,6 +23,7 @@ const REQUIRED_NOTES = [
   "fault-end",
   "replica",
   "desired-replicas",
+  "decision",
 ];
 
 /** The claim functions that inspect individual operations. */

@@ -56,5 +56,13 @@ export function expandReplicaSets(sections: Sections): {
       options: replicaSet.options,
     };
   }
+  for (const [name, { program, options }] of Object.entries(services))
+    for (const { system, membership } of programs[program]!.calls(options))
+      if (membership === "sharded" && services[system]?.managedBy !== undefined)
+        problems.push({
+          path: ["services", name, "shuffleShardSize"],
+          atKey: true,
+          problem: `\`shuffleShardSize\` requires a fixed list of backends, but "${system}" is a replica set`,
+        });
   return { values: { ...sections, services }, problems };
 }

@@ -33,6 +33,9 @@ export function withSimulatedValues(
       );
       return isShared ? undefined : deliveriesInFlight(cluster, row.system, untilUs) / units;
     }
+    // The other measurements divide by the estimate's `units`, which cover only the initial replicas.
+    const isResized = nodes.some(({ spec, offered }) => spec.slot?.isInitial === false && offered > 0);
+    if (isResized && [CPU, "maxInFlight", "rateLimit"].includes(resource)) return undefined;
     switch (resource) {
       case CPU: {
         const usedUs = nodes.map(({ cpuUsedUs }) => cpuUsedUs);

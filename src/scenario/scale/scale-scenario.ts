@@ -6,7 +6,7 @@ import { readYaml } from "../parse/yaml-text.ts";
 import { copyFaultLines } from "../compile/fault-lines.ts";
 import type { Scenario } from "../scenario.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
-import { clientGroupsOf } from "../topology/systems.ts";
+import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
 import { findFleets, refusal, sizePathOf, type Fleet } from "./fleets.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import {
@@ -42,17 +42,28 @@ const MODEL_SECTIONS = new Set([
 /** Returns the fleets of a scenario, or an error for each component, fault, metric and claim that does not scale. */
 export function fleetsOf(scenario: Scenario): Result<readonly Fleet[], readonly InputError[]> {
   const { fleets, problems } = findFleets(scenario);
-  const all = [
-    ...problems,
-    ...scenario.metrics.flatMap((metric) => {
-      const reason = whyMetricDoesNotScale(metric, scenario);
-      return reason === undefined ? [] : [refusal(["metrics"], reason, `the metric "${metric.text}"`)];
-    }),
-    ...scenario.claims.flatMap((claim) => {
-      const reason = whyClaimDoesNotScale(claim, scenario);
-      return reason === undefined ? [] : [refusal(["claims"], reason, `the condition "${claim.expect}"`)];
-    }),
-  ];
+  const replicaSets = systemsOf(scenario.document)
+    .filter(({ settings }) => settings.replicaSet !== undefined)
+    .map(({ name, path }) =>
+      refusal(path, "it is a replica set, whose controller acts on single replicas", name),
+    );
+  // The other problems of a replica set, such as its metrics, would only follow from that one.
+  const all =
+    replicaSets.length > 0
+      ? replicaSets
+      : [
+          ...problems,
+          ...scenario.metrics.flatMap((metric) => {
+            const reason = whyMetricDoesNotScale(metric, scenario);
+            return reason === undefined ? [] : [refusal(["metrics"], reason, `the metric "${metric.text}"`)];
+          }),
+          ...scenario.claims.flatMap((claim) => {
+            const reason = whyClaimDoesNotScale(claim, scenario);
+            return reason === undefined
+              ? []
+              : [refusal(["claims"], reason, `the condition "${claim.expect}"`)];
+          }),
+        ];
   return all.length === 0 ? ok(fleets) : err(locate(all, scenario));
 }
 

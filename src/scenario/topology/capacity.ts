@@ -18,7 +18,15 @@ import {
 import { clientPolicies } from "../../workloads/index.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, sparesOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
+import {
+  clientGroupsOf,
+  initialReplicasOf,
+  isController,
+  sparesOf,
+  systemsOf,
+  type ClientGroup,
+  type System,
+} from "./systems.ts";
 import { latencyOf, mayOftenExceed, attemptLimitUs, truncate } from "./timeouts.ts";
 
 /** The lowest and highest value. They differ only if the value depends on a cache's hit ratio, batching, timeouts or the replica. */
@@ -69,31 +77,36 @@ const DISK = "disk";
 export function estimateCapacity(scenario: Scenario): CapacityEstimate {
   const omitted = new Set<string>();
   const [best, worst] = [true, false].map((isBest) => new FlowModel(scenario, isBest, omitted).solve());
-  const resources = systemsOf(scenario.document).flatMap((system): ResourceEstimate[] => {
-    const cases = [best!, worst!].map((flows) => flows.get(system));
-    const loaded = cases.filter((flow) => flow !== undefined && flow.load > 0);
-    const boundsOf = (valueOf: (flow: Flow) => number | undefined, flows = cases): Bounds => {
-      const values = flows.map((flow) => (flow && valueOf(flow)) ?? 0);
-      return [Math.min(...values), Math.max(...values)];
-    };
-    const common = { system: nameOf(system), load: boundsOf(({ load }) => load * 1e6) };
-    if (loaded.length === 0) return [common];
-    const used = new Map(loaded.flatMap((flow) => Array.from(flow!.resources)));
-    const rows = Array.from(used, ([resource, { units, includesWaiting }]): ResourceEstimate => {
-      const utilization = boundsOf(({ resources: own }) => own.get(resource)?.utilization);
-      if (utilization[1] === Infinity)
-        return {
-          ...common,
-          resource,
-          units,
-          whyUnknown: "requests hold it for a time whose mean is infinite",
-        };
-      const demandUs = boundsOf(({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load, loaded);
-      return { ...common, resource, units, includesWaiting, demandUs, utilization };
+  const resources = systemsOf(scenario.document)
+    .filter((system) => !isController(system))
+    .flatMap((system): ResourceEstimate[] => {
+      const cases = [best!, worst!].map((flows) => flows.get(system));
+      const loaded = cases.filter((flow) => flow !== undefined && flow.load > 0);
+      const boundsOf = (valueOf: (flow: Flow) => number | undefined, flows = cases): Bounds => {
+        const values = flows.map((flow) => (flow && valueOf(flow)) ?? 0);
+        return [Math.min(...values), Math.max(...values)];
+      };
+      const common = { system: nameOf(system), load: boundsOf(({ load }) => load * 1e6) };
+      if (loaded.length === 0) return [common];
+      const used = new Map(loaded.flatMap((flow) => Array.from(flow!.resources)));
+      const rows = Array.from(used, ([resource, { units, includesWaiting }]): ResourceEstimate => {
+        const utilization = boundsOf(({ resources: own }) => own.get(resource)?.utilization);
+        if (utilization[1] === Infinity)
+          return {
+            ...common,
+            resource,
+            units,
+            whyUnknown: "requests hold it for a time whose mean is infinite",
+          };
+        const demandUs = boundsOf(
+          ({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load,
+          loaded,
+        );
+        return { ...common, resource, units, includesWaiting, demandUs, utilization };
+      });
+      rows.push(...unmodeledResources(system).map((row) => ({ ...common, ...row })));
+      return rows.length === 0 ? [common] : rows;
     });
-    rows.push(...unmodeledResources(system).map((row) => ({ ...common, ...row })));
-    return rows.length === 0 ? [common] : rows;
-  });
   const busiest = busiestOf(worst!);
   const atBest = busiestOf(best!) ?? busiest;
   const hasUnknown = resources.some((one) => one.resource !== undefined && one.utilization === undefined);
@@ -233,7 +246,10 @@ class FlowModel {
       regions: Object.keys(regions).length > 0,
     });
     document.faults.forEach((fault, index) =>
-      this.#omit(`faults[${index}]`, { load: "load" in fault && !fault.disabled }),
+      this.#omit(`faults[${index}]`, {
+        load: "load" in fault && !fault.disabled,
+        scale: "scale" in fault && !fault.disabled,
+      }),
     );
     const groups = clientGroupsOf(document).map((group) => ({ group, arrivals: this.#arrivalsOf(group) }));
     const closed = groups.filter(({ group }) => settingsOf(group).thinkTime !== undefined);
@@ -378,9 +394,21 @@ class FlowModel {
 
   /** Adds the callees that have not been evaluated to `missing`. The result is valid only if there are none. */
   #demandOf([system, request]: Target, missing: Target[]): Demand {
-    const { program, options, disk, nodeOptions } = system.settings;
+    const { program, options, disk, nodeOptions, managedBy } = system.settings;
     const optionsPath = system.optionsAt.join(".");
-    this.#omit(system.path.join("."), { nodeOptions: Object.keys(nodeOptions).length > 0 });
+    const {
+      autoscale,
+      versions = {},
+      readinessProbe,
+      livenessProbe,
+    } = (managedBy ?? {}) as Readonly<Record<string, object>>;
+    this.#omit(system.path.join("."), {
+      nodeOptions: Object.keys(nodeOptions).length > 0,
+      autoscale,
+      versions: Object.keys(versions).length > 0,
+      readinessProbe,
+      livenessProbe,
+    });
     const cpuUs = cpuBoundsUs(system)[this.#isBestCase ? 0 : 1];
     const event = (): Demand =>
       holding({ ...NO_DEMAND, latencyUs: cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);
@@ -480,12 +508,15 @@ function delay(time: Distribution | undefined): Demand {
 
 /** Returns at least 1, so that a system whose replicas all start later still has a finite utilization. */
 function runningReplicas(system: System): number {
-  return Math.max(1, system.replicas.length - sparesOf(system).length);
+  return Math.max(1, initialReplicasOf(system).length - sparesOf(system).length);
 }
 
 /** Returns the CPU time per event of the fastest and the slowest replica. */
-function cpuBoundsUs({ replicas, settings: { cpuPerEvent } }: System): Bounds {
+function cpuBoundsUs(system: System): Bounds {
+  const { cpuPerEvent } = system.settings;
   if (typeof cpuPerEvent === "number") return [cpuPerEvent, cpuPerEvent];
-  const timesUs = replicas.map((name) => (Object.hasOwn(cpuPerEvent, name) ? cpuPerEvent[name]! : 0));
+  const timesUs = initialReplicasOf(system).map((name) =>
+    Object.hasOwn(cpuPerEvent, name) ? cpuPerEvent[name]! : 0,
+  );
   return [Math.min(...timesUs), Math.max(...timesUs)];
 }

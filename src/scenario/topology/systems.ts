@@ -31,6 +31,16 @@ export function controllerOf(service: string): string {
   return `${service}-controller`;
 }
 
+/** Returns whether a system is the implicit controller of a replica set. */
+export function isController({ program }: System): boolean {
+  return program.controller !== undefined;
+}
+
+/** Returns the replicas of a system without the nodes that a replica set reserves for later. */
+export function initialReplicasOf({ replicas, settings: { replicaSet } }: System): readonly string[] {
+  return replicaSet === undefined ? replicas : replicas.filter((_, at) => replicaSet.slots[at]!.isInitial);
+}
+
 /** Returns the nodes of each version and zone, by selectors such as `shop.v2` and `zone.a`. */
 export function replicaGroupsOf(systems: readonly System[]): ReadonlyMap<string, readonly string[]> {
   const entries = systems.flatMap(({ name, settings }) =>

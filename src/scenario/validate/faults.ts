@@ -1,6 +1,6 @@
 import type * as z from "zod";
 import { formatDuration } from "../../base/index.ts";
-import { SELECTOR_KEYWORDS } from "../../runtime/index.ts";
+import { isRandom, SELECTOR_KEYWORDS } from "../../runtime/index.ts";
 import { systemsSelectedBy, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import {
   countInjections,
@@ -157,7 +157,7 @@ function checkGroups(fault: FaultEntry, path: Path): Diagnostic[] {
   const taken = new Set<string>();
   return fault.partition.flatMap((group, index) => {
     const errorPath = [...path, "partition", index];
-    const shared = group.find((name) => taken.has(name) && name !== "random");
+    const shared = group.find((name) => taken.has(name) && !isRandom(name));
     for (const name of group) taken.add(name);
     if (shared !== undefined)
       return [{ path: errorPath, problem: `"${shared}" is in two groups of the partition`, found: shared }];
@@ -173,17 +173,17 @@ function checkGroups(fault: FaultEntry, path: Path): Diagnostic[] {
 }
 
 /**
- * The node selectors that may be used at both ends of one link, as in `{ from: random, to: random }`, because the two
+ * The node selectors that may be used at both ends of one link, besides `random` and `shop.random`, because the two
  * ends can still be different nodes. Using any other name at both ends is an error.
  */
-const MULTI_NODE_SELECTORS = ["random", "followers", "all", "rest"];
+const MULTI_NODE_SELECTORS = ["followers", "all", "rest"];
 
 function checkLinkEndpoints(fault: FaultEntry, path: Path): Diagnostic[] {
   for (const [key, ends] of Object.entries(fault)) {
     if (!isLink(ends)) continue;
     const names = new Set([...ends.from, ...ends.to]);
     const [name] = names;
-    if (names.size === 1 && !MULTI_NODE_SELECTORS.includes(name!))
+    if (names.size === 1 && !isRandom(name!) && !MULTI_NODE_SELECTORS.includes(name!))
       return [
         {
           path: [...path, key],

@@ -382,6 +382,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     mayStall: addsFaults || mayDelayTimers(system, topology),
     restarts:
       addsFaults ||
+      system.settings.replicaSet !== undefined ||
       scenario.document.nemesis !== undefined ||
       faults.some((fault) =>
         "restart" in fault

@@ -161,6 +161,8 @@ export function maxInFlight(system: System, topology: Topology): number {
   const { network, nemesis } = topology.scenario.document;
   const isDisturbed =
     nemesis !== undefined ||
+    // Probes add requests, and restarts abandon some.
+    topology.systems.some(({ settings }) => settings.replicaSet !== undefined) ||
     topology.faults.some(
       (fault) => !("reconfigure" in fault) || "serviceTime" in fault.to || "policy" in fault.to,
     ) ||

@@ -9,6 +9,9 @@ import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import {
   clientGroupsOf,
+  controllerOf,
+  isController,
+  replicaGroupsOf,
   systemsOf,
   type ClientGroup,
   type System,
@@ -78,6 +81,7 @@ export class Topology {
   /** The entries of `faults` that are not disabled. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
+  readonly #replicaGroups: ReadonlyMap<string, readonly string[]>;
   readonly #options = new Map<System, readonly unknown[]>();
   /** The settings that `reconfigure` faults change, by system or client group. */
   readonly #changed = new Map<Owner, Set<string>>();
@@ -87,6 +91,7 @@ export class Topology {
     const { document, replicaOptions } = scenario;
     this.scenario = scenario;
     this.systems = systemsOf(document);
+    this.#replicaGroups = replicaGroupsOf(this.systems);
     this.groups = clientGroupsOf(document);
     this.faults = document.faults.filter(({ disabled }) => !disabled);
     for (const owner of [...this.systems, ...this.groups])
@@ -144,9 +149,14 @@ export class Topology {
       ...this.systems
         .filter(
           (system) =>
-            !isService(system) && (system.replicas.length > 1 || !programServesClients(system.program)),
+            !isService(system) &&
+            !isController(system) &&
+            (system.replicas.length > 1 || !programServesClients(system.program)),
         )
         .map((system) => [system, system] as const),
+      ...this.systems
+        .filter(({ settings }) => settings.replicaSet !== undefined)
+        .map((system) => [this.systemNamed(controllerOf(system.name!)), system] as const),
       ...this.edges.map(({ from, to }) => [from, to] as const),
       ...this.groups
         .filter(({ discovery }) => discovery !== undefined)
@@ -176,7 +186,7 @@ export class Topology {
     return Array.from(
       new Set(
         selector.flatMap((word): readonly Owner[] => {
-          const members = this.scenario.document.network.regions[word];
+          const members = this.scenario.document.network.regions[word] ?? this.#replicaGroups.get(word);
           if (Array.isArray(members)) return this.ownersOf(members);
           if (word === "clients") return this.groups;
           if (word === "replicas" || SELECTOR_KEYWORDS.includes(word)) return this.systems;

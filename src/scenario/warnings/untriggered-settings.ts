@@ -11,7 +11,7 @@ import {
 } from "../../runtime/index.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
-import { tokenReceivers, type System } from "../topology/systems.ts";
+import { controllerOf, tokenReceivers, type System } from "../topology/systems.ts";
 import { isNeutral, linksOf, optionPath } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
@@ -78,10 +78,23 @@ export function untriggeredSettings(
   };
   const perNodeSettings = (owner: Owner, key: string, byName: object): UntriggeredSetting[] =>
     Object.keys(byName).flatMap((name) => untriggeredOnAll([name], [...owner.path, key, name]));
+  const replicaSetSettings = ({ name, path, settings: { replicaSet } }: System): UntriggeredSetting[] =>
+    replicaSet === undefined
+      ? []
+      : [
+          ...untriggeredOnAll(topology.systemNamed(controllerOf(name!)).replicas, path),
+          ...Object.keys(replicaSet.versions).flatMap((version) =>
+            untriggeredOnAll(
+              replicaSet.slots.flatMap((slot) => (slot.version === version ? slot.name : [])),
+              [...path, "versions", version],
+            ),
+          ),
+        ];
   const settings = [
     ...topology.systems.flatMap((system) => [
       ...untriggeredOnAll(system.replicas, system.optionsAt),
       ...perNodeSettings(system, "nodeOptions", system.settings.nodeOptions),
+      ...replicaSetSettings(system),
     ]),
     ...topology.groups.flatMap((group) => [
       ...untriggeredOnAll(group.clients, group.path),

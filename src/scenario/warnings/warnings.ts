@@ -59,6 +59,7 @@ export function warningsOf(
       ...balancedStore(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
+      ...undeployedVersions(system, scenario),
     ]),
     ...batchWarnings(topology),
     ...coldKeyWarnings(topology),
@@ -200,6 +201,20 @@ function listedSpares(system: System, topology: Topology): string[] {
     );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `healthCheck` to the balancer.");
   });
+}
+
+/** Warns about the versions of a replica set that no fault deploys. A disabled fault or a parameter may be meant to. */
+function undeployedVersions({ name, path, settings }: System, { document, params }: Scenario): string[] {
+  if (params.some((param) => /^faults\b.*\bversion$/.test(param.path))) return [];
+  const deployed = document.faults.flatMap((fault) =>
+    "deploy" in fault && fault.deploy === name ? fault.version : [],
+  );
+  return Object.keys(settings.replicaSet?.versions ?? {})
+    .filter((version) => !deployed.includes(version))
+    .map(
+      (version) =>
+        `\`${formatPath([...path, "versions", version])}\` has no effect: no \`deploy\` fault rolls it out.`,
+    );
 }
 
 /** Warns about a system that sends the same compare-and-set to a store more than once. */

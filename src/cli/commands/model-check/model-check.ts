@@ -9,6 +9,7 @@ import {
   ModelChecker,
   modelCheckVerdict,
   resultRecordOf,
+  whyNotCheckable,
   type ModelCheckEnd,
   type ModelCheckResult,
   type Property,
@@ -68,6 +69,8 @@ async function runModelCheck(name: string, options: ModelCheckFlags): Promise<Ex
   const { json = false, out, set, timeLimit } = options;
   const opened = await startUp(() => openScenario(name, set));
   if (!opened.ok) return printInputErrors(opened.error, json);
+  const problem = whyNotCheckable(opened.value.scenario);
+  if (problem !== undefined) return printInputErrors([{ file: name, line: 0, column: 0, problem }], json);
   const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const timeLimitMs = timeUs === undefined ? undefined : timeUs.value / 1000;

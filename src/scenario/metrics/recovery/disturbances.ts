@@ -69,6 +69,7 @@ export interface Disturbance {
    * load change that does not come from `faults`, such as a change in a client's `rate` curve.
    */
   readonly key: string | undefined;
+  /** `scale` and `deploy` faults have the kind `reconfigure`. */
   readonly kind: Fault["do"];
   /**
    * The fault as defined in the scenario. Undefined for a load change that does not come from `faults`, such as a
@@ -240,7 +241,7 @@ function derive(cluster: Cluster): Derived {
     ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS_FAULTS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean =>
-    fault!.fault.do === "load" || fault!.fault.do === "reconfigure";
+    ["load", "reconfigure", "scale", "deploy"].includes(fault!.fault.do);
   const spares = started.find((note) => isInitialCrash(note, cluster));
   const sparePeriods = spares === undefined ? [] : faultPeriods(cluster, notes, [spares], endsUs);
   const faultNotes = started.filter(
@@ -343,7 +344,7 @@ export function scheduledFaults({
  * a slowdown.
  */
 export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
-  if (kind === "load" || kind === "reconfigure") return later.do === kind;
+  if (kind === "load" || kind === "reconfigure") return later.do === (fault?.do ?? kind);
   if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
   if (kind === "restart") return later.do === "crash";
   if (kind === "admin") return later.do === kind && isRepair(later, cluster);
@@ -552,20 +553,24 @@ interface Step {
 function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
   return notes.flatMap(({ fault: note, value: id, timeUs }) => {
     const { fault, nodes: targets } = note!;
+    const common = { cause: `${id}`, id, kind: "reconfigure", fromUs: timeUs, toUs: timeUs } as const;
+    if (fault.do === "scale" || fault.do === "deploy") {
+      const replicas = nodes.filter(({ spec }) => spec.group === fault.system);
+      // A rollback undoes a deployment. No `scale` restores an earlier state, because an autoscaler can act in between.
+      const value = fault.do === "deploy" ? fault.version : `${fault.replicas} by fault ${id}`;
+      const initial = replicas[0]!.spec.slot!.version;
+      return replicas.map((node): Step => ({ ...common, node: node.id, setting: fault.do, initial, value }));
+    }
     if (fault.do !== "reconfigure") return [];
     return targets.flatMap((node) =>
       Object.entries(fault.settings)
         .filter(([setting]) => nodes[node]!.program.config?.reconfigurable?.includes(setting))
         .map(([setting, value]) => ({
-          cause: `${id}`,
-          id,
-          kind: "reconfigure" as const,
+          ...common,
           node,
           setting,
           initial: JSON.stringify((nodes[node]!.spec.options as Record<string, unknown>)[setting]),
           value: JSON.stringify(value),
-          fromUs: timeUs,
-          toUs: timeUs,
           isUnapplied: isUnapplied(nodes[node]!, id, setting),
         })),
     );

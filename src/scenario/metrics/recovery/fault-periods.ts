@@ -94,7 +94,7 @@ export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
  *
  * @param notes - The run's log of notable events, such as fault starts and node status changes.
  * @param faults - The faults to examine, each given as the element of `notes` that records its start. The caller must
- *   filter out `load`, `reconfigure` and repairs such as `restart`.
+ *   filter out changes such as `load`, and repairs such as `restart`.
  * @param endsUs - The time at which each fault expires or is ended by a `heal`, by fault ID.
  */
 export function faultPeriods(
@@ -367,6 +367,9 @@ function findEnds(
     if (note.fault === undefined) return;
     indexes.set(note, index);
     const { fault, commands = [] } = note.fault;
+    // A node of a replica set is not up after a repair if it has no replica, or until that replica has started.
+    if (fault.do === "restart" || fault.do === "resume")
+      for (const id of note.fault.nodes) if (nodes[id]!.spec.slot !== undefined) add(`${fault.do} ${id}`);
     if (fault.do === "admin") for (const command of commands) add(`admin ${fault.request} ${command.join()}`);
   });
   return (note, target) => {
@@ -376,7 +379,11 @@ function findEnds(
       return index === undefined ? Infinity : notes[index]!.timeUs;
     };
     const { fault } = note.fault!;
-    if (fault.do === "crash" || fault.do === "pause") return nextUs(`up ${target![0]}`);
+    if (fault.do === "crash" || fault.do === "pause")
+      return Math.min(
+        nextUs(`up ${target![0]}`),
+        nextUs(`${fault.do === "crash" ? "restart" : "resume"} ${target![0]}`),
+      );
     if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
     if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;
     if (fault.do !== "admin") return Infinity;

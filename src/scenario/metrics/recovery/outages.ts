@@ -103,12 +103,17 @@ function possibleOperations({ spec }: Node): string[] {
     .flatMap((operation) => (operation === "update" ? ["read", operation] : operation));
 }
 
-/** Returns the names of the client groups and systems in each connected component of the call graph. */
+/**
+ * Returns the names of the client groups and systems in each connected component of the call graph. A controller
+ * belongs to the component of its service.
+ */
 export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
   const neighbors = new Map(nodes.map((node) => [nameOf(node), new Set<string>()]));
   const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
+  const controllerOf = ({ spec: { slot } }: Node): Call[] =>
+    slot === undefined ? [] : [{ system: nameOf(nodes[slot.controller]!) }];
   for (const node of nodes)
-    for (const { system } of outgoingCalls(node, nodes)) {
+    for (const { system } of [...outgoingCalls(node, nodes), ...controllerOf(node)]) {
       // A client that does not name a system to call sends to all replicas. The whole call graph is then a single
       // connected component.
       if (system === "" || nameOf(node) === "" || !neighbors.has(system)) return [everything];

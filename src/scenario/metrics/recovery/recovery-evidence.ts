@@ -223,7 +223,9 @@ function collectEvidence(
   for (const id of faults.filter(applies).flatMap(idsOf)) elsewhere.delete(id);
   const next =
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
+  const change = toUs >= cluster.nowUs ? pendingChange(cluster, names) : undefined;
   const delayed =
+    change ??
     latentCooldown(cluster, names, toUs - faultEndUs) ??
     // After a `slow-link` fault has ended, look for messages that it delayed and that have not arrived yet. They will
     // add to the load, so the fault's full effect may still be ahead.
@@ -285,7 +287,7 @@ function collectEvidence(
         : effects.hasLastingFault
           ? maskOf(cluster, names, groups, faultEndUs, toUs)
           : undefined,
-    outages: next === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
+    outages: (next ?? change) === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances, relief };
 }
@@ -402,7 +404,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const event =
     kind === "load"
       ? `the load change of ${names}`
-      : `"${[kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
+      : `"${[fault?.do ?? kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
   const endEvent =
     kind === "restart"
       ? `${names} started`
@@ -1129,7 +1131,7 @@ export function pendingReaction(
   // Check for a mechanism that blocks traffic, such as an open circuit breaker, before checking for pending timers. The
   // mechanism directly explains why the system has not recovered. A long-pending timer, such as the TTL of a queued
   // message, may be a result of the outage rather than its cause.
-  const cooldown = pendingCooldown(cluster, observedUs, names);
+  const cooldown = pendingChange(cluster, names) ?? pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
   // Look for a long-pending timer that could still bring about a recovery when it fires. A request timeout qualifies
   // only if the request started before the fault ended: the fault may have lost the request, so its caller is blocked
@@ -1140,6 +1142,20 @@ export function pendingReaction(
     (sinceUs, name) => sinceUs <= (name === "timeout" ? faultEndUs : faultEndUs + observedUs / 2),
   );
   return timer === undefined ? delayedMessage(cluster, faultEndUs, names) : `${timer} ${MAY_BE_UNRELATED}`;
+}
+
+/** Describes a change that a running controller has not finished, such as a rollout. */
+function pendingChange({ nodes }: Cluster, names: ReadonlySet<string> | undefined): string | undefined {
+  return nodesIn(nodes, names).flatMap(
+    ({ status, program, state }) => (status === "up" && program.recovery?.pendingChange?.(state)) || [],
+  )[0];
+}
+
+/** Returns whether a controller is waiting to act, as an autoscaler does during its stabilization window. */
+export function isControllerWaiting(cluster: Cluster, names: ReadonlySet<string>): boolean {
+  return nodesIn(cluster.nodes, names).some(
+    ({ id, program }) => program.controller !== undefined && countdownsAt(cluster, id).length > 0,
+  );
 }
 
 /**

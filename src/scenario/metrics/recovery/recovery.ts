@@ -53,6 +53,7 @@ import {
   clientGroups,
   faultEndIn,
   hangingCalls,
+  isControllerWaiting,
   laterRateChange,
   MAY_BE_UNRELATED,
   pendingTimer,
@@ -781,6 +782,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       evidence.hasUnusedFault ||
       unconfirmedRequests(evidence) !== undefined ||
       pendingAction !== undefined ||
+      isControllerWaiting(cluster, evidence.names) ||
       laterRateChange(cluster, evidence) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||

@@ -2,7 +2,7 @@
  * Tests a suspected feedback loop by experiment. A control run has the same scenario, seed and faults, but no repeats or
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
-import { reachable, sum } from "../../../../base/index.ts";
+import { reachable, sum, withoutKeys } from "../../../../base/index.ts";
 import type { Cluster, ClusterSpec, Mechanism, NodeId, Suppression } from "../../../../runtime/index.ts";
 import { createControl } from "../control-run.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
@@ -25,6 +25,7 @@ import {
 } from "./demand.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 import { withoutLimits, type Resource } from "./relief.ts";
+import { PHASE_NOTES, type Span } from "./replica-history.ts";
 
 /** The state of a bottleneck in a control run, during the diagnosed time span. */
 export interface Counterfactual {
@@ -65,26 +66,40 @@ export class ControlRuns {
     this.#options = options;
   }
 
-  /** Simulates a control run until `toUs`. Returns its measurements, or the reason why it did not finish. */
-  measure(suppression: Suppression, toUs: number): MeasuredSystem | Stop {
+  /** Simulates a control run until the end of `span`. Returns its measurements, or the reason why it did not finish. */
+  measure(suppression: Suppression, span: Span): MeasuredSystem | Stop {
     const { mechanisms, callees, fromUs } = suppression;
     const key = JSON.stringify([mechanisms, fromUs, Array.from(callees).sort((a, b) => a - b)]);
-    return this.#simulate(key, NAMES[mechanisms[0]!], { ...this.#cluster.spec, suppression }, toUs);
+    return this.#simulate(key, NAMES[mechanisms[0]!], { ...this.#cluster.spec, suppression }, span);
   }
 
   /** Like `measure`, for a run without the limits on some resources. Undefined if these cannot be lifted. */
-  measureUnlimited(resources: readonly Resource[], toUs: number): MeasuredSystem | Stop | undefined {
+  measureUnlimited(resources: readonly Resource[], span: Span): MeasuredSystem | Stop | undefined {
     const spec = withoutLimits(this.#cluster, resources);
     const key = JSON.stringify(resources.map(({ system, kind, resource }) => [system.name, kind, resource]));
-    return spec && this.#simulate(key, "the bottleneck", spec, toUs);
+    return spec && this.#simulate(key, "the bottleneck", spec, span);
   }
 
-  #simulate(key: string, omitted: string, spec: ClusterSpec, toUs: number): MeasuredSystem | Stop {
-    const control = this.#runs.get(key) ?? createControl(this.#cluster, { ...spec, sampling: "all" });
+  /** Like `measure`, for a run in which the controller of a replica set sends no probes. */
+  measureUnprobed({ name, reserved }: Component, span: Span): MeasuredSystem | Stop {
+    const { spec } = this.#cluster;
+    const id = reserved[0]!.spec.slot!.controller;
+    const options = withoutKeys(spec.nodes[id]!.options as Record<string, unknown>, [
+      "startupProbe",
+      "readinessProbe",
+      "livenessProbe",
+    ]);
+    const nodes = spec.nodes.with(id, { ...spec.nodes[id]!, options });
+    return this.#simulate(`probes of ${name}`, "probes", { ...spec, nodes }, span);
+  }
+
+  #simulate(key: string, omitted: string, spec: ClusterSpec, span: Span): MeasuredSystem | Stop {
+    const control =
+      this.#runs.get(key) ?? createControl(this.#cluster, { ...spec, sampling: "all" }, PHASE_NOTES);
     this.#runs.set(key, control);
     return (
-      runExtra(`control run without ${omitted}`, control, this.#options, toUs) ??
-      new MeasuredSystem(control, this.#part)
+      runExtra(`control run without ${omitted}`, control, this.#options, span.toUs) ??
+      new MeasuredSystem(control, this.#part, span)
     );
   }
 
@@ -104,20 +119,29 @@ export class ControlRuns {
     const { toUs } = evidence.window;
     const system = this.measure(
       { mechanisms: [mechanism], callees: idsOf(calleesAround(limit)), fromUs },
-      toUs,
+      evidence.window,
     );
     if ("reason" in system) return system;
     const path = limit.path.map(({ name }) => system.components.find((one) => one.name === name)!);
     const whole = system.window(evidence.window.fromUs, toUs)!;
     // The retries that were already waiting for their backoff are still sent.
     const window = fromUs === 0 ? whole : (system.window((3 * fromUs + toUs) / 4, toUs) ?? whole);
-    const found = { ...examine(limit, path, { ...evidence, window, hasDeadlock: false }, capacity), fromUs };
+    // A replica set can have other replicas in the control run.
+    const isWholeSet =
+      limit.nodes[0]!.spec.slot !== undefined && limit.nodes.length === limit.path.at(-1)!.nodes.length;
+    const own = isWholeSet ? { ...limit, nodes: path.at(-1)!.nodes } : limit;
+    const scaled =
+      isWholeSet && capacity !== undefined ? capacity * (own.nodes.length / limit.nodes.length) : capacity;
+    const found = { ...examine(own, path, { ...evidence, window, hasDeadlock: false }, scaled), fromUs };
     // The backlog can favor other endpoints than the new requests, so their rates cannot be compared.
     if (found.outcome === "overloaded" && fromUs > 0 && hasDifferentEndpoints(limit.nodes))
       return { ...found, outcome: "saturated" };
-    return found.outcome === "fits" && fitsByFailing(found, path.at(-1)!, capacity)
-      ? { ...found, outcome: "fails" }
-      : found;
+    const isFailing = found.outcome === "fits" && fitsByFailing(found, path.at(-1)!, scaled);
+    return {
+      ...found,
+      ...(isFailing && { outcome: "fails" }),
+      ...(found.nodes.length === own.nodes.length && { nodes: limit.nodes }),
+    };
   }
 }
 
@@ -128,7 +152,7 @@ const NAMES: Readonly<Record<Mechanism, string>> = {
 };
 
 export function idsOf(components: readonly Component[]): Set<NodeId> {
-  return new Set(components.flatMap(({ nodes }) => nodes.map(({ id }) => id)));
+  return new Set(components.flatMap(({ reserved }) => reserved.map(({ id }) => id)));
 }
 
 /**

@@ -72,6 +72,8 @@ import {
   type LoadWindow,
 } from "./load-window.ts";
 import type { Resource } from "./relief.ts";
+import { phaseSpansOf, startedIn } from "./replica-history.ts";
+import { withRestarts } from "./restarts.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {
@@ -99,6 +101,8 @@ export interface Diagnosis {
   readonly loop: FeedbackLoop;
   /** The client groups and systems whose retries add to the load on the bottleneck. */
   readonly retrying: readonly string[];
+  /** The number of replicas that each replica set had in the time span. Absent if there is no replica set. */
+  readonly replicas?: Readonly<Record<string, number>>;
   /** The diagnoses of further bottlenecks in the same time span. `detail` mentions them. */
   readonly others?: readonly Diagnosis[];
 }
@@ -164,9 +168,23 @@ export function diagnose(
       : combine([first, ...rest.filter(({ loop, path }) => loop !== "none" || path.length > 0)]);
   const hasDuplicates =
     cluster.spec.network.defaults.duplicate > 0 && found?.bottleneck?.offered !== undefined;
-  return hasDuplicates
+  const noted = hasDuplicates
     ? { ...found, detail: `${found.detail} The load includes the requests that the network duplicates.` }
     : found;
+  return noted && cluster.members.size > 0 ? withReplicas(noted, cluster) : noted;
+}
+
+function withReplicas(found: Diagnosis, cluster: Cluster): Diagnosis {
+  const started = Array.from(startedIn(phaseSpansOf(cluster), found), (id) => cluster.nodes[id]!.spec.group);
+  const counts = Array.from(
+    cluster.members.keys(),
+    (name) => [name, started.filter((one) => one === name).length] as const,
+  );
+  return {
+    ...found,
+    replicas: Object.fromEntries(counts),
+    ...(found.others && { others: found.others.map((one) => withReplicas(one, cluster)) }),
+  };
 }
 
 /**
@@ -241,12 +259,20 @@ function diagnosePart(
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
   const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
-  const settled = secondHalf(Math.max(firstStartUs, lastChangeUs, recoveredUs), endUs);
+  const stableUs = (Math.max(firstStartUs, lastChangeUs, recoveredUs) + endUs) / 2;
+  // Capacities cannot be averaged across a change in the number of replicas.
+  const resize = system.phases.findLast(
+    ({ isResize, fromUs }) => isResize && fromUs < endUs - 2 * MIN_FINAL_US,
+  );
+  const settled =
+    (resize && resize.fromUs > stableUs ? secondHalf(resize.fromUs, endUs) : undefined) ??
+    system.window(stableUs, endUs);
   const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
+  const atFinal = final === undefined ? system : system.during(final);
   const ending = system.window(untilUs - MIN_FINAL_US, untilUs);
   const finalQueues = ending && findQueues(system.components, ending).map(({ name }) => name);
   const endsIdle = endUs < untilUs - MIN_FINAL_US && finalQueues?.length === 0;
-  const services = system.components.filter(({ kind }) => kind === "service");
+  const services = atFinal.components.filter(({ kind }) => kind === "service");
   const hasUtilization = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
   const isSampled = hasUtilization && (cluster.spec.summedFleets ?? []).length === 0;
   const evidenceOf = (window: LoadWindow): Evidence => ({
@@ -258,13 +284,15 @@ function diagnosePart(
     hasDeadlock: deadlock !== undefined,
     loss: cluster.spec.network.defaults.loss,
   });
-  const examine = (window: LoadWindow | undefined): Diagnosis | undefined => {
-    if (window === undefined || !isSampled) return undefined;
+  const examine = (whole: LoadWindow | undefined): Diagnosis | undefined => {
+    if (whole === undefined || !isSampled) return undefined;
+    const window = whole.toUs === final?.toUs ? whole : withoutResizes(system, whole);
     const evidence = evidenceOf(window);
     const before = baselineOf(system, faults, window);
-    const queues = findQueues(system.components, window).slice(0, MAX_QUEUES);
+    const current = system.during(window);
+    const queues = findQueues(current.components, window).slice(0, MAX_QUEUES);
     const all = bottlenecksAt(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
-    return combine(withCauseFirst(all, system, window, controls));
+    return withRestarts(combine(withCauseFirst(all, current, window, controls)), current, evidence, controls);
   };
   const examineBefore = (event: string, window: LoadWindow | undefined): Diagnosis | undefined => {
     const one = examine(window);
@@ -312,9 +340,9 @@ function diagnosePart(
     during ??
     examine(final) ??
     (final && isSampled
-      ? (explainHiddenOverload(system, evidenceOf(final), controls) ??
-        explainFlapping(system, evidenceOf(final)) ??
-        explainRecurringEjections(system, evidenceOf(final), controls))
+      ? (explainHiddenOverload(atFinal, evidenceOf(final), controls) ??
+        explainFlapping(atFinal, evidenceOf(final)) ??
+        explainRecurringEjections(atFinal, evidenceOf(final), controls))
       : undefined);
   const endsDown = atEnd === undefined && system.components.some(isDown);
   const endsInFault =
@@ -345,7 +373,7 @@ function diagnosePart(
             ),
         ]));
   if (found !== undefined || !hasServices(cluster.nodes))
-    return found && final ? withOtherCauses(found, system, evidenceOf(final), controls) : found;
+    return found && final ? withOtherCauses(found, atFinal, evidenceOf(final), controls) : found;
   if (final === undefined)
     return {
       headline: "Bottleneck unknown",
@@ -357,12 +385,12 @@ function diagnosePart(
       loop: "unknown",
       retrying: [],
     };
-  const ejected = describeEjected(system.components, evidenceOf(final));
-  const ejecting = system.components.find((one) => keepsEjected(one, evidenceOf(final)));
+  const ejected = describeEjected(atFinal.components, evidenceOf(final));
+  const ejecting = atFinal.components.find((one) => keepsEjected(one, evidenceOf(final)));
   const rest = !isSampled
     ? undefined
     : ejecting === undefined
-      ? explainIntermittent(system, evidenceOf(final), controls)
+      ? explainIntermittent(atFinal, evidenceOf(final), controls)
       : explainHealthCheckLoad(ejecting, evidenceOf(final));
   if (rest !== undefined) return rest;
   const completed = series.map(({ byEnd }) => sumBins(byEnd, final.fromUs, final.toUs));
@@ -393,7 +421,10 @@ function diagnosePart(
   const sender = groups.find(({ nodes }) => nodes.some((node) => saturatedDevice(node, final) === "network"));
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
-      ? findBurst(services, system.window(0, untilUs)!)
+      ? findBurst(
+          system.components.filter(({ kind }) => kind === "service"),
+          system.window(0, untilUs)!,
+        )
       : undefined;
   return {
     headline: !isSampled
@@ -498,6 +529,18 @@ function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow |
   return hasCollapsed(found, earlier) ? found : undefined;
 }
 
+/** Returns the longest part of a window in which no replica joins or leaves a replica set. */
+function withoutResizes(system: MeasuredSystem, whole: LoadWindow): LoadWindow {
+  const resizesUs = system.phases
+    .filter(({ isResize, fromUs }) => isResize && fromUs > whole.fromUs && fromUs <= whole.toUs)
+    .map(({ fromUs }) => fromUs);
+  if (resizesUs.length === 0) return whole;
+  const [longest] = [whole.fromUs, ...resizesUs]
+    .map((fromUs, at) => ({ fromUs, toUs: (resizesUs[at] ?? whole.toUs + 1) - 1 }))
+    .sort((a, b) => b.toUs - b.fromUs - (a.toUs - a.fromUs));
+  return system.window(longest!.fromUs, longest!.toUs) ?? whole;
+}
+
 /** Returns the later cycles of a fault that repeats until the end. One phase would misstate the load or capacity. */
 function cyclesOfFault(
   system: MeasuredSystem,
@@ -520,17 +563,23 @@ function affects({ nodes }: Disturbance, { path }: Diagnosis, components: readon
   return nodes.length === 0 || nodes.some((id) => ids.has(id));
 }
 
-function isDown({ nodes }: Component): boolean {
-  return nodes.every(({ status }) => status !== "up");
+function isDown({ reserved }: Component): boolean {
+  return reserved.every(({ status }) => status !== "up");
 }
 
-/** Names the servers that end the run down or paused. */
+/** Names the servers that end the run down, paused or unready, and the replica sets that have no started replica. */
 function describeStopped(components: readonly Component[]): string | undefined {
   const names = components.flatMap((one) => {
-    const stopped = one.nodes.filter(({ isReplica, status }) => isReplica && status !== "up");
+    const nodes = one.reserved.filter(
+      ({ phase }) => phase !== "gone" && phase !== "starting" && phase !== "draining",
+    );
+    if (nodes.length === 0) return one.name;
+    const stopped = nodes.filter(
+      ({ isReplica, status, phase = "ready" }) => isReplica && (status !== "up" || phase !== "ready"),
+    );
     if (stopped.length === 0) return [];
-    const isFew = stopped.length < Math.min(MAX_NAMED + 1, one.nodes.length);
-    return isFew ? stopped.map(({ name }) => name) : labelOf(one, stopped);
+    const isFew = stopped.length < Math.min(MAX_NAMED + 1, nodes.length);
+    return isFew ? stopped.map(({ name }) => name) : labelOf({ ...one, nodes }, stopped);
   });
   if (names.length === 0) return undefined;
   return `${formatList(names, names.length === 2 ? " and " : ", ")} ${names.length === 1 ? "is" : "are"} unavailable`;
@@ -599,7 +648,7 @@ function withCauseFirst(
   const failed = failureRatio(components, window);
   if (all.length < 2 || failed < 2 * MARGIN) return all;
   const gainOf = (one: Diagnosis): number | undefined => {
-    const control = one.bottleneck && controls.measureUnlimited([resourceOf(one, components)], window.toUs);
+    const control = one.bottleneck && controls.measureUnlimited([resourceOf(one, components)], window);
     if (control === undefined || "reason" in control) return undefined;
     return failed - failureRatio(control.components, control.window(window.fromUs, window.toUs)!);
   };
@@ -644,7 +693,7 @@ function explainHiddenOverload(
   if (!hasBreaker || (!hasAsync && ok! - degraded! >= (1 - MARGIN) * started!)) return undefined;
   const control = controls.measure(
     { mechanisms: ["breakers", "repeats"], callees: idsOf(components), fromUs: 0 },
-    toUs,
+    evidence.window,
   );
   if ("reason" in control) return undefined;
   const window = control.window(fromUs, toUs)!;
@@ -728,7 +777,7 @@ function explainRecurringEjections(
   if (keepsEjected(balancer!, { window, active })) return undefined;
   const control = controls.measure(
     { mechanisms: ["ejections"], callees: idsOf([service]), fromUs: 0 },
-    window.toUs,
+    window,
   );
   if ("reason" in control) return undefined;
   const relieved = weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
@@ -791,7 +840,7 @@ function explainIntermittent(
   const { name, nodes } = service;
   const utilization = utilizationOf(nodes, window);
   const kind = ownUtilization(nodes, window) > utilization / 2 ? "work" : "concurrency";
-  const control = controls.measureUnlimited([{ system: service, kind }], window.toUs);
+  const control = controls.measureUnlimited([{ system: service, kind }], window);
   if (control === undefined || "reason" in control) return undefined;
   const relieved = weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
   if (1 - relieved > (1 - succeeded) / 2) return undefined;
@@ -826,7 +875,7 @@ function withOtherCauses(
   if ((isMild && failures < MIN_FAILURES) || found.bottleneck === undefined) return found;
   const resources = [found, ...(found.others ?? [])].map((one) => resourceOf(one, components));
   const control =
-    found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, found.toUs) : undefined;
+    found.toUs === evidence.window.toUs ? controls.measureUnlimited(resources, evidence.window) : undefined;
   if (control === undefined || "reason" in control) {
     if (isMild) return found;
     // A diagnosis that says "unavailable" has named its own systems already.
@@ -935,7 +984,8 @@ function describeLateWithoutLimits(
     { system: components.find(({ name }) => name === path.at(-1)!.name)!, kind, resource },
   ];
   const { fromUs, toUs } = evidence.window;
-  const control = resources.length > MAX_BOTTLENECKS ? undefined : controls.measureUnlimited(resources, toUs);
+  const control =
+    resources.length > MAX_BOTTLENECKS ? undefined : controls.measureUnlimited(resources, evidence.window);
   if (control === undefined || "reason" in control) return undefined;
   const window = control.window(fromUs, toUs)!;
   const next = nextLimit(control, { ...evidence, window });
@@ -1122,7 +1172,8 @@ function keepsEjected(
 ): boolean {
   if (kind !== "load-balancer" || nodes.some(({ status }) => status !== "up")) return false;
   const running = callees[0]!.nodes.filter(
-    ({ id, status }) => status === "up" && !active.some((one) => one.nodes.includes(id)),
+    ({ id, status, phase = "ready" }) =>
+      status === "up" && phase === "ready" && !active.some((one) => one.nodes.includes(id)),
   );
   return window.mean(nodes, "healthy") < 0.5 * running.length * nodes.length;
 }

@@ -11,13 +11,14 @@ import { isAsync, ratio, type Component, type LoadWindow } from "./load-window.t
 
 /**
  * What sustains the saturation. `abandoned-work` is an overload in which most responses arrive after their caller has
- * timed out. `none` is a plain overload, a backlog that drains, a deadlock or an unavailable dependency.
+ * timed out. `probes` are those of a replica set. `none` is a plain overload, a backlog that drains, a deadlock or an unavailable dependency.
  */
 export type FeedbackLoop =
   | RepeatKind
   | "cache-misses"
   | "contention"
   | "ejections"
+  | "probes"
   | "abandoned-work"
   | "none"
   | "unknown";

@@ -3,12 +3,16 @@ import { groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
 import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
+import { phaseSpansOf, startedIn, type PhaseSpan, type Span } from "./replica-history.ts";
 
 /** A system or a client group. */
 export interface Component {
   readonly name: string;
   readonly kind: NonNullable<Node["program"]["display"]["kind"]> | "clients";
+  /** For a replica set, the replicas that had started in the measured time, or else its first node. Never empty. */
   readonly nodes: readonly Node[];
+  /** `nodes`, and the other nodes that a replica set has reserved. */
+  readonly reserved: readonly Node[];
   readonly callees: Component[];
   readonly callers: Component[];
 }
@@ -16,23 +20,45 @@ export interface Component {
 /** The call graph and the samples of a run. */
 export class MeasuredSystem {
   readonly components: readonly Component[];
+  readonly phases: readonly PhaseSpan[];
+  readonly #cluster: Cluster;
+  readonly #part: ReadonlySet<NodeId> | undefined;
   readonly #samples: readonly Sample[];
   readonly #series: Series;
 
-  /** @param part - The IDs of the nodes to cover. Default: all. */
-  constructor({ nodes, samples, spec }: Cluster, part?: ReadonlySet<NodeId>) {
-    const covered = nodes.filter(({ id }) => part?.has(id) !== false);
+  /**
+   * @param part - The IDs of the nodes to cover. Default: all but controllers.
+   * @param span - The time whose replicas make up the components. Default: the whole run.
+   */
+  constructor(
+    cluster: Cluster,
+    part?: ReadonlySet<NodeId>,
+    span: Span = { fromUs: 0, toUs: cluster.spec.untilUs },
+  ) {
+    const { nodes, samples, spec } = cluster;
+    this.#cluster = cluster;
+    this.#part = part;
+    this.phases = phaseSpansOf(cluster);
+    const started = startedIn(this.phases, span);
+    const replicasIn = (members: readonly Node[]): readonly Node[] => {
+      const own = members.filter((node) => node.spec.slot === undefined || started.has(node.id));
+      return own.length > 0 ? own : members.slice(0, 1);
+    };
+    const covered = nodes.filter(
+      ({ id, program }) => part?.has(id) !== false && program.controller === undefined,
+    );
     const groups = groupBy(covered, (node) => node.spec.group ?? UNNAMED[node.spec.kind]);
     this.components = Array.from(groups, ([name, members]) => ({
       name,
       kind: members[0]!.isReplica ? (members[0]!.program.display.kind ?? "store") : "clients",
-      nodes: members,
+      nodes: replicasIn(members),
+      reserved: members,
       callees: [],
       callers: [],
     }));
     const byName = new Map(this.components.map((one) => [one.name, one]));
     for (const caller of this.components) {
-      const first = caller.nodes[0]!;
+      const first = caller.reserved[0]!;
       const names = first.isReplica
         ? callsOf(first).flatMap(({ system, probability }) => (probability === 0 ? [] : system))
         : [first.spec.calls ?? UNNAMED.replica];
@@ -52,6 +78,11 @@ export class MeasuredSystem {
         return arrived.length > 0 ? arrived : samples.columnsOf(id, name);
       },
     };
+  }
+
+  /** Returns the system with only those replicas of its replica sets that had started in a time span. */
+  during(span: Span): MeasuredSystem {
+    return this.phases.length === 0 ? this : new MeasuredSystem(this.#cluster, this.#part, span);
   }
 
   /** Returns the samples of a time span, or undefined if there are too few to average. */

@@ -32,7 +32,7 @@ export function withoutLimits(cluster: Cluster, resources: readonly Resource[]):
   const faults = [...cluster.spec.faults];
   for (const one of resources) {
     const lifted = new Set<string>();
-    for (const { id, spec } of one.system.nodes) {
+    for (const { id, spec } of one.system.reserved) {
       const options = unlimitedOptions(one, spec);
       if (options === undefined) return undefined;
       for (const key of Object.keys(options)) lifted.add(key);
@@ -45,7 +45,7 @@ export function withoutLimits(cluster: Cluster, resources: readonly Resource[]):
     for (const [at, { fault, ...planned }] of faults.entries()) {
       if (fault.do !== "reconfigure" || !Object.keys(fault.settings).some((key) => lifted.has(key))) continue;
       if (fault.nodes.some(isRandom)) return undefined;
-      const isOwn = resolveNodes(cluster, fault.nodes).map((node) => one.system.nodes.includes(node));
+      const isOwn = resolveNodes(cluster, fault.nodes).map((node) => one.system.reserved.includes(node));
       if (!isOwn.includes(true)) continue;
       if (isOwn.includes(false)) return undefined;
       const settings = Object.fromEntries(Object.entries(fault.settings).filter(([key]) => !lifted.has(key)));

@@ -1,0 +1,47 @@
+/** Tells the recovery analysis what a controller can still change. */
+import { pow } from "../../base/index.ts";
+import type { Program } from "../../runtime/index.ts";
+import type { ControllerState, Replica } from "./state.ts";
+
+export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
+  isAdaptive: () => true,
+  pendingChange,
+  countdowns({ options: { autoscale, system }, history: { recommendations }, desired, readUs }) {
+    if (autoscale === undefined || desired <= autoscale.minReplicas) return [];
+    if (autoscale.behavior?.scaleDown.selectPolicy === "disabled") return [];
+    const lower = recommendations[recommendations.findLastIndex(({ replicas }) => replicas >= desired) + 1];
+    if (lower === undefined) return [];
+    const elapsedUs = readUs - lower.atUs + autoscale.interval;
+    return [{ name: `end of the stabilization window, after which it shrinks "${system}"`, elapsedUs }];
+  },
+};
+
+function pendingChange(state: ControllerState): string | undefined {
+  const { options, desired, version, history } = state;
+  const { system, maxReplicas, restartBackoff, autoscale } = options;
+  const replicas = Array.from(state.replicas.values()).filter(({ phase }) => phase !== "draining");
+  // Once the backoff has stopped growing, a restart loop only repeats itself.
+  const isLooping = ({ restarts }: Replica): boolean =>
+    restarts > 2 &&
+    (restartBackoff.initialBackoff === 0 ||
+      restartBackoff.initialBackoff * pow(2, Math.min(restarts - 2, 50)) >= restartBackoff.maxBackoff);
+  const settling = replicas.filter((one) => !isLooping(one));
+  const recommended = history.recommendations.at(-1)?.replicas ?? desired;
+  if (replicas.some(({ process }) => process === "failed"))
+    return `a failed replica of "${system}" has yet to be replaced`;
+  if (settling.some(({ phase }) => phase === "restarting")) return `a replica of "${system}" is restarting`;
+  if (state.isRollingOut && !state.isPaused && !replicas.some(isLooping))
+    return `the rollout of ${version} to "${system}" is in progress`;
+  if (
+    settling.some(({ phase, process, isGateOpen }) =>
+      phase === "starting" ? isGateOpen : process === "booting",
+    )
+  )
+    return `a replica of "${system}" is starting`;
+  const canGrow =
+    autoscale !== undefined && autoscale.behavior?.scaleUp.selectPolicy !== "disabled" && desired > 0;
+  if (canGrow && desired < Math.min(maxReplicas, Math.max(recommended, autoscale.minReplicas)))
+    return `the autoscaler of "${system}" wants more replicas`;
+  if (state.unpublished.length > 0) return `the callers of "${system}" have yet to learn of a change`;
+  return undefined;
+}

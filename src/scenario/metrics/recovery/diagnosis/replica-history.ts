@@ -1,0 +1,66 @@
+/** Reads from a run's notes which replicas of its replica sets existed at which time. */
+import { valuesOf } from "../../../../base/index.ts";
+import type { Cluster, NodeId, ReplicaPhase } from "../../../../runtime/index.ts";
+
+/** In microseconds. */
+export interface Span {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** The time that a replica spends in one phase other than `gone`. `toUs` is Infinity if the phase has not ended. */
+export interface PhaseSpan extends Span {
+  readonly node: NodeId;
+  readonly phase: ReplicaPhase;
+  /** The controller's reason for restarting the replica or marking it unready, such as "3 liveness probes failed". */
+  readonly reason: string | undefined;
+  /** Whether the replica joins or leaves its service with this phase. */
+  readonly isResize: boolean;
+}
+
+/** The notes that a run must record for `phaseSpansOf`, apart from the reasons. */
+export const PHASE_NOTES: ReadonlySet<string> = new Set(["replica"]);
+
+/** Returns the phases of all replicas, in the order of their start. */
+export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
+  const spans: (PhaseSpan & { toUs: number })[] = nodes
+    .filter(({ spec }) => spec.slot?.isInitial)
+    .map(({ id }) => ({
+      node: id,
+      phase: "ready",
+      fromUs: 0,
+      toUs: Infinity,
+      reason: undefined,
+      isResize: false,
+    }));
+  if (nodes.every(({ spec }) => spec.slot === undefined)) return spans;
+  const latest = new Map(spans.map((span) => [span.node, span]));
+  valuesOf(notes).forEach(({ kind, node, text, timeUs, event }, index, all) => {
+    if (kind !== "replica") return;
+    const [phase, before, previous] = [text as ReplicaPhase, latest.get(node), all[index - 1]];
+    if (before !== undefined) before.toUs = Math.min(before.toUs, timeUs);
+    if (phase === "gone") return;
+    const isExplained =
+      (phase === "restarting" || phase === "unready") &&
+      previous?.kind === "decision" &&
+      previous.event === event;
+    const reason = isExplained ? previous.text.slice(previous.text.indexOf(": ") + 2) : undefined;
+    const isResize = phase === "draining" || (phase === "ready" && before?.phase === "starting");
+    spans.push({ node, phase, fromUs: timeUs, toUs: Infinity, reason, isResize });
+    latest.set(node, spans.at(-1)!);
+  });
+  return spans;
+}
+
+/** Returns the nodes whose replicas were past their start at some time of `span`. */
+export function startedIn(phases: readonly PhaseSpan[], span: Span): ReadonlySet<NodeId> {
+  return new Set(
+    phases.filter((one) => one.phase !== "starting" && shareOf(one, span) > 0).map(({ node }) => node),
+  );
+}
+
+/** Returns the fraction of `whole` that `span` covers. */
+export function shareOf(span: Span, whole: Span): number {
+  const overlapUs = Math.min(span.toUs, whole.toUs) - Math.max(span.fromUs, whole.fromUs);
+  return Math.max(0, overlapUs) / (whole.toUs - whole.fromUs);
+}

@@ -1,0 +1,79 @@
+/** Explains the failures of a replica set whose controller keeps restarting replicas or marking them unready. */
+import { capitalize, formatNumber, formatPercent, groupBy, pluralize, sum } from "../../../../base/index.ts";
+import { admittedWhenBusy, requiredByFailingClients, type Evidence } from "./bottleneck.ts";
+import { idsOf, successRatio, weightedSuccessRatio, type ControlRuns } from "./counterfactual.ts";
+import { MARGIN } from "./demand.ts";
+import type { Diagnosis } from "./diagnosis.ts";
+import type { MeasuredSystem } from "./load-window.ts";
+import { shareOf, type PhaseSpan } from "./replica-history.ts";
+
+/**
+ * Adds restarts and failed probes to a diagnosis. They replace it if most of the failures do not occur in a control run
+ * without probes.
+ *
+ * @param found - The diagnosis of the queues in the same time span, if there is one.
+ */
+export function withRestarts(
+  found: Diagnosis | undefined,
+  { components, phases }: MeasuredSystem,
+  { window, isFinal }: Evidence,
+  controls: ControlRuns,
+): Diagnosis | undefined {
+  if (phases.length === 0) return found;
+  const meanOf = (spans: readonly PhaseSpan[]): number => sum(spans.map((one) => shareOf(one, window)));
+  const [worst] = Array.from(requiredByFailingClients(components, window), (service) => {
+    const ids = idsOf([service]);
+    const own = phases.filter(({ node, phase }) => ids.has(node) && phase !== "draining");
+    const removed = own.filter(({ reason }) => reason !== undefined);
+    return { service, own, removed, share: meanOf(removed) / meanOf(own) };
+  })
+    .filter(({ share }) => share >= MARGIN)
+    .sort((a, b) => b.share - a.share);
+  if (worst === undefined) return found;
+  const { service, own, removed } = worst;
+  const [main] = Array.from(groupBy(removed, ({ reason }) => reason).values()).sort(
+    (a, b) => meanOf(b) - meanOf(a),
+  );
+  const { phase, reason } = main![0]!;
+  const restarted = removed.filter((one) => one.phase === "restarting" && one.fromUs < window.toUs);
+  const isLoop = new Set(restarted.map(({ node }) => node)).size < restarted.length;
+  const cause = phase === "unready" ? "failed readiness probes" : isLoop ? "a restart loop" : "restarts";
+  const verb = !isFinal ? "kept" : cause === "a restart loop" ? "keeps" : "keep";
+  const clause = `${cause} ${verb} replicas of ${service.name} unavailable`;
+  const ready = meanOf(own.filter((one) => one.phase === "ready"));
+  const control = reason!.includes("probe") ? controls.measureUnprobed(service, window) : undefined;
+  const succeeded = successRatio(components, window) ?? 1;
+  const relieved =
+    control === undefined || "reason" in control
+      ? undefined
+      : weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
+  const isCause = relieved !== undefined && 1 - relieved <= (1 - succeeded) / 2;
+  const detail = [
+    `On average, ${formatNumber(ready)} of ${formatNumber(meanOf(own))} replicas ${isFinal ? "are" : "were"} ready.`,
+    phase === "unready"
+      ? `The controller marked replicas unready because ${reason!}.`
+      : `The controller restarted a replica ${pluralize(restarted.length, "time")}, mostly because ${reason!}.`,
+    ...(relieved === undefined
+      ? []
+      : [
+          `In a control run without probes, ${formatPercent(relieved, 0)} of the requests succeed instead of ${formatPercent(succeeded, 0)}.`,
+        ]),
+  ].join(" ");
+  if (found?.bottleneck !== undefined && !isCause)
+    return {
+      ...found,
+      headline: `${found.headline}; in addition, ${clause}`,
+      detail: `${found.detail} ${detail}`,
+    };
+  return {
+    headline: capitalize(clause),
+    detail,
+    fromUs: window.fromUs,
+    toUs: window.toUs,
+    isOngoing: isFinal,
+    path: [service.name],
+    admitted: admittedWhenBusy(service, window),
+    loop: isCause ? "probes" : "unknown",
+    retrying: [],
+  };
+}

@@ -1,0 +1,205 @@
+import { describe, expect, it } from "vitest";
+import { formatInputError, valuesOf } from "../../src/base/index.ts";
+import { fuzzTargetOf, readModelBounds } from "../../src/experiments/index.ts";
+import { standardMitigations } from "../../src/experiments/mitigations/standard.ts";
+import {
+  createRun,
+  estimateCapacity,
+  fleetsOf,
+  untriggeredSettings,
+  warningsOf,
+} from "../../src/scenario/index.ts";
+import { open } from "../scenario/open.ts";
+import { textOf, type Setup } from "./scenario.ts";
+
+/** Each replica serves 2 requests per second. */
+const SHOP = "replicas: 2, concurrency: 1, serviceTime: 500ms";
+const users = (rate: number): string => `calls: shop, rate: ${rate}/s, arrivals: constant`;
+
+function scenarioOf(keys: string, setup: Partial<Setup> = {}) {
+  return open(textOf({ shop: `${SHOP}, ${keys}`, users: users(1), until: "60s", ...setup }));
+}
+
+function analyze(keys: string, setup: Partial<Setup>) {
+  const scenario = scenarioOf(keys, setup);
+  const run = createRun(scenario);
+  run.advance();
+  return { scenario, cluster: run.cluster, ...run.result({ diagnoses: true }) };
+}
+
+describe("the recovery verdict of a replica set", () => {
+  it.each([
+    [
+      "startupTime: 50s, versions: { v2: { errorRate: 50% } }",
+      "deploy: shop, version: v2",
+      "the rollout of v2",
+      "not-recovered",
+    ],
+    [
+      "startupTime: 50s, versions: { v2: {} }",
+      "deploy: shop, version: v2, recreate: {}",
+      "the rollout of v2",
+      "recovered",
+    ],
+    ["replacementDelay: 50s", "crash: [shop1, shop2]", "has yet to be replaced", "recovered"],
+    ["startupTime: 50s", "crash: shop, for: 1s", "is starting", "recovered"],
+  ])("waits for the controller with %s and %s", (keys, fault, pending, later) => {
+    const verdictAt = (until: string) => analyze(keys, { faults: `{ at: 25s, ${fault} }`, until }).recovery;
+    expect(verdictAt("50s")).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining(pending),
+    });
+    expect(verdictAt("500s")!.kind).toBe(later);
+  });
+
+  it("is not `recovered` if the autoscaler will shrink the service below the load", () => {
+    const verdictAt = (until: string) =>
+      analyze("maxReplicas: 2, autoscale: { target: 300% }", {
+        users: users(2.5),
+        faults: "{ at: 10s, slow-node: shop1, factor: 1.1, for: 1s }",
+        until,
+      }).recovery!.kind;
+    expect([verdictAt("25s"), verdictAt("50s"), verdictAt("900s")]).not.toContain("recovered");
+  });
+
+  it("ends a crash at its `restart`, although the reserved nodes stay down", () => {
+    const { recovery } = analyze("maxReplicas: 4", {
+      faults: "{ at: 20s, crash: shop }, { at: 30s, restart: shop }",
+    });
+    expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 30e6 });
+    expect(recovery).not.toHaveProperty("hasLastingFault");
+  });
+
+  it("measures from the rollback of a bad version", () => {
+    const { recovery } = analyze("startupTime: 5s, versions: { v2: { errorRate: 100% } }", {
+      faults: "{ at: 20s, deploy: shop, version: v2 }, { at: 40s, deploy: shop, version: v1 }",
+      until: "100s",
+    });
+    expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 40e6 });
+  });
+});
+
+describe("the diagnosis of a replica set", () => {
+  it.each([
+    ["maxReplicas: 8", "scale: shop, to: 1", 1, 2],
+    ["maxReplicas: 8", "scale: shop, to: 3", 3, 6],
+    ["versions: { v2: { serviceTime: 250ms } }", "deploy: shop, version: v2", 2, 8],
+  ])("measures the replicas that exist with %s and %s", (keys, fault, replicas, capacity) => {
+    const { diagnosis } = analyze(keys, { users: users(12), faults: `{ at: 5s, ${fault} }`, until: "100s" });
+    expect(diagnosis).toMatchObject({
+      headline: "The load exceeds the capacity of shop",
+      replicas: { shop: replicas },
+    });
+    expect(diagnosis!.bottleneck!.nodes).toHaveLength(replicas);
+    expect(diagnosis!.bottleneck!.capacity).toBeCloseTo(capacity, 0);
+  });
+
+  it("does not call reserved nodes unavailable", () => {
+    const { diagnosis } = analyze("maxReplicas: 8, errorRate: 100%", {});
+    expect(diagnosis!.headline).toBe("No bottleneck, but the error rate of shop is 100%");
+  });
+
+  it.each([
+    ["livenessProbe", "A restart loop keeps replicas of shop unavailable"],
+    ["readinessProbe", "Failed readiness probes keep replicas of shop unavailable"],
+  ])("names a %s whose timeout is below the service time", (probe, headline) => {
+    const { diagnosis } = analyze(`${probe}: { timeout: 100ms, interval: 2s }`, { until: "100s" });
+    expect(diagnosis).toMatchObject({ headline, loop: "probes", path: ["shop"] });
+  });
+});
+
+describe("the static analyses of a replica set", () => {
+  it("estimates the capacity of the initial replicas", () => {
+    const { resources, omitted } = estimateCapacity(
+      scenarioOf("maxReplicas: 8, autoscale: { target: 70% }, versions: { v2: {} }", {
+        faults: "{ at: 1s, scale: shop, to: 3 }",
+      }),
+    );
+    expect(resources).toMatchObject([{ system: "shop", units: 2 }]);
+    expect(resources[0]!.utilization![1]).toBeCloseTo(0.25);
+    expect(omitted).toEqual(["faults[0].scale", "services.shop.autoscale", "services.shop.versions"]);
+  });
+
+  it("warns only about the version that no fault deploys", () => {
+    const scenario = scenarioOf("zones: [a, b], livenessProbe: {}, versions: { v2: {}, v3: {} }", {
+      faults:
+        "{ at: 1s, deploy: shop, version: v2 }, { at: 2s, isolate: shop-controller }, { at: 3s, isolate: zone.a }, { at: 4s, pause: shop.v2 }",
+    });
+    expect(warningsOf(scenario)).toEqual([
+      "`services.shop.versions.v3` has no effect: no `deploy` fault rolls it out.",
+    ]);
+  });
+
+  it("reports untriggered settings at the paths of the service and its versions", () => {
+    const { scenario, cluster } = analyze("replacementDelay: 1min, versions: { v2: { queueSize: 50 } }", {
+      faults: "{ at: 10s, deploy: shop, version: v2 }",
+    });
+    expect(untriggeredSettings(scenario, cluster, []).map(({ setting }) => setting)).toEqual([
+      "services.shop.replacementDelay",
+      "services.shop.versions.v2.queueSize",
+      "clients.users.policy.timeout",
+    ]);
+  });
+
+  it("rejects shuffle sharding", () => {
+    expect(() =>
+      scenarioOf("maxReplicas: 4", {
+        others: "lb: { program: load-balancer, calls: shop, shuffleShardSize: 2 }",
+      }),
+    ).toThrow('requires a fixed list of backends, but "shop" is a replica set');
+  });
+
+  it("refuses scaled runs and model checking", () => {
+    const scenario = scenarioOf("maxReplicas: 4", {
+      faults: "{ at: 1s, scale: shop, to: 3 }",
+      metrics: ["replicas max"],
+    });
+    const fleets = fleetsOf(scenario);
+    expect(!fleets.ok && fleets.error.map(formatInputError)).toEqual([
+      expect.stringContaining("shop does not scale: it is a replica set"),
+    ]);
+    expect(readModelBounds(scenario)).toMatchObject({ error: expect.stringContaining("is a replica set") });
+  });
+});
+
+describe("experiments on a replica set", () => {
+  it("lets the nemesis hit the replicas that exist after a rollout", () => {
+    const text = textOf({
+      shop: `${SHOP}, maxReplicas: 20, versions: { v2: {} }`,
+      faults: "{ at: 1s, deploy: shop, version: v2 }",
+      until: "60s",
+    });
+    const run = createRun(open(`${text}\nnemesis: { kinds: [crash], from: 10s, every: 5s, for: 1s }`));
+    run.advance();
+    const hit = valuesOf(run.cluster.notes).flatMap(({ fault }) =>
+      fault?.fault.do === "crash" ? fault.nodes : [],
+    );
+    expect(new Set(hit.map((id) => run.cluster.nameOf(id)))).toEqual(new Set(["shop-v2-1", "shop-v2-2"]));
+  });
+
+  it("accepts the faults of the nemesis in a scenario", () => {
+    const faults =
+      "{ at: 1s, partition: [[shop.random], [shop.random]] }, { at: 2s, cut: [shop.random, shop.random] }";
+    expect(() => scenarioOf("maxReplicas: 4", { faults })).not.toThrow();
+  });
+
+  it("fuzzes the initial replicas", () => {
+    expect(fuzzTargetOf(scenarioOf("maxReplicas: 8")).replicas).toEqual(["shop1", "shop2"]);
+  });
+
+  it("derives mitigations from the replicas that exist", () => {
+    const { scenario, diagnosis } = analyze("maxReplicas: 8, versions: { v2: { concurrency: 3 } }", {
+      users: users(12),
+      faults: "{ at: 5s, scale: shop, to: 3 }",
+    });
+    const sets = new Map(
+      standardMitigations(scenario, diagnosis).map((one) => [one.name, "set" in one ? one.set : []]),
+    );
+    // 90% of a replica's 2 requests per second.
+    expect(sets.get("Rate limit")).toEqual([["services.shop.rateLimit", "1.8/s"]]);
+    expect(sets.get("More capacity")).toEqual([
+      ["services.shop.concurrency", "2"],
+      ["services.shop.versions.v2.concurrency", "6"],
+    ]);
+  });
+});
