@@ -17,6 +17,7 @@ import { decide } from "./autoscaler.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
 import { observe } from "./readings.ts";
+import { recovery } from "./recovery.ts";
 import {
   adopt,
   checkProcess,
@@ -41,7 +42,7 @@ const RESYNC_INTERVAL_US = 10_000_000;
 
 /** The options that can remain without effect, each with the evidence that it did. */
 const EVIDENCE = {
-  livenessProbe: "no replica restarted",
+  livenessProbe: "never restarted a replica",
   restartBackoff: "no replica restarted twice",
   replacementDelay: "no replica was replaced",
   terminationGracePeriod: "no replica was killed with requests in flight",
@@ -110,7 +111,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     measureDown: (saved) => measure(saved as ControllerState),
   },
   safety: { invariants: [replicaCounts] },
-  recovery: { isAdaptive: () => true },
+  recovery,
   display: {
     kind: "controller",
     describe,
@@ -127,7 +128,6 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
 export const entry = createProgramEntry({
   program: controllerProgram,
   options: replicaSetSchema as never,
-  scaling: { reason: "its decisions depend on the number of replicas" },
   manages: {
     actions: ACTIONS,
     exclusiveKeys: STRATEGY_KEYS,

@@ -2,8 +2,11 @@ import { withoutKeys } from "../../base/index.ts";
 import {
   dataOf,
   formatFlowYaml,
+  initialReplicasOf,
+  isController,
   parseScenario,
   storeCapabilities,
+  systemsOf,
   withoutFailures,
   type Scenario,
 } from "../../scenario/index.ts";
@@ -107,7 +110,9 @@ export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
   return {
     preserved,
     ...smallerOf(scenario, preserved, workload),
-    replicas: scenario.replicas,
+    replicas: systemsOf(scenario.document).flatMap((system) =>
+      isController(system) ? [] : initialReplicasOf(system),
+    ),
     hasLeader: storeCapabilities(scenario).hasRoles,
     workload,
     requiredChecks: checks.filter((name) => !skippedChecks.some(([one]) => one === name)),
