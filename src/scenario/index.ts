@@ -176,7 +176,7 @@ export {
   type SeriesName,
 } from "./figure/series.ts";
 export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";
-export { MIN_FLEET_SIZE, type Fleet } from "./scale/fleets.ts";
+export { failureUnitsOf, MIN_FLEET_SIZE, type Fleet } from "./scale/fleets.ts";
 export { fleetsOf, scaledSize, scaleScenario, type RunScale } from "./scale/scale-scenario.ts";
 export {
   decideWithin,

@@ -215,6 +215,18 @@ describe("a scaled run", () => {
     expect(metrics["operations-fail"]!.error! / 30_000).toBeCloseTo(3 / 75, 2);
   });
 
+  test("leaves a claim open if a rare slow endpoint can block replicas", async () => {
+    const set = {
+      services:
+        "{ api: { replicas: 5000, endpoints: { get: { serviceTime: 10ms }, report: { serviceTime: 30s } } } }",
+      clients:
+        "{ users: { calls: api.get, rate: 15000/s, policy: { timeout: 500ms } }, batch: { calls: api.report, rate: 0.01/s } }",
+      claims: '[{ description: available, expect: "metric(availability) > 99.95%" }]',
+    };
+    const { claims } = await runScaled(lossSystem, { set });
+    expect(Object.values(claims)).toEqual([{ verdict: "unknown" }]);
+  });
+
   test("states the requests in flight that an estimate leaves out", async () => {
     const set = {
       "run.until": "10s",

@@ -332,6 +332,18 @@ it.each([
   expect(describeCapacity(estimate).rows[0]).toMatchObject({ utilization: "~ 206%", headroom: "~ -51%" });
 });
 
+it.each([
+  `{ parallel: [${Array(5).fill("{ serviceTime: exponential(20ms) }").join(", ")}] }`,
+  "{ serviceTime: exponential(20ms), repeat: 5, concurrency: 5 }",
+])("covers the mean of the slowest parallel step in %s", (step) => {
+  const { resources } = estimateOf(
+    `s: { concurrency: 10, endpoints: { e: ${step} } }`,
+    "u: { calls: s, rate: 250/s }",
+  );
+  // The slowest of five takes 20 ms × (1 + 1/2 + 1/3 + 1/4 + 1/5) = 45.7 ms on average.
+  expect(resources[0]!.demandUs).toEqual([20_000, 60_000]);
+});
+
 it("measures the resources of services, load balancers and brokers in a run", () => {
   const { resources } = simulated(
     `lb: { program: load-balancer, calls: api, rateLimit: 100/s },

@@ -6,6 +6,7 @@ import {
   tailFraction,
   maxOfMetric,
   MAX_NORMAL_IN_FLIGHT,
+  failureUnitsOf,
   fleetsOf,
   isBooleanMetric,
   isProportionalMetric,
@@ -33,7 +34,7 @@ export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted
   readonly durationS: number;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
-  /** The full size of the smallest fleet whose members can stay failed (see `Fleet.canStayFailed`), or Infinity. */
+  /** See `failureUnitsOf`. */
   readonly failureUnits: number;
   readonly metrics: readonly {
     readonly text: string;
@@ -141,9 +142,7 @@ export function planScaledRun(
     durationS: full.value.untilUs / 1e6,
     scales: scales.value,
     loadMargin,
-    failureUnits: Math.min(
-      ...fleets.value.map(({ size, canStayFailed }) => (canStayFailed ? size : Infinity)),
-    ),
+    failureUnits: failureUnitsOf(fleets.value),
     metrics: measured.value.metrics.map(({ name, text, fromUs = 0, toUs = full.value.untilUs }) => ({
       spanS: (toUs - fromUs) / 1e6,
       text,

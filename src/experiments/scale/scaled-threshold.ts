@@ -2,6 +2,7 @@ import { err, formatPercent, ok, type InputError, type Result } from "../../base
 import {
   clientGroupsOf,
   findParam,
+  failureUnitsOf,
   fleetsOf,
   formatPath,
   rarestEvents,
@@ -56,6 +57,8 @@ export interface ScaledThresholdResult extends ThresholdResult {
 }
 
 export interface ThresholdScales {
+  /** See `failureUnitsOf`. */
+  readonly failureUnits?: number;
   readonly scales: ScalePair;
   /** Whether the varied parameter is a number of closed-loop clients, which each scaled run rounds. */
   readonly variesClients: boolean;
@@ -69,6 +72,8 @@ const MIN_EVENTS = 10;
 const SCALE_MARGIN = 1.2;
 /** If the varied parameter is not the load, the effect of rounding is unknown, so it must be negligible. */
 const NEGLIGIBLE_ROUNDING = 0.002;
+/** If a replica can stay failed, its requests are not independent trials. They count as at most this many. */
+const MAX_REQUESTS_PER_UNIT = 250;
 /** The range of the second search is the interval of the first, widened by this fraction on each side. */
 const MARGIN = 0.1;
 /**
@@ -127,7 +132,12 @@ export function planThresholdScales(
   const scales = chooseScales(constant, request, isLoad ? undefined : NEGLIGIBLE_ROUNDING);
   const { claims } = first!.value;
   return scales.ok
-    ? ok({ scales: scales.value, variesClients: varied !== undefined, claim: claims[0] })
+    ? ok({
+        scales: scales.value,
+        variesClients: varied !== undefined,
+        claim: claims[0],
+        failureUnits: failureUnitsOf(fleets.value),
+      })
     : scales;
 }
 
@@ -204,7 +214,7 @@ export class ScaledThresholdSearch implements Experiment {
 
   take(rows: readonly SweepRow[]): void {
     this.#runs += rows.length;
-    const { claim } = this.#scaling;
+    const { claim, failureUnits = Infinity } = this.#scaling;
     if (claim !== undefined && this.#larger === undefined) {
       const { size } = this.#scales[0];
       const requestsIn = (metric: string): number =>
@@ -216,7 +226,11 @@ export class ScaledThresholdSearch implements Experiment {
               Infinity,
           ),
         ) / size;
-      const required = MIN_EVENTS / rarestEvents(claim.expression, requestsIn);
+      const required =
+        MIN_EVENTS /
+        rarestEvents(claim.expression, (metric) =>
+          Math.min(requestsIn(metric), MAX_REQUESTS_PER_UNIT * failureUnits),
+        );
       if (rows.length > 0 && required > size) this.#requiredScale = Math.min(required, 1);
     }
     if (this.#confirmation === undefined) (this.#larger ?? this.#smaller).take(rows);

@@ -3,7 +3,7 @@
  * keeps state about its calls, as it is at full size. See docs/scaling.md.
  */
 import { sum } from "../../base/index.ts";
-import { meanUs, type Distribution } from "../../kernel/index.ts";
+import { isLightTailed, meanUs, type Distribution } from "../../kernel/index.ts";
 import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED, type Scaling } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -52,6 +52,20 @@ function hasHeavyTail(time: Distribution): boolean {
   return mean === Infinity || Math.sqrt(varianceOf(time)) > 2 * mean;
 }
 
+function isTame(time: Distribution | undefined): boolean {
+  return time === undefined || isLightTailed(time);
+}
+
+function isErraticLink(link: Partial<Scenario["document"]["network"]["clients"]> = {}): boolean {
+  const { loss = 0, reorder = 0, latency, latencyByMessage = {} } = link;
+  return loss > 0 || reorder > 0 || ![latency, ...Object.values(latencyByMessage)].every(isTame);
+}
+
+/** Returns the full size of the smallest fleet whose members can stay failed, or Infinity if there is none. */
+export function failureUnitsOf(fleets: readonly Fleet[]): number {
+  return Math.min(...fleets.map(({ size, canStayFailed }) => (canStayFailed ? size : Infinity)));
+}
+
 /** Returns the fleets of a scenario, and an error for each part of it that does not scale. */
 export function findFleets(scenario: Scenario): {
   readonly fleets: readonly Fleet[];
@@ -60,11 +74,13 @@ export function findFleets(scenario: Scenario): {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
   const { network, faults } = document;
-  const isLossy =
-    [network, ...network.links].some(({ loss = 0 }) => loss > 0) ||
-    faults.some((fault) => "packet-loss" in fault);
+  const isErratic =
+    [network, network.clients ?? {}, ...network.links].some(isErraticLink) ||
+    faults.some(
+      (fault) => "packet-loss" in fault || ("reconfigure" in fault && !isTame(fault.to.serviceTime)),
+    );
   const findings = [
-    ...systems.map((system) => examineSystem(system, systems, isLossy)),
+    ...systems.map((system) => examineSystem(system, systems, isErratic)),
     ...groups.map((group) => examineClients(group, scenario)),
   ];
   const wholes = new Set(["all", ...[...systems, ...groups].flatMap(({ name }) => name ?? [])]);
@@ -113,8 +129,8 @@ function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] 
   return condition ? [refusal(path, reason)] : [];
 }
 
-/** @param isLossy - Whether messages are lost at random. A lost call can block its caller's slot. */
-function examineSystem(system: System, systems: readonly System[], isLossy: boolean): Findings {
+/** @param isErratic - Whether a call can be lost or be very slow at random, and so block its caller's slot. */
+function examineSystem(system: System, systems: readonly System[], isErratic: boolean): Findings {
   const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
   const entry = programs[settings.program]!;
   if (entry.scaling === undefined || "reason" in entry.scaling) {
@@ -148,7 +164,9 @@ function examineSystem(system: System, systems: readonly System[], isLossy: bool
           concurrency: scaling.concurrency ?? 1,
           isPooled: countRotating(name, systems) > 0,
           canStayFailed:
-            scaling.canStayFailed === true || (isLossy && entry.calls(settings.options).length > 0),
+            scaling.canStayFailed === true ||
+            scaling.serviceTimes?.every(isTame) === false ||
+            (isErratic && entry.calls(settings.options).length > 0),
         }
       : undefined,
     problems: [

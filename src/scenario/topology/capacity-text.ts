@@ -39,7 +39,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     "Estimates are for each client group's highest rate, spread evenly over replicas, without faults, retries, queueing or the limits in call policies.",
     "Headroom is the growth in load at which a resource saturates.",
     hasRange &&
-      "A range extends from the best case (cache hits, full batches, the fastest replica, calls that timeouts cut short) to the worst case.",
+      "A range extends from the best case (cache hits, full batches, the fastest replica, parallel steps without stragglers, calls that timeouts cut short) to the worst case.",
     resources.some(({ includesWaiting }) => includesWaiting) &&
       "~ marks a resource that is held while requests wait for another one. Queueing there raises its demand, and rejections lower it.",
     resources.some(({ resource }) => resource === "rateLimit") &&

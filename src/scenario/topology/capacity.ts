@@ -21,7 +21,7 @@ import type { Scenario } from "../scenario.ts";
 import { clientGroupsOf, sparesOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { latencyOf, mayOftenExceed, attemptLimitUs, truncate } from "./timeouts.ts";
 
-/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio, batching, timeouts or the replica. */
+/** The lowest and highest value. They differ only if the value depends on a cache's hit ratio, batching, timeouts, parallel steps or the replica. */
 export type Bounds = readonly [low: number, high: number];
 
 /** The estimate for one resource, over all replicas of its system. */

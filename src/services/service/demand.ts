@@ -40,6 +40,14 @@ export function serviceDemand(
   );
 }
 
+/**
+ * Returns by how much the mean time of the slowest of `count` parallel parts exceeds their highest mean: 0 at best, and
+ * the bound of Aven (1985) at worst. `all` is their sum.
+ */
+function stragglerUs({ variance = 0 }: Demand, count: number, { isBestCase }: DemandContext): number {
+  return isBestCase || count < 2 ? 0 : Math.sqrt((variance * (count - 1)) / count);
+}
+
 function demandOfStep(
   index: number,
   options: ServiceOptions,
@@ -77,10 +85,12 @@ function demandOfStep(
       return inSequence(step.steps.map(({ action }) => inner(action)));
     case "parallel": {
       const branches = step.branches.map((one) => inner(one));
+      const all = inSequence(branches);
+      const longestUs = branches.reduce((us, one) => Math.max(us, one.latencyUs), 0);
       // The variance of a maximum is at most the sum of the variances.
       return {
-        ...inSequence(branches),
-        latencyUs: branches.reduce((us, one) => Math.max(us, one.latencyUs), 0),
+        ...all,
+        latencyUs: Math.min(all.latencyUs, longestUs + stragglerUs(all, branches.length, context)),
       };
     }
     case "repeat": {
@@ -90,7 +100,11 @@ function demandOfStep(
         inner(body, { ...request, batchSize }),
       );
       const all = inSequence([scaleDemand(full!, runs - 1), last!]);
-      return { ...all, latencyUs: (all.latencyUs / runs) * Math.ceil(runs / concurrency) };
+      const roundsUs = (all.latencyUs / runs) * Math.ceil(runs / concurrency);
+      const extraUs = stragglerUs(all, runs, context);
+      // With several rounds, the last run can start up to one mean later than in lockstep (Graham 1966).
+      const lateUs = extraUs > 0 && runs > concurrency ? all.latencyUs / runs : 0;
+      return { ...all, latencyUs: Math.min(all.latencyUs, roundsUs + extraUs + lateUs) };
     }
     case "chance":
       return step.only === undefined || step.only === `${request.f}s`

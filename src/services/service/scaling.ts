@@ -49,7 +49,11 @@ export function serviceScaling(options: ServiceOptions): Scaling {
     ].filter((time) => time !== undefined),
     parallelCalls: sites.flatMap(({ hasSiblings, edge }) => (hasSiblings ? edges[edge]!.to : [])),
     limits: [...LIMITS.filter((name) => options[name] !== undefined), ...stateful],
-    canStayFailed: stateful.length > 0 || typeof options.maxInFlight === "object",
+    canStayFailed:
+      stateful.length > 0 ||
+      typeof options.maxInFlight === "object" ||
+      options.endpoints !== undefined ||
+      steps.some(({ kind }) => kind === "chance"),
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,
