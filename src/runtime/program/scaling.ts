@@ -17,8 +17,6 @@ export interface Scaling {
   readonly rotatesOver?: string | undefined;
   /** The options in use that reject or delay requests when a replica receives a burst, such as a rate limit. */
   readonly limits?: readonly string[];
-  /** Whether a rare event can make one replica fail its requests for a long time, as a deadlock or a rare slow endpoint does. */
-  readonly canStayFailed?: boolean;
   /** The options in use that do not scale. If there are any, a scaled run is refused. */
   readonly obstacles: readonly ScalingObstacle[];
 }

@@ -3,7 +3,7 @@
  * keeps state about its calls, as it is at full size. See docs/scaling.md.
  */
 import { sum } from "../../base/index.ts";
-import { isLightTailed, meanUs, type Distribution } from "../../kernel/index.ts";
+import { meanUs, type Distribution } from "../../kernel/index.ts";
 import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED, type Scaling } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -33,8 +33,6 @@ export interface Fleet {
   readonly concurrency?: number;
   /** Whether a load balancer spreads the requests so evenly that the replicas act like one pool. */
   readonly isPooled?: boolean;
-  /** Whether a rare event can make one member fail its requests for a long time, as an open circuit breaker does. */
-  readonly canStayFailed?: boolean;
 }
 
 interface Findings {
@@ -52,20 +50,6 @@ function hasHeavyTail(time: Distribution): boolean {
   return mean === Infinity || Math.sqrt(varianceOf(time)) > 2 * mean;
 }
 
-function isTame(time: Distribution | undefined): boolean {
-  return time === undefined || isLightTailed(time);
-}
-
-function isErraticLink(link: Partial<Scenario["document"]["network"]["clients"]> = {}): boolean {
-  const { loss = 0, reorder = 0, latency, latencyByMessage = {} } = link;
-  return loss > 0 || reorder > 0 || ![latency, ...Object.values(latencyByMessage)].every(isTame);
-}
-
-/** Returns the full size of the smallest fleet whose members can stay failed, or Infinity if there is none. */
-export function failureUnitsOf(fleets: readonly Fleet[]): number {
-  return Math.min(...fleets.map(({ size, canStayFailed }) => (canStayFailed ? size : Infinity)));
-}
-
 /** Returns the fleets of a scenario, and an error for each part of it that does not scale. */
 export function findFleets(scenario: Scenario): {
   readonly fleets: readonly Fleet[];
@@ -73,14 +57,8 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
-  const { network, faults } = document;
-  const isErratic =
-    [network, network.clients ?? {}, ...network.links].some(isErraticLink) ||
-    faults.some(
-      (fault) => "packet-loss" in fault || ("reconfigure" in fault && !isTame(fault.to.serviceTime)),
-    );
   const findings = [
-    ...systems.map((system) => examineSystem(system, systems, isErratic)),
+    ...systems.map((system) => examineSystem(system, systems)),
     ...groups.map((group) => examineClients(group, scenario)),
   ];
   const wholes = new Set(["all", ...[...systems, ...groups].flatMap(({ name }) => name ?? [])]);
@@ -129,8 +107,7 @@ function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] 
   return condition ? [refusal(path, reason)] : [];
 }
 
-/** @param isErratic - Whether a call can be lost or be very slow at random, and so block its caller's slot. */
-function examineSystem(system: System, systems: readonly System[], isErratic: boolean): Findings {
+function examineSystem(system: System, systems: readonly System[]): Findings {
   const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
   const entry = programs[settings.program]!;
   if (entry.scaling === undefined || "reason" in entry.scaling) {
@@ -163,10 +140,6 @@ function examineSystem(system: System, systems: readonly System[], isErratic: bo
           size: replicas.length,
           concurrency: scaling.concurrency ?? 1,
           isPooled: countRotating(name, systems) > 0,
-          canStayFailed:
-            scaling.canStayFailed === true ||
-            scaling.serviceTimes?.every(isTame) === false ||
-            (isErratic && entry.calls(settings.options).length > 0),
         }
       : undefined,
     problems: [
@@ -290,9 +263,7 @@ function examineClients(group: ClientGroup, scenario: Scenario): Findings {
   // The number of open-loop clients matters only if each one counts its own requests.
   const isFleet = "thinkTime" in keys || statefulLayers(policy).length > 0;
   return {
-    fleet: isFleet
-      ? { name, path: sizeAt, size: group.count, canStayFailed: statefulLayers(policy).length > 0 }
-      : undefined,
+    fleet: isFleet ? { name, path: sizeAt, size: group.count } : undefined,
     problems: [
       ...Object.entries(keys).flatMap(([key, value]) => {
         const reason = reasonFor(key, value);

@@ -7,7 +7,6 @@ import type { Step } from "./steps/step.ts";
 const PER_TENANT = "the number of tenants changes with the number of clients";
 const SHARED_STATE = "it depends on state that requests share";
 
-const COLLAPSES = "it lets each replica collapse on its own, and a larger fleet has more chances for that";
 const SAGA = "a saga depends on state that requests share";
 const LIMITS = ["rateLimit", "maxInFlight", "queueSize", "queueTimeout", "loadShedding"] as const;
 
@@ -36,10 +35,6 @@ export function serviceScaling(options: ServiceOptions): Scaling {
   const { concurrency, cores = Infinity, pools, locks, tenantWeights, rateLimit } = options;
   const { steps, sites, edges } = planOf(options);
   const [endpoints = false] = steps.flatMap(({ kind }) => STEP_OBSTACLES[kind] || []);
-  const stateful = [
-    ...(Object.keys(pools).length > 0 ? ["pools"] : []),
-    ...edges.flatMap(({ policy }) => (policy === undefined ? [] : statefulLayers(policy))),
-  ];
   return {
     replicas: "divided",
     concurrency: Math.min(concurrency, cores, ...Object.values(pools).map(({ size }) => size)),
@@ -48,12 +43,11 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       ...steps.flatMap((step) => (step.kind === "work" ? [step.serviceTime, step.serviceTimePerItem] : [])),
     ].filter((time) => time !== undefined),
     parallelCalls: sites.flatMap(({ hasSiblings, edge }) => (hasSiblings ? edges[edge]!.to : [])),
-    limits: [...LIMITS.filter((name) => options[name] !== undefined), ...stateful],
-    canStayFailed:
-      stateful.length > 0 ||
-      typeof options.maxInFlight === "object" ||
-      options.endpoints !== undefined ||
-      steps.some(({ kind }) => kind === "chance"),
+    limits: [
+      ...LIMITS.filter((name) => options[name] !== undefined),
+      ...(Object.keys(pools).length > 0 ? ["pools"] : []),
+      ...edges.flatMap(({ policy }) => (policy === undefined ? [] : statefulLayers(policy))),
+    ],
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,
@@ -68,8 +62,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       maxInFlight: false,
       queueSize: false,
       loadShedding: false,
-      rateLimit:
-        (rateLimit?.per === "tenant" && PER_TENANT) || ((rateLimit?.blockDurationUs ?? 0) > 0 && COLLAPSES),
+      rateLimit: rateLimit?.per === "tenant" && PER_TENANT,
       queueTimeout: false,
       calls: false,
       policy: false,
@@ -77,7 +70,9 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       blocking: false,
       cancellable: false,
       cores: false,
-      contention: options.contention !== undefined && COLLAPSES,
+      contention:
+        options.contention !== undefined &&
+        "it lets each replica collapse on its own, and a larger fleet has more chances for that",
       pauses:
         options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",
       coldStart: options.coldStart !== undefined && NOT_VALIDATED,

@@ -54,6 +54,8 @@ const [UTILIZATION_DEVIATIONS, GROWTH_DEVIATIONS] = [2, 4];
 const MIN_TIMEOUT_FACTOR = 5;
 /** A window must cover at least this many requests of each client group, and this multiple of their mean latency. */
 const [MIN_REQUESTS, MIN_WINDOW_FACTOR] = [50, 10];
+/** A queue is short if at most this many requests wait per slot. */
+const MAX_SHORT_QUEUE = 2;
 /** A control run is healthy while at most this many requests fail for each one that succeeds. */
 const MAX_CONTROL_FAILURES = 0.1;
 /** The nodes are read every five samples. The windows that are examined span these numbers of readings. */
@@ -255,8 +257,8 @@ function upstreamTimeoutsUs({ nodes }: Cluster, { models }: Reading): Map<string
 /**
  * Returns whether no request in a window succeeds, and some system's queue has the margin to keep it that way.
  *
- * Closed-loop clients are excluded, because rejections raise their rate, which hides the drift of the queue. No queue
- * may be shrinking, because it can be the temporary source of the load on the next one.
+ * Closed-loop clients are excluded, because rejections raise their rate, which hides the drift of the queue. Every other
+ * queue must be short or diverge too. One that drains, however slowly, can be the temporary cause of the overload.
  */
 function hasDiverged(cluster: Cluster, window: Window): boolean {
   const { first, last } = window;
@@ -271,7 +273,7 @@ function hasDiverged(cluster: Cluster, window: Window): boolean {
   const timeoutUs = clients.reduce((us, { id }) => Math.max(us, last.models[id]!.maxTimeoutUs), 0);
   const systems = Array.from(groupBy(cluster.nodes, ({ spec }) => spec.group).values(), (nodes) => {
     const queues = nodes.flatMap(({ id }) => changeOf(window, id) ?? []);
-    const total = (name: "arrived" | "growth" | "rejected" | "waiting"): number =>
+    const total = (name: "arrived" | "growth" | "rejected" | "waiting" | "slots"): number =>
       sum(queues.map((queue) => queue[name]));
     const [arrived, growth] = [total("arrived"), total("growth")];
     // Retries are not independent arrivals. Their relative variation equals that of the original requests.
@@ -279,9 +281,13 @@ function hasDiverged(cluster: Cluster, window: Window): boolean {
     const excess = growth + total("rejected");
     const distance = total("waiting") - ((arrived - excess) * timeoutUs) / (last.timeUs - first.timeUs);
     const isOverloaded = distance > 0 && (distance * (excess - noise)) / arrived >= MIN_MARGIN;
-    return { isOverloaded, isDraining: growth < -(GROWTH_DEVIATIONS / 2) * Math.sqrt(arrived) };
+    const isShort = Math.max(total("waiting"), total("waiting") - growth) <= MAX_SHORT_QUEUE * total("slots");
+    return { isOverloaded, isShort };
   });
-  return systems.some(({ isOverloaded }) => isOverloaded) && !systems.some(({ isDraining }) => isDraining);
+  return (
+    systems.some(({ isOverloaded }) => isOverloaded) &&
+    systems.every(({ isOverloaded, isShort }) => isOverloaded || isShort)
+  );
 }
 
 /** Returns a node's queue at the end of a window, with its counters reduced to that window. */
