@@ -200,3 +200,17 @@ describe("a search for recovery", () => {
     );
   });
 });
+
+it("does not call a queue divergent while the queue of its dependency drains slowly", () => {
+  // Three attempts of each call take 0.6 s, so the 100 slots of s send 500 per second. Its dependency serves 526.
+  const { recovered } = expectSameVerdict({
+    service:
+      "concurrency: 100, serviceTime: 0.1ms, calls: b, policy: { timeout: 200ms, retry: { maxAttempts: 3, initialBackoff: 0 } }",
+    others: "b: { concurrency: 1, serviceTime: 1.9ms }",
+    clients: "calls: s, rate: 250/s",
+    policy: "timeout: 500ms",
+    faults: "{ at: 3s, pause: b, for: 1s }",
+    until: "80s",
+  });
+  expect(recovered).toBe(1);
+});

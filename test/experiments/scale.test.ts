@@ -74,15 +74,18 @@ const lossSystem = {
 
 describe("a scaled run", () => {
   test("reports rates, totals and claims at full size, within the stated error of Erlang's formula", async () => {
-    const { metrics, claims, omitted, scales } = await runScaled({
-      ...lossSystem,
-      metrics: ["operations", "utilization of api", "latency max"],
-      claims: [
-        { description: "Fast", expect: "metric(goodput) > 20000/s" },
-        { description: "Faster", expect: "metric(goodput) > 29000/s" },
-        { description: "Borderline", expect: "metric(goodput) > 23800/s" },
-      ],
-    });
+    const { metrics, claims, omitted, scales } = await runScaled(
+      {
+        ...lossSystem,
+        metrics: ["operations", "utilization of api", "latency max"],
+        claims: [
+          { description: "Fast", expect: "metric(goodput) > 20000/s" },
+          { description: "Faster", expect: "metric(goodput) > 29000/s" },
+          { description: "Borderline", expect: "metric(goodput) > 23800/s" },
+        ],
+      },
+      { seeds: 7 },
+    );
     expect(scales.map(({ size }) => size)).toEqual([0.005, 0.015]);
     const served = 1 - erlangB(4, 3);
     const expected = {
@@ -145,7 +148,6 @@ describe("a scaled run", () => {
       {
         source,
         title: "",
-        durationS: 1_000,
         failureUnits: Infinity,
         scales,
         loadMargin: 0.1,
@@ -201,7 +203,7 @@ describe("a scaled run", () => {
     expect(value! - error!).toBeLessThan(150);
   });
 
-  test("allows for whole replicas that fail unseen, if a replica can stay failed", async () => {
+  test("allows for whole replicas that fail unseen", async () => {
     const set = {
       services:
         "{ api: { replicas: 300, concurrency: 8, pools: { db: 6 }, endpoints: { get: { pool: db, steps: [{ serviceTime: 10ms }] } } } }",

@@ -165,3 +165,15 @@ test.each([
   const scaled = scale([[path, value]]);
   expect(scaled.ok || scaled.error[0]!.problem).toContain(reason);
 });
+
+test("refuses failover retries to a busy fleet whose queues can reach the timeout", () => {
+  const withApi = (api: string) =>
+    scale([
+      ["services", `{ api: { replicas: 500, ${api} } }`],
+      ["clients.users", "{ calls: api, rate: 32000/s }"],
+    ]);
+  // The fleet is 80% busy. Within the timeout of 500 ms, a replica serves 40 requests.
+  const busy = withApi("concurrency: 1, serviceTime: 12.5ms");
+  expect(busy.ok || busy.error[0]!.problem).toContain("overload the next one");
+  expect(withApi("concurrency: 2, serviceTime: 12.5ms").ok).toBe(true);
+});

@@ -31,7 +31,6 @@ export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted
   /** The source to run. It has only the metrics and claims that scale. */
   readonly source: SweepSource;
   readonly title: string;
-  readonly durationS: number;
   /** The relative change in load with which the experiment tests whether the system is close to a threshold. */
   readonly loadMargin: number;
   /** See `failureUnitsOf`. */
@@ -139,7 +138,6 @@ export function planScaledRun(
   return ok({
     source: { ...source, set: [...source.set, ...set] },
     title,
-    durationS: full.value.untilUs / 1e6,
     scales: scales.value,
     loadMargin,
     failureUnits: failureUnitsOf(fleets.value),
@@ -318,13 +316,11 @@ export class ScaledRun implements Experiment {
     // An event that no run saw may just be rare. By the rule of three, a mean of up to 3 events is plausible.
     const requests = sum(rows.map((row) => requestsIn(row, metric) ?? 0));
     const fullRuns = rows.length * this.#plan.scales[1].size;
-    // If a member of a fleet can stay failed, one event can affect all of that member's requests.
+    // Failures come in clusters, so the trials are the members of a fleet, not its requests.
     const share = Math.min(1, 3 / (fullRuns * this.#plan.failureUnits));
     if (isFractionMetric(name)) return Math.max(share, 3 / Math.max(3, requests));
     if (!isProportionalMetric(name)) return 0;
-    const total =
-      sum(rows.map((row) => requestsIn(row, "availability") ?? 0)) * (spanS / this.#plan.durationS);
-    const count = Math.max(3, share * total) / fullRuns;
+    const count = Math.max(3, share * requests) / fullRuns;
     return knownMetric(name)!.unit === "per s" ? count / spanS : count;
   }
 }

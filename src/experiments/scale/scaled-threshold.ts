@@ -72,7 +72,7 @@ const MIN_EVENTS = 10;
 const SCALE_MARGIN = 1.2;
 /** If the varied parameter is not the load, the effect of rounding is unknown, so it must be negligible. */
 const NEGLIGIBLE_ROUNDING = 0.002;
-/** If a replica can stay failed, its requests are not independent trials. They count as at most this many. */
+/** Failures come in clusters, so the requests of one member of a fleet count as at most this many trials. */
 const MAX_REQUESTS_PER_UNIT = 250;
 /** The range of the second search is the interval of the first, widened by this fraction on each side. */
 const MARGIN = 0.1;

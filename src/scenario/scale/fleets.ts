@@ -4,7 +4,7 @@
  */
 import { sum } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
-import { statefulLayers, type CallPolicy } from "../../rpc/index.ts";
+import { DEFAULT_POLICY, statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED, type Scaling } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { mapSelectors } from "../compile/fault-plan.ts";
@@ -21,6 +21,7 @@ import {
   type ClientGroup,
   type System,
 } from "../topology/systems.ts";
+import { estimateCapacity, type ResourceEstimate } from "../topology/capacity.ts";
 import { varianceOf } from "../topology/timeouts.ts";
 
 /** Interchangeable replicas or clients, whose number must stay in proportion to the load. */
@@ -50,6 +51,11 @@ function hasHeavyTail(time: Distribution): boolean {
   return mean === Infinity || Math.sqrt(varianceOf(time)) > 2 * mean;
 }
 
+/** Returns the full size of the smallest fleet. One rare event, such as a long queue, can fail all requests of a member. */
+export function failureUnitsOf(fleets: readonly Fleet[]): number {
+  return Math.min(...fleets.map(({ size }) => size));
+}
+
 /** Returns the fleets of a scenario, and an error for each part of it that does not scale. */
 export function findFleets(scenario: Scenario): {
   readonly fleets: readonly Fleet[];
@@ -67,6 +73,7 @@ export function findFleets(scenario: Scenario): {
     problems: [
       ...findings.flatMap(({ problems }) => problems),
       ...networkProblems(scenario, wholes),
+      ...failoverProblems(scenario),
       ...document.faults.flatMap((fault, index) => faultProblems(fault, ["faults", index], wholes)),
       ...document.faults.flatMap((fault, index) =>
         refuseIf(
@@ -224,6 +231,50 @@ function attemptProblems(policy: CallPolicy | undefined, path: Path): Diagnostic
       "retries to the same replica let each replica collapse on its own, and a larger fleet has more chances for that",
     ),
   ];
+}
+
+/** Above this utilization, a replica cannot also serve the requests of its neighbor. */
+const MAX_FAILOVER_UTILIZATION = 0.5;
+/** In an M/M/c queue, about exp(−(1 − ρ) c μ t) of the requests wait longer than t. This exponent makes that negligible. */
+const MIN_QUEUE_MARGIN = 16;
+
+/** Refuses retries that go to the next replica in order, if that lets an overload spread from replica to replica. */
+function failoverProblems(scenario: Scenario): Diagnostic[] {
+  const { document } = scenario;
+  const calls = [
+    ...clientGroupsOf(document).map(({ path, calls: system, workload }) => ({
+      path,
+      system,
+      policy: clientPolicies(workload).group,
+    })),
+    ...systemsOf(document).flatMap(({ optionsAt: path, settings: { program, options } }) =>
+      programs[program]!.calls(options).map(({ system, policy, retriesByDefault }) => ({
+        path,
+        system,
+        policy: (policy as CallPolicy | undefined) ?? (retriesByDefault && DEFAULT_POLICY),
+      })),
+    ),
+  ].filter(({ policy }) => policy?.retry?.target === "failover" && policy.retry.maxAttempts > 1);
+  if (calls.length === 0) return [];
+  const { resources } = estimateCapacity(scenario);
+  return calls.flatMap(({ path, system, policy }) => {
+    const { name = "cluster", replicas } = systemsOf(document).find((one) => one.name === system)!;
+    const isAtRisk = ({ system: owner, utilization: [, used] = [0, 0], load }: ResourceEstimate): boolean => {
+      const servedInTimeout = (load[1] / used / replicas.length) * (policy!.timeoutUs / 1e6);
+      // At 100% or more, all replicas are overloaded at any scale.
+      return (
+        owner === name &&
+        used > MAX_FAILOVER_UTILIZATION &&
+        used < 1 &&
+        (1 - used) * servedInTimeout < MIN_QUEUE_MARGIN
+      );
+    };
+    return refuseIf(
+      resources.some(isAtRisk),
+      [...path, "policy"],
+      `a replica of ${name} can reach the timeout by chance, and \`failover\` retries, which are the default, then overload the next one. A larger fleet has more chances for that. Set a policy such as { timeout: 1s, retry: { maxAttempts: 3 } }`,
+    );
+  });
 }
 
 /** The keys of a client group that scale with any value. */

@@ -117,13 +117,14 @@ export function requestCountKey(metric: string): string {
   return `requests in ${metric}`;
 }
 
-/** Returns a metric that counts the requests of each fraction and percentile, and of each metric in a claim. See `requestCountKey`. */
+/** Returns a metric that counts the requests of each fraction, total, rate and percentile, and of each metric in a claim. See `requestCountKey`. */
 export function requestCountsOf({ metrics, claims }: Scenario): RequestedMetric[] {
   const inClaims = claims
     .flatMap(({ expression }) => referencesIn(expression))
     .map((call) => ({ ...call.metric!, text: metricTextOf(call) }));
   const needed = metrics.filter(
-    ({ name }) => knownMetric(name)!.isFraction || tailFraction(name) !== undefined,
+    ({ name }) =>
+      knownMetric(name)!.isFraction || isProportionalMetric(name) || tailFraction(name) !== undefined,
   );
   return [...needed, ...inClaims].map((request) => {
     const { side, scope } = knownMetric(request.name)!;

@@ -7,6 +7,7 @@ import type { Step } from "./steps/step.ts";
 const PER_TENANT = "the number of tenants changes with the number of clients";
 const SHARED_STATE = "it depends on state that requests share";
 
+const COLLAPSES = "it lets each replica collapse on its own, and a larger fleet has more chances for that";
 const SAGA = "a saga depends on state that requests share";
 const LIMITS = ["rateLimit", "maxInFlight", "queueSize", "queueTimeout", "loadShedding"] as const;
 
@@ -62,7 +63,8 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       maxInFlight: false,
       queueSize: false,
       loadShedding: false,
-      rateLimit: rateLimit?.per === "tenant" && PER_TENANT,
+      rateLimit:
+        (rateLimit?.per === "tenant" && PER_TENANT) || ((rateLimit?.blockDurationUs ?? 0) > 0 && COLLAPSES),
       queueTimeout: false,
       calls: false,
       policy: false,
@@ -70,9 +72,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       blocking: false,
       cancellable: false,
       cores: false,
-      contention:
-        options.contention !== undefined &&
-        "it lets each replica collapse on its own, and a larger fleet has more chances for that",
+      contention: options.contention !== undefined && COLLAPSES,
       pauses:
         options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",
       coldStart: options.coldStart !== undefined && NOT_VALIDATED,
