@@ -35,3 +35,4 @@ lesson: ./liveness-death-spiral.md
 next: services/stuck-rollout
 view:
   result: "{restarts} restarts; {availability from 2min} of requests succeed after the spike"
+  figure: { kind: time-series, title: Ready replicas, series: [ready-replicas of shop as Ready], interval: 2s }

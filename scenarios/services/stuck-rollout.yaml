@@ -36,3 +36,4 @@ lesson: ./stuck-rollout.md
 next: pairs/cap
 view:
   result: "At most {desired-replicas max} replicas desired; {availability from 3min} of requests succeed"
+  figure: { kind: time-series, title: Desired and ready replicas, series: [desired-replicas of shop as Desired, ready-replicas of shop as Ready], interval: 2s }

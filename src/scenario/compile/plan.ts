@@ -32,7 +32,9 @@ export function planOf({ document, untilUs }: Scenario, seed: string): Plan {
     initial: nodes.length === 0 ? [] : [{ atUs: 0, fault: { do: "crash", nodes } }],
     entries: faults.length === 0 ? [] : planFaults(faults, untilUs, streams!.get("fault-times")),
     drawn: [
-      ...(nemesis === undefined ? [] : planNemesis(nemesis, nemesisTargetsOf(document), untilUs, streams!.get("nemesis"))),
+      ...(nemesis === undefined
+        ? []
+        : planNemesis(nemesis, nemesisTargetsOf(document), untilUs, streams!.get("nemesis"))),
       ...(systems.some(hasFailures) ? planFailures(systems, untilUs, seed) : []),
     ],
   };

@@ -36,10 +36,6 @@ export function serviceScaling(options: ServiceOptions): Scaling {
   const { concurrency, cores = Infinity, pools, locks, tenantWeights, rateLimit } = options;
   const { steps, sites, edges } = planOf(options);
   const [endpoints = false] = steps.flatMap(({ kind }) => STEP_OBSTACLES[kind] || []);
-  const stateful = [
-    ...(Object.keys(pools).length > 0 ? ["pools"] : []),
-    ...edges.flatMap(({ policy }) => (policy === undefined ? [] : statefulLayers(policy))),
-  ];
   return {
     replicas: "divided",
     concurrency: Math.min(concurrency, cores, ...Object.values(pools).map(({ size }) => size)),
@@ -48,8 +44,11 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       ...steps.flatMap((step) => (step.kind === "work" ? [step.serviceTime, step.serviceTimePerItem] : [])),
     ].filter((time) => time !== undefined),
     parallelCalls: sites.flatMap(({ hasSiblings, edge }) => (hasSiblings ? edges[edge]!.to : [])),
-    limits: [...LIMITS.filter((name) => options[name] !== undefined), ...stateful],
-    canStayFailed: stateful.length > 0 || typeof options.maxInFlight === "object",
+    limits: [
+      ...LIMITS.filter((name) => options[name] !== undefined),
+      ...(Object.keys(pools).length > 0 ? ["pools"] : []),
+      ...edges.flatMap(({ policy }) => (policy === undefined ? [] : statefulLayers(policy))),
+    ],
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,
