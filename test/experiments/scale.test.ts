@@ -229,6 +229,21 @@ describe("a scaled run", () => {
     expect(Object.values(claims)).toEqual([{ verdict: "unknown" }]);
   });
 
+  test("estimates no mean or high percentile if a lost call can stall a replica", async () => {
+    const set = {
+      services:
+        "{ api: { replicas: 1000, serviceTime: 1ms, calls: db, policy: { timeout: 10s } }, db: { replicas: 1000, serviceTime: 5ms } }",
+      "clients.users.rate": "8000/s",
+      network: "{ loss: 0.002% }",
+      "run.until": "5s",
+      metrics: "[latency mean]",
+    };
+    const { metrics } = await runScaled(lossSystem, { set, seeds: 2 });
+    expect(metrics["latency mean"]!.whyUnknown).toContain("can stall a replica of api");
+    expect(metrics["latency p99"]!.whyUnknown).toContain("can stall a replica of api");
+    expect(metrics["latency p50"]!.value).toBeGreaterThan(5);
+  });
+
   test("states the requests in flight that an estimate leaves out", async () => {
     const set = {
       "run.until": "10s",

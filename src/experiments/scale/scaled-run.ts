@@ -35,6 +35,8 @@ export interface ScaledRunPlan extends Pick<ScaledRunResult, "scales" | "omitted
   readonly loadMargin: number;
   /** See `failureUnitsOf`. */
   readonly failureUnits: number;
+  /** The name of a fleet whose replicas can stall, if there is one. See `Fleet.canStall`. */
+  readonly stalling?: string | undefined;
   readonly metrics: readonly {
     readonly text: string;
     readonly isProportional: boolean;
@@ -141,6 +143,7 @@ export function planScaledRun(
     scales: scales.value,
     loadMargin,
     failureUnits: failureUnitsOf(fleets.value),
+    stalling: fleets.value.find(({ canStall }) => canStall)?.name,
     metrics: measured.value.metrics.map(({ name, text, fromUs = 0, toUs = full.value.untilUs }) => ({
       spanS: (toUs - fromUs) / 1e6,
       text,
@@ -258,7 +261,7 @@ export class ScaledRun implements Experiment {
     const isNearThreshold = Math.max(...availability) - Math.min(...availability) > 3 * this.#plan.loadMargin;
     if (isNearThreshold) return NEAR_THRESHOLD;
     return this.#plan.scales[1].hasPool === true && Math.min(...availability) < MIN_POOL_AVAILABILITY
-      ? "requests fail in the scaled runs but may succeed at full size, because queues behind this load balancer shorten as the fleet grows"
+      ? "requests fail in the scaled runs but may succeed at full size, because queues behind this load balancer can shorten as the fleet grows"
       : undefined;
   }
 
@@ -289,6 +292,12 @@ export class ScaledRun implements Experiment {
       return {
         whyUnknown: `a scaled run has only ${groupDigits(covered)} requests, too few for this percentile`,
       };
+    const { stalling } = this.#plan;
+    const isMean = tail === Infinity && knownMetric(metricNameOf(text))!.unit === "ms";
+    if (stalling !== undefined && (isMean || tail < this.#unseenShare))
+      return {
+        whyUnknown: `a rare event can stall a replica of ${stalling}, and the scaled runs have too few replicas to rule that out`,
+      };
     const [smaller, larger] = [0, seeds].map((from) =>
       meanInterval(createTally(values.slice(from, from + seeds)), CONFIDENCE)!,
     );
@@ -309,6 +318,11 @@ export class ScaledRun implements Experiment {
     };
   }
 
+  /** The share of the requests that rare events can affect unseen. Such events affect whole members of a fleet. */
+  get #unseenShare(): number {
+    return Math.min(1, 3 / (this.#seeds * this.#plan.scales[1].size * this.#plan.failureUnits));
+  }
+
   /** Returns the smallest difference in a metric that the runs at the larger scale could detect. */
   #resolution(metric: string, spanS: number, value: number, rows: readonly SweepRow[]): number {
     const name = metricNameOf(metric);
@@ -316,8 +330,7 @@ export class ScaledRun implements Experiment {
     // An event that no run saw may just be rare. By the rule of three, a mean of up to 3 events is plausible.
     const requests = sum(rows.map((row) => requestsIn(row, metric) ?? 0));
     const fullRuns = rows.length * this.#plan.scales[1].size;
-    // Failures come in clusters, so the trials are the members of a fleet, not its requests.
-    const share = Math.min(1, 3 / (fullRuns * this.#plan.failureUnits));
+    const share = this.#unseenShare;
     if (isFractionMetric(name)) return Math.max(share, 3 / Math.max(3, requests));
     if (!isProportionalMetric(name)) return 0;
     const count = Math.max(3, share * requests) / fullRuns;

@@ -17,6 +17,8 @@ export interface Scaling {
   readonly rotatesOver?: string | undefined;
   /** The options in use that reject or delay requests when a replica receives a burst, such as a rate limit. */
   readonly limits?: readonly string[];
+  /** Whether a rare event can block one replica for a long time, as a deadlock or a slow endpoint does. */
+  readonly canStall?: boolean;
   /** The options in use that do not scale. If there are any, a scaled run is refused. */
   readonly obstacles: readonly ScalingObstacle[];
 }

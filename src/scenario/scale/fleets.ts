@@ -3,7 +3,7 @@
  * keeps state about its calls, as it is at full size. See docs/scaling.md.
  */
 import { sum } from "../../base/index.ts";
-import { meanUs, type Distribution } from "../../kernel/index.ts";
+import { isLightTailed, meanUs, type Distribution } from "../../kernel/index.ts";
 import { DEFAULT_POLICY, statefulLayers, type CallPolicy } from "../../rpc/index.ts";
 import { NOT_VALIDATED, type Scaling } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -34,6 +34,8 @@ export interface Fleet {
   readonly concurrency?: number;
   /** Whether a load balancer spreads the requests so evenly that the replicas act like one pool. */
   readonly isPooled?: boolean;
+  /** Whether a rare event can block one replica for a long time, and so delay all of its requests. */
+  readonly canStall?: boolean;
 }
 
 interface Findings {
@@ -51,6 +53,15 @@ function hasHeavyTail(time: Distribution): boolean {
   return mean === Infinity || Math.sqrt(varianceOf(time)) > 2 * mean;
 }
 
+function isTame(time: Distribution | undefined): boolean {
+  return time === undefined || isLightTailed(time);
+}
+
+function isErraticLink(link: Partial<Scenario["document"]["network"]["clients"]> = {}): boolean {
+  const { loss = 0, reorder = 0, latency, latencyByMessage = {} } = link;
+  return loss > 0 || reorder > 0 || ![latency, ...Object.values(latencyByMessage)].every(isTame);
+}
+
 /** Returns the full size of the smallest fleet. One rare event, such as a long queue, can fail all requests of a member. */
 export function failureUnitsOf(fleets: readonly Fleet[]): number {
   return Math.min(...fleets.map(({ size }) => size));
@@ -63,8 +74,14 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
+  const { network, faults } = document;
+  const isErratic =
+    [network, network.clients ?? {}, ...network.links].some(isErraticLink) ||
+    faults.some(
+      (fault) => "packet-loss" in fault || ("reconfigure" in fault && !isTame(fault.to.serviceTime)),
+    );
   const findings = [
-    ...systems.map((system) => examineSystem(system, systems)),
+    ...systems.map((system) => examineSystem(system, systems, isErratic)),
     ...groups.map((group) => examineClients(group, scenario)),
   ];
   const wholes = new Set(["all", ...[...systems, ...groups].flatMap(({ name }) => name ?? [])]);
@@ -114,7 +131,8 @@ function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] 
   return condition ? [refusal(path, reason)] : [];
 }
 
-function examineSystem(system: System, systems: readonly System[]): Findings {
+/** @param isErratic - Whether a call can be lost or be very slow at random, and so block its caller's slot. */
+function examineSystem(system: System, systems: readonly System[], isErratic: boolean): Findings {
   const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
   const entry = programs[settings.program]!;
   if (entry.scaling === undefined || "reason" in entry.scaling) {
@@ -147,6 +165,10 @@ function examineSystem(system: System, systems: readonly System[]): Findings {
           size: replicas.length,
           concurrency: scaling.concurrency ?? 1,
           isPooled: countRotating(name, systems) > 0,
+          canStall:
+            scaling.canStall === true ||
+            scaling.serviceTimes?.every(isTame) === false ||
+            (isErratic && entry.calls(settings.options).length > 0),
         }
       : undefined,
     problems: [

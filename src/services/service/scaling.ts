@@ -49,6 +49,9 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       ...(Object.keys(pools).length > 0 ? ["pools"] : []),
       ...edges.flatMap(({ policy }) => (policy === undefined ? [] : statefulLayers(policy))),
     ],
+    canStall:
+      planOf(options).endpoints.size > 1 ||
+      steps.some(({ kind }) => ["chance", "hold", "fallback"].includes(kind)),
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,
