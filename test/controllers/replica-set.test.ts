@@ -189,6 +189,7 @@ describe("failures", () => {
     });
     expect(notes("replica").map(({ at, text }) => [at, text])).toEqual([
       [10, "unready"],
+      [15, "starting"],
       [25, "ready"],
     ]);
   });

@@ -11,7 +11,7 @@ import {
 } from "../../runtime/index.ts";
 import { err, ok } from "../../base/index.ts";
 
-export const MAX_REPLICAS = 10_000;
+const MAX_REPLICAS = 10_000;
 
 const probe = z.strictObject({
   interval: positiveDuration.prefault("10s").describe("Time between probes (`periodSeconds`)."),
@@ -179,7 +179,6 @@ export const replicaSetSchema = z
 export type ReplicaSetConfig = z.output<typeof replicaSetSchema>;
 export type Autoscale = z.output<typeof autoscale>;
 export type ScalingRules = z.output<typeof behavior>["scaleUp"];
-export type Probe = z.output<typeof probe> & { readonly successThreshold?: number };
 
 export const DEFAULTS = {
   discoveryDelay: 0,

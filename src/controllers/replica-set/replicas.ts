@@ -137,8 +137,10 @@ export function checkProcess(controller: Controller, replica: Replica): void {
     replica.process = "failed";
     updateReadiness(controller, replica);
     wakeIn(controller, replica, state.options.replacementDelay);
-  } else if (!hasFailed && process === "failed") boot(controller, replica);
-  else if (process === "running" && !ctx.control.isRunning(node))
+  } else if (!hasFailed && process === "failed") {
+    setPhase(controller, replica, "starting");
+    boot(controller, replica);
+  } else if (process === "running" && !ctx.control.isRunning(node))
     restart(controller, replica, ctx.control.exitReason(node) ?? "its process exited");
 }
 

@@ -9,7 +9,7 @@ import { STOPPED, type Node } from "./node.ts";
 /**
  * The phase of a replica that a controller manages:
  *
- * - `starting`: it has been created, and has not been ready yet.
+ * - `starting`: it has been created or its crash has ended, and it has not been ready since.
  * - `ready`: callers send it requests.
  * - `unready`: it was ready before, but fails its readiness probe or has crashed.
  * - `restarting`: its process was killed, and has not been ready since.
