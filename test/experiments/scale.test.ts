@@ -238,8 +238,8 @@ describe("a scaled run", () => {
       "run.until": "5s",
       metrics: "[latency mean]",
     };
-    const { metrics } = await runScaled(lossSystem, { set, seeds: 2 });
-    expect(metrics["latency mean"]!.whyUnknown).toContain("can stall a replica of api");
+    const { metrics, omitted } = await runScaled(lossSystem, { set, seeds: 2 });
+    expect(omitted["latency mean"]).toContain("rare retries or stalls");
     expect(metrics["latency p99"]!.whyUnknown).toContain("can stall a replica of api");
     expect(metrics["latency p50"]!.value).toBeGreaterThan(5);
   });
@@ -317,7 +317,7 @@ describe("a scaled threshold search", () => {
   ])("counts only the requests in %s", async (metric) => {
     const set = {
       ...small,
-      "clients.admin": "{ calls: api, rate: 5/s, mix: { write: 1 } }",
+      "clients.admin": "{ calls: api, rate: 5/s, mix: { write: 1 }, policy: {} }",
       "clients.users.mix": "{ read: 1 }",
     };
     const condition = `metric(${metric}) < ${metric.includes("latency") ? "1s" : "0.5"}`;

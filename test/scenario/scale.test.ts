@@ -177,3 +177,20 @@ test("refuses failover retries to a busy fleet whose queues can reach the timeou
   expect(busy.ok || busy.error[0]!.problem).toContain("overload the next one");
   expect(withApi("concurrency: 2, serviceTime: 12.5ms").ok).toBe(true);
 });
+
+test.each([
+  ["{ timeout: 1s }", "{}", true],
+  ["{ timeout: 30s, retry: { maxAttempts: 3 } }", "{}", false],
+  ["{ timeout: 1s }", '{ latency: "pareto(1ms, 1.2)" }', false],
+])(
+  "with the policy %s and the network %s, scales a claim about a mean: %s",
+  (policy, network, isAccepted) => {
+    const scaled = scale([
+      ["services", "{ api: { replicas: 500, concurrency: 16 } }"],
+      ["clients.users", `{ calls: api, rate: 1000/s, policy: ${policy} }`],
+      ["network", network],
+      ["claims", '[{ description: fast, expect: "metric(latency mean) < 20ms" }]'],
+    ]);
+    expect(scaled.ok).toBe(isAccepted);
+  },
+);

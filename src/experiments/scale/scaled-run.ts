@@ -293,8 +293,7 @@ export class ScaledRun implements Experiment {
         whyUnknown: `a scaled run has only ${groupDigits(covered)} requests, too few for this percentile`,
       };
     const { stalling } = this.#plan;
-    const isMean = tail === Infinity && knownMetric(metricNameOf(text))!.unit === "ms";
-    if (stalling !== undefined && (isMean || tail < this.#unseenShare))
+    if (stalling !== undefined && tail < this.#unseenShare)
       return {
         whyUnknown: `a rare event can stall a replica of ${stalling}, and the scaled runs have too few replicas to rule that out`,
       };

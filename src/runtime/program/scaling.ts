@@ -19,6 +19,8 @@ export interface Scaling {
   readonly limits?: readonly string[];
   /** Whether a rare event can block one replica for a long time, as a deadlock or a slow endpoint does. */
   readonly canStall?: boolean;
+  /** Whether requests fail at random, whatever the load. */
+  readonly failsAtRandom?: boolean;
   /** The options in use that do not scale. If there are any, a scaled run is refused. */
   readonly obstacles: readonly ScalingObstacle[];
 }

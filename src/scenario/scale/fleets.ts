@@ -57,6 +57,10 @@ function isTame(time: Distribution | undefined): boolean {
   return time === undefined || isLightTailed(time);
 }
 
+function hasErraticLink({ document: { network } }: Scenario): boolean {
+  return [network, network.clients ?? {}, ...network.links].some(isErraticLink);
+}
+
 function isErraticLink(link: Partial<Scenario["document"]["network"]["clients"]> = {}): boolean {
   const { loss = 0, reorder = 0, latency, latencyByMessage = {} } = link;
   return loss > 0 || reorder > 0 || ![latency, ...Object.values(latencyByMessage)].every(isTame);
@@ -74,11 +78,14 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
-  const { network, faults } = document;
+  const { faults } = document;
   const isErratic =
-    [network, network.clients ?? {}, ...network.links].some(isErraticLink) ||
+    hasErraticLink(scenario) ||
+    systems.some((system) => scalingOf(system)?.failsAtRandom) ||
     faults.some(
-      (fault) => "packet-loss" in fault || ("reconfigure" in fault && !isTame(fault.to.serviceTime)),
+      (fault) =>
+        "packet-loss" in fault ||
+        ("reconfigure" in fault && (!isTame(fault.to.serviceTime) || "errorRate" in fault.to)),
     );
   const findings = [
     ...systems.map((system) => examineSystem(system, systems, isErratic)),
@@ -131,7 +138,7 @@ function refuseIf(condition: boolean, path: Path, reason: string): Diagnostic[] 
   return condition ? [refusal(path, reason)] : [];
 }
 
-/** @param isErratic - Whether a call can be lost or be very slow at random, and so block its caller's slot. */
+/** @param isErratic - Whether a call can be lost, fail or be very slow at random, and so block its caller's slot. */
 function examineSystem(system: System, systems: readonly System[], isErratic: boolean): Findings {
   const { name = "cluster", path, nodesAt, optionsAt, settings, replicas } = system;
   const entry = programs[settings.program]!;
@@ -255,15 +262,9 @@ function attemptProblems(policy: CallPolicy | undefined, path: Path): Diagnostic
   ];
 }
 
-/** Above this utilization, a replica cannot also serve the requests of its neighbor. */
-const MAX_FAILOVER_UTILIZATION = 0.5;
-/** In an M/M/c queue, about exp(−(1 − ρ) c μ t) of the requests wait longer than t. This exponent makes that negligible. */
-const MIN_QUEUE_MARGIN = 16;
-
-/** Refuses retries that go to the next replica in order, if that lets an overload spread from replica to replica. */
-function failoverProblems(scenario: Scenario): Diagnostic[] {
-  const { document } = scenario;
-  const calls = [
+/** Returns the policy of each client group and each call between systems, with the called system. */
+function policiesIn({ document }: Scenario) {
+  return [
     ...clientGroupsOf(document).map(({ path, calls: system, workload }) => ({
       path,
       system,
@@ -276,7 +277,31 @@ function failoverProblems(scenario: Scenario): Diagnostic[] {
         policy: (policy as CallPolicy | undefined) ?? (retriesByDefault && DEFAULT_POLICY),
       })),
     ),
-  ].filter(({ policy }) => policy?.retry?.target === "failover" && policy.retry.maxAttempts > 1);
+  ];
+}
+
+/** Returns whether requests that are too rare for a scaled run can be slow enough to change a mean time. */
+export function hasRareSlowRequests(scenario: Scenario): boolean {
+  return (
+    policiesIn(scenario).some(
+      ({ policy }) => (policy?.retry?.maxAttempts ?? 1) > 1 || policy?.hedging !== undefined,
+    ) ||
+    hasErraticLink(scenario) ||
+    findFleets(scenario).fleets.some(({ canStall }) => canStall)
+  );
+}
+
+/** Above this utilization, a replica cannot also serve the requests of its neighbor. */
+const MAX_FAILOVER_UTILIZATION = 0.5;
+/** In an M/M/c queue, about exp(−(1 − ρ) c μ t) of the requests wait longer than t. This exponent makes that negligible. */
+const MIN_QUEUE_MARGIN = 16;
+
+/** Refuses retries that go to the next replica in order, if that lets an overload spread from replica to replica. */
+function failoverProblems(scenario: Scenario): Diagnostic[] {
+  const { document } = scenario;
+  const calls = policiesIn(scenario).filter(
+    ({ policy }) => policy?.retry?.target === "failover" && policy.retry.maxAttempts > 1,
+  );
   if (calls.length === 0) return [];
   const { resources } = estimateCapacity(scenario);
   return calls.flatMap(({ path, system, policy }) => {

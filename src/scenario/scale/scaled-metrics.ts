@@ -9,6 +9,7 @@ import { knownMetric } from "../metrics/metric-names.ts";
 import { argumentsToClauses, type MetricRequest } from "../metrics/metric-request.ts";
 import type { RequestedMetric, Scenario, Verdict } from "../scenario.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
+import { hasRareSlowRequests } from "./fleets.ts";
 import { METRICS_BY_SCALING } from "./metric-scaling.ts";
 
 /** Returns whether a metric is a total or a rate, which is proportional to the size of the system. */
@@ -23,6 +24,8 @@ export function whyMetricDoesNotScale(
 ): string | undefined {
   if (!METRICS_BY_SCALING.independent.includes(name) && !isProportionalMetric(name))
     return `${name} is not known to be independent of the size of the system or proportional to it`;
+  if (knownMetric(name)!.unit === "ms" && tailFraction(name) === undefined && hasRareSlowRequests(scenario))
+    return `${name} is a mean, which rare retries or stalls can dominate. A scaled run may see none, so use a percentile`;
   const selected = new Set(of);
   const isPartial = nodeGroupsOf(scenario).some(
     (nodes) => nodes.some((node) => selected.has(node)) && !nodes.every((node) => selected.has(node)),

@@ -52,6 +52,9 @@ export function serviceScaling(options: ServiceOptions): Scaling {
     canStall:
       planOf(options).endpoints.size > 1 ||
       steps.some(({ kind }) => ["chance", "hold", "fallback"].includes(kind)),
+    failsAtRandom: steps.some(
+      (step) => step.kind === "work" && ((step.isCommon ? options : step).errorRate ?? 0) > 0,
+    ),
     obstacles: obstaclesIn<Omit<ServiceOptions, "linked">>({
       concurrency: false,
       serviceTime: false,
