@@ -325,6 +325,24 @@ describe("a scaled threshold search", () => {
     expect(scaled!.requiredScale).toBeGreaterThan(0.3);
   });
 
+  test("needs enough replicas for a 99% condition if a slow endpoint can stall one", async () => {
+    const set = {
+      services:
+        "{ api: { replicas: 500, endpoints: { get: { serviceTime: 1ms }, export: { serviceTime: 10s } } } }",
+      "clients.users.calls": "api.get",
+      "run.until": "5s",
+    };
+    const condition = "metric(availability) > 99%";
+    const { scaled } = await findThreshold(lossSystem, {
+      ...search,
+      scale: "1/100",
+      set,
+      condition,
+      maxRuns: 8,
+    });
+    expect(scaled!.requiredScale).toBeCloseTo(100 / 500);
+  });
+
   test("does not take runs that exceed a limit for runs with few requests", async () => {
     const set = { ...small, "run.limits.events": "500" };
     const { kind, scaled } = await findThreshold(lossSystem, { ...search, set, maxRuns: 8 });

@@ -194,3 +194,20 @@ test.each([
     expect(scaled.ok).toBe(isAccepted);
   },
 );
+
+test.each([
+  ["faults", "[{ at: 1s, crash: api, for: 1ms }]"],
+  ["clients.batch", "{ calls: api, rate: 1/s, policy: {} }"],
+])("refuses a claim about a mean with the %s %s", (path, value) => {
+  const withSettings = (...more: SettingText[]): boolean =>
+    scale([
+      [
+        "services",
+        "{ web: { replicas: 500, calls: api, policy: { timeout: 20s } }, api: { replicas: 500 } }",
+      ],
+      ["clients.users", "{ calls: web, rate: 1000/s, policy: {} }"],
+      ["claims", '[{ description: fast, expect: "metric(latency mean) < 30ms" }]'],
+      ...more,
+    ]).ok;
+  expect([withSettings(), withSettings([path, value])]).toEqual([true, false]);
+});

@@ -57,8 +57,11 @@ export interface ScaledThresholdResult extends ThresholdResult {
 }
 
 export interface ThresholdScales {
-  /** See `failureUnitsOf`. */
-  readonly failureUnits?: number;
+  /**
+   * The most requests of a full-size run that count as independent trials. If a replica can stall, a scaled fleet must be
+   * so large that one stalled replica does not decide the condition.
+   */
+  readonly maxTrials?: number;
   readonly scales: ScalePair;
   /** Whether the varied parameter is a number of closed-loop clients, which each scaled run rounds. */
   readonly variesClients: boolean;
@@ -136,7 +139,9 @@ export function planThresholdScales(
         scales: scales.value,
         variesClients: varied !== undefined,
         claim: claims[0],
-        failureUnits: failureUnitsOf(fleets.value),
+        maxTrials:
+          failureUnitsOf(fleets.value) *
+          (fleets.value.some(({ canStall }) => canStall) ? MIN_EVENTS : MAX_REQUESTS_PER_UNIT),
       })
     : scales;
 }
@@ -214,7 +219,7 @@ export class ScaledThresholdSearch implements Experiment {
 
   take(rows: readonly SweepRow[]): void {
     this.#runs += rows.length;
-    const { claim, failureUnits = Infinity } = this.#scaling;
+    const { claim, maxTrials = Infinity } = this.#scaling;
     if (claim !== undefined && this.#larger === undefined) {
       const { size } = this.#scales[0];
       const requestsIn = (metric: string): number =>
@@ -227,10 +232,7 @@ export class ScaledThresholdSearch implements Experiment {
           ),
         ) / size;
       const required =
-        MIN_EVENTS /
-        rarestEvents(claim.expression, (metric) =>
-          Math.min(requestsIn(metric), MAX_REQUESTS_PER_UNIT * failureUnits),
-        );
+        MIN_EVENTS / rarestEvents(claim.expression, (metric) => Math.min(requestsIn(metric), maxTrials));
       if (rows.length > 0 && required > size) this.#requiredScale = Math.min(required, 1);
     }
     if (this.#confirmation === undefined) (this.#larger ?? this.#smaller).take(rows);

@@ -43,6 +43,7 @@ interface Findings {
   readonly problems: readonly Diagnostic[];
 }
 
+const LOSSY_FAULTS = ["packet-loss", "crash", "cut"];
 const NOT_UNIFORM = "the nodes are not uniform";
 const PER_LINK = "it applies to each pair of nodes, whose traffic changes with the size of the fleet";
 const HEAVY_TAIL =
@@ -84,7 +85,7 @@ export function findFleets(scenario: Scenario): {
     systems.some((system) => scalingOf(system)?.failsAtRandom) ||
     faults.some(
       (fault) =>
-        "packet-loss" in fault ||
+        LOSSY_FAULTS.some((kind) => kind in fault) ||
         ("reconfigure" in fault && (!isTame(fault.to.serviceTime) || "errorRate" in fault.to)),
     );
   const findings = [
@@ -286,6 +287,8 @@ export function hasRareSlowRequests(scenario: Scenario): boolean {
     policiesIn(scenario).some(
       ({ policy }) => (policy?.retry?.maxAttempts ?? 1) > 1 || policy?.hedging !== undefined,
     ) ||
+    new Set(clientGroupsOf(scenario.document).map(({ calls }) => calls)).size > 1 ||
+    scenario.document.faults.some((fault) => "packet-loss" in fault) ||
     hasErraticLink(scenario) ||
     findFleets(scenario).fleets.some(({ canStall }) => canStall)
   );
