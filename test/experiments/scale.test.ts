@@ -330,7 +330,7 @@ describe("a scaled threshold search", () => {
       services:
         "{ api: { replicas: 500, endpoints: { get: { serviceTime: 1ms }, export: { serviceTime: 10s } } } }",
       "clients.users.calls": "api.get",
-      "run.until": "5s",
+      "run.until": "50s",
     };
     const condition = "metric(availability) > 99%";
     const { scaled } = await findThreshold(lossSystem, {

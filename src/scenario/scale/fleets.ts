@@ -79,7 +79,7 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
-  const { faults } = document;
+  const faults = document.faults.filter(({ disabled }) => !disabled);
   const isErratic =
     hasErraticLink(scenario) ||
     systems.some((system) => scalingOf(system)?.failsAtRandom) ||
