@@ -311,7 +311,7 @@ describe("a scaled threshold search", () => {
   test.each([
     "availability of admin",
     "latency p90 of admin",
-    "latency mean of admin",
+    "latency p50 of admin",
     "write-latency p90",
     "call-error-rate edge admin->api",
   ])("counts only the requests in %s", async (metric) => {

@@ -143,6 +143,7 @@ test.each([
   ["services.web.queueSize", "0", "changes the effect of the queueSize of web"],
   ["services.web.policy", "{ bulkhead: 4 }", "changes the effect of the bulkhead of web"],
   ["faults", "[{ at: 1s, reconfigure: web, to: { maxInFlight: 9 } }]", "faults[0] does not scale"],
+  ["faults", "[{ at: 1s, reconfigure: web, to: { concurrency: 1 } }]", "faults[0] does not scale"],
   ["services.web.concurrency", "4", "accepted"],
   ["services.proxy.policy", "{ retry: { maxAttempts: 3, target: another } }", "accepted"],
 ])("behind a round-robin balancer, checks %s: %s", (path, value, message) => {

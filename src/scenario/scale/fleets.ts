@@ -287,7 +287,7 @@ export function hasRareSlowRequests(scenario: Scenario): boolean {
     policiesIn(scenario).some(
       ({ policy }) => (policy?.retry?.maxAttempts ?? 1) > 1 || policy?.hedging !== undefined,
     ) ||
-    new Set(clientGroupsOf(scenario.document).map(({ calls }) => calls)).size > 1 ||
+    clientGroupsOf(scenario.document).length > 1 ||
     scenario.document.faults.some((fault) => "packet-loss" in fault) ||
     hasErraticLink(scenario) ||
     findFleets(scenario).fleets.some(({ canStall }) => canStall)
@@ -413,8 +413,8 @@ const FAULT_KINDS = [
   "load",
   "reconfigure",
 ];
-const RECONFIGURABLE_LIMITS = ["maxInFlight", "queueSize", "queueTimeout"];
-const RECONFIGURABLE = ["concurrency", "serviceTime", "errorRate", ...RECONFIGURABLE_LIMITS];
+const RECONFIGURABLE_LIMITS = ["concurrency", "maxInFlight", "queueSize", "queueTimeout"];
+const RECONFIGURABLE = ["serviceTime", "errorRate", ...RECONFIGURABLE_LIMITS];
 
 function faultProblems(fault: FaultEntry, path: Path, wholes: ReadonlySet<string>): Diagnostic[] {
   if (fault.disabled) return [];
