@@ -79,7 +79,7 @@ export function findFleets(scenario: Scenario): {
 } {
   const { document } = scenario;
   const [systems, groups] = [systemsOf(document), clientGroupsOf(document)];
-  const { faults } = document;
+  const faults = document.faults.filter(({ disabled }) => !disabled);
   const isErratic =
     hasErraticLink(scenario) ||
     systems.some((system) => scalingOf(system)?.failsAtRandom) ||
@@ -288,7 +288,7 @@ export function hasRareSlowRequests(scenario: Scenario): boolean {
     policiesIn(scenario).some(
       ({ policy }) => (policy?.retry?.maxAttempts ?? 1) > 1 || policy?.hedging !== undefined,
     ) ||
-    new Set(clientGroupsOf(scenario.document).map(({ calls }) => calls)).size > 1 ||
+    clientGroupsOf(scenario.document).length > 1 ||
     scenario.document.faults.some((fault) => "packet-loss" in fault) ||
     hasErraticLink(scenario) ||
     findFleets(scenario).fleets.some(({ canStall }) => canStall)
@@ -414,8 +414,8 @@ const FAULT_KINDS = [
   "load",
   "reconfigure",
 ];
-const RECONFIGURABLE_LIMITS = ["maxInFlight", "queueSize", "queueTimeout"];
-const RECONFIGURABLE = ["concurrency", "serviceTime", "errorRate", ...RECONFIGURABLE_LIMITS];
+const RECONFIGURABLE_LIMITS = ["concurrency", "maxInFlight", "queueSize", "queueTimeout"];
+const RECONFIGURABLE = ["serviceTime", "errorRate", ...RECONFIGURABLE_LIMITS];
 
 function faultProblems(fault: FaultEntry, path: Path, wholes: ReadonlySet<string>): Diagnostic[] {
   if (fault.disabled) return [];
