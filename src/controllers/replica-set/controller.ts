@@ -42,6 +42,11 @@ const RESYNC_INTERVAL_US = 10_000_000;
 
 /** The options that can remain without effect, each with the evidence that it did. */
 const EVIDENCE = {
+  startupProbe: "no replica started",
+  "readinessProbe.initialDelay": "no replica started",
+  "readinessProbe.timeout": "no probe failed",
+  "readinessProbe.failureThreshold": "no probe failed",
+  "readinessProbe.successThreshold": "no unready replica passed a probe",
   livenessProbe: "never restarted a replica",
   restartBackoff: "no replica restarted twice",
   replacementDelay: "no replica was replaced",

@@ -68,6 +68,7 @@ function place(controller: Controller, set: VersionSet): void {
 function boot(controller: Controller, replica: Replica): void {
   const { state, ctx } = controller;
   const { options } = state;
+  state.triggered.add("startupProbe").add("readinessProbe.initialDelay");
   replica.process = "booting";
   replica.bootedUs = ctx.monotonicTime();
   replica.streaks = [0, 0, 0];
@@ -206,6 +207,8 @@ function recordProbe(controller: Controller, replica: Replica, name: ProbeName, 
   const at = PROBES.indexOf(name);
   const before = replica.streaks[at]!;
   const streak = (replica.streaks[at] = hasPassed ? Math.max(0, before) + 1 : Math.min(0, before) - 1);
+  if (!hasPassed) state.triggered.add(`${name}.timeout`).add(`${name}.failureThreshold`);
+  else if (!replica.passesReadiness) state.triggered.add(`${name}.successThreshold`);
   if (streak < successThreshold && -streak < failureThreshold) return;
   const reason = `${pluralize(-streak, `${name.replace("Probe", "")} probe`)} failed`;
   if (name === "readinessProbe") {

@@ -44,6 +44,10 @@ const FAULTS: readonly Record<string, unknown>[] = [
   { deliver: ["s1", "c1"] },
   { "fire-timer": "s1", timer: "heartbeat" },
   { sync: "s" },
+  { scale: "s", to: 1 },
+  { scale: "s", to: 2 },
+  { deploy: "s", version: "v1" },
+  { deploy: "s", version: "v2" },
 ];
 
 /** Callees for programs that must call another system. */
@@ -119,6 +123,26 @@ it("has an example of every kind of fault", () => {
       kind,
     ).toBe(true);
   }
+});
+
+it("reports a `scale` or `deploy` fault if and only if it leaves a replica set unchanged", () => {
+  const base = baseOf("service");
+  const services = base["services"] as Record<string, object>;
+  const managed = {
+    ...base,
+    services: { ...services, s: { ...services["s"], maxReplicas: 2, versions: { v2: {} } } },
+  };
+  const { behavior } = outcomeOf(managed)!;
+  const outcomes = FAULTS.filter((fault) => "scale" in fault || "deploy" in fault).map((fault) => {
+    const outcome = outcomeOf({ ...managed, faults: [{ at: "613ms", ...fault }] })!;
+    return [outcome.behavior !== behavior, outcome.missed.length];
+  });
+  expect(outcomes).toEqual([
+    [false, 1],
+    [true, 0],
+    [false, 1],
+    [true, 0],
+  ]);
 });
 
 describe.each(PROGRAM_NAMES)("a fault on %s", (program) => {

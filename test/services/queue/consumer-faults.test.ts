@@ -63,7 +63,6 @@ it("covers every program that can be a consumer", () => {
     "ping",
     "sentinel",
     "two-phase-commit",
-    "controller",
   ]);
   // Restarts of a stream's consumer are tested in outages.test.ts.
   expect(consumersOf("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(["service"]);
