@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { withoutKeys } from "../../src/base/index.ts";
 import { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import type { ControllerState } from "../../src/controllers/replica-set/state.ts";
 import { createRun } from "../../src/scenario/index.ts";
@@ -86,15 +87,19 @@ it("runs replica sets next to any component without a crash, a hang, a false vio
   expect(failures).toEqual([]);
 }, 600_000);
 
+/** The keys that can keep changing a replica set after the last fault. */
+const ENDLESS_CHANGES = [
+  "autoscale",
+  "startupProbe",
+  "readinessProbe",
+  "livenessProbe",
+  "memory",
+  "failures",
+];
+
 it("reaches the desired replicas of the requested version once the faults have ended", () => {
   for (const { data, name } of drawn) {
-    const {
-      autoscale: _,
-      startupProbe: __,
-      readinessProbe: ___,
-      livenessProbe: ____,
-      ...service
-    } = data.services[name]!;
+    const service = withoutKeys(data.services[name]!, ENDLESS_CHANGES);
     const own = (fault: Data): boolean =>
       "scale" in fault || "deploy" in fault || ("for" in fault && !("every" in fault));
     const services = { ...data.services, [name]: service };

@@ -9,12 +9,11 @@ import { missing, type Diagnostic, type SchemaExplainer } from "./diagnostic.ts"
 import { valueAtPath, type Path } from "./source-location.ts";
 import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
-const RESIZE_HINT =
-  'list spare nodes in "initiallyDown" and add them with "restart", or remove nodes with "crash"';
+const RESIZE_HINT = 'use a "scale" fault, and set "maxReplicas" on the service';
 
 /** Hints for features that users know from other tools, but that Lightcone has neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
-  ["autoscale", `there is no autoscaler, so ${RESIZE_HINT}`],
+  ["autoscale", 'set "autoscale" and "maxReplicas" on a service under "services"'],
   [
     "errorRate",
     'set "errorRate" on a service or an endpoint step, or use a "reconfigure" fault to change the error rate of a service during a run',
@@ -400,7 +399,6 @@ const PURGE_HINT = 'to empty a cache, use "admin" with "command: purge"';
 const FAULT_HINTS: ReadonlyMap<string, string> = new Map([
   ["flush", PURGE_HINT],
   ["purge", PURGE_HINT],
-  ["scale", RESIZE_HINT],
   ...FEATURE_HINTS,
 ]);
 
