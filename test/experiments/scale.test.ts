@@ -239,7 +239,7 @@ describe("a scaled run", () => {
       metrics: "[latency mean]",
     };
     const { metrics, omitted } = await runScaled(lossSystem, { set, seeds: 2 });
-    expect(omitted["latency mean"]).toContain("rare retries or stalls");
+    expect(omitted["latency mean"]).toContain("a few slow requests");
     expect(metrics["latency p99"]!.whyUnknown).toContain("can stall a replica of api");
     expect(metrics["latency p50"]!.value).toBeGreaterThan(5);
   });

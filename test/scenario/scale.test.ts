@@ -161,6 +161,7 @@ test.each([
   ["services.api.endpoints", '{ get: { serviceTime: "lognormal(10ms, 2)" } }', "heavy tail"],
   ["faults", '[{ at: 1s, reconfigure: api, to: { serviceTime: "pareto(10ms, 0.9)" } }]', "heavy tail"],
   ["services.api.rateLimit", "{ rate: 20/s, blockDuration: 60s }", "collapse on its own"],
+  ["services.proxy.serviceTime", '"mix(99.98% 1ms, 0.02% 5s)"', "heavy tail"],
   ["services.api.contention", "{ halfSpeedAt: 8 }", "collapse on its own"],
 ])("refuses %s: %s, with which single replicas fail in rare clusters", (path, value, reason) => {
   const scaled = scale([[path, value]]);
@@ -190,6 +191,7 @@ test.each([
       ["services", "{ api: { replicas: 500, concurrency: 16 } }"],
       ["clients.users", `{ calls: api, rate: 1000/s, policy: ${policy} }`],
       ["network", network],
+      ["faults", "[]"],
       ["claims", '[{ description: fast, expect: "metric(latency mean) < 20ms" }]'],
     ]);
     expect(scaled.ok).toBe(isAccepted);
@@ -198,6 +200,7 @@ test.each([
 
 test.each([
   ["faults", "[{ at: 1s, crash: api, for: 1ms }]"],
+  ["faults", "[{ at: 1s, slow-link: [web, api], add: 5s, for: 3ms }]"],
   ["clients.batch", "{ calls: api, rate: 1/s, policy: {} }"],
 ])("refuses a claim about a mean with the %s %s", (path, value) => {
   const withSettings = (...more: SettingText[]): boolean =>
@@ -208,6 +211,7 @@ test.each([
       ],
       ["clients.users", "{ calls: web, rate: 1000/s, policy: {} }"],
       ["claims", '[{ description: fast, expect: "metric(latency mean) < 30ms" }]'],
+      ["faults", "[]"],
       ...more,
     ]).ok;
   expect([withSettings(), withSettings([path, value])]).toEqual([true, false]);

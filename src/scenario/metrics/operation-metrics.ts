@@ -424,7 +424,6 @@ export const latencyBreakdownMetrics: readonly Metric[] = (
   Object.keys(DESCRIPTIONS) as (keyof typeof DESCRIPTIONS)[]
 ).map((part) => ({
   name: `${part}-time`,
-  scaling: part === "store" ? undefined : "independent",
   unit: "ms",
   description: `The mean time that successful requests spent ${DESCRIPTIONS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
   hasWindow: true,

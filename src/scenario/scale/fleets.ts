@@ -182,7 +182,7 @@ function examineSystem(system: System, systems: readonly System[], isErratic: bo
     problems: [
       ...scaling.obstacles.map(({ at, reason }) => refusal([...optionsAt, ...at], reason)),
       ...sharedLayers,
-      ...refuseIf(isFleet && scaling.serviceTimes?.some(hasHeavyTail) === true, path, HEAVY_TAIL),
+      ...refuseIf(scaling.serviceTimes?.some(hasHeavyTail) === true, path, HEAVY_TAIL),
       ...refuseIf(
         scaling.rotatesOver !== undefined && countRotating(scaling.rotatesOver, systems) > 1,
         nodesAt,
@@ -289,7 +289,8 @@ export function hasRareSlowRequests(scenario: Scenario): boolean {
       ({ policy }) => (policy?.retry?.maxAttempts ?? 1) > 1 || policy?.hedging !== undefined,
     ) ||
     clientGroupsOf(scenario.document).length > 1 ||
-    scenario.document.faults.some((fault) => "packet-loss" in fault) ||
+    scenario.document.faults.some(({ disabled }) => !disabled) ||
+    systemsOf(scenario.document).some((system) => scalingOf(system)?.serviceTimes?.every(isTame) === false) ||
     hasErraticLink(scenario) ||
     findFleets(scenario).fleets.some(({ canStall }) => canStall)
   );

@@ -25,7 +25,7 @@ export function whyMetricDoesNotScale(
   if (!METRICS_BY_SCALING.independent.includes(name) && !isProportionalMetric(name))
     return `${name} is not known to be independent of the size of the system or proportional to it`;
   if (knownMetric(name)!.unit === "ms" && tailFraction(name) === undefined && hasRareSlowRequests(scenario))
-    return `${name} is a mean, which rare retries or stalls can dominate. A scaled run may see none, so use a percentile`;
+    return `${name} is a mean, which a few slow requests can dominate. A scaled run may see none, so use a percentile`;
   const selected = new Set(of);
   const isPartial = nodeGroupsOf(scenario).some(
     (nodes) => nodes.some((node) => selected.has(node)) && !nodes.every((node) => selected.has(node)),

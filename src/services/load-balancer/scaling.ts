@@ -9,6 +9,7 @@ export function balancerScaling(config: BalancerConfig): Scaling {
   const options = resolveBalancerOptions(config);
   return {
     replicas: "kept",
+    serviceTimes: options.serviceTime === undefined ? [] : [options.serviceTime],
     rotatesOver: ["round-robin", "least-connections"].includes(options.algorithm) ? options.calls : undefined,
     obstacles: obstaclesIn<BalancerOptions>({
       calls: false,
