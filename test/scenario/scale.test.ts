@@ -177,7 +177,19 @@ test("refuses failover retries to a busy fleet whose queues can reach the timeou
   // The fleet is 80% busy. Within the timeout of 500 ms, a replica serves 40 requests.
   const busy = withApi("concurrency: 1, serviceTime: 12.5ms");
   expect(busy.ok || busy.error[0]!.problem).toContain("overload the next one");
-  expect(withApi("concurrency: 2, serviceTime: 12.5ms").ok).toBe(true);
+  expect(withApi("concurrency: 8, serviceTime: 50ms").ok).toBe(true);
+  // With 30 attempts, 39% is enough.
+  const [slow, fast] = ["200ms", "5s"].map(
+    (timeout) =>
+      scale([
+        ["services", "{ api: { replicas: 1000, serviceTime: 100ms } }"],
+        [
+          "clients.users",
+          `{ calls: api, rate: 3900/s, policy: { timeout: ${timeout}, retry: { maxAttempts: 30, target: failover } } }`,
+        ],
+      ]).ok,
+  );
+  expect([slow, fast]).toEqual([false, true]);
 });
 
 test.each([

@@ -296,8 +296,6 @@ export function hasRareSlowRequests(scenario: Scenario): boolean {
   );
 }
 
-/** Above this utilization, a replica cannot also serve the requests of its neighbor. */
-const MAX_FAILOVER_UTILIZATION = 0.5;
 /** In an M/M/c queue, about exp(−(1 − ρ) c μ t) of the requests wait longer than t. This exponent makes that negligible. */
 const MIN_QUEUE_MARGIN = 16;
 
@@ -313,10 +311,11 @@ function failoverProblems(scenario: Scenario): Diagnostic[] {
     const { name = "cluster", replicas } = systemsOf(document).find((one) => one.name === system)!;
     const isAtRisk = ({ system: owner, utilization: [, used] = [0, 0], load }: ResourceEstimate): boolean => {
       const servedInTimeout = (load[1] / used / replicas.length) * (policy!.timeoutUs / 1e6);
+      // A replica can get one attempt of the requests of each predecessor, up to `maxAttempts`.
       // At 100% or more, all replicas are overloaded at any scale.
       return (
         owner === name &&
-        used > MAX_FAILOVER_UTILIZATION &&
+        used * policy!.retry!.maxAttempts > 1 &&
         used < 1 &&
         (1 - used) * servedInTimeout < MIN_QUEUE_MARGIN
       );
