@@ -309,15 +309,13 @@ function failoverProblems(scenario: Scenario): Diagnostic[] {
   const { resources } = estimateCapacity(scenario);
   return calls.flatMap(({ path, system, policy }) => {
     const { name = "cluster", replicas } = systemsOf(document).find((one) => one.name === system)!;
+    // A replica gets the requests of its predecessor too. Without a deadline, it gets those of all that still retry.
+    const waveLoad = policy!.deadlineUs === Infinity ? policy!.retry!.maxAttempts : 2;
     const isAtRisk = ({ system: owner, utilization: [, used] = [0, 0], load }: ResourceEstimate): boolean => {
       const servedInTimeout = (load[1] / used / replicas.length) * (policy!.timeoutUs / 1e6);
-      // A replica can get one attempt of the requests of each predecessor, up to `maxAttempts`.
       // At 100% or more, all replicas are overloaded at any scale.
       return (
-        owner === name &&
-        used * policy!.retry!.maxAttempts > 1 &&
-        used < 1 &&
-        (1 - used) * servedInTimeout < MIN_QUEUE_MARGIN
+        owner === name && used * waveLoad > 1 && used < 1 && (1 - used) * servedInTimeout < MIN_QUEUE_MARGIN
       );
     };
     return refuseIf(
