@@ -344,6 +344,15 @@ it.each([
   expect(resources[0]!.demandUs).toEqual([20_000, 60_000]);
 });
 
+it("states that it omits an uneven assignment of partitions", () => {
+  const omittedWith = (partitions: number): readonly string[] =>
+    estimateOf(
+      `q: { program: stream, partitions: ${partitions}, consumerGroups: { g: { consumer: db } } }, ${DB}`,
+      "u: { calls: q, rate: 10/s, keys: 1000, mix: { write: 1 } }",
+    ).omitted;
+  expect([omittedWith(4), omittedWith(3)]).toEqual([[], [expect.stringContaining("do not divide evenly")]]);
+});
+
 it("measures the resources of services, load balancers and brokers in a run", () => {
   const { resources } = simulated(
     `lb: { program: load-balancer, calls: api, rateLimit: 100/s },

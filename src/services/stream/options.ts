@@ -224,6 +224,10 @@ export function streamDemand(
   context.omitEvents("heartbeats and commits");
   const deliveries = Object.entries(consumerGroups).map(([name, own]) => {
     const { consumer, endpoint = request.endpoint } = resolveConsumer(own.consumer, undefined, linked);
+    context.omit({
+      [`partitions (they do not divide evenly among the replicas of ${consumer})`]:
+        partitions % context.replicasOf(consumer) !== 0,
+    });
     return holding(
       context.call(consumer, { ...request, endpoint }),
       `partitions of ${name}`,
