@@ -43,9 +43,18 @@ export function burstInUse(limiter: RateLimiter, limit: RateLimit | undefined, n
   return sum;
 }
 
+/** A limit that admits this many requests at once rejects few Poisson arrivals until the load is close to its rate. */
+const MIN_SMOOTH_BURST = 100;
+
 /** Adds a rate limit to a demand. At n requests per second, each request uses up 1/n s of the limit. */
 export function withRateLimit(body: Demand, limit: RateLimit | undefined, context: DemandContext): Demand {
   if (limit !== undefined) context.rejectsAbove(0);
-  context.omit({ rateLimit: limit?.per === "tenant" });
+  context.omit({
+    rateLimit: limit?.per === "tenant",
+    "rateLimit (it rejects short bursts even below its rate)":
+      limit?.per === "all" &&
+      (limit.blockDurationUs > 0 ||
+        (limit.algorithm === "token-bucket" ? limit.burst : limit.calls) < MIN_SMOOTH_BURST),
+  });
   return limit?.per === "all" ? holding(body, "rateLimit", 1, limit.perUs / limit.calls) : body;
 }

@@ -324,7 +324,7 @@ it.each(["cpuPerEvent: 1ms", "disk: { fsyncLatency: 1ms }"])(
 it.each([
   ["", []],
   [", queueSize: 0", ["the time that callers save when db rejects requests"]],
-  [", rateLimit: 20/s", ["the time that callers save when db rejects requests"]],
+  [", rateLimit: { rate: 20/s, burst: 100 }", ["the time that callers save when db rejects requests"]],
 ])("marks the estimate for a caller of an overloaded service%s", (limit, omitted) => {
   const services = `api: { concurrency: 10, serviceTime: 1ms, calls: db, policy: {} }, db: { concurrency: 2, serviceTime: 100ms${limit} }`;
   const estimate = estimateOf(services, "u: { calls: api, rate: 200/s, policy: {} }");
@@ -351,6 +351,34 @@ it("states that it omits an uneven assignment of partitions", () => {
       "u: { calls: q, rate: 10/s, keys: 1000, mix: { write: 1 } }",
     ).omitted;
   expect([omittedWith(4), omittedWith(3)]).toEqual([[], [expect.stringContaining("do not divide evenly")]]);
+});
+
+it.each([
+  ["keys: 1", true],
+  ["keys: 1000, keyDistribution: zipf(1)", true],
+  ["keys: 1000", false],
+])("with %s, states that keys load the partitions of a stream unevenly: %s", (keys, isStated) => {
+  const { omitted } = estimateOf(
+    `q: { program: stream, partitions: 4, consumerGroups: { g: { consumer: db } } }, ${DB}`,
+    `u: { calls: q, rate: 10/s, ${keys}, mix: { write: 1 } }`,
+  );
+  expect(omitted).toEqual(isStated ? [expect.stringContaining("the keys load them unevenly")] : []);
+});
+
+it("states that it omits bursts, hedges and competition between closed loops", () => {
+  const omittedOf = (api: string, clients: string): readonly string[] =>
+    estimateOf(`api: { serviceTime: 10ms${api} }`, clients).omitted;
+  const open = "u: { calls: api, rate: 10/s }";
+  expect(omittedOf(", rateLimit: { rate: 200/s, burst: 1 }", open)).toEqual([
+    expect.stringContaining("rejects short bursts"),
+  ]);
+  expect(omittedOf(", rateLimit: { rate: 200/s, burst: 200 }", open)).toEqual([]);
+  expect(omittedOf("", "u: { calls: api, rate: 10/s, policy: { hedging: { delay: 5ms } } }")).toEqual([
+    "the hedged calls from u to api",
+  ]);
+  expect(
+    omittedOf("", "a: { calls: api, count: 5, thinkTime: 1ms }, b: { calls: api, count: 5, thinkTime: 9ms }"),
+  ).toEqual(["how closed-loop groups divide the saturated concurrency of api"]);
 });
 
 it("measures the resources of services, load balancers and brokers in a run", () => {

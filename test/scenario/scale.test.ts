@@ -6,7 +6,7 @@ const text = `lightcone: 2
 title: A large shop
 services:
   proxy: { program: load-balancer, replicas: 2, calls: web, algorithm: random }
-  web: { replicas: 200, concurrency: 8, serviceTime: 5ms, calls: api }
+  web: { replicas: 200, concurrency: 8, serviceTime: 5ms, calls: api, policy: { timeout: 1s } }
   api: { replicas: 500, concurrency: 16, serviceTime: 50ms, rateLimit: 300/s }
 clients:
   users: { calls: proxy, count: 40, rate: 6000000/min }
@@ -178,6 +178,12 @@ test("refuses failover retries to a busy fleet whose queues can reach the timeou
   const busy = withApi("concurrency: 1, serviceTime: 12.5ms");
   expect(busy.ok || busy.error[0]!.problem).toContain("overload the next one");
   expect(withApi("concurrency: 8, serviceTime: 50ms").ok).toBe(true);
+  const surge = scale([
+    ["services", "{ api: { replicas: 500, serviceTime: 12.5ms } }"],
+    ["clients.users", "{ calls: api, rate: 4000/s }"],
+    ["faults", "[{ at: 1s, load: users, to: 32000/s }]"],
+  ]);
+  expect(surge.ok || surge.error[0]!.problem).toContain("overload the next one");
   // With 30 attempts, 39% is enough.
   const [slow, fast] = ["200ms", "5s"].map(
     (timeout) =>

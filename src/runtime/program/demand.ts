@@ -57,6 +57,8 @@ export interface DemandContext {
   /** Returns the demand of a whole request that only the leader can serve, from its steps in sequence. */
   onLeader(...steps: Demand[]): Demand;
   replicasOf(system: string): number;
+  /** Returns whether all clients use enough keys, equally often, to load this many hash partitions evenly. */
+  hasEvenKeys(partitions: number): boolean;
   /** Whether to assume that caches hit and that requests share batches. The estimate is made with both values. */
   readonly isBestCase: boolean;
   /** Reports that a replica can reject requests once it holds more than `inFlight` of them. */

@@ -98,7 +98,6 @@ export function findFleets(scenario: Scenario): {
     problems: [
       ...findings.flatMap(({ problems }) => problems),
       ...networkProblems(scenario, wholes),
-      ...failoverProblems(scenario),
       ...document.faults.flatMap((fault, index) => faultProblems(fault, ["faults", index], wholes)),
       ...document.faults.flatMap((fault, index) =>
         refuseIf(
@@ -124,6 +123,7 @@ export function findFleets(scenario: Scenario): {
           "its rate is divided among groups by their number of clients. Use one fault for each group",
         ),
       ),
+      ...failoverProblems(scenario),
       ...refuseIf(document.nemesis !== undefined, ["nemesis"], "its faults affect single nodes"),
       ...refuseIf(document.run.scheduling === "manual", ["run", "scheduling"], "it orders single events"),
     ],
@@ -299,6 +299,17 @@ export function hasRareSlowRequests(scenario: Scenario): boolean {
 /** In an M/M/c queue, about exp(−(1 − ρ) c μ t) of the requests wait longer than t. This exponent makes that negligible. */
 const MIN_QUEUE_MARGIN = 16;
 
+/** Returns each load of a run as a multiple of the configured one. Undefined if faults change the utilization in other ways. */
+function loadFactors({ document }: Scenario): number[] | undefined {
+  const faults = document.faults.filter(({ disabled }) => !disabled);
+  if (faults.some((fault) => "reconfigure" in fault || "slow-node" in fault)) return undefined;
+  const rates = faults.flatMap((fault) => ("load" in fault ? [fault.to] : []));
+  const [group, ...others] = clientGroupsOf(document);
+  const rate = valueAtPath(group?.workload, ["rate"]);
+  if (rates.length === 0) return [1];
+  return others.length === 0 && typeof rate === "number" ? [1, ...rates.map((one) => one / rate)] : undefined;
+}
+
 /** Refuses retries that go to the next replica in order, if that lets an overload spread from replica to replica. */
 function failoverProblems(scenario: Scenario): Diagnostic[] {
   const { document } = scenario;
@@ -307,6 +318,7 @@ function failoverProblems(scenario: Scenario): Diagnostic[] {
   );
   if (calls.length === 0) return [];
   const { resources } = estimateCapacity(scenario);
+  const factors = loadFactors(scenario);
   return calls.flatMap(({ path, system, policy }) => {
     const { name = "cluster", replicas } = systemsOf(document).find((one) => one.name === system)!;
     // A replica gets the requests of its predecessor too. Without a deadline, it gets those of all that still retry.
@@ -314,9 +326,9 @@ function failoverProblems(scenario: Scenario): Diagnostic[] {
     const isAtRisk = ({ system: owner, utilization: [, used] = [0, 0], load }: ResourceEstimate): boolean => {
       const servedInTimeout = (load[1] / used / replicas.length) * (policy!.timeoutUs / 1e6);
       // At 100% or more, all replicas are overloaded at any scale.
-      return (
-        owner === name && used * waveLoad > 1 && used < 1 && (1 - used) * servedInTimeout < MIN_QUEUE_MARGIN
-      );
+      const isRisky = (level: number): boolean =>
+        level * waveLoad > 1 && level < 1 && (1 - level) * servedInTimeout < MIN_QUEUE_MARGIN;
+      return owner === name && (factors?.some((factor) => isRisky(factor * used)) ?? used > 0);
     };
     return refuseIf(
       resources.some(isAtRisk),

@@ -69,6 +69,8 @@ export interface CapacityEstimate {
 /** The resource that stands for a node's time for handling events. */
 export const CPU = "cpuPerEvent";
 const DISK = "disk";
+/** With this many keys per partition, the standard deviation of a partition's load is about 6%. */
+const MIN_KEYS_PER_PARTITION = 250;
 
 /**
  * Estimates the utilization at the highest configured load of all client groups together. It assumes that requests
@@ -190,6 +192,8 @@ interface LoadSettings {
   readonly maxOperations?: number;
   readonly from?: number;
   readonly until?: number;
+  readonly keys?: number | readonly string[];
+  readonly keyDistribution?: { readonly kind: string };
 }
 
 const settingsOf = ({ workload }: ClientGroup): LoadSettings => workload;
@@ -272,6 +276,8 @@ class FlowModel {
       );
       const isSlowed = ({ flows }: (typeof waiting)[number]): boolean =>
         system === undefined || (flows.get(system)?.resources.get(resource)?.utilization ?? 0) > 0;
+      if (system !== undefined && waiting.filter(isSlowed).length > 1)
+        this.#omitted.add(`how closed-loop groups divide the saturated ${resource} of ${nameOf(system)}`);
       for (const { arrivals } of waiting.filter(isSlowed))
         for (const [visit, rate] of arrivals) settled.push([visit, factor * rate]);
       waiting = waiting.filter((one) => !isSlowed(one));
@@ -355,6 +361,8 @@ class FlowModel {
     const limitUs = this.#isBestCase ? Math.min(...limitsUs) : Math.max(...limitsUs);
     if (!this.#isBestCase && mayOftenExceed(latency, Math.min(...limitsUs)))
       this.#omitted.add(`the retries and failures after calls from ${caller} to ${nameOf(system)} time out`);
+    if (policies.some((policy) => policy?.hedging !== undefined))
+      this.#omitted.add(`the hedged calls from ${caller} to ${nameOf(system)}`);
     return { ...NO_DEMAND, ...truncate(latency, limitUs, this.#isBestCase) };
   }
 
@@ -464,6 +472,15 @@ class FlowModel {
         };
       },
       replicasOf: (name) => runningReplicas(this.#systems.get(name)!),
+      hasEvenKeys: (partitions) =>
+        partitions === 1 ||
+        clientGroupsOf(this.#scenario.document)
+          .map(settingsOf)
+          .every(
+            ({ keys = 1, keyDistribution }) =>
+              keyDistribution?.kind === "uniform" &&
+              (typeof keys === "number" ? keys : keys.length) >= MIN_KEYS_PER_PARTITION * partitions,
+          ),
       omit: (unsupported) => this.#omit(optionsPath, unsupported),
       omitEvents: (name) => {
         if (cpuUs > 0) this.#omitted.add(`the CPU time for the ${name} of ${system.name ?? "the cluster"}`);

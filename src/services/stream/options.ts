@@ -222,6 +222,7 @@ export function streamDemand(
 ): Demand {
   if (request.f === "read") return NO_DEMAND;
   context.omitEvents("heartbeats and commits");
+  context.omit({ "partitions (the keys load them unevenly)": !context.hasEvenKeys(partitions) });
   const deliveries = Object.entries(consumerGroups).map(([name, own]) => {
     const { consumer, endpoint = request.endpoint } = resolveConsumer(own.consumer, undefined, linked);
     context.omit({
