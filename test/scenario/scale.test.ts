@@ -85,7 +85,9 @@ test("refuses a load fault that several groups share", () => {
     ["clients.bots", "{ calls: api, rate: 100/s }"],
     ["faults[0].load", "[users, bots]"],
   ]);
-  expect(scaled.ok || scaled.error[0]!.problem).toContain("Use one fault for each group");
+  expect(scaled.ok || scaled.error.map(formatInputError).join("\n")).toContain(
+    "Use one fault for each group",
+  );
 });
 
 test.each([
