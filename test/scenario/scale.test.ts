@@ -170,6 +170,37 @@ test.each([
   expect(scaled.ok || scaled.error[0]!.problem).toContain(reason);
 });
 
+test("reports a clash between the node names of two large fleets once", () => {
+  const set: SettingText[] = [
+    ["services.api.calls", "api9"],
+    ["services.api9", "{ replicas: 9 }"],
+  ];
+  const parsed = parseScenario(text, "shop.yaml", { set });
+  expect(parsed.ok || parsed.error.map(({ problem }) => problem.split(":")[0])).toEqual([
+    'duplicate node name "api91"',
+    'duplicate node name "api9"',
+  ]);
+});
+
+test.each([
+  ["rate: 300/s", false],
+  ["rate: 500/s", true],
+  ["rate: 500/s, from: 3s", false],
+  ["rate: [[0s, 9000/s], [1s, 10/s]]", false],
+  ["count: 1000, thinkTime: 1min", false],
+])(
+  "scales the recovery of a second client group with %s only if it keeps 100 requests: %s",
+  (load, isAccepted) => {
+    const scaled = scale([
+      ["clients.bots", `{ calls: proxy, ${load}, policy: { timeout: 1s } }`],
+      ["metrics", "[recovered]"],
+    ]);
+    expect(scaled.ok ? "accepted" : scaled.error[0]!.problem).toContain(
+      isAccepted ? "accepted" : "100 are needed to tell whether it recovers",
+    );
+  },
+);
+
 test("refuses failover retries to a busy fleet whose queues can reach the timeout", () => {
   const withApi = (api: string) =>
     scale([

@@ -373,7 +373,11 @@ export function describeScaling(
       ({ at, passed, runs, undecided }) =>
         `in ${passed} of ${runs} runs at ${show(at)}${undecided === 0 ? "" : ` (${undecided} more undecided)`}`,
     );
-  const status = { true: "Confirmed", false: "Contradicted", undefined: "Not confirmed" } as const;
+  const status = {
+    true: "Confirmed",
+    false: "Contradicted",
+    undefined: "Neither confirmed nor contradicted",
+  } as const;
   return [
     `Scaled result, in full-size figures: ${findings.join(", and ")}.`,
     ...(advice === undefined ? [] : [advice]),

@@ -1,9 +1,20 @@
-import { assert, err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import {
+  assert,
+  err,
+  formatDuration,
+  formatNumber,
+  ok,
+  type InputError,
+  type RateCurve,
+  type Result,
+} from "../../base/index.ts";
+import { meanUs, type Distribution } from "../../kernel/index.ts";
 import { toInputErrors, type Diagnostic } from "../parse/diagnostic.ts";
 import { validateScenarioData } from "../parse/parse-data.ts";
 import { withValueAt, type Path } from "../parse/source-location.ts";
 import { readYaml } from "../parse/yaml-text.ts";
 import { copyFaultLines } from "../compile/fault-lines.ts";
+import { requiresRecovery } from "../compile/recording.ts";
 import type { Scenario } from "../scenario.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 import { clientGroupsOf, systemsOf } from "../topology/systems.ts";
@@ -85,17 +96,18 @@ export function scaleScenario(
 ): Result<Scenario, readonly InputError[]> {
   const fleets = fleetsOf(scenario);
   if (!fleets.ok) return fleets;
+  const sparse = requiresRecovery(scenario) ? sparseGroups(scenario, load) : [];
+  if (sparse.length > 0) return err(locate(sparse, scenario));
   const { file, text, document, written, set } = scenario;
   const rate = (perUs: number): string => `${Number((perUs * 1e6 * load).toPrecision(12))}/s`;
   const changes: (readonly [Path, unknown])[] = [
     ...fleets.value.map((fleet) => [fleet.path, scaledSize(fleet.size, size)] as const),
     ...clientGroupsOf(document).flatMap((group): (readonly [Path, unknown])[] => {
-      const { rate: perUs } = group.workload as { rate?: number | [number, number][] };
+      const { rate: perUs } = group.workload as GroupLoad;
       const count = group.count;
       if (perUs === undefined) return [[sizePathOf(group), scaledSize(count, load)]];
-      const scaled = Array.isArray(perUs)
-        ? perUs.map(([us, one]) => [formatDuration(us), rate(one)])
-        : rate(perUs);
+      const scaled =
+        typeof perUs === "number" ? rate(perUs) : perUs.map(([us, one]) => [formatDuration(us), rate(one)]);
       return [
         [sizePathOf(group), scaledSize(count, size)],
         [[...group.path, "rate"], scaled],
@@ -134,6 +146,36 @@ export function scaleScenario(
     claims,
     params: scenario.params,
   });
+}
+
+/** The fewest requests that each of several client groups must send in a scaled run. */
+const MIN_GROUP_REQUESTS = 100;
+
+/** Refuses the client groups that send so little at a scale that the recovery verdict could miss their failure. */
+function sparseGroups({ document, untilUs }: Scenario, load: number): Diagnostic[] {
+  const groups = clientGroupsOf(document);
+  return (groups.length > 1 ? groups : []).flatMap(({ name = "", path, count, workload }) => {
+    const { rate, thinkTime, from = 0, until = untilUs } = workload as GroupLoad;
+    const own = thinkTime === undefined ? (rate ?? 0) : count / Math.max(1, meanUs(thinkTime));
+    const rates = [
+      ...(typeof own === "number" ? [own] : own.map(([, perUs]) => perUs)),
+      ...document.faults.flatMap((one) =>
+        "load" in one && !one.disabled && one.load.includes(name) ? one.to : [],
+      ),
+    ];
+    const requests = Math.min(...rates.filter((one) => one > 0)) * (Math.min(until, untilUs) - from) * load;
+    if (!(requests > 0 && requests < MIN_GROUP_REQUESTS)) return [];
+    const reason = `at its lowest rate, it would send ${formatNumber(requests)} requests in a scaled run, and ${MIN_GROUP_REQUESTS} are needed to tell whether it recovers. Use a larger scale or a longer run, or remove the group`;
+    return [refusal(path, reason)];
+  });
+}
+
+/** Rates are per microsecond. */
+interface GroupLoad {
+  readonly rate?: number | RateCurve;
+  readonly thinkTime?: Distribution;
+  readonly from?: number;
+  readonly until?: number;
 }
 
 function locate(problems: readonly Diagnostic[], { text, file }: Scenario): readonly InputError[] {

@@ -24,6 +24,7 @@ import type { ScenarioData } from "../parse/yaml-text.ts";
 export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
   const problems: Diagnostic[] = [];
   const seen = new Set<string>();
+  const clashingOwners = new Set<string | undefined>();
   const visit = (name: string, noun: string, path: Path, owner?: string, atKey = false): void => {
     const location = { path, atKey, found: name };
     const isNumbered =
@@ -31,7 +32,9 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
     const cause = isNumbered
       ? `: the nodes of "${owner}" are named by appending a number, so end that name with a letter`
       : "";
-    if (seen.has(name)) problems.push({ ...location, problem: `duplicate ${noun} name "${name}"${cause}` });
+    if (seen.has(name) && !(isNumbered && clashingOwners.has(owner)))
+      problems.push({ ...location, problem: `duplicate ${noun} name "${name}"${cause}` });
+    if (seen.has(name) && isNumbered) clashingOwners.add(owner);
     if ([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS].includes(name))
       problems.push({
         ...location,
