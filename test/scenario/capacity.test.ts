@@ -365,6 +365,14 @@ it.each([
   expect(omitted).toEqual(isStated ? [expect.stringContaining("the keys load them unevenly")] : []);
 });
 
+it("states that it omits the requests that a load balancer sends to spares", () => {
+  const services =
+    "lb: { program: load-balancer, calls: a }, a: { replicas: 4, initiallyDown: 2, serviceTime: 1ms }";
+  expect(estimateOf(services, "u: { calls: lb, rate: 10/s }").omitted).toEqual([
+    "the requests to the replicas of a that start down",
+  ]);
+});
+
 it("states that it omits bursts, hedges and competition between closed loops", () => {
   const omittedOf = (api: string, clients: string): readonly string[] =>
     estimateOf(`api: { serviceTime: 10ms${api} }`, clients).omitted;

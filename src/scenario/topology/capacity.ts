@@ -330,8 +330,6 @@ class FlowModel {
       script: script.length > 0,
     });
     if (from >= Math.min(until, this.#scenario.untilUs)) return [];
-    if (sparesOf(system).length > 0)
-      this.#omitted.add(`the requests to the replicas of ${nameOf(system)} that start down`);
     const policies = [clientPolicies(group.workload).group];
     const latencyUs = sum(
       shares.map(
@@ -418,6 +416,8 @@ class FlowModel {
       livenessProbe,
       failures: system.settings.failures,
     });
+    if (sparesOf(system).length > 0)
+      this.#omitted.add(`the requests to the replicas of ${nameOf(system)} that start down`);
     const cpuUs = cpuBoundsUs(system)[this.#isBestCase ? 0 : 1];
     const event = (): Demand =>
       holding({ ...NO_DEMAND, latencyUs: cpuUs }, CPU, cpuUs > 0 ? 1 : undefined, cpuUs);
