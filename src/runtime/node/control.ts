@@ -32,6 +32,17 @@ export interface Members {
   readonly nodes: readonly NodeId[];
   /** The replicas that are missing from `nodes` because they are not ready, as opposed to deleted or on standby. */
   readonly unready: readonly NodeId[];
+  /** The new version of a canary or shadow deployment, while it has ready replicas. They are not in `nodes`. */
+  readonly split?: TrafficSplit;
+}
+
+export interface TrafficSplit {
+  /** In ascending order. Never empty. */
+  readonly nodes: readonly NodeId[];
+  /** The fraction of requests that go to `nodes`. */
+  readonly share: number;
+  /** Whether `nodes` get copies of those requests, whose responses are discarded. Only a load balancer sends copies. */
+  readonly isMirror: boolean;
 }
 
 /** The actions of a controller's node, and `exit` for its replicas. They take effect immediately. */
