@@ -57,3 +57,5 @@ export * from "./seed.ts";
 export * from "./text/shell-quote.ts";
 export { sortedKeys } from "./collections/sorted-keys.ts";
 export * from "./text/svg-text.ts";
+export * from "./expressions/evaluate.ts";
+export * from "./expressions/expression.ts";

@@ -1,2 +1,3 @@
 export * from "./registry.ts";
 export type { ACTIONS } from "./replica-set/actions.ts";
+export type { ruleSchema } from "./rule/options.ts";

@@ -15,11 +15,20 @@ export function replicasOf(edge: Pick<Edge, "options">, ctx: Context): readonly 
   return (to === undefined ? undefined : ctx.membersOf(to)?.nodes) ?? nodesOf(edge, ctx);
 }
 
+/** The first of the numbers of `callRandom` that decide whether an attempt goes to a canary. */
+const SPLIT_DRAWS = -1_000_000;
+
 /** Returns the node for a call's next attempt, on an edge without a selector. */
 export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none" {
   const target = targetOf(edge, call);
   const replicas = replicasOf(edge, ctx);
   if (call.pinned !== undefined) return call.pinned;
+  const split = edge.options.to === undefined ? undefined : ctx.membersOf(edge.options.to)?.split;
+  if (split !== undefined && !split.isMirror && typeof target !== "number") {
+    const share = replicas.length === 0 ? 1 : split.share;
+    const draw = callRandom(call.jitter, edge.options.ordinal, call.id, SPLIT_DRAWS - call.attempts);
+    if (draw < share) return split.nodes[Math.floor((draw / share) * split.nodes.length)]!;
+  }
   if (replicas.length === 0) return typeof target === "number" ? target : "none";
   if (edge.hint !== undefined && positionOf(replicas, edge.hint) < 0) setLeaderHint(edge, undefined);
   const { hint, options } = edge;

@@ -75,8 +75,8 @@ export interface ClusterSpec {
   /** Whether to record the spans of distributed traces. Does not affect the run. */
   readonly recordsSpans?: boolean;
   /**
-   * If set, the run counts requests by endpoint and edge, both in total and for each of these time windows. Counting
-   * does not affect the run.
+   * If set, the run counts requests by endpoint and edge, both in total and for each of these time windows. The
+   * conditions of controllers require it. Otherwise, counting does not affect the run.
    */
   readonly callWindows?: readonly CallWindow[] | undefined;
 }
@@ -169,6 +169,7 @@ export class Cluster {
     this.contexts = this.nodes.map(({ context }) => context);
     this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges, spec.summedFleets);
     this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
+    if (this.recorder.calls !== undefined) this.recorder.calls.network = this.network;
     this.monitors = new Monitors(spec, this.#names, template?.monitors);
     this.checksInvariants = this.monitors.count > 0;
   }

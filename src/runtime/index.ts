@@ -13,7 +13,7 @@ export * from "./node/clock.ts";
 export * from "./cluster.ts";
 export { willBeDropped } from "./network/connection-table.ts";
 export { connectionAssumptions } from "./network/connections.ts";
-export type { Members, ReplicaPhase, ReplicaSlot } from "./node/control.ts";
+export type { Condition, Members, ReplicaPhase, ReplicaSlot, Signal, TrafficSplit } from "./node/control.ts";
 export * from "./node/disk.ts";
 export { failureOutcome, pendingMessages, type PendingMessage } from "./network/message-outcome.ts";
 export * from "./event-kind.ts";

@@ -9,7 +9,7 @@
  * be the cause, so the app imports the rest and tries again.
  */
 import { err, ok, type Result } from "../base/index.ts";
-import { CONTROLLER_PROGRAM, controllers } from "../controllers/index.ts";
+import { CONTROLLER_PROGRAM, controllers, RULE_PROGRAM } from "../controllers/index.ts";
 import { protocols } from "../protocols/index.ts";
 import type { ProgramEntry, ProgramLoader, ProgramRegistry } from "../runtime/index.ts";
 import { DEFAULT_PROGRAM, services } from "../services/index.ts";
@@ -68,6 +68,7 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
   ].filter((name) => typeof name === "string");
   const areKnown = names.length > 0 && names.every((name) => Object.hasOwn(active, name));
   const implicit = systems.length > 0 && names.includes(DEFAULT_PROGRAM) ? [CONTROLLER_PROGRAM] : [];
+  if (valueAtPath(data, ["controllers"]) !== undefined) implicit.push(RULE_PROGRAM);
   return loadPrograms(areKnown ? [...new Set([...names, ...implicit])] : undefined);
 }
 

@@ -9,6 +9,8 @@ export interface Setup {
   /** The keys of the client group. Default: no clients apart from one request per 1,000 s. */
   readonly users?: string;
   readonly faults?: string;
+  /** The entries of `controllers`. */
+  readonly rules?: string;
   readonly until: string;
   readonly metrics?: readonly string[];
   readonly seed?: number;
@@ -19,6 +21,7 @@ export function textOf({
   others,
   users = "calls: shop, rate: 0.001/s",
   faults = "",
+  rules,
   until,
   metrics = [],
   seed = 1,
@@ -27,7 +30,7 @@ export function textOf({
 title: T
 services: { shop: { ${shop} }${others === undefined ? "" : `, ${others}`} }
 clients: { users: { policy: { timeout: 5s }, ${users.includes("mix:") ? "" : "mix: { read: 1 }, "}${users} } }
-faults: [${faults}]
+faults: [${faults}]${rules === undefined ? "" : `\ncontrollers: { ${rules} }`}
 run: { until: ${until} }
 seed: ${seed}
 metrics: ${JSON.stringify(metrics)}`;

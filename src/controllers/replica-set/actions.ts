@@ -1,7 +1,14 @@
 /** The entries of `faults` that change a replica set. */
 import * as z from "zod";
 import { err, ok } from "../../base/index.ts";
-import { duration, field, identifier, wholeNumber } from "../../runtime/index.ts";
+import {
+  duration,
+  field,
+  identifier,
+  positiveDuration,
+  probability,
+  wholeNumber,
+} from "../../runtime/index.ts";
 
 /** A number of replicas, or a percentage of the desired number. */
 export interface Amount {
@@ -32,6 +39,11 @@ export const rollingSchema = z
     path: ["maxUnavailable"],
   });
 
+const share = probability.refine((value) => value > 0, "a share of the traffic must be greater than 0");
+
+/** The time for which the old replicas keep running after the last step of a canary. */
+export const CANARY_SCALE_DOWN_DELAY_US = 30_000_000;
+
 const strategies = {
   rolling: rollingSchema
     .optional()
@@ -50,6 +62,42 @@ const strategies = {
     })
     .optional()
     .describe("Starts a full set of new replicas, and switches all traffic once they are ready."),
+  canary: z
+    .strictObject({
+      steps: z
+        .array(share)
+        .min(1)
+        .refine((all) => all.every((one, at) => at === 0 || one > all[at - 1]!), "`steps` must increase")
+        .describe("The share of the requests that the new version gets in each step, such as `[5%, 25%]`."),
+      pause: positiveDuration
+        .prefault("1min")
+        .describe("The duration of each step, once its replicas are ready."),
+      rollbackIf: z
+        .string()
+        .optional()
+        .describe("A condition over the current step, such as `metric(server-error-rate of shop.v2) > 2%`."),
+      interval: positiveDuration
+        .optional()
+        .describe("Time between evaluations of `rollbackIf`. Default: once, at the end of each step."),
+    })
+    .refine(({ rollbackIf, interval }) => rollbackIf !== undefined || interval === undefined, {
+      message: "`interval` requires `rollbackIf`",
+      path: ["interval"],
+    })
+    .refine(({ pause, interval = pause }) => interval <= pause && pause <= 1_000 * interval, {
+      message: "`interval` must be from 1/1000 of `pause` to `pause`",
+      path: ["interval"],
+    })
+    .optional()
+    .describe(
+      "Sends a growing share of the traffic to the new version, and then switches as `blueGreen` does.",
+    ),
+  shadow: z
+    .strictObject({ share: share.prefault("100%").describe("The share of the requests that are copied.") })
+    .optional()
+    .describe(
+      "Makes load balancers copy requests to the new version and discard its responses, until the next deployment.",
+    ),
 };
 
 export const STRATEGY_KEYS = Object.keys(strategies);

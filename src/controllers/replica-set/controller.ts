@@ -12,8 +12,10 @@ import {
   type NodeId,
   type Program,
 } from "../../runtime/index.ts";
+import { OBSERVABLE_METRICS } from "../observer.ts";
 import { ACTIONS, STRATEGY_KEYS } from "./actions.ts";
 import { decide } from "./autoscaler.ts";
+import { analyze, splitOf } from "./canary.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
 import { observe } from "./readings.ts";
@@ -26,7 +28,7 @@ import {
   onProbeTimer,
   updateReadiness,
 } from "./replicas.ts";
-import { deploy, reconcile, scale, totalOf } from "./rollout.ts";
+import { abort, deploy, reconcile, scale, totalOf } from "./rollout.ts";
 import {
   createProber,
   createState,
@@ -74,12 +76,14 @@ const replicaCounts: Invariant<ControllerState> = {
 export const controllerProgram: Program<ControllerState, ClientReply, ControllerOptions> = {
   name: "controller",
   messages: { Request: CLIENT_MESSAGES["Request"]! },
-  timers: ["lifecycle", "reconcile", "resync", "publish", "autoscale", ...PROBES, ...RPC_TIMERS],
+  timers: ["lifecycle", "reconcile", "resync", "publish", "autoscale", ...PROBES, ...RPC_TIMERS, "analysis"],
   init: (options, ctx) => start(createState(options, ctx), ctx),
   onRestart(_durable, ctx, options, saved) {
     const state = saved === undefined ? createState(options, ctx) : clone(saved as ControllerState);
     ctx.setTimer("reconcile", 0);
     ctx.setTimer("publish", 0);
+    // A step that a crash has interrupted begins again.
+    state.trial.endUs = undefined;
     return start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
   },
   onMessage: (state, from, message, ctx) =>
@@ -133,6 +137,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
 export const entry = createProgramEntry({
   program: controllerProgram,
   options: replicaSetSchema as never,
+  observes: OBSERVABLE_METRICS,
   manages: {
     actions: ACTIONS,
     exclusiveKeys: STRATEGY_KEYS,
@@ -164,7 +169,10 @@ function onTimer(controller: Controller, name: string, key: number): void {
   else if (name.endsWith("Probe")) onProbeTimer(controller, state.replicas.get(key)!, name as ProbeName);
   else if (name === "autoscale") runAutoscaler(controller);
   else if (name === "publish") publish(controller);
-  else if (name === "reconcile") {
+  else if (name === "analysis") {
+    if (analyze(controller)) abort(controller);
+    updateMembers(controller);
+  } else if (name === "reconcile") {
     reconcile(controller);
     updateMembers(controller);
   } else if (name === "resync") {
@@ -183,6 +191,11 @@ function onAction(controller: Controller, action: ControllerAction): string | un
   } else {
     if (action.version === state.version && !state.isRollingOut)
       return `${action.version} is already deployed`;
+    const serves = state.sets.some(
+      (set) => set.version === action.version && set.desired > 0 && !set.isStandby,
+    );
+    if (("canary" in action.strategy || "shadow" in action.strategy) && (serves || state.desired === 0))
+      return serves ? `${action.version} already serves traffic` : "no other version serves traffic";
     deploy(controller, action.version, action.strategy);
   }
   updateMembers(controller);
@@ -248,7 +261,12 @@ function updateMembers(controller: Controller): void {
   state.hasMembersChanged = false;
   const all = state.sets.flatMap((set) => (set.isStandby ? [] : set.nodes)).sort((a, b) => a - b);
   const isReady = (node: NodeId): boolean => state.replicas.get(node)!.phase === "ready";
-  const members = { nodes: all.filter(isReady), unready: all.filter((node) => !isReady(node)) };
+  const split = splitOf(state);
+  const members = {
+    nodes: all.filter(isReady),
+    unready: all.filter((node) => !isReady(node)),
+    ...(split && { split }),
+  };
   state.unpublished.push({ dueUs: ctx.monotonicTime() + state.options.discoveryDelay, members });
   publish(controller);
 }

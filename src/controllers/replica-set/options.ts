@@ -8,6 +8,7 @@ import {
   positiveDuration,
   rate,
   wholeNumber,
+  type Condition,
 } from "../../runtime/index.ts";
 import { err, ok } from "../../base/index.ts";
 
@@ -196,6 +197,8 @@ export type ControllerOptions = Omit<ReplicaSetConfig, keyof typeof DEFAULTS> &
     readonly maxReplicas: number;
     /** The number of nodes that each version reserves. They are consecutive, in the order of `versionNames`. */
     readonly nodesPerVersion: number;
+    /** The parsed `rollbackIf` conditions of the deployments, by their text. */
+    readonly conditions?: Readonly<Record<string, Condition>>;
   };
 
 export const FIRST_VERSION = "v1";

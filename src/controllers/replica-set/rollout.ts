@@ -3,10 +3,12 @@
  * controller, as measured on version 1.34. Draining replicas count nowhere.
  */
 import { sum } from "../../base/index.ts";
-import type { Amount, Strategy } from "./actions.ts";
+import { CANARY_SCALE_DOWN_DELAY_US, type Amount, type Strategy } from "./actions.ts";
+import { beginStep, stepShareOf } from "./canary.ts";
 import { resize } from "./replicas.ts";
 import {
   createSet,
+  createTrial,
   DEFAULT_STRATEGY,
   explain,
   type Controller,
@@ -17,11 +19,18 @@ import {
 /** Starts to replace all replicas with those of a version. */
 export function deploy(controller: Controller, version: string, strategy: Strategy): void {
   const { state } = controller;
-  const { rolling, recreate, blueGreen } = strategy;
   state.version = version;
-  state.strategy = (rolling ?? recreate ?? blueGreen) === undefined ? DEFAULT_STRATEGY : strategy;
+  state.strategy = Object.keys(strategy).length === 0 ? DEFAULT_STRATEGY : strategy;
+  state.hasMembersChanged ||= state.trial.share > 0;
+  state.trial = createTrial();
   state.isRollingOut = true;
   reconcile(controller);
+}
+
+/** Ends a canary, and returns all traffic to the newest version that serves the rest. */
+export function abort(controller: Controller): void {
+  const stable = controller.state.sets.findLast(({ isStandby, desired }) => !isStandby && desired > 0);
+  if (stable !== undefined) deploy(controller, stable.version, DEFAULT_STRATEGY);
 }
 
 /** Changes the desired number of replicas. During a rolling update, each version keeps its share. */
@@ -76,10 +85,10 @@ function newestSet(state: ControllerState): VersionSet {
 
 function advance(controller: Controller, newest: VersionSet): void {
   const { state } = controller;
-  const { recreate, blueGreen } = state.strategy;
+  const { recreate, blueGreen, canary, shadow } = state.strategy;
   const old = state.sets.filter((set) => set !== newest);
-  if (blueGreen !== undefined) {
-    switchWhenReady(controller, newest, old, blueGreen.scaleDownDelay);
+  if ((blueGreen ?? canary ?? shadow) !== undefined) {
+    switchWhenReady(controller, newest, old, blueGreen?.scaleDownDelay ?? CANARY_SCALE_DOWN_DELAY_US);
     return;
   }
   for (const set of state.sets.filter(({ isStandby }) => isStandby)) {
@@ -139,8 +148,13 @@ function switchWhenReady(
   const nowUs = ctx.monotonicTime();
   const serving = old.filter(({ isStandby, desired }) => !isStandby && desired > 0);
   if (serving.length === 0 || newest.desired === 0) setStandby(state, newest, serving.length > 0);
-  resize(controller, newest, state.desired);
-  if (serving.length > 0 && newest.ready === state.desired) {
+  const share = newest.isStandby ? stepShareOf(state) : undefined;
+  // The tolerance keeps a product such as 7% of 100 from rounding up.
+  resize(controller, newest, Math.max(0, Math.ceil(state.desired * (share ?? 1) - 1e-9)));
+  if (share !== undefined) {
+    if (newest.ready === newest.desired) beginStep(controller, newest);
+  } else if (serving.length > 0 && newest.ready === state.desired) {
+    state.trial.share = 0;
     explain(
       controller,
       `switches the traffic to ${newest.version}: all ${newest.ready} of its replicas are ready`,

@@ -1,5 +1,6 @@
 import { callPolicy, createRpcClient, type Caller, type RpcClient } from "../../rpc/index.ts";
 import type { Context, Members, NodeId, ReplicaPhase } from "../../runtime/index.ts";
+import type { Observer } from "../observer.ts";
 import { rollingSchema, type Strategy } from "./actions.ts";
 import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
 import { FIRST_VERSION, type ControllerOptions } from "./options.ts";
@@ -18,6 +19,7 @@ export interface ControllerState {
   /** The version that the latest deployment requested. */
   version: string;
   strategy: Strategy;
+  trial: Trial;
   isPaused: boolean;
   /** Whether the latest deployment has yet to replace all replicas. */
   isRollingOut: boolean;
@@ -32,6 +34,23 @@ export interface ControllerState {
   readUs: number;
   /** The options that have had an effect. */
   readonly triggered: Set<string>;
+}
+
+/** The progress of a canary or shadow deployment. */
+interface Trial {
+  /** The index of the current step. */
+  step: number;
+  /** The share of the traffic that the new version gets now. It lags behind the step while replicas start. */
+  share: number;
+  /** The end of the current step. Undefined until it begins. */
+  endUs: number | undefined;
+  observer: Observer | undefined;
+  /** Whether the step is overdue, because its readings decide nothing. */
+  isInconclusive: boolean;
+}
+
+export function createTrial(): Trial {
+  return { step: 0, share: 0, endUs: undefined, observer: undefined, isInconclusive: false };
 }
 
 /** The replicas of one version, like a Kubernetes ReplicaSet. */
@@ -107,6 +126,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     sets: [{ ...createSet(FIRST_VERSION), desired: replicas, nodes, ready: replicas }],
     version: FIRST_VERSION,
     strategy: DEFAULT_STRATEGY,
+    trial: createTrial(),
     isPaused: false,
     isRollingOut: false,
     replicas: new Map(nodes.map((node) => [node, initial(node)])),

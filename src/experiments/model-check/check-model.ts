@@ -15,6 +15,8 @@ export interface ModelBounds {
 
 /** Returns why the model checker cannot run a scenario, or undefined if it can. */
 export function whyNotCheckable({ document }: Scenario): string | undefined {
+  if (document.controllers !== undefined)
+    return "the rules under `controllers` depend on time, but the model checker has none";
   const managed = systemsOf(document).find(({ settings }) => settings.replicaSet !== undefined);
   return (
     managed && `"${managed.name!}" is a replica set, but the model checker requires a fixed set of nodes`

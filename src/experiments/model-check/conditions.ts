@@ -1,5 +1,5 @@
-import { IntList } from "../../base/index.ts";
-import { evaluate, referencesIn, type Environment, type StateCondition } from "../../scenario/index.ts";
+import { evaluate, IntList, referencesIn, type Environment } from "../../base/index.ts";
+import type { StateCondition } from "../../scenario/index.ts";
 import type { Search } from "./search.ts";
 import { Cost } from "./bounds.ts";
 import { MOVE_WIDTH } from "./cells.ts";

@@ -1,17 +1,11 @@
-import { err, ok, type Result } from "../../base/index.ts";
+import { err, evaluate, literalNumber, ok, referencesIn, type Environment, type Expression, type ExpressionOperation, type Result } from "../../base/index.ts";
 import { measureNode, type Cluster, type ClusterSpec } from "../../runtime/index.ts";
 import {
-  evaluate,
-  literalNumber,
   migrateGaugeName,
   parseError,
   parseExpression,
-  referencesIn,
   splitClauses,
   validateClauses,
-  type Environment,
-  type Expression,
-  type Operation,
   type TextDiagnostic,
 } from "../../scenario/index.ts";
 
@@ -104,7 +98,7 @@ function gaugesOf({ program }: Pick<Nodes[number], "program">): string[] {
  * Returns whether a gauge expression may contain this arithmetic operation. Only two are allowed: adding two gauge
  * expressions, and multiplying one by a positive integer.
  */
-function isWeightedSum(operation: Operation<string>): boolean {
+function isWeightedSum(operation: ExpressionOperation<string>): boolean {
   if (operation.kind !== "binary") return false;
   const numbers = [operation.left, operation.right].flatMap((operand) => literalNumber(operand) ?? []);
   if (operation.operator === "+") return numbers.length === 0;

@@ -2,7 +2,7 @@ import { NO_NODE } from "../../kernel/index.ts";
 import { stepClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
-import { scheduleFaultEnd, type FaultPayload } from "./fault-schedule.ts";
+import { scheduleCausedFault, type FaultPayload } from "./fault-schedule.ts";
 import { sendAdminCommand, execute, invoke } from "../node/lifecycle.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages, takeStep } from "./pending-events.ts";
@@ -39,9 +39,10 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   const { undoEffects = [], affectedLabel, ...details } = startFault(cluster, fault, id);
   const found = details.missed ?? affectedLabel;
   const text = found === undefined ? payload.text : `${payload.text} [${found}]`;
-  cluster.recorder.noteFault({ fault, ...details }, text, id);
+  const { issuer } = payload;
+  cluster.recorder.noteFault({ fault, ...details, ...(issuer !== undefined && { issuer }) }, text, id);
   if ("forUs" in fault && fault.forUs !== undefined && undoEffects.length > 0) {
-    scheduleFaultEnd(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoEffects, id });
+    scheduleCausedFault(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoEffects, id });
   }
 }
 

@@ -11,6 +11,8 @@ export interface FaultPayload {
   readonly planned?: PlannedFault;
   readonly effects?: readonly Effect[];
   readonly id: number;
+  /** See `FaultNote.issuer`. */
+  readonly issuer?: number;
 }
 
 /**
@@ -38,7 +40,8 @@ export function replanFaults(cluster: Cluster, nowUs: number): void {
   planFaults(cluster, nowUs);
 }
 
-export function scheduleFaultEnd(cluster: Cluster, delayUs: number, payload: FaultPayload): void {
+/** Schedules the end of a fault, or an action of a rule, as an effect of the current event. */
+export function scheduleCausedFault(cluster: Cluster, delayUs: number, payload: FaultPayload): void {
   const { queue, current } = cluster.kernel;
   const tag = hashTag(payload.text);
   queue.schedule(queue.nowUs + delayUs, EventKind.fault, NO_NODE, NO_NODE, tag, 0, current, payload);

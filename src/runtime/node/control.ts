@@ -1,8 +1,13 @@
 /** Lets a controller start and stop the replicas of a system, and tell callers which of them to use. */
+import type { Expression } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
+import { describeFault, type Fault } from "../faults/fault.ts";
+import { scheduleCausedFault } from "../faults/fault-schedule.ts";
+import { isRandom, resolveNodes } from "../faults/select-nodes.ts";
 import { addOutage, endOutages } from "../faults/outages.ts";
 import type { NodeId } from "../program/program.ts";
-import { measureNode } from "../recording/samples.ts";
+import { sumCallCounts, type CallCounts } from "../recording/calls.ts";
+import { gaugeReader, measureNode } from "../recording/samples.ts";
 import { execute } from "./lifecycle.ts";
 import { STOPPED, type Node } from "./node.ts";
 
@@ -44,6 +49,21 @@ export interface TrafficSplit {
   /** Whether `nodes` get copies of those requests, whose responses are discarded. Only a load balancer sends copies. */
   readonly isMirror: boolean;
 }
+
+/** A metric that a controller observes during a run. */
+export interface Signal {
+  readonly name: string;
+  /** As written. */
+  readonly text: string;
+  /** The names of the nodes. Undefined for a metric of all calls. */
+  readonly of?: readonly string[] | undefined;
+  readonly endpoint?: string | undefined;
+  readonly edge?: string | undefined;
+  /** Whether requests are counted at their server instead of their caller. */
+  readonly isServer?: boolean;
+}
+
+export type Condition = Expression<Signal>;
 
 /** The actions of a controller's node, and `exit` for its replicas. They take effect immediately. */
 export class Control {
@@ -121,6 +141,63 @@ export class Control {
     const { program, state, status } = this.#cluster.nodes[id]!;
     if (status !== "up" || !this.canReach(id)) return undefined;
     return program.forwarding!.queueLength!(state, consumer, this.#cluster.nowUs);
+  }
+
+  /** Returns the number of requests or messages that wait at a node. */
+  waiting(id: NodeId): number {
+    const node = this.#cluster.nodes[id]!;
+    return gaugeReader(node.program, "queued")(node, this.#cluster.nowUs);
+  }
+
+  /** Returns those of the named nodes that are running, not paused, and reachable. */
+  respondingAmong(names: readonly string[]): NodeId[] {
+    return names.flatMap((name) => {
+      const { id, status } = this.#cluster.nodeNamed(name)!;
+      return status === "up" && this.canReach(id) ? id : [];
+    });
+  }
+
+  /** Starts to count the requests behind these signals, instead of any earlier ones. */
+  subscribe(signals: readonly Signal[]): void {
+    const own = signals.map(({ isServer = false, of, endpoint, edge }) => ({
+      isServer,
+      nodes: of && new Set(of.map((name) => this.#cluster.nodeNamed(name)!.id)),
+      name: endpoint ?? edge,
+      counts: sumCallCounts([]),
+    }));
+    this.#cluster.recorder.calls!.subscriptions.set(this.#self, own);
+  }
+
+  /** Returns the requests of each subscribed signal that have ended since the previous call, at reachable nodes. */
+  takeCounts(): CallCounts[] {
+    const { subscriptions } = this.#cluster.recorder.calls!;
+    const own = subscriptions.get(this.#self)!;
+    subscriptions.set(
+      this.#self,
+      own.map((one) => ({ ...one, counts: sumCallCounts([]) })),
+    );
+    return own.map(({ counts }) => counts);
+  }
+
+  /**
+   * Applies a fault after the current event, to those of its nodes that are reachable. Returns false if none is. A
+   * fault of the network always applies.
+   */
+  inject(fault: Fault): boolean {
+    const cluster = this.#cluster;
+    const selector = "nodes" in fault ? fault.nodes : [];
+    // A random term stands for its whole system, so that this check draws no number.
+    const all = resolveNodes(
+      cluster,
+      selector.map((term) => (isRandom(term) ? term.slice(0, -".random".length) || "all" : term)),
+    );
+    const reachable = all.filter(({ id }) => this.canReach(id));
+    if (all.length > 0 && reachable.length === 0) return false;
+    const isWhole = reachable.length === all.length || selector.some(isRandom);
+    const own = isWhole ? fault : { ...fault, nodes: reachable.map(({ name }) => name) };
+    const planned = { atUs: cluster.nowUs, fault: own };
+    scheduleCausedFault(cluster, 0, { text: describeFault(own), planned, id: -1, issuer: this.#self });
+    return true;
   }
 
   /** Returns a node that is about to change outside of its own events. */

@@ -66,6 +66,8 @@ export interface ProgramEntry {
       queues: readonly string[],
     ) => ReplicaSetPlan;
   };
+  /** For a controller, the metrics that its conditions can use. */
+  readonly observes?: readonly string[];
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;
 }

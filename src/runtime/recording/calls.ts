@@ -1,6 +1,6 @@
 /**
  * Records the rate, errors and duration of requests for each endpoint (at the server) and each edge (at the caller).
- * The counts are kept outside the programs' state, so they survive crashes and never affect a run.
+ * The counts are kept outside the programs' state, so they survive crashes. Only subscriptions can affect a run.
  */
 import {
   addHistogram,
@@ -33,7 +33,26 @@ export interface CallCounts {
  */
 type Table<Key> = Map<Key, Map<string, readonly CallCounts[]>>;
 
+/** Counts the requests that a controller observes, since it last took them. */
+export interface Subscription {
+  readonly isServer: boolean;
+  /** The servers or callers. Undefined for all. */
+  readonly nodes: ReadonlySet<NodeId> | undefined;
+  /** The endpoint for servers, and the edge for callers, as in `shop->stock`. Undefined for all. */
+  readonly name: string | undefined;
+  readonly counts: CallCounts;
+}
+
+type Subscriptions = Map<NodeId, readonly Subscription[]>;
+
+function copySubscriptions(all: Subscriptions): Subscriptions {
+  return new Map(
+    Array.from(all, ([node, own]) => [node, own.map((one) => ({ ...one, counts: clone(one.counts) }))]),
+  );
+}
+
 export interface CallsCheckpoint {
+  readonly subscriptions: Subscriptions;
   readonly endpoints: Table<NodeId>;
   readonly edges: Table<string>;
   readonly resources: ResourcesCheckpoint;
@@ -46,6 +65,10 @@ export const UNNAMED = { replica: "cluster", client: "workload" } as const;
 export class CallRecorder {
   endpoints: Table<NodeId> = new Map();
   edges: Table<string> = new Map();
+  /** By the controller's node. */
+  subscriptions: Subscriptions = new Map();
+  /** Decides whether the reports of a node reach a controller. */
+  network: { isBlocked(from: NodeId, to: NodeId): boolean } | undefined;
   readonly resources: ResourceRecorder;
   /** The number of latency histograms in `endpoints` and `edges`. */
   histogramCount = 0;
@@ -79,6 +102,7 @@ export class CallRecorder {
   ): void {
     const endpoint = (this.#endpointOf[node] ??= endpointResolver(this.#nodes[node]!))(request);
     this.#count(this.#countsOf(this.endpoints, node, endpoint), nowUs, outcome, durationUs, 0);
+    if (this.subscriptions.size > 0) this.#report(true, node, endpoint, outcome, durationUs);
   }
 
   onCall(
@@ -91,6 +115,20 @@ export class CallRecorder {
   ): void {
     const counts = this.#countsOf(this.edges, this.#callers[node]!, callee);
     this.#count(counts, nowUs, outcome, durationUs, attempts);
+    if (this.subscriptions.size > 0)
+      this.#report(false, node, `${this.#callers[node]!}->${callee}`, outcome, durationUs);
+  }
+
+  #report(isServer: boolean, node: NodeId, name: string, outcome: CallOutcome, durationUs: number): void {
+    for (const [controller, own] of this.subscriptions)
+      for (const one of own)
+        if (
+          one.isServer === isServer &&
+          one.nodes?.has(node) !== false &&
+          (one.name ?? name) === name &&
+          !this.network!.isBlocked(node, controller)
+        )
+          addCall(one.counts, outcome, durationUs, 0);
   }
 
   #countsOf<Key>(table: Table<Key>, key: Key, name: string): readonly CallCounts[] {
@@ -114,16 +152,13 @@ export class CallRecorder {
     for (let index = 0; index < byWindow.length; index++) {
       if (index > 0 && (nowUs < this.#windows[index]!.fromUs || nowUs >= this.#windows[index]!.toUs))
         continue;
-      const counts = byWindow[index]!;
-      counts.attempts += attempts;
-      if (outcome === "error") counts.errors++;
-      else recordValue(counts.latency, durationUs);
-      if (outcome === "degraded") counts.degraded++;
+      addCall(byWindow[index]!, outcome, durationUs, attempts);
     }
   }
 
   checkpoint(): CallsCheckpoint {
     return {
+      subscriptions: copySubscriptions(this.subscriptions),
       endpoints: clone(this.endpoints),
       edges: clone(this.edges),
       resources: this.resources.checkpoint(),
@@ -132,12 +167,20 @@ export class CallRecorder {
   }
 
   /** Restores a checkpoint of a run with the same windows. */
-  restore({ endpoints, edges, resources, histogramCount }: CallsCheckpoint): void {
+  restore({ subscriptions, endpoints, edges, resources, histogramCount }: CallsCheckpoint): void {
+    this.subscriptions = copySubscriptions(subscriptions);
     this.histogramCount = histogramCount;
     this.resources.restore(resources);
     this.endpoints = clone(endpoints);
     this.edges = clone(edges);
   }
+}
+
+function addCall(counts: CallCounts, outcome: CallOutcome, durationUs: number, attempts: number): void {
+  counts.attempts += attempts;
+  if (outcome === "error") counts.errors++;
+  else recordValue(counts.latency, durationUs);
+  if (outcome === "degraded") counts.degraded++;
 }
 
 /** Returns the name of a node's endpoint if it has exactly one. That endpoint serves requests that do not name it. */

@@ -129,6 +129,8 @@ export interface FaultNote {
   readonly commands?: readonly (readonly [node: NodeId, about?: NodeId])[];
   /** The reason why the fault had no effect, such as the lack of a matching node, link or message. */
   readonly missed?: string;
+  /** The node of the rule that took this action. Such an action is a part of the system, not a disturbance. */
+  readonly issuer?: NodeId;
 }
 
 /** An immutable snapshot of a recorder. Its cost does not grow with the length of the run. */

@@ -622,7 +622,7 @@ export function discountPause(node: Node, nowUs: number): void {
  * Returns a function that reads the named gauge of a node. The function returns the value that a sample would record,
  * but avoids computing the node's other counters and gauges if it can.
  */
-function gaugeReader(program: Node["program"], name: string): NodeReader {
+export function gaugeReader(program: Node["program"], name: string): NodeReader {
   const measures = program.metrics?.measures ?? {};
   if (name === "queued") {
     // The program's `queue-length` gauge, if it has one, includes the requests that are blocked by a pause.

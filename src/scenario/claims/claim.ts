@@ -1,8 +1,15 @@
-import { err, ok, parseDuration, type Result } from "../../base/index.ts";
+import {
+  err,
+  ok,
+  parseDuration,
+  referencesIn,
+  type Expression,
+  type Result,
+  type ValueType,
+} from "../../base/index.ts";
 import type { Verdict } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
-import { referencesIn, type Expression, type ValueType } from "../expressions/expression.ts";
 import { parseError, parseExpression, type NameScope } from "../expressions/parse-expression.ts";
 import {
   acceptedArguments,
@@ -14,7 +21,12 @@ import {
   type TimeName,
 } from "./functions.ts";
 import type { CallToken, Token } from "../expressions/tokens.ts";
-import { argumentsToClauses, parseMetric, validateTimeSpan } from "../metrics/metric-request.ts";
+import {
+  argumentsToClauses,
+  parseMetric,
+  validateTimeSpan,
+  type MetricNames,
+} from "../metrics/metric-request.ts";
 
 /**
  * A claim that does not apply to this run, but to a run of the same scenario with the settings in `set`, which a user
@@ -116,7 +128,10 @@ function parseCall(token: CallToken, known: KnownNames): { type: ValueType; targ
  * Parses a metric request with the syntax of the scenario's `metrics`. `client=c1, from=2s` is equivalent to
  * `of c1 from 2s`.
  */
-function parseMetricCall(token: CallToken, known: KnownNames): Pick<Call, "args" | "times" | "metric"> {
+export function parseMetricCall(
+  token: CallToken,
+  known: MetricNames,
+): Pick<Call, "args" | "times" | "metric"> {
   const text = argumentsToClauses(token);
   if (/^\s*((of|endpoint|edge|from|to|number)\b|$)/.test(text))
     throw parseError("metric requires a metric name", token, [claimFunctions["metric"]!.form]);

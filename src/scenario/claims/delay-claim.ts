@@ -1,6 +1,6 @@
+import { referencesIn, type Expression } from "../../base/index.ts";
 import { knownMetric, programMetrics } from "../metrics/metric-names.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
-import { referencesIn, type Expression } from "../expressions/expression.ts";
 import type { Claim } from "./claim.ts";
 import type { Call } from "./functions.ts";
 

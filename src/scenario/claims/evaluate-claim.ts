@@ -1,24 +1,22 @@
-import { formatDuration } from "../../base/index.ts";
+import {
+  dividesByZero,
+  evaluate,
+  formatDuration,
+  isArithmetic,
+  isInterval,
+  isLess,
+  literalNumber,
+  referencesIn,
+  type Environment,
+  type Expression,
+  type ExpressionOperation,
+  type ExpressionValue,
+  type ValueType,
+} from "../../base/index.ts";
 import { isFractionMetric, type MetricRequest } from "../metrics/metric-request.ts";
 import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
 import { whyUnreached } from "../metrics/metric.ts";
 import { claimEvaluators, type ClaimCallResult, type ClaimContext } from "./evaluators.ts";
-import {
-  dividesByZero,
-  evaluate,
-  isArithmetic,
-  isInterval,
-  isLess,
-  type Environment,
-  type Value,
-} from "../expressions/evaluate.ts";
-import {
-  literalNumber,
-  referencesIn,
-  type Expression,
-  type ValueType,
-  type Operation,
-} from "../expressions/expression.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Call, ClaimFunctionName } from "./functions.ts";
 
@@ -116,7 +114,7 @@ function explain(
   run: ClaimContext,
   found: string[],
   failed: string[] = [],
-): Value {
+): ExpressionValue {
   return evaluate(expression, environmentOf(run, found, failed));
 }
 
@@ -132,7 +130,7 @@ function environmentOf(
   run: ClaimContext,
   found: string[],
   failed: string[],
-  parent?: Operation<Call>,
+  parent?: ExpressionOperation<Call>,
 ): Environment<Call> {
   return {
     read(reference) {

@@ -1,4 +1,11 @@
-import { formatDuration, isCandidateRole, isLeadingRole, valuesOf } from "../../base/index.ts";
+import {
+  formatDuration,
+  isCandidateRole,
+  isLeadingRole,
+  MISSING,
+  valuesOf,
+  type Interval,
+} from "../../base/index.ts";
 import { toCanonicalJson, type Operation } from "../../history/index.ts";
 import { NO_HISTORY, type CheckResult } from "../evaluate/checks.ts";
 import { formatCoverage } from "../../metrics/index.ts";
@@ -14,7 +21,6 @@ import { requiresHistory, type MetricRequest } from "../metrics/metric-request.t
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/stores/role-history.ts";
-import { MISSING, type Interval } from "../expressions/evaluate.ts";
 import type { Call, ClaimFunctionName } from "./functions.ts";
 
 /** A finished run against which claims are evaluated. */

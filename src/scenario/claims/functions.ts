@@ -1,8 +1,7 @@
-import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
+import { isCandidateRole, isLeadingRole, type ValueType } from "../../base/index.ts";
 import type { Unit } from "../metrics/metric.ts";
 import { knownMetric, metricNames } from "../metrics/metric-names.ts";
 import type { MetricNames, MetricRequest } from "../metrics/metric-request.ts";
-import type { ValueType } from "../expressions/expression.ts";
 
 /** A call to a claim function, which queries the result of the run. */
 export interface Call {

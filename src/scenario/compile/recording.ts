@@ -1,8 +1,7 @@
-import { groupBy } from "../../base/index.ts";
+import { groupBy, referencesIn } from "../../base/index.ts";
 import type { CallWindow, ClusterSpec, Recording, TrackedGauge } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
-import { referencesIn } from "../expressions/expression.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import type { Call } from "../claims/functions.ts";
 import { partOfRequest, requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
@@ -161,11 +160,12 @@ export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
 
 /**
  * Returns the distinct time windows that endpoint and edge metrics request, excluding the whole run. Returns undefined
- * if the scenario has no such metrics.
+ * if the scenario has no such metrics, and no controller with a condition.
  */
 export function callWindowsOf(scenario: Scenario): readonly CallWindow[] | undefined {
   const requests = requestedMetrics(scenario).filter(({ name }) => knownMetric(name)!.side !== undefined);
-  if (requests.length === 0) return undefined;
+  const hasConditions = scenario.replicaOptions.some((options) => Object.hasOwn(options ?? {}, "conditions"));
+  if (requests.length === 0 && !hasConditions) return undefined;
   const windows = new Map(
     requests.map(({ fromUs = 0, toUs = Infinity }) => [`${fromUs} ${toUs}`, { fromUs, toUs }]),
   );

@@ -1,6 +1,7 @@
 import { mapSelectors } from "./fault-plan.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
-import { callersOf, clientGroupsOf, systemsOf, type System } from "../topology/systems.ts";
+import type { FaultEntry } from "../schema/fault-schema.ts";
+import { callersOf, clientGroupsOf, isController, systemsOf, type System } from "../topology/systems.ts";
 
 /**
  * Replaces each region name with the region's members wherever a scenario names a set of nodes:
@@ -62,20 +63,24 @@ export function expandRegions(sections: Sections): Sections {
     const before = expanded[section!] as Record<string, object>;
     expanded[section!] = name === undefined ? value(before) : { ...before, [name]: value(before[name]!) };
   };
-  for (const system of systems) replace(system.path, () => expandSystem(system));
+  for (const system of systems.filter((one) => !isController(one)))
+    replace(system.path, () => expandSystem(system));
   for (const { path, workload, clients: own } of groups) {
     const { overrides = {} } = workload as { readonly overrides?: Record<string, unknown> };
     replace(path, (before) => ({ ...before, overrides: expandKeys(overrides, own) }));
   }
+  const expandFault = (fault: FaultEntry): FaultEntry =>
+    mapSelectors(fault, (selector, { onlyReplicas, onlyClients }) => {
+      const allowed = onlyReplicas ? replicas : onlyClients ? clients : undefined;
+      return selector.flatMap((word) => expand(word, allowed));
+    });
   if (sections.faults !== undefined)
-    expanded["faults"] = sections.faults.map(
-      (fault) =>
-        fault &&
-        mapSelectors(fault, (selector, { onlyReplicas, onlyClients }) => {
-          const allowed = onlyReplicas ? replicas : onlyClients ? clients : undefined;
-          return selector.flatMap((word) => expand(word, allowed));
-        }),
-    );
+    expanded["faults"] = sections.faults.map((one) => one && expandFault(one));
+  for (const [name, rule] of Object.entries(sections.controllers ?? {}))
+    replace(["controllers", name], () => ({
+      ...rule,
+      do: rule.do.map((one) => ("wait" in one ? one : expandFault(one))),
+    }));
   return expanded;
 }
 

@@ -6,6 +6,7 @@ import { programs } from "../programs.ts";
 import { MAX_NODES } from "../schema/scenario-schema.ts";
 import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
 import { optionProblem } from "../validate/nodes.ts";
+import { SINGLE_NODE } from "./rules.ts";
 
 export function expandReplicaSets(sections: Sections): {
   readonly values: Sections;
@@ -60,13 +61,9 @@ export function expandReplicaSets(sections: Sections): {
     }
     services[name] = { ...settings, nodes: replicaSet.slots.map((slot) => slot.name), replicaSet };
     services[controller] = {
+      ...SINGLE_NODE,
       program: CONTROLLER_PROGRAM,
-      nodes: 1,
-      nodeOptions: {},
-      initiallyDown: 0,
       disk: settings.disk,
-      clocks: {},
-      cpuPerEvent: 0,
       options: replicaSet.options,
     };
   }

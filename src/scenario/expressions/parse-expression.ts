@@ -1,6 +1,14 @@
-import { err, nearestName, ok, type Result } from "../../base/index.ts";
+import {
+  err,
+  nearestName,
+  ok,
+  type Expression,
+  type ExpressionOperation,
+  type Operator,
+  type Result,
+  type ValueType,
+} from "../../base/index.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
-import type { Expression, ValueType, Operation, Operator } from "./expression.ts";
 import { tokenize, type CallToken, type Lexicon, type Token } from "./tokens.ts";
 
 /**
@@ -26,7 +34,7 @@ export interface NameScope<Target> extends Lexicon {
    * Returns an error message if an arithmetic operation is not allowed in this kind of expression. Nested operations
    * are validated from the inside out: in `(a + b) * c`, the sum comes first.
    */
-  readonly validateArithmetic?: (operation: Operation<Target>) => string | undefined;
+  readonly validateArithmetic?: (operation: ExpressionOperation<Target>) => string | undefined;
 }
 
 const MAX_LENGTH = 1000;
@@ -224,7 +232,7 @@ class Parser<Target> {
    * Returns an arithmetic operation unchanged, or throws a parse error if this kind of expression does not allow it
    * (see `NameScope.validateArithmetic`).
    */
-  #restrict(operation: Operation<Target>, operator: Token): Operation<Target> {
+  #restrict(operation: ExpressionOperation<Target>, operator: Token): ExpressionOperation<Target> {
     const problem = this.#scope.validateArithmetic?.(operation);
     if (problem !== undefined) throw parseError(problem, operator, this.#scope.examples);
     return operation;

@@ -3,6 +3,7 @@ import type { z } from "zod";
 import { linkSections } from "../compile/link.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { expandReplicaSets } from "../compile/replica-sets.ts";
+import { expandRules } from "../compile/rules.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { schemasAt } from "../schema/json-schema.ts";
@@ -46,13 +47,14 @@ export function validateScenarioData(
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
   const managed = expandReplicaSets(written);
-  const linked = linkSections(managed.values, yaml.data);
+  const ruled = expandRules(managed.values);
+  const linked = linkSections(ruled.values, yaml.data);
   const values = expandRegions(linked.values);
   // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
   const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;
   const named = isRemeasured ? { ...values, pair: undefined } : values;
   const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
-  const all = [...problems, ...managed.problems, ...linked.problems, ...checked.problems];
+  const all = [...problems, ...managed.problems, ...ruled.problems, ...linked.problems, ...checked.problems];
   return all.length > 0
     ? { problems: all }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };

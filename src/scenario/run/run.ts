@@ -1,10 +1,9 @@
-import { recordOf, shellQuote } from "../../base/index.ts";
+import { recordOf, referencesIn, shellQuote } from "../../base/index.ts";
 import { Cluster, type Checkpoint, type ClusterSpec, type PlannedFault } from "../../runtime/index.ts";
 import { Trace, type TraceLevel } from "../../kernel/index.ts";
 import type { Coverage, Recovery } from "../../metrics/index.ts";
 import { findExceededLimit, nextLimitCheck, nextWorkCheck } from "./limits.ts";
 import type { CheckResult } from "../evaluate/checks.ts";
-import { referencesIn } from "../expressions/expression.ts";
 import type { ClaimResult } from "../claims/claim.ts";
 import { compile, withPlan } from "../compile/compile.ts";
 import { ENGINE } from "../engine.ts";

@@ -1,6 +1,5 @@
 /** Decides which results of a scaled run carry over to full size. */
-import { literalNumber, referencesIn, type Expression } from "../expressions/expression.ts";
-import { evaluate } from "../expressions/evaluate.ts";
+import { literalNumber, referencesIn, type Expression, evaluate } from "../../base/index.ts";
 import { toClaimUnits } from "../claims/evaluators.ts";
 import type { Bounds } from "../metrics/metric.ts";
 import type { Claim } from "../claims/claim.ts";

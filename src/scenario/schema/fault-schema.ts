@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { withoutKeys } from "../../base/index.ts";
 import {
   distribution,
   duration,
@@ -334,18 +335,44 @@ const faultForms = (known: typeof workloads) => ({
 type ActionForm<Shape extends z.ZodRawShape> = z.ZodObject<typeof timingFields & Shape, z.core.$strict>;
 type ActionForms = { [kind in keyof typeof ACTIONS]: ActionForm<(typeof ACTIONS)[kind]> };
 
-/** Returns the schema of a `faults` entry that can use the given workloads' operations and a controller's actions. */
-export function faultEntryFor(
+/** The kinds of fault that need an exact message, event or time, so that a rule cannot use them. */
+const SCHEDULED_ONLY = [
+  "operation",
+  "reseed",
+  "drop-message",
+  "delay-message",
+  "deliver",
+  "fire-timer",
+  "sync",
+];
+
+/**
+ * Returns the schemas of a `faults` entry and of a step of a rule. Both can use a controller's actions, and the former
+ * can use the given workloads' operations.
+ */
+export function faultSchemasFor(
   known: typeof workloads,
   actions: NonNullable<ProgramEntry["manages"]>["actions"] = {},
 ) {
-  const forms = Object.entries(actions).map(([kind, shape]) => [
+  const controlled = Object.entries(actions).map(([kind, shape]) => [
     kind,
     z.strictObject({ ...timingFields, ...shape }),
   ]);
-  return keyedUnion("a fault", { ...faultForms(known), ...(Object.fromEntries(forms) as ActionForms) });
+  const forms = { ...faultForms(known), ...(Object.fromEntries(controlled) as ActionForms) };
+  const faultEntry = keyedUnion("a fault", forms);
+  const ruleStep = (): z.ZodType<z.output<typeof faultEntry> | { readonly wait: number }, object> => {
+    const untimed = Object.entries(withoutKeys(forms, SCHEDULED_ONLY) as Record<string, z.ZodObject>).map(
+      ([kind, { shape }]) => [
+        kind,
+        z.strictObject(withoutKeys(shape, [...Object.keys(timingFields), "trial"])),
+      ],
+    );
+    const wait = z.strictObject({ wait: positiveDuration.describe("Time until the next action.") });
+    return keyedUnion("an action", { ...Object.fromEntries(untimed), wait }) as never;
+  };
+  return { faultEntry, ruleStep };
 }
-export type FaultEntry = z.output<ReturnType<typeof faultEntryFor>>;
+export type FaultEntry = z.output<ReturnType<typeof faultSchemasFor>["faultEntry"]>;
 
 export const NEMESIS_KINDS = [
   "crash",

@@ -14,10 +14,10 @@ import {
   wholeNumber,
 } from "../../runtime/index.ts";
 import { MAX_CLIENT_NODES, MAX_CLIENTS, NAME, name, workloads } from "../../workloads/index.ts";
-import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
+import { CONTROLLER_PROGRAM, RULE_PROGRAM, type ruleSchema } from "../../controllers/index.ts";
 import { figureSchema } from "../figure/figure-schema.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
-import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
+import { drift, faultSchemasFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
 import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
@@ -205,10 +205,9 @@ const commonCluster = {
 type ClusterForms = [ReturnType<typeof clusterForm>];
 
 /** The registries that a scenario can refer to. */
-interface Registries {
+interface Registries extends ReturnType<typeof faultSchemasFor> {
   readonly programs: typeof programs;
   readonly workloads: typeof workloads;
-  readonly faultEntry: ReturnType<typeof faultEntryFor>;
 }
 
 function clusterForm([program, { options }]: [string, Registries["programs"][string]]) {
@@ -286,7 +285,32 @@ function systemSchemaFor({ programs: known }: Registries) {
 
 /** Returns the programs that a scenario can name. */
 export function nameable(known: Registries["programs"]): [string, Registries["programs"][string]][] {
-  return Object.entries(known).filter(([, { manages }]) => manages === undefined);
+  return Object.entries(known).filter(([, { program }]) => program.display.kind !== "controller");
+}
+
+/** Every request is compared with the conditions of all rules. */
+const MAX_RULES = 100;
+
+function rulesSchemaFor({ programs: known, ruleStep }: Registries) {
+  const rule = known[RULE_PROGRAM]?.options as typeof ruleSchema | undefined;
+  const rules = (own: typeof ruleSchema) => {
+    const steps = z
+      .preprocess(
+        (value) => (Array.isArray(value) || value === undefined ? value : [value]),
+        z.array(ruleStep()).min(1),
+      )
+      .describe(
+        "An action or a list of actions. Each is written like a fault without a time, or is `{ wait: 1min }`.",
+      );
+    return z
+      .record(name, own.extend({ do: steps }))
+      .refine(
+        (all) => Object.keys(all).length <= MAX_RULES,
+        `a scenario can have at most ${MAX_RULES} rules`,
+      );
+  };
+  // The web app loads the remaining programs after a failure, and then tries again.
+  return rule === undefined ? (z.never() as unknown as ReturnType<typeof rules>) : rules(rule);
 }
 
 function clusterSchemaFor(known: Registries) {
@@ -542,6 +566,11 @@ const sectionsFor = (known: Registries) => ({
       "Named client groups, each with a workload and the system that it calls. Used with `services`, instead of `workload`.",
     ),
   faults: z.array(known.faultEntry).default([]).describe("Scheduled faults."),
+  controllers: rulesSchemaFor(known)
+    .optional()
+    .describe(
+      "Named rules that observe the run and act on it, such as a watchdog or a runbook. Each runs on its own node.",
+    ),
   nemesis: nemesisSchema.optional().describe("Additional random faults, generated from the seed."),
   modelCheck: modelCheckSchemaFor(known.workloads)
     .optional()
@@ -599,7 +628,7 @@ export function scenarioFormat(): ReturnType<typeof formatFor> {
     cachedFormat = formatFor({
       programs,
       workloads,
-      faultEntry: faultEntryFor(workloads, programs[CONTROLLER_PROGRAM]?.manages?.actions),
+      ...faultSchemasFor(workloads, programs[CONTROLLER_PROGRAM]?.manages?.actions),
     });
   }
   return cachedFormat;

@@ -1,4 +1,5 @@
 import { groupBy, reachable } from "../../base/index.ts";
+import { RULE_PROGRAM } from "../../controllers/index.ts";
 import { selectorsOfSlot, type NodeId, type Program, type ReplicaSetPlan } from "../../runtime/index.ts";
 import { clientCountOf } from "../../workloads/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
@@ -31,9 +32,9 @@ export function controllerOf(service: string): string {
   return `${service}-controller`;
 }
 
-/** Returns whether a system is the implicit controller of a replica set. */
+/** Returns whether a system is a rule or the implicit controller of a replica set. */
 export function isController({ program }: System): boolean {
-  return program.controller !== undefined;
+  return program.display.kind === "controller";
 }
 
 /** Returns the replicas of a system without the nodes that a replica set reserves for later. */
@@ -104,7 +105,13 @@ function findSystems({ cluster, services = {} }: TopologySections): readonly Sys
   const shorthand = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
   return [
     ...shorthand,
-    ...Object.keys(services).map((name) => toSystem(name, ["services", name], services[name]!)),
+    ...Object.keys(services).map((name) =>
+      toSystem(
+        name,
+        [services[name]!.program === RULE_PROGRAM ? "controllers" : "services", name],
+        services[name]!,
+      ),
+    ),
   ];
 }
 

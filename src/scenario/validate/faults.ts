@@ -18,6 +18,7 @@ import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { replicaGroupsOf, type System } from "../topology/systems.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
+import { ruleActionsOf } from "../compile/rules.ts";
 import { acceptsOperation, workloadOf } from "../compile/workload.ts";
 
 /** Reports faults that use unknown names, never take effect, or change nothing. */
@@ -30,17 +31,19 @@ export function checkFaults(sections: Sections, nodes: Nodes): Diagnostic[] {
     ...faults.flatMap((fault, index) => {
       const path = ["faults", index];
       if (fault === undefined) return [];
-      return [
-        ...checkTiming(fault, run?.until ?? Infinity, path),
-        ...(nodes.areReplicasKnown
-          ? nodesNamedBy(fault).flatMap((named) => checkNode(named, nodes, path))
-          : []),
-        ...checkGroups(fault, path),
-        ...checkLinkEndpoints(fault, path),
-        ...checkSlowness(fault, path),
-        ...checkTargetedFault(fault, nodes, path),
-      ];
+      return [...checkTiming(fault, run?.until ?? Infinity, path), ...checkFault(fault, nodes, path)];
     }),
+    ...ruleActionsOf(sections).flatMap(({ fault, path }) => checkFault(fault, nodes, path)),
+  ];
+}
+
+function checkFault(fault: FaultEntry, nodes: Nodes, path: Path): Diagnostic[] {
+  return [
+    ...(nodes.areReplicasKnown ? nodesNamedBy(fault).flatMap((named) => checkNode(named, nodes, path)) : []),
+    ...checkGroups(fault, path),
+    ...checkLinkEndpoints(fault, path),
+    ...checkSlowness(fault, path),
+    ...checkTargetedFault(fault, nodes, path),
   ];
 }
 
@@ -233,7 +236,7 @@ function checkTargetedFault(fault: FaultEntry, nodes: Nodes, path: Path): Diagno
 
 function checkAction(
   fault: Extract<FaultEntry, { scale: string } | { deploy: string }>,
-  { systems }: Nodes,
+  { systems, groups }: Nodes,
   path: Path,
 ): Diagnostic[] {
   const [key, name] = "scale" in fault ? ["scale", fault.scale] : ["deploy", fault.deploy];
@@ -263,6 +266,22 @@ function checkAction(
   const versions = new Set(slots.map(({ version }) => version));
   if (!versions.has(fault.version))
     return [unknownAt([...path, "version"], "version", fault.version, versions)];
+  const split = ["canary", "shadow"].find((one) => one in fault);
+  const callers = systems.filter(({ settings }) =>
+    programs[settings.program]!.calls(settings.options).some(({ system }) => system === name),
+  );
+  const unable =
+    callers.find(
+      ({
+        program: {
+          display: { kind },
+        },
+      }) => (split === "shadow" ? kind !== "load-balancer" : kind === "queue" || kind === "stream"),
+    ) ?? groups.find(({ calls }) => split === "shadow" && calls === name);
+  if (split !== undefined && unable !== undefined) {
+    const problem = `"${unable.name!}" calls "${name}", but ${split === "shadow" ? "only a load balancer can mirror requests" : "it cannot split its messages between versions"}`;
+    return [{ path: [...path, split], atKey: true, problem }];
+  }
   const [first, second] = programs[CONTROLLER_PROGRAM]!.manages!.exclusiveKeys.filter((one) => one in fault);
   const problem = `a deployment has one strategy: either \`${first}\` or \`${second}\``;
   return second === undefined ? [] : [{ path: [...path, second], atKey: true, problem }];

@@ -20,6 +20,7 @@ import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
+import { linkControllers } from "../compile/rules.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath } from "../settings/settings.ts";
 import {
@@ -101,6 +102,7 @@ export function checkNames(
       ...checkWorkloads(sections, nodes),
       ...checkSharedClients(sections, nodes),
       ...checkFaults(sections, nodes),
+      ...linkControllers(sections, nodes, names, options.replicaOptions),
       ...validateModelCheck(sections, nodes),
       ...checkProgram(sections, nodes),
       ...checkTokens(nodes, options.replicaOptions),

@@ -1,6 +1,5 @@
-import { ok, type Result } from "../../base/index.ts";
+import { literalNumber, ok, referencesIn, type Expression, type Result } from "../../base/index.ts";
 import type { Program } from "../../runtime/index.ts";
-import { literalNumber, referencesIn, type Expression } from "../expressions/expression.ts";
 import { parseError, parseExpression } from "../expressions/parse-expression.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 

@@ -8,6 +8,7 @@ import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
+import { ruleActionsOf } from "../compile/rules.ts";
 import {
   clientGroupsOf,
   controllerOf,
@@ -96,6 +97,7 @@ export class Topology {
     this.groups = clientGroupsOf(document);
     this.faults = [
       ...document.faults.filter(({ disabled }) => !disabled),
+      ...ruleActionsOf(document).map(({ fault }) => fault),
       ...this.systems.flatMap(({ replicas, settings: { failures } }): FaultEntry[] =>
         failures === undefined
           ? []

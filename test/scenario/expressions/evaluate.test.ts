@@ -1,6 +1,5 @@
+import { evaluate, type Expression } from "../../../src/base/index.ts";
 import { expect, it } from "vitest";
-import { evaluate } from "../../../src/scenario/expressions/evaluate.ts";
-import type { Expression } from "../../../src/scenario/expressions/expression.ts";
 
 it("swaps the bounds of an interval when it negates it", () => {
   const negated = { kind: "negate", of: { kind: "reference" } } as Expression<unknown>;

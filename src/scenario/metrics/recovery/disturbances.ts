@@ -238,7 +238,10 @@ function derive(cluster: Cluster): Derived {
     ].toReversed(),
   );
   const started = notes.filter(
-    ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS_FAULTS.has(fault.fault.do),
+    ({ fault }) =>
+      fault !== undefined &&
+      (fault.missed ?? fault.issuer) === undefined &&
+      !HARMLESS_FAULTS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean =>
     ["load", "reconfigure", "scale", "deploy"].includes(fault!.fault.do);

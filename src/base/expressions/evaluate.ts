@@ -1,12 +1,11 @@
-import type { Expression, Operation, Operator, Reference } from "./expression.ts";
-import type { Bounds } from "../metrics/metric.ts";
+import type { Expression, ExpressionOperation, Operator, Reference } from "./expression.ts";
 
 /** The value of an expression. `null` represents `none`, and undefined represents an unknown value. */
-export type Value = boolean | number | string | Interval | null | undefined;
+export type ExpressionValue = boolean | number | string | Interval | null | undefined;
 
 /** Supplies the values of an expression's names and function calls, and can observe the evaluation. */
 export interface Environment<Target> {
-  read(reference: Reference<Target>): Value;
+  read(reference: Reference<Target>): ExpressionValue;
   /**
    * Creates a nested `Environment` for one operator, such as `and` or `<`, before its operands are evaluated. The
    * evaluator reads the operands through the nested environment and then passes the result to its `onResult`. This
@@ -14,16 +13,19 @@ export interface Environment<Target> {
    *
    * If this method is omitted, the current environment is used for the operator.
    */
-  enter?(operation: Operation<Target>): Environment<Target>;
+  enter?(operation: ExpressionOperation<Target>): Environment<Target>;
   /**
    * Receives the result and the operands of a binary operator, for example to explain why a claim is false. If `enter`
    * created a separate `Environment` for the operator, this method is called on that one.
    */
-  onResult?(value: Value, operands: readonly Value[]): void;
+  onResult?(value: ExpressionValue, operands: readonly ExpressionValue[]): void;
 }
 
 /** Evaluates an expression from left to right. `and` and `or` always evaluate both operands. */
-export function evaluate<Target>(expression: Expression<Target>, environment: Environment<Target>): Value {
+export function evaluate<Target>(
+  expression: Expression<Target>,
+  environment: Environment<Target>,
+): ExpressionValue {
   if (expression.kind === "literal") return expression.value;
   if (expression.kind === "reference") return environment.read(expression);
   const inner = environment.enter?.(expression) ?? environment;
@@ -41,14 +43,14 @@ function isNone(expression: Expression<unknown>): boolean {
   return expression.kind === "literal" && expression.value === null;
 }
 
-function unary(operator: "not" | "negate", value: Value): Value {
+function unary(operator: "not" | "negate", value: ExpressionValue): ExpressionValue {
   if (operator === "not") return value === undefined ? undefined : value !== true;
   if (isInterval(value)) return { ...value, low: -value.high, high: -value.low };
   return typeof value === "number" ? -value : value;
 }
 
 /** Applies an operator in three-valued (Kleene) logic. */
-function binary(operator: Operator, left: Value, right: Value): Value {
+function binary(operator: Operator, left: ExpressionValue, right: ExpressionValue): ExpressionValue {
   if (operator === "and")
     return left === false || right === false
       ? false
@@ -77,15 +79,15 @@ function binary(operator: Operator, left: Value, right: Value): Value {
 }
 
 /** Returns whether an operation is a division by exactly zero, whose result is unknown. */
-export function dividesByZero(operator: Operator, right: Value): boolean {
+export function dividesByZero(operator: Operator, right: ExpressionValue): boolean {
   return operator === "/" && (isInterval(right) ? right.low === 0 && right.high === 0 : right === 0);
 }
 
-export function isInterval(value: Value): value is Interval {
+export function isInterval(value: ExpressionValue): value is Interval {
   return typeof value === "object" && value !== null;
 }
 
-function toInterval(value: Value): Interval {
+function toInterval(value: ExpressionValue): Interval {
   return isInterval(value) ? value : typeof value === "number" ? { low: value, high: value } : MISSING;
 }
 
@@ -94,13 +96,17 @@ function toInterval(value: Value): Interval {
  * value, such as a metric that the run did not produce. Any other interval becomes its lower bound, because any number
  * compares as unequal to `none`.
  */
-function orNone(value: Value): Value {
+function orNone(value: ExpressionValue): ExpressionValue {
   return isInterval(value) ? (value.isNone === true ? null : value.low) : value;
 }
 
 // Interval arithmetic and three-valued comparisons for numbers that a run does not determine exactly.
 
-export interface Interval extends Bounds {
+export interface Interval {
+  readonly low: number;
+  readonly high: number;
+  /** Why the value is not exact. */
+  readonly reason?: string | undefined;
   /** Whether the run produced no value, so that `== none` holds. */
   readonly isNone?: boolean;
 }

@@ -24,7 +24,7 @@ export type Operator = "or" | "and" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "+
 export type Expression<Target> =
   | { readonly kind: "literal"; readonly type: ValueType; readonly value: boolean | number | string | null }
   | Reference<Target>
-  | Operation<Target>;
+  | ExpressionOperation<Target>;
 
 /** A name or a function call. */
 export interface Reference<Target> {
@@ -33,7 +33,7 @@ export interface Reference<Target> {
   readonly target: Target;
 }
 
-export type Operation<Target> =
+export type ExpressionOperation<Target> =
   | { readonly kind: "not" | "negate"; readonly type: ValueType; readonly of: Expression<Target> }
   | {
       readonly kind: "binary";

@@ -1,0 +1,190 @@
+/**
+ * A rule observes a condition, and then takes a series of actions. `interval`, `for` and `repeatInterval` follow
+ * Prometheus alerting rules and Alertmanager.
+ */
+import { formatDuration } from "../../base/index.ts";
+import {
+  createProgramEntry,
+  describeFault,
+  type Context,
+  type Message,
+  type Program,
+} from "../../runtime/index.ts";
+import { createObserver, OBSERVABLE_METRICS, observeCondition, type Observer } from "../observer.ts";
+import { intervalOf, ruleProblems, ruleSchema, type RuleOptions } from "./options.ts";
+
+interface RuleState {
+  readonly options: RuleOptions;
+  /** Undefined for a rule that begins at a fixed time. */
+  readonly observer: Observer | undefined;
+  isEnabled: boolean;
+  triggers: number;
+  /** The first of the consecutive evaluations at which the condition held. */
+  heldSinceUs: number | undefined;
+  /** The earliest time of the next trigger, while the condition keeps holding. */
+  mutedUntilUs: number;
+  /** The index of the next step, while actions are outstanding. */
+  step: number | undefined;
+  /** The latest readings, as text. */
+  inputs: string;
+}
+
+export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
+  name: "rule",
+  messages: {},
+  timers: ["evaluate", "begin", "act"],
+  init(options, ctx) {
+    if (options.at !== undefined) ctx.setTimer("begin", options.at);
+    return start(options, ctx, { isEnabled: true, triggers: 0 });
+  },
+  onRestart(_durable, ctx, options, saved = { isEnabled: true, triggers: 0 }) {
+    const leftUs = (options.at ?? 0) - ctx.monotonicTime();
+    if (leftUs > 0) ctx.setTimer("begin", leftUs);
+    return start(options, ctx, saved as RuleState);
+  },
+  onMessage() {},
+  onTimer(state, name, ctx) {
+    if (name === "evaluate") evaluateRule(state, ctx);
+    else if (name === "act") act(state, ctx);
+    else if (state.isEnabled) trigger(state, "its time has come", ctx);
+  },
+  timing: { ignoresWallClock: true },
+  admin: {
+    commands: ["disable", "enable"],
+    undoCommands: { disable: "enable" },
+    onCommand(state, command, _target, ctx) {
+      if (state.isEnabled === (command === "enable")) return `the rule is already ${command}d`;
+      state.isEnabled = !state.isEnabled;
+      if (state.step !== undefined)
+        ctx.annotate("decision", "cancels its remaining actions: it was disabled");
+      ctx.cancelTimer("act");
+      Object.assign(state, { step: undefined, mutedUntilUs: 0 });
+      return undefined;
+    },
+  },
+  config: {
+    untriggeredOptions: ({ triggers }) => ({ do: triggers === 0 && "the rule never triggered" }),
+  },
+  metrics: {
+    measures: { triggers: { kind: "counter", description: "times that the rule triggered" } },
+    measure: ({ triggers }) => [triggers],
+    isSteady: () => true,
+    saveAccounting: ({ isEnabled, triggers }) => ({ isEnabled, triggers }),
+    measureDown: (saved) => [(saved as RuleState).triggers],
+  },
+  recovery: {
+    isAdaptive: () => true,
+    pendingChange({ options: { at }, isEnabled, triggers, step, heldSinceUs, mutedUntilUs }) {
+      if (step !== undefined) return "a rule has yet to take all of its actions";
+      const isDue = at === undefined ? heldSinceUs !== undefined && mutedUntilUs < Infinity : triggers === 0;
+      return isEnabled && isDue ? "a rule is about to trigger" : undefined;
+    },
+  },
+  display: {
+    kind: "controller",
+    describe(state) {
+      const { options, inputs, triggers } = state;
+      return {
+        brief: statusOf(state),
+        rows: [
+          ["when", options.when ?? formatDuration(options.at!)],
+          ...(inputs === "" ? [] : [["observed", inputs] as const]),
+          ["triggers", String(triggers)],
+        ],
+      };
+    },
+    notes: ["decision", "observation"],
+    keyEvents: ["decision"],
+    assumptions: [
+      "A rule's readings and actions take no time. It learns nothing from nodes that it cannot reach, and cannot act on them.",
+      "A rule that crashes loses its readings and its outstanding actions.",
+    ],
+  },
+};
+
+export const entry = createProgramEntry({
+  program: ruleProgram,
+  options: ruleSchema as never,
+  problems: (config) =>
+    ruleProblems(config).map(({ key, problem }) => ({ option: key, problem, found: key, accepted: [] })),
+  isFlat: true,
+  observes: OBSERVABLE_METRICS,
+  scaling: { reason: "its conditions and actions are written for the full size" },
+  metrics: [
+    {
+      name: "rule-triggers",
+      kind: "counter",
+      measure: "triggers",
+      description: "Times that rules under `controllers` triggered. Select a rule with `of`.",
+    },
+  ],
+});
+
+function start(
+  options: RuleOptions,
+  ctx: Context,
+  { isEnabled, triggers }: Pick<RuleState, "isEnabled" | "triggers">,
+): RuleState {
+  const { when, window, conditions } = options;
+  const intervalUs = intervalOf(options);
+  if (when !== undefined) ctx.setTimer("evaluate", intervalUs);
+  const observer =
+    when === undefined
+      ? undefined
+      : createObserver(conditions[when]!, (window ?? intervalUs) / intervalUs, ctx);
+  return {
+    options,
+    observer,
+    isEnabled,
+    triggers,
+    heldSinceUs: undefined,
+    mutedUntilUs: 0,
+    step: undefined,
+    inputs: "",
+  };
+}
+
+function evaluateRule(state: RuleState, ctx: Context): void {
+  const { options } = state;
+  const nowUs = ctx.monotonicTime();
+  const { holds, inputs } = observeCondition(state.observer!, ctx);
+  ctx.setTimer("evaluate", intervalOf(options));
+  state.inputs = inputs;
+  state.heldSinceUs = holds === true ? (state.heldSinceUs ?? nowUs) : undefined;
+  if (holds === false) state.mutedUntilUs = 0;
+  const isDue = nowUs >= Math.max((state.heldSinceUs ?? Infinity) + (options.for ?? 0), state.mutedUntilUs);
+  if (isDue && state.isEnabled && state.step === undefined) trigger(state, inputs, ctx);
+  else if (ctx.traced) ctx.annotate("observation", inputs);
+}
+
+function trigger(state: RuleState, reason: string, ctx: Context): void {
+  const { delay = 0 } = state.options;
+  state.triggers++;
+  state.step = 0;
+  state.mutedUntilUs = Infinity;
+  ctx.annotate(
+    "decision",
+    `triggers${delay === 0 ? "" : `, and will act in ${formatDuration(delay)}`}: ${reason}`,
+  );
+  ctx.setTimer("act", delay);
+}
+
+/** Takes one step, so that each action has taken effect before the next one selects its nodes. */
+function act(state: RuleState, ctx: Context): void {
+  const { steps, repeatInterval = Infinity } = state.options;
+  const step = steps[state.step!++];
+  if (step === undefined) {
+    state.step = undefined;
+    if (state.mutedUntilUs > 0) state.mutedUntilUs = ctx.monotonicTime() + repeatInterval;
+    return;
+  }
+  if (typeof step !== "number" && !ctx.control.inject(step))
+    ctx.annotate("decision", `skips "${describeFault(step)}": it cannot reach those nodes`);
+  ctx.setTimer("act", typeof step === "number" ? step : 0);
+}
+
+function statusOf({ isEnabled, step, heldSinceUs, mutedUntilUs }: RuleState): string {
+  if (!isEnabled) return "disabled";
+  if (step !== undefined) return "acting";
+  return heldSinceUs === undefined ? "inactive" : mutedUntilUs > 0 ? "firing" : "pending";
+}
