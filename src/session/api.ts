@@ -232,6 +232,8 @@ export interface RunInfo {
   readonly nodes: readonly NodeInfo[];
   /** The call graph between systems and client groups, by name. Empty if the run has only one system. */
   readonly calls: readonly { readonly from: string; readonly to: string }[];
+  /** The systems and client groups on which each rule acts. */
+  readonly ruleTargets: RunInfo["calls"];
   /**
    * Whether the run records only metrics (`run.record: metrics`). It then has no history, and its trace has only ten
    * periodic records per second.

@@ -10,6 +10,7 @@ import {
 import {
   calledReplicas,
   callsBetween,
+  ruleTargetsOf,
   clientGroupsOf,
   historyMismatchOf,
   historyModelOf,
@@ -72,6 +73,10 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
       nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!, limited),
     ),
     calls,
+    ruleTargets: ruleTargetsOf(scenario.document).map(({ from, to }) => ({
+      from,
+      to: cluster.nodeNamed(to)?.spec.group ?? to,
+    })),
     // List the run's time series only if it models load. Another run may still have sampled its clients in
     // order to compute a metric, but those series are not exposed.
     measures:

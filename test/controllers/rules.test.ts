@@ -71,7 +71,11 @@ describe("a rule", () => {
     ["metric(queue-length max) >= 178 and metric(queue-length max) <= 181", { shop: "serviceTime: 1s" }],
   ])("observes that %s", (condition, setup) => {
     const holds = (text: string): boolean =>
-      run(`when: "${text}", repeatInterval: 1s, do: { heal: all }`, { faults: "", until: "25s", ...setup }).triggers.includes(20);
+      run(`when: "${text}", repeatInterval: 1s, do: { heal: all }`, {
+        faults: "",
+        until: "25s",
+        ...setup,
+      }).triggers.includes(20);
     expect([holds(condition), holds(`not (${condition})`)]).toEqual([true, false]);
   });
 
@@ -98,7 +102,10 @@ describe("a rule", () => {
   it("loses its outstanding actions in a crash, and triggers again", () => {
     const faults = `${BREAK}, { at: 35s, crash: guard, for: 20s }`;
     const result = run(`${IS_DOWN}, delay: 10s, do: ${REPAIR}`, { faults });
-    expect([result.triggers, result.faults.at(-1)]).toEqual([[30, 65], "75 reconfigure shop: errorRate 0 [shop1 shop2]"]);
+    expect([result.triggers, result.faults.at(-1)]).toEqual([
+      [30, 65],
+      "75 reconfigure shop: errorRate 0 [shop1 shop2]",
+    ]);
   });
 
   it("halts a staged change of another rule", () => {
@@ -132,18 +139,24 @@ describe("a rule", () => {
     ["1h", "inconclusive"],
   ])("is a part of the system for the recovery verdict: with a delay of %s, %s", (delay, kind) => {
     const rule = `when: up(shop) < 2, delay: ${delay}, do: { restart: shop }`;
-    const one = createRun(open(textOf(setupOf(rule, { faults: "{ at: 20s, crash: shop }", metrics: ["recovered"] }))));
+    const one = createRun(
+      open(textOf(setupOf(rule, { faults: "{ at: 20s, crash: shop }", metrics: ["recovered"] }))),
+    );
     one.advance();
     expect(one.result().recovery?.kind).toBe(kind);
   });
 
   it("is reported if it never triggers, and makes no version look unused", () => {
     const shop = `${SHOP}, versions: { v2: { errorRate: 1% } }`;
-    const scenario = open(textOf(setupOf(`${IS_DOWN}, do: { deploy: shop, version: v2 }`, { shop, faults: "" })));
+    const scenario = open(
+      textOf(setupOf(`${IS_DOWN}, do: { deploy: shop, version: v2 }`, { shop, faults: "" })),
+    );
     const one = createRun(scenario);
     one.advance();
     expect(warningsOf(scenario)).toEqual([]);
-    expect(JSON.stringify(untriggeredSettings(scenario, one.cluster))).toContain("the rule never triggered");
+    expect(JSON.stringify(untriggeredSettings(scenario, one.cluster, []))).toContain(
+      "the rule never triggered",
+    );
   });
 
   it.each([
@@ -183,9 +196,12 @@ describe("a canary", () => {
   const GATE = "rollbackIf: metric(server-error-rate of shop.v2) > 10%";
 
   it("gets the share of each step, and then all traffic", () => {
-    const spans = ["from 15s to 35s", "from 40s to 60s", "from 65s to 85s"];
+    const spans = ["from 15s to 35s", "from 40s to 60s", "from 66s to 86s"];
     const { decisions, metrics } = deploy("0%", GATE, {
-      metrics: [...spans.map((span) => `server-requests of shop.v2 ${span}`), "replicas max of shop.v1 from 97s"],
+      metrics: [
+        ...spans.map((span) => `server-requests of shop.v2 ${span}`),
+        "replicas max of shop.v1 from 97s",
+      ],
     });
     expect(decisions).toEqual([
       "15 sends 5% of the traffic to v2",
@@ -206,7 +222,11 @@ describe("a canary", () => {
     [", interval: 4s", 19],
   ])("rolls a bad version back%s", (keys, at) => {
     const { decisions, metrics } = deploy("100%", GATE + keys, {
-      metrics: [`availability from ${at + 1}s`, "replicas max of shop.v2 from 40s", "ready-replicas min of shop.v1"],
+      metrics: [
+        `availability from ${at + 1}s`,
+        "replicas max of shop.v2 from 40s",
+        "ready-replicas min of shop.v1",
+      ],
     });
     expect(decisions.slice(1)).toEqual([`${at} rolls back v2`, `${at} completes the rollout of v1`]);
     expect(metrics).toEqual([1, 0, 10]);

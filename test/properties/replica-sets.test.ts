@@ -49,10 +49,11 @@ function drawReplicaSet(seed: number): { data: Generated; name: string } | undef
     { recreate: {} },
     { blueGreen: { scaleDownDelay: time(300) } },
     { rolling: { maxSurge: 0, maxUnavailable: 1 } },
+    { canary: { steps: ["10%", "60%"], pause: "200ms" } },
+    { canary: { steps: ["50%"], pause: "200ms", rollbackIf: `up(${name}.v2) > 0`, interval: "50ms" } },
   ];
-  const faults = Array.from({ length: random.between(1, 6) }, () => ({
-    at: time(1_200),
-    ...random.pick<Data>([
+  const drawAction = (): Data =>
+    random.pick<Data>([
       { scale: name, to: random.between(0, 5) },
       { deploy: name, version: random.pick(["v1", "v2", "v3"]), ...random.pick(strategies) },
       {
@@ -63,13 +64,26 @@ function drawReplicaSet(seed: number): { data: Generated; name: string } | undef
         ]),
         for: time(400),
       },
+    ]);
+  const faults = Array.from({ length: random.between(1, 6) }, () => ({ at: time(1_200), ...drawAction() }));
+  const rule = {
+    when: random.pick([
+      `up(${name}) < 3`,
+      "metric(availability) < 99%",
+      `metric(queue-length max of ${name}) >= 0`,
     ]),
-  }));
+    interval: "100ms",
+    window: "300ms",
+    repeatInterval: "200ms",
+    delay: time(100),
+    do: [drawAction(), { wait: "50ms" }, drawAction()],
+  };
   const service = { ...base.services[name], ...fixed, ...Object.fromEntries(keys) };
   const data = {
     ...base,
     services: { ...base.services, [name]: service },
     faults: [...base.faults, ...faults],
+    ...(random.chance(0.5) && { controllers: { watchdog: rule } }),
   };
   return tryParse(data) === undefined ? undefined : { data, name };
 }
@@ -104,7 +118,12 @@ it("reaches the desired replicas of the requested version once the faults have e
       "scale" in fault || "deploy" in fault || ("for" in fault && !("every" in fault));
     const services = { ...data.services, [name]: service };
     const { cluster } = createRun(
-      parse({ ...data, services, faults: data.faults.filter(own), run: { until: "25s" } }),
+      parse({
+        ...withoutKeys(data, ["controllers"]),
+        services,
+        faults: data.faults.filter(own),
+        run: { until: "25s" },
+      }),
     );
     if (!cluster.run(Infinity, 100_000)) continue;
     const { desired, version } = cluster.nodeNamed(`${name}-controller1`)!.state as ControllerState;

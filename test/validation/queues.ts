@@ -16,6 +16,7 @@ export interface Row {
   readonly services: string;
   readonly clients: string;
   readonly faults?: string;
+  readonly controllers?: string;
   readonly network?: string;
   /** Default: Little's law, which requires a service. */
   readonly checks?: string;
@@ -377,6 +378,7 @@ export function toPublished({
   services,
   clients,
   faults,
+  controllers,
   network,
   checks,
   runs,
@@ -398,6 +400,7 @@ export function toPublished({
         ["clients", `{ ${clients} }`],
         ...(network === undefined ? [] : [["network", `{ ${network} }`] as const]),
         ...(faults === undefined ? [] : [["faults", `[${faults}]`] as const]),
+        ...(controllers === undefined ? [] : [["controllers", `{ ${controllers} }`] as const]),
         ["metrics", JSON.stringify(metrics)],
         ["claims", "[]"],
         ...(checks === undefined ? [] : [["checks", `[${checks}]`] as const]),

@@ -54,6 +54,32 @@ const rows: readonly Row[] = [
     figures: [{ metric: "operations-fail", expected: 300, within: "3%" }],
   },
   {
+    what: "a bad build for 60 s, 5% canary",
+    source: "exposure",
+    services: `s: { ${BAD_BUILD} }`,
+    clients: openLoopClients("100/s"),
+    faults:
+      "{ at: 0s, deploy: s, version: v2, canary: { steps: [5%], pause: 60s, rollbackIf: metric(server-error-rate of s.v2) > 2% } }",
+    runs: 100,
+    until: "65s",
+    figures: [{ metric: "operations-fail", expected: 60, within: "3%" }],
+  },
+  // The upper tail of the binomial distribution. Each second is one analysis.
+  ...[
+    { errorRate: "1%", seconds: 6_000, expected: 3.11, within: "10%" as const },
+    { errorRate: "3%", seconds: 200, expected: 93.31, within: "3%" as const },
+  ].map(({ errorRate, seconds, ...figure }) => ({
+    what: `a gate of 10 errors in 500, error rate ${errorRate}`,
+    source: "binomial",
+    services: `s: { concurrency: 100, serviceTime: 0, errorRate: ${errorRate} }`,
+    clients: openLoopClients("500/s", "arrivals: constant, policy: {}"),
+    controllers:
+      "gate: { when: metric(server-errors) >= 10, interval: 1s, repeatInterval: 1ms, do: { heal: all } }",
+    runs: 2,
+    until: `${seconds}s`,
+    figures: [{ metric: "rule-triggers", scale: 100 / seconds, ...figure }],
+  })),
+  {
     what: "bounds of a default rolling update of 10",
     source: "Kubernetes Deployment",
     services: `s: { ${BAD_BUILD}, startupTime: exponential(10s) }`,

@@ -1,26 +1,26 @@
 import {
   err,
+  evaluate,
+  groupDigits,
   nearestName,
   ok,
   parseBandwidth,
   parseBytes,
   parseDuration,
   parseRate,
+  referencesIn,
   type InputError,
   type Result,
-  groupDigits,
 } from "../../base/index.ts";
 import {
   argumentsToClauses,
   errorInFlag,
-  evaluate,
   isBooleanMetric,
   knownMetric,
   metricNameOf,
   nearestMetric,
   parseError,
   parseExpression,
-  referencesIn,
   type TextDiagnostic,
 } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";

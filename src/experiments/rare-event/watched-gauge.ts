@@ -1,4 +1,14 @@
-import { err, evaluate, literalNumber, ok, referencesIn, type Environment, type Expression, type ExpressionOperation, type Result } from "../../base/index.ts";
+import {
+  err,
+  evaluate,
+  literalNumber,
+  ok,
+  referencesIn,
+  type Environment,
+  type Expression,
+  type ExpressionOperation,
+  type Result,
+} from "../../base/index.ts";
 import { measureNode, type Cluster, type ClusterSpec } from "../../runtime/index.ts";
 import {
   migrateGaugeName,

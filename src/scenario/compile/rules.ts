@@ -13,7 +13,7 @@ import type { Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
-import { toFault } from "./fault-plan.ts";
+import { nodesNamedBy, toFault } from "./fault-plan.ts";
 
 const UNTIMED = { at: { kind: "constant", us: 0 }, disabled: false } as const;
 
@@ -26,6 +26,16 @@ export function ruleActionsOf({
       "wait" in step ? [] : { fault: { ...step, ...UNTIMED }, path: ["controllers", name, "do", index] },
     ),
   );
+}
+
+/** Returns an edge from each rule to each system, client group or node that its actions name. */
+export function ruleTargetsOf(document: Pick<Sections, "controllers">): { from: string; to: string }[] {
+  return ruleActionsOf(document).flatMap(({ fault, path }) => {
+    const service = "scale" in fault ? fault.scale : "deploy" in fault ? fault.deploy : undefined;
+    const names =
+      service === undefined ? nodesNamedBy(fault).map(({ name }) => name.split(".")[0]!) : [service];
+    return names.map((to) => ({ from: String(path[1]), to }));
+  });
 }
 
 export function expandRules(sections: Sections): {

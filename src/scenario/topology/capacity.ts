@@ -255,6 +255,7 @@ class FlowModel {
         scale: "scale" in fault && !fault.disabled,
       }),
     );
+    this.#omit("controllers", document.controllers ?? {});
     const groups = clientGroupsOf(document).map((group) => ({ group, arrivals: this.#arrivalsOf(group) }));
     const closed = groups.filter(({ group }) => settingsOf(group).thinkTime !== undefined);
     const population = sum(closed.map(({ group }) => group.count));

@@ -24,6 +24,7 @@ export function infoOf(names: readonly string[], change: Partial<RunInfo> = {}):
     keepRecords: 0,
     keepNotes: 0,
     calls: [],
+    ruleTargets: [],
     isCounted: false,
     measures: [],
     claimsElsewhere: [],

@@ -6,7 +6,7 @@ import { select, useSelection } from "../../run/state/selection-store.ts";
 import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
 import { applyBuilderEdit, EditError, usePendingAdditions } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
-import { SettingsTree } from "./settings-tree.tsx";
+import { RulesTree, SettingsTree } from "./settings-tree.tsx";
 import {
   componentsOf,
   endpointsOf,
@@ -54,6 +54,7 @@ export function ComponentPanel(): ReactNode {
       <Wiring key={component.name} component={component} all={all} />
       <SettingsTree key={`settings of ${component.name}`} data={data} component={component} />
       {caller !== undefined && <PolicyPanel key={`policy of ${caller.name}`} caller={caller} />}
+      <RulesTree data={data} />
     </>
   );
 }

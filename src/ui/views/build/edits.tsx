@@ -12,7 +12,7 @@ import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import type { Change } from "./systems.ts";
 
 /** The part of the builder in which an edit was made and where its error is shown. */
-type BuilderSection = "add" | "component" | "settings" | "policy" | "trial";
+type BuilderSection = "rules" | "add" | "component" | "settings" | "policy" | "trial";
 
 /** The reason the last edit was rejected, or an empty string if it succeeded. */
 const useRejectedEdit = create<{ readonly at: BuilderSection; readonly why: string }>(() => ({

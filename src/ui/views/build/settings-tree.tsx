@@ -95,6 +95,44 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
   );
 }
 
+/** Form for the scenario's `controllers`. As in `SettingsTree`, a rejected change stays until it is completed. */
+export function RulesTree({ data }: { data: Data }): ReactNode {
+  const root = useScenarioSchema();
+  const [draft, setDraft] = useState<{ base: unknown; value: unknown }>();
+  if (root === undefined) return null;
+  const { controllers: applied } = data;
+  const isApplied = (one: unknown): boolean => isDeepEqual(one, applied);
+  const shown =
+    draft && (isApplied(draft.base) || isApplied(withoutBlanks(draft.value))) ? draft.value : applied;
+  const change = (value: unknown): void => {
+    setDraft({ base: applied, value });
+    void applyBuilderEdit(
+      "rules",
+      (now) => withKey(now, "controllers", withoutBlanks(value)),
+      "Rules changed",
+    );
+  };
+  return (
+    <details className="all-settings">
+      <summary>Rules</summary>
+      {shown === undefined ? (
+        <TextButton onClick={() => change({ "on-call": NEW_RULE })}>Add a rule</TextButton>
+      ) : (
+        <Setting
+          root={root}
+          data={{ ...data, controllers: shown }}
+          path={["controllers"]}
+          value={shown}
+          onChange={change}
+        />
+      )}
+      <EditError at="rules" />
+    </details>
+  );
+}
+
+const NEW_RULE = { when: "metric(availability) < 50%", delay: "5s", do: [{ restart: "all" }] };
+
 const isNested = ({ type }: JsonSchema): boolean => type === "object" || type === "array";
 const isStep = ({ properties }: JsonSchema): boolean => properties?.["parallel"] !== undefined;
 

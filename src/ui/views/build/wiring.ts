@@ -156,6 +156,8 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
     withSettings(redirect(data, name, removed.calls[0]), removed, undefined),
     refersToIt,
   );
+  const [rule] = Object.entries(mapAt(data, "controllers")).find(([, one]) => refersToIt(one)) ?? [];
+  if (rule !== undefined) return `the rule ${rule} refers to ${name}; change that rule first`;
   const [next] = removed.calls;
   for (const caller of callers)
     if (next !== undefined && !caller.calls.includes(next)) warn?.(`${caller.name} now calls ${next}.`);
@@ -168,7 +170,8 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
 }
 
 /** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */
-const REFERENCING_SECTIONS = "faults nemesis network metrics checks claims params pair view".split(" ");
+const REFERENCING_SECTIONS =
+  "faults controllers nemesis network metrics checks claims params pair view".split(" ");
 /** Settings of a component, other than its calls, that can refer to a component or its nodes. */
 const REFERENCING_SETTINGS = "options nodeOptions initiallyDown clocks discovery target script".split(" ");
 

@@ -111,10 +111,28 @@ export function deployForm(service: string, versions: readonly string[], atUs: n
       value: versions[1]!,
       choices: versions.map((one) => [one, one] as const),
     },
-    kindField({ rolling: "rolling update", recreate: "recreate", blueGreen: "blue/green" }, "strategy"),
+    kindField(
+      {
+        rolling: "rolling update",
+        recreate: "recreate",
+        blueGreen: "blue/green",
+        canary: "canary",
+        shadow: "shadow",
+      },
+      "strategy",
+    ),
     argumentField("maxSurge", "max surge", "25%", ["rolling"]),
     argumentField("maxUnavailable", "max unavailable", "25%", ["rolling"]),
     argumentField("scaleDownDelay", "scale-down delay", "30s", ["blueGreen"]),
+    argumentField("steps", "steps", "[5%, 25%]", ["canary"]),
+    argumentField("pause", "time per step", "1min", ["canary"]),
+    argumentField(
+      "rollbackIf",
+      "roll back if",
+      `metric(server-error-rate of ${service}.${versions[1]!}) > 2%`,
+      ["canary"],
+    ),
+    argumentField("share", "share of requests", "100%", ["shadow"]),
   ];
   return createInjectionForm(`Deploy a version of ${service}`, atUs, fields, (values) => {
     const strategy = values["what"]!;

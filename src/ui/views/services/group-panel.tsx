@@ -62,7 +62,7 @@ export function GroupPanel(): ReactNode {
       {group.kind === "service" && group.nodes.length > 1 && existing.nodes.length > 0 && (
         <Replicas {...now} group={existing} />
       )}
-      {replicaSet !== undefined && <Decisions {...now} group={replicaSet} />}
+      {(replicaSet !== undefined || group.kind === "controller") && <Decisions {...now} group={group} />}
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row, window)} />}
       {["service", "cache", "clients"].includes(group.kind) && <LatencyBreakdownBar {...now} group={group} />}
@@ -83,10 +83,10 @@ function replicaFacts(load: RunLoad, { nodes }: CallGroup, timeUs: number): Fact
 
 const MAX_DECISIONS = 6;
 
-/** Lists the latest decisions of a replica set's controller, newest first. */
+/** Lists the latest decisions of a rule or of a replica set's controller, newest first. */
 function Decisions({ load, group, timeUs }: GroupProps): ReactNode {
   const data = useRun((state) => state.data);
-  const [controller] = load.group(group.controller!)!.nodes;
+  const [controller] = load.group(group.controller ?? group.name)!.nodes;
   const events = (data?.notesOf("decision") ?? [])
     .filter((note) => note.node === controller && note.timeUs <= timeUs)
     .slice(-MAX_DECISIONS)

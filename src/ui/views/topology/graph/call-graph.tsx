@@ -83,7 +83,9 @@ export function CallGraph(props: DrawingProps & { readonly partitions: readonly 
     const controls = all.flatMap(({ name, controller }) =>
       controller === undefined ? [] : { from: controller, to: name },
     );
-    const edges = [...direct, ...controls].filter(({ from, to }) => names.has(from) && names.has(to));
+    const edges = [...direct, ...controls, ...info.ruleTargets.filter(({ from, to }) => from !== to)].filter(
+      ({ from, to }) => names.has(from) && names.has(to),
+    );
     const distinct: Call[] = [...new Map(edges.map((call) => [`${call.from} ${call.to}`, call])).values()];
     const layoutsOf = (shown: GraphGroup[]) => graphLayouts([...shown, ...added], distinct, isProjector);
     // A projected lesson collapses its clients before it shrinks its text.

@@ -1,4 +1,4 @@
-import { pluralize } from "../../../../base/index.ts";
+import { formatInstant, pluralize } from "../../../../base/index.ts";
 import {
   exchangeOf,
   isActiveLeader,
@@ -124,7 +124,19 @@ function captionsOf(
     return [...(status === "" ? [] : [lead]), [pluralize(nodes.length, "node"), "t2"]];
   }
   if (kind === "controller") {
-    const managed = load.groups.find(({ controller }) => controller === name)!.nodes;
+    const managed = load.groups.find(({ controller }) => controller === name)?.nodes;
+    if (managed === undefined) {
+      const last = data
+        .notesOf("decision")
+        .findLast(
+          (note) => note.node === nodes[0] && note.timeUs <= timeUs && note.text.startsWith("triggers"),
+        );
+      return [
+        last === undefined
+          ? ["not triggered", "t2"]
+          : [`triggered at ${formatInstant(last.timeUs)}`, "tc tb"],
+      ];
+    }
     const phases = load.existing(managed, timeUs).map((node) => load.replicaPhaseOf(node, timeUs));
     const [ready, desired] = [
       phases.filter((one) => one === "ready").length,
