@@ -146,6 +146,16 @@ describe("a rule", () => {
     expect(one.result().recovery?.kind).toBe(kind);
   });
 
+  it.each([
+    ["{ load: users, to: 1/s, for: 5s }", "recovered"],
+    ["{ load: users, to: 1/s }", "inconclusive"],
+  ])("with the action %s, the verdict is %s", (action, kind) => {
+    const setup = { faults: "{ at: 20s, pause: shop, for: 12s }", metrics: ["recovered"] };
+    const one = createRun(open(textOf(setupOf(`${IS_DOWN}, do: ${action}`, setup))));
+    one.advance();
+    expect(one.result().recovery?.kind).toBe(kind);
+  });
+
   it("is reported if it never triggers, and makes no version look unused", () => {
     const shop = `${SHOP}, versions: { v2: { errorRate: 1% } }`;
     const scenario = open(

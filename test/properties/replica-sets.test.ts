@@ -122,7 +122,7 @@ it("reaches the desired replicas of the requested version once the faults have e
         ...withoutKeys(data, ["controllers"]),
         services,
         faults: data.faults.filter(own),
-        run: { until: "25s" },
+        run: { until: "40s" },
       }),
     );
     if (!cluster.run(Infinity, 100_000)) continue;

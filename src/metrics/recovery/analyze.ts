@@ -145,6 +145,7 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
     ...(saturation !== undefined && { saturation }),
     ...(repeatingFault && { repeatingFault: repeatingFault.description }),
     ...(hasLastingFault && { hasLastingFault }),
+    ...(evidence.ruleAction !== undefined && { ruleAction: evidence.ruleAction }),
     ...(slowdown !== undefined && { slowdown }),
   };
 }

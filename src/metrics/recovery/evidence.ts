@@ -192,6 +192,8 @@ export interface LastingEffects {
   readonly isLasting: boolean;
   /** Whether a fault or a reconfiguration is still in effect. */
   readonly hasLastingFault: boolean;
+  /** A clause that describes the latest action of a rule, if any. The action may have undone a lasting change. */
+  readonly ruleAction?: string | undefined;
   /** Whether a load change is still in effect at the end of the run. */
   readonly isLoadChanged: boolean;
   /**

@@ -98,6 +98,8 @@ export type Recovery =
       readonly repeatingFault?: string;
       /** Set if a fault or reconfiguration is still in force at the end. */
       readonly hasLastingFault?: true;
+      /** A clause that describes the latest action of a rule, if any. */
+      readonly ruleAction?: string;
       /**
        * Text for the report that compares a message loss rate or a mean latency with its value before the fault. Set if
        * a permanent fault or load change leaves the value clearly higher.
@@ -203,6 +205,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     lastSignal,
     resolutionUs,
     hasLastingFault,
+    ruleAction,
     slowdown,
     saturation,
     asyncSystems,
@@ -216,13 +219,16 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   } = recovery;
   const unmeasured = unmeasuredReplication.length === 0 ? [] : [formatList(unmeasuredReplication, "; ")];
   const notes = repeatingFault === undefined ? [] : [repeatingFault];
-  const persistence = hasLastingFault
-    ? [
-        `${faults > 1 ? "a" : "the"} fault or change persists${slowdown === undefined ? "" : `, and ${slowdown}`}`,
-      ]
-    : slowdown === undefined
-      ? []
-      : [`the load change persists, and ${slowdown}`];
+  const persistence =
+    ruleAction !== undefined
+      ? [ruleAction, ...(slowdown === undefined ? [] : [slowdown])]
+      : hasLastingFault
+        ? [
+            `${faults > 1 ? "a" : "the"} fault or change persists${slowdown === undefined ? "" : `, and ${slowdown}`}`,
+          ]
+        : slowdown === undefined
+          ? []
+          : [`the load change persists, and ${slowdown}`];
   if (saturation !== undefined) persistence.push(saturation);
   if (coversLastFaultOnly)
     return {

@@ -6,6 +6,7 @@ import {
   countLeading,
   formatDuration,
   formatList,
+  formatInstant,
   formatTime,
   valuesOf,
   groupDigits,
@@ -223,6 +224,13 @@ function collectEvidence(
   for (const id of faults.filter(applies).flatMap(idsOf)) elsewhere.delete(id);
   const next =
     toUs === cluster.spec.untilUs ? scheduledFaults(cluster).find(({ id }) => !elsewhere.has(id)) : undefined;
+  const actions = valuesOf(cluster.notes).filter(
+    ({ fault, timeUs }) => fault?.issuer !== undefined && fault.missed === undefined && timeUs <= toUs,
+  );
+  const action = actions.at(-1);
+  const isThrottled = actions.some(
+    ({ fault, timeUs }) => fault!.fault.do === "load" && timeUs + (fault!.fault.forUs ?? Infinity) > toUs,
+  );
   const change = toUs >= cluster.nowUs ? pendingChange(cluster, names) : undefined;
   const delayed =
     change ??
@@ -262,6 +270,9 @@ function collectEvidence(
       (node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster),
     ),
     ...effects,
+    ...(action && {
+      ruleAction: `the last action of a rule was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
+    }),
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
     systems: collectSystemEvidence(
@@ -281,8 +292,12 @@ function collectEvidence(
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
         : describeScheduled(next),
-    mask:
-      delayed !== undefined
+    mask: isThrottled
+      ? {
+          description:
+            "a rule has changed the load, so the run does not show how the system handles the original load",
+        }
+      : delayed !== undefined
         ? { description: delayed }
         : effects.hasLastingFault
           ? maskOf(cluster, names, groups, faultEndUs, toUs)
