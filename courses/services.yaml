@@ -37,3 +37,5 @@ steps:
     because: Automation can act on a failure before anyone reads an alert. It can also make the failure worse.
   - lesson: services/stuck-rollout
     because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.
+  - lesson: services/dns-failover
+    because: A controller can replace a server in seconds. Its callers learn of the change only when their cached answers expire.

@@ -31,6 +31,7 @@ import { enterLayers, leaveLayers } from "./policy/layers.ts";
 import { callRandom, IMMEDIATELY, NO_RETRY, planRetry } from "./policy/plan-retry.ts";
 import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
+import { resolve } from "./resolver.ts";
 import { chooseNode, forgetNode, nextNode, nodesOf, replicasOf } from "./target.ts";
 import { traceBulkhead, traceConnectionWait } from "./waits.ts";
 import { outcomeOf, sendCancel, sendRequest } from "./wire.ts";
@@ -115,6 +116,7 @@ function beginAttempt(caller: Caller, call: Call): void {
     number: 0,
     node: NO_NODE,
     awaitsConnection: false,
+    lookupSinceUs: undefined,
     dueUs: policy.timeoutIncludesQueue ? nowUs + attemptTimeoutUs(policy, call) : Infinity,
     startedUs: nowUs,
     sentUs: nowUs,
@@ -151,6 +153,21 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
     else if (entered !== undefined) failAttempt(caller, call, attempt, entered);
     if (entered !== undefined) return;
   }
+  const { discovery } = edge;
+  const hasNode = call.pinned !== undefined || call.retries?.staysOnNode === true;
+  if (discovery === undefined || hasNode || resolve(discovery.resolver, caller.ctx)) {
+    dispatchAttempt(caller, call, attempt);
+    return;
+  }
+  discovery.waiting.add(call.slot);
+  attempt.lookupSinceUs = policy.timeoutIncludesQueue ? attempt.startedUs : nowUs;
+  attempt.dueUs = attempt.lookupSinceUs + attemptTimeoutUs(policy, call);
+  armTimer(caller, call);
+}
+
+/** Chooses the node of an attempt that the policy has admitted, and sends it if a connection is available. */
+export function dispatchAttempt(caller: Caller, call: Call, attempt: Attempt): void {
+  const edge = edgeOf(caller, call);
   const selector = selectorOf(caller, call);
   const { retries } = call;
   const node =
@@ -163,8 +180,8 @@ export function advanceAttempt(caller: Caller, call: Call, attempt: Attempt, fro
   } else if (node === "wait") {
     attempt.awaitsConnection = true;
     traceConnectionWait(caller, call, attempt);
-    if (!policy.timeoutIncludesQueue) attempt.dueUs = Infinity;
-    waitUntil(caller, call, attempt, nowUs + selector!.queueTimeoutUs);
+    if (!edge.options.policy.timeoutIncludesQueue) attempt.dueUs = Infinity;
+    waitUntil(caller, call, attempt, caller.ctx.monotonicTime() + selector!.queueTimeoutUs);
   } else {
     sendAttempt(caller, call, attempt, node);
   }
@@ -193,7 +210,9 @@ export function sendAttempt(caller: Caller, call: Call, attempt: Attempt, node: 
   call.node = attempt.node = node;
   indexAttempt(caller.rpc, call, attempt, 1);
   attempt.sentUs = nowUs;
-  attempt.dueUs = (policy.timeoutIncludesQueue ? attempt.startedUs : nowUs) + attemptTimeoutUs(policy, call);
+  const sinceUs = attempt.lookupSinceUs ?? (policy.timeoutIncludesQueue ? attempt.startedUs : nowUs);
+  attempt.lookupSinceUs = undefined;
+  attempt.dueUs = sinceUs + attemptTimeoutUs(policy, call);
   sendRequest(edge, call, attempt, caller.ctx);
   armTimer(caller, call);
 }

@@ -14,6 +14,7 @@ import {
 } from "../runtime/index.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
 import type { Permit, PolicyState } from "./policy/layers.ts";
+import type { Resolver, ResolverOptions } from "./resolver.ts";
 import { selectUser, userOf, type Users } from "./users.ts";
 
 /**
@@ -78,6 +79,8 @@ export interface EdgeOptions {
   readonly isProbe?: boolean | undefined;
   /** Whether a redirect ends the call with `no-leader`, because the program itself keeps track of the leader. */
   readonly returnsRedirects?: boolean | undefined;
+  /** Set if the edge looks up the nodes of `to` in a registry. */
+  readonly resolver?: ResolverOptions | undefined;
 }
 
 /** The calls from one node to one system under one policy. They share a circuit breaker, retry budget and so on. */
@@ -105,6 +108,11 @@ export interface Edge {
   configuration: number;
   /** With the target `sticky`, the index of the replica to call. It advances when that replica does not respond. */
   home: number;
+  /**
+   * Set if the edge uses a registry. The edges to one system share it. `waiting` has the slots of the calls that may be
+   * waiting for a lookup.
+   */
+  readonly discovery: { readonly resolver: Resolver; readonly waiting: Set<number> } | undefined;
 }
 
 export interface Session {
@@ -241,6 +249,8 @@ export interface Attempt extends Permit {
   number: number;
   node: NodeId;
   awaitsConnection: boolean;
+  /** Set while the attempt waits for a lookup: the time at which its timeout started. */
+  lookupSinceUs: number | undefined;
   /** The time at which the attempt times out. */
   dueUs: number;
   /** The time at which the attempt entered the policy's layers. */

@@ -42,6 +42,7 @@ import {
 } from "./call.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { createPolicyState } from "./policy/layers.ts";
+import { createResolver } from "./resolver.ts";
 import { replicasOf } from "./target.ts";
 import { resetUserPolicies } from "./users.ts";
 import { traceBulkhead } from "./waits.ts";
@@ -61,8 +62,15 @@ export function createRpcClient(
   sessions = { first: -1 - ctx.self, step: -ctx.nodeCount },
 ): RpcClient {
   const nowUs = ctx.monotonicTime();
+  const shared = new Map<string, Edge["discovery"]>();
+  const discoveryOf = ({ resolver, to, ordinal }: EdgeOptions, index: number): Edge["discovery"] => {
+    if (resolver === undefined) return undefined;
+    if (!shared.has(to!))
+      shared.set(to!, { resolver: createResolver(resolver, to!, index, ordinal, ctx), waiting: new Set() });
+    return shared.get(to!);
+  };
   return {
-    edges: edges.map((options): Edge => ({
+    edges: edges.map((options, index): Edge => ({
       options: withUniformShape(options),
       layers: createPolicyState(options.policy, nowUs),
       // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
@@ -76,7 +84,11 @@ export function createRpcClient(
       idle: [],
       hint: undefined,
       configuration: 0,
-      home: options.ordinal % Math.max(1, replicasOf({ options }, ctx).length),
+      home:
+        options.resolver === undefined
+          ? options.ordinal % Math.max(1, replicasOf({ options, discovery: undefined }, ctx).length)
+          : options.ordinal,
+      discovery: discoveryOf(options, index),
     })),
     calls: createSlab(),
     sessions: new Map(),
@@ -103,8 +115,9 @@ function withUniformShape({
   hasToken,
   isProbe,
   returnsRedirects,
+  resolver,
 }: EdgeOptions): EdgeOptions {
-  return { to, policy, target, reads, ordinal, hasToken, isProbe, returnsRedirects };
+  return { to, policy, target, reads, ordinal, hasToken, isProbe, returnsRedirects, resolver };
 }
 
 /** Returns whether a session ID belongs to the RPC client of the component on `node`. */
@@ -300,6 +313,7 @@ function reenter(caller: Caller, call: Call, policy: CallPolicy): void {
   }
   armTimer(caller, call);
   for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
+    attempt.lookupSinceUs = undefined;
     attempt.dueUs = policy.timeoutIncludesQueue
       ? attempt.startedUs + attemptTimeoutUs(policy, call)
       : Infinity;

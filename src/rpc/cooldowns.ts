@@ -6,16 +6,20 @@ import { statefulLayers } from "./users.ts";
 
 type EdgePolicy = Pick<Edge, "options" | "layers">;
 
-/** Whether a caller's policy reacts to the outcomes of earlier calls. */
-export function isAdaptiveCaller({ options: { policy } }: EdgePolicy): boolean {
+/** Whether a caller's policy reacts to the outcomes of earlier calls, or a registry can redirect its calls. */
+export function isAdaptiveCaller({ options: { policy, resolver } }: EdgePolicy): boolean {
   return (
-    (policy.retryBudget ?? policy.circuitBreaker ?? policy.adaptiveThrottling ?? policy.rateLimit) !==
-    undefined
+    (resolver ??
+      policy.retryBudget ??
+      policy.circuitBreaker ??
+      policy.adaptiveThrottling ??
+      policy.rateLimit) !== undefined
   );
 }
 
 /** Returns the queue model of a caller, or undefined if any of its policies has more than timeouts and retries. */
 export function queueModelOf(edges: readonly Edge[]): QueueModel | undefined {
+  if (edges.some(({ discovery }) => discovery !== undefined)) return undefined;
   const policies = edges.map(({ options }) => options.policy);
   if (policies.some((policy) => policy.hedging !== undefined || statefulLayers(policy).length > 0))
     return undefined;

@@ -12,6 +12,8 @@ export {
 } from "./call.ts";
 export * from "./client.ts";
 export * from "./deferred.ts";
+export * from "./lookups.ts";
+export * from "./resolver.ts";
 export { onResponse } from "./responses.ts";
 export { handleDuplicate, respondAndStore, type LastRequests } from "./retransmissions.ts";
 export * from "./server.ts";

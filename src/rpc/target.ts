@@ -9,8 +9,9 @@ export function nodesOf({ options: { to } }: Pick<Edge, "options">, ctx: Context
   return to === undefined ? ctx.replicas : ctx.resolve(to);
 }
 
-/** Like `nodesOf`, but returns only the members of a replica set. It can have none. */
-export function replicasOf(edge: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
+/** Like `nodesOf`, but returns only the members of a replica set, or a registry's latest answer. It can be empty. */
+export function replicasOf(edge: Pick<Edge, "options" | "discovery">, ctx: Context): readonly NodeId[] {
+  if (edge.discovery !== undefined) return edge.discovery.resolver.members?.nodes ?? [];
   const { to } = edge.options;
   return (to === undefined ? undefined : ctx.membersOf(to)?.nodes) ?? nodesOf(edge, ctx);
 }

@@ -84,6 +84,7 @@ function onAttemptTimeout(caller: Caller, call: Call, attempt: Attempt): void {
   const { counts, triggered } = edge.layers;
   const isQueueTimeout =
     attempt.number === 0 &&
+    attempt.lookupSinceUs === undefined &&
     (!policy.timeoutIncludesQueue || attempt.dueUs < attempt.startedUs + attemptTimeoutUs(policy, call));
   if (isQueueTimeout && attempt.awaitsConnection) {
     dropAttempt(caller, call, attempt);

@@ -131,13 +131,7 @@ export { parseQuantity, settingQuantities, type SettingQuantity } from "./settin
 export { findParamPath, settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
 export { calledReplicas, hasNoStore, historyMismatchOf } from "./topology/stores.ts";
-export {
-  callsBetween,
-  clientGroupsOf,
-  initialReplicasOf,
-  isController,
-  systemsOf,
-} from "./topology/systems.ts";
+export { clientGroupsOf, initialReplicasOf, isController, systemsOf } from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
 export {
@@ -147,7 +141,7 @@ export {
   type CycleOptions,
   findFeedback,
 } from "./topology/cycles.ts";
-export { namesInUse, systemsInUse } from "./topology/call-graph.ts";
+export { callsBetween, namesInUse, systemsInUse } from "./topology/call-graph.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";

@@ -8,6 +8,7 @@ export const services: ProgramRegistry = {
   "load-balancer": () => import("./load-balancer/load-balancer.ts"),
   cache: () => import("./cache/cache.ts"),
   queue: () => import("./queue/queue.ts"),
+  registry: () => import("./discovery/registry.ts"),
   service: () => import("./service/service.ts"),
   stream: () => import("./stream/stream.ts"),
 };

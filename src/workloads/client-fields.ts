@@ -250,6 +250,7 @@ export function buildClients(
   const program: Program = createClient({
     clients: clientCountOf(options) + count,
     ...(surroundings.discovery === undefined ? {} : { hasDirectory: true }),
+    ...(surroundings.resolver === undefined ? {} : { hasResolver: true }),
     arrivals: toArrivals(options, clients.length),
     generator,
     fromUs: options.from,
@@ -321,7 +322,7 @@ function toClientOptions(
   options: ClientFields,
   client: string,
   index: number,
-  { nodeIds, discovery, areAlike, system }: WorkloadContext,
+  { nodeIds, discovery, resolver, areAlike, system }: WorkloadContext,
 ): Omit<ClientOptions, "ordinal" | "policy"> {
   const own = options.overrides[client] ?? {};
   const toTarget = (target: string): Target => nodeIds.get(target) ?? (target as Exclude<Target, NodeId>);
@@ -336,6 +337,7 @@ function toClientOptions(
     ...(reads === undefined ? {} : { reads: targetOf(toTarget(reads), undefined, areAlike).target }),
     ...((own.session ?? options.session) === "token" ? { hasToken: true } : {}),
     to: system,
+    ...(resolver === undefined ? {} : { resolver }),
     ...(tenant === undefined ? {} : { tenant }),
     ...(priority === undefined ? {} : { priority }),
     ...(slo?.target === undefined ? {} : { slo: slo.target }),

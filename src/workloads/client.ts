@@ -14,7 +14,15 @@ import {
   DISCOVERY_MESSAGES,
   isAdaptiveCaller,
   LATENCY_COMPONENT,
+  describeResolver,
+  LOOKUP_MEASURES,
+  onAnswer,
   onCallTimer,
+  onLookupTimer,
+  resolverCooldowns,
+  RESOLVER_TIMERS,
+  resolversOf,
+  untriggeredDiscovery,
   onDisconnect,
   onDiscoveryUpdate,
   onResponse,
@@ -32,6 +40,7 @@ import {
   untriggeredLayers,
   userOf,
   userPolicies,
+  type Answer,
   type CallPolicy,
   type CallResult,
   type DiscoveryUpdate,
@@ -151,16 +160,18 @@ interface Arrival {
  */
 export function createClient(
   workload: Workload,
-): Program<ClientState, ClientRequest | ClientReply | DiscoveryUpdate, ClientOptions> {
+): Program<ClientState, ClientRequest | ClientReply | DiscoveryUpdate | Answer, ClientOptions> {
   const client = new Client(workload);
   const isOpenLoop = workload.arrivals.kind === "open";
   const { Subscribe } = DISCOVERY_MESSAGES;
+  const hasResolver = workload.hasResolver === true;
   return {
     name: "client",
     messages: {
       Request: CLIENT_MESSAGES["Request"]!,
       ...(workload.hasDirectory === true ? { Subscribe } : {}),
       Cancel: { family: "client" },
+      ...(hasResolver && { Lookup: { family: "other" } }),
     },
     timers: [
       "next",
@@ -168,12 +179,13 @@ export function createClient(
       ...RPC_TIMERS,
       ...(workload.hasDirectory === true ? ["renew"] : []),
       ...(workload.generator.freshValue === undefined ? [] : ["again"]),
+      ...(hasResolver ? RESOLVER_TIMERS : []),
     ],
     init: (options, ctx) => client.init(options, ctx),
     onMessage(state, from, message, ctx) {
-      if (message.kind === "Named") onDiscoveryUpdate(edgeOf(state), message);
-      if (message.kind !== "Response") return;
-      onResponse({ rpc: state.rpc, ctx }, from, message);
+      if (message.kind === "Response") onResponse({ rpc: state.rpc, ctx }, from, message);
+      else if (message.kind === "Named") onDiscoveryUpdate(edgeOf(state), message);
+      else if (message.kind === "Answer") onAnswer({ rpc: state.rpc, ctx }, message);
       client.takeResults(state, ctx);
     },
     onTimer: (state, name, ctx, key) => client.onTimer(state, name, ctx, key),
@@ -200,6 +212,7 @@ export function createClient(
       untriggeredOptions: (state) => ({
         maxOperations: !hasReachedLimit(state) && "never reached",
         ...untriggeredLayers("policy", [edgeOf(state).layers]),
+        ...(hasResolver && untriggeredDiscovery(resolversOf(state.rpc))),
       }),
     },
     client: {
@@ -211,15 +224,21 @@ export function createClient(
       ...(isOpenLoop && { onLoad: (state, load, ctx) => client.onLoad(state, load, ctx) }),
     },
     metrics: {
-      measures: clientMeasures,
-      measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
+      measures: hasResolver ? { ...clientMeasures, ...LOOKUP_MEASURES } : clientMeasures,
+      measure(state, nowUs) {
+        const values = measureClient(state, client.loadAt(state, nowUs), nowUs);
+        return hasResolver ? [...values, ...Object.values(edgeOf(state).discovery!.resolver.counts)] : values;
+      },
       isSteady: (state, nowUs) =>
         client.isLoadSteady(state, nowUs) &&
         (edgeOf(state).layers.limit === undefined ||
           userPolicies(state.rpc).every((user) => callerBurst(user, nowUs) === 0)),
     },
     recovery: {
-      cooldowns: ({ rpc }, nowUs) => userPolicies(rpc).flatMap((user) => cooldownsOf(user, nowUs)),
+      cooldowns: ({ rpc }, nowUs) => [
+        ...userPolicies(rpc).flatMap((user) => cooldownsOf(user, nowUs)),
+        ...resolversOf(rpc).flatMap((resolver) => resolverCooldowns(resolver, nowUs)),
+      ],
       reactions: ({ rpc }) => userPolicies(rpc).flatMap(reactionsOf),
       countdowns: ({ rpc }) => userPolicies(rpc).flatMap(countdownsOf),
       isAdaptive: (state) => isAdaptiveCaller(edgeOf(state)),
@@ -291,6 +310,7 @@ class Client {
     else if (name === "step") this.onOperation(state, this.#workload.steps[key]!, ctx);
     else if (name === "again") this.#beginUpdate(state, takeUpdate(state.updates!, key), ctx);
     else if (name === "renew") this.#subscribe(state.options.directory!, ctx);
+    else if (RESOLVER_TIMERS.includes(name)) onLookupTimer({ rpc: state.rpc, ctx }, name, key);
     else onCallTimer({ rpc: state.rpc, ctx }, name, key);
     this.takeResults(state, ctx);
   }
@@ -728,7 +748,7 @@ function entryOf(
   return key === "" ? { type, process, f, value } : { type, process, f, key, value };
 }
 
-function describeClient(message: ClientRequest | ClientReply | DiscoveryUpdate): string {
+function describeClient(message: ClientRequest | ClientReply | DiscoveryUpdate | Answer): string {
   if (message.kind === "Request") return describeOperation(message);
   return message.kind === "Response" ? message.outcome : "";
 }
@@ -737,7 +757,7 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
   const { ok, fail, info } = state.outcomes;
   const calls = callsInFlight(state.rpc).map((call): readonly [string, string] => [
     describeOperation(call.operation),
-    `waiting for ${call.node === NO_NODE ? "the bulkhead" : names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
+    `waiting for ${call.open?.lookupSinceUs !== undefined ? "a lookup" : call.node === NO_NODE ? "the bulkhead" : names(call.node)} since ${call.sinceUs / 1e6} s${call.attempts > 1 ? `, attempt ${call.attempts}` : ""}`,
   ]);
   const completed = ["completed", `${ok} ok, ${fail} fail, ${info} unknown`] as const;
   const { users } = state.options;
@@ -749,6 +769,7 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
     ...(obstacles.length > 0 && { obstacles }),
     rows: [
       ["target", formatTarget(state, names)],
+      ...resolversOf(state.rpc).map((resolver) => describeResolver(resolver, names, nowUs)),
       ...calls.slice(0, 8),
       completed,
       ...describeLayers(edgeOf(state), nowUs),

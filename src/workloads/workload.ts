@@ -14,6 +14,8 @@ export interface Workload {
   readonly fromUs: number;
   readonly untilUs: number;
   readonly steps: readonly Step[];
+  /** Whether clients look up the nodes to call in a registry. */
+  readonly hasResolver?: boolean;
   /** Whether clients subscribe to a service discovery system, which tells them which node to send requests to. */
   readonly hasDirectory?: boolean;
 }
@@ -275,6 +277,8 @@ export interface WorkloadContext {
    * clients choose a replica themselves.
    */
   readonly discovery?: readonly NodeId[];
+  /** Set if the clients look up the replicas in a registry. */
+  readonly resolver?: EdgeOptions["resolver"];
   /**
    * Whether the system that the clients call has no leader, so that any replica can serve a request. If so, clients
    * pick a random replica by default instead of following leader hints. Default: false.

@@ -90,6 +90,18 @@ const SUBJECTS: Record<string, readonly [Data, readonly string[]]> = {
   clients: [scenarioOf(BACKEND), ["clients", "p"]],
   service: [scenarioOf({ ...BACKEND, calls: "w" }, CLIENTS, { w: BACKEND }), S],
   "load-balancer": [scenarioOf({ program: "load-balancer", calls: "w" }, CLIENTS, { w: BACKEND }), S],
+  registry: [
+    scenarioOf(BACKEND, { ...CLIENTS, discovery: "r" }, { r: { program: "registry", records: { s: "s" } } }),
+    ["services", "r"],
+  ],
+  resolver: [
+    scenarioOf(
+      BACKEND,
+      { ...CLIENTS, discovery: { registry: "r" } },
+      { r: { program: "registry", records: { s: "s" } } },
+    ),
+    ["clients", "p", "discovery"],
+  ],
   cache: [scenarioOf({ program: "cache", calls: "w" }, CLIENTS, { w: BACKEND }), S],
   "cache with a TTL": [
     scenarioOf({ program: "cache", calls: "w", ttl: "400ms" }, CLIENTS, { w: BACKEND }),

@@ -11,6 +11,7 @@ import { protection } from "./protection.ts";
 import { published, type Published } from "./published.ts";
 import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
+import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
@@ -31,6 +32,7 @@ const experiments = [
   ...transients,
   ...endpoints,
   ...replicaSets,
+  ...discovery,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

@@ -6,6 +6,7 @@ import {
   toCanonicalJson,
   type Value,
 } from "../../history/index.ts";
+import type { Records } from "../program/program-entry.ts";
 import type { Distribution } from "../../kernel/index.ts";
 
 /**
@@ -276,6 +277,11 @@ function describeAction(fault: Fault): string {
  * parameters of most distributions, which are too long for a label.
  */
 function describeSetting([name, value]: readonly [string, unknown]): string {
+  if (name === "ttl" || name === "negativeTtl") return `${name} ${formatDuration(value as number)}`;
+  if (name === "records")
+    return Object.entries(value as Records)
+      .map(([key, record]) => `${key} → ${typeof record === "string" ? record : `[${record.join(", ")}]`}`)
+      .join(", ");
   if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
   const setting = value as Distribution | { readonly kind?: undefined; calls?: number; perUs?: number };
   if (setting.kind === "constant") return `${name} ${formatDuration(setting.us)}`;

@@ -70,6 +70,11 @@ export interface NodeSpec {
   readonly driftPpm?: number;
   /** The CPU time per event, in microseconds. */
   readonly costUs?: number;
+  /** Set if the node sends lookups to a registry. A record can direct the calls for a standby's `name` to its `system`. */
+  readonly discovery?: {
+    readonly registry: string;
+    readonly standbys: readonly { readonly name: string; readonly system: string }[];
+  };
 }
 
 /** Returns the number of clients that the given client nodes run. */

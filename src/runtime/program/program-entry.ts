@@ -24,6 +24,10 @@ export interface ProgramEntry {
   readonly warnings?: (options: unknown, replicas: number) => readonly OptionWarning[];
   /** Returns the other systems that the program calls, as named in its options. */
   readonly calls: (options: unknown) => readonly SystemCall[];
+  /** Returns the value of the program's `discovery` key, which names the registry that it sends lookups to. */
+  readonly discovery?: (options: unknown) => unknown;
+  /** Set for a registry. Returns its initial records, or undefined if it caches those of another registry. */
+  readonly records?: (options: unknown) => Records | undefined;
   /** Returns the mean cost of a request, for `lightcone capacity`. If omitted, the program's capacity is not estimated. */
   readonly demand?: (options: unknown, request: RequestClass, context: DemandContext) => Demand;
   /** The named metrics that the program adds to those of every scenario. */
@@ -69,6 +73,9 @@ export interface ProgramEntry {
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;
 }
+
+/** Maps the name of a system to the system that serves its calls, or to some of its own nodes. */
+export type Records = Readonly<Record<string, string | readonly string[]>>;
 
 /** The nodes that a service with a replica set reserves. */
 export interface ReplicaSetPlan {
@@ -259,13 +266,24 @@ export interface OptionProblem {
 export function createProgramEntry<S, M extends Message, O>(
   entry: Omit<
     ProgramEntry,
-    "program" | "options" | "problems" | "warnings" | "calls" | "demand" | "link" | "scaling"
+    | "program"
+    | "options"
+    | "problems"
+    | "warnings"
+    | "calls"
+    | "demand"
+    | "link"
+    | "scaling"
+    | "discovery"
+    | "records"
   > & {
     readonly program: Program<S, M, O>;
     readonly options: z.ZodType<O>;
     readonly problems?: (options: O, replicas: readonly string[]) => readonly OptionProblem[];
     readonly warnings?: (options: O, replicas: number) => readonly OptionWarning[];
     readonly calls?: (options: O) => readonly SystemCall[];
+    readonly discovery?: (options: O) => unknown;
+    readonly records?: (options: O) => Records | undefined;
     readonly demand?: (options: O, request: RequestClass, context: DemandContext) => Demand;
     readonly scaling?: ((options: O) => Scaling) | { readonly reason: string };
     readonly link?: (options: O, linked: Linked, written: readonly string[]) => O;

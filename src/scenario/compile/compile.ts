@@ -1,4 +1,4 @@
-import type { CallPolicy } from "../../rpc/index.ts";
+import { toResolverOptions, type CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, DiskSpec, NodeSpec } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
@@ -18,6 +18,7 @@ import {
   type System,
 } from "../topology/systems.ts";
 import { findHistoryMismatches } from "../topology/history-mismatch.ts";
+import { registryUsersOf, type RegistryUser } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
@@ -65,7 +66,11 @@ function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): Clust
   return { fsyncLatency, ...(flushInterval === undefined ? {} : { flushIntervalUs: flushInterval }) };
 }
 
-function replicaSpecs(systems: readonly System[], { replicaOptions, replicas: all }: Scenario): NodeSpec[] {
+function replicaSpecs(
+  systems: readonly System[],
+  { document, replicaOptions, replicas: all }: Scenario,
+): NodeSpec[] {
+  const users = registryUsersByName(document);
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
   const controllerId = (service: string): number => all.indexOf(`${controllerOf(service)}1`);
@@ -78,12 +83,21 @@ function replicaSpecs(systems: readonly System[], { replicaOptions, replicas: al
       program,
       options: replicaOptions[id++],
       ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
+      ...discoveredBy(users.get(group)),
       ...(spares.has(name) && { isSpare: true }),
       ...(replicaSet && { slot: { ...replicaSet.slots[index]!, controller: controller! } }),
       ...clockOf(settings, name),
       ...cpuOf(settings, name),
     }));
   });
+}
+
+function registryUsersByName(document: Scenario["document"]): ReadonlyMap<string | undefined, RegistryUser> {
+  return new Map(registryUsersOf(document).map((user) => [user.owner.name, user]));
+}
+
+function discoveredBy(user: RegistryUser | undefined): Pick<NodeSpec, "discovery"> {
+  return user === undefined ? {} : { discovery: { registry: user.registry, standbys: user.standbys } };
 }
 
 /** Returns the client nodes, in the order of their groups in the scenario. */
@@ -96,6 +110,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const workloadIds = new Map<string, number>();
   const systemsByName = new Map(systems.map((system) => [system.name, system]));
   const idsOf = idLookup(replicas);
+  const users = registryUsersByName(document);
   const mismatches = findHistoryMismatches(systems, groups);
   return groups.flatMap((group) => {
     const system = systemsByName.get(group.calls)!;
@@ -103,7 +118,8 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
     before += group.count;
     const earlierCallers = callerCounts.get(system) ?? 0;
     callerCounts.set(system, earlierCallers + group.count);
-    const directory = systemsByName.get(group.discovery)?.replicas;
+    const user = users.get(group.name);
+    const directory = user === undefined ? systemsByName.get(group.discovery)?.replicas : undefined;
     const environment = {
       nodeIds: idsOf(system.replicas),
       untilUs,
@@ -111,6 +127,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       earlierCallers,
       ...(isService(system) ? { areAlike: true } : {}),
       system: system.name,
+      ...(user && { resolver: toResolverOptions(group.resolver ?? user.registry) }),
       ...(group.discovery === undefined || directory === undefined
         ? {}
         : { discovery: [...idsOf(directory).values()] }),
@@ -125,6 +142,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       program,
       options,
       ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
+      ...discoveredBy(user),
       ...(group.count > clients.length && { users: group.count }),
       ...(mismatches.has(system.name) && { historyMismatch: mismatches.get(system.name)! }),
       ...clockOf(system.settings, name),
@@ -175,7 +193,7 @@ function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy)
  * - Small differences (at most 1%) between timeouts or deadlines.
  */
 function workloadKey(
-  { kind, calls, discovery, workload }: ClientGroup,
+  { kind, calls, discovery, resolver, workload }: ClientGroup,
   roundLimits: (policy: CallPolicy) => object,
 ): string {
   const { rate } = workload as { rate?: unknown };
@@ -184,7 +202,7 @@ function workloadKey(
   return JSON.stringify([
     kind,
     calls,
-    discovery,
+    resolver ?? discovery,
     { ...workload, clients: 0, prefix: "", rate: isSmall ? "small" : rate, policy },
   ]);
 }

@@ -11,7 +11,7 @@ import {
   type ProgramEntry,
 } from "../../runtime/index.ts";
 import type { ACTIONS } from "../../controllers/index.ts";
-import { callPolicy, rateLimitSchema } from "../../rpc/index.ts";
+import { callPolicy, recordsSchema, rateLimitSchema } from "../../rpc/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
 /** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
@@ -248,9 +248,12 @@ const faultForms = (known: typeof workloads) => ({
           "New concurrency of a service. Requests in service finish first.",
         ),
         serviceTime: distribution.describe(
-          "New service time of a service, cache or load balancer. Applies to requests that start later.",
+          "New service time of a service, cache, load balancer or registry. Applies to requests that start later.",
         ),
         errorRate: probability.describe("New error rate of a service."),
+        records: recordsSchema.describe("New records of a registry, for all of its names."),
+        ttl: duration.describe("New TTL of a registry's answers. Cached answers keep theirs."),
+        negativeTtl: duration.describe("New TTL of a registry's negative answers."),
         queueDiscipline: z
           .enum(["fifo", "lifo", "priority", "fair"])
           .describe(

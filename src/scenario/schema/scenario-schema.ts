@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { discoverySchema } from "../../rpc/index.ts";
 import { assert, MAX_SEED_LENGTH, validateSeed, withoutKeys } from "../../base/index.ts";
 import {
   bandwidth,
@@ -297,7 +298,7 @@ type WorkloadForm = z.ZodObject<{ kind: z.ZodOptional<z.ZodLiteral<string>> }>;
 type ClientsForm = z.ZodObject<{
   kind: z.ZodOptional<z.ZodLiteral<string>>;
   calls: typeof name;
-  discovery: z.ZodOptional<typeof name>;
+  discovery: z.ZodOptional<typeof discoverySchema>;
   count: z.ZodPrefault<z.ZodUnion<[z.ZodNumber, z.ZodArray<typeof name>]>>;
 }>;
 
@@ -311,10 +312,10 @@ function clientsForm(schema: z.ZodType): ClientsForm {
     calls: target.describe(
       "The system that the clients call, by its key under `services`, or one of its endpoints, such as `shop.checkout`.",
     ),
-    discovery: name
+    discovery: discoverySchema
       .optional()
       .describe(
-        "The system that directs the clients to a node, such as the Sentinels of a Redis store. The clients contact no other node until it names one.",
+        "The system that directs the clients to a node: a [registry](discovery.md), in which each client looks up the system that it calls, or the Sentinels of a Redis store. A map also configures the lookups in a registry.",
       ),
     count: z
       .union([wholeNumber(1, MAX_CLIENTS), names])

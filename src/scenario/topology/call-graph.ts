@@ -1,7 +1,9 @@
 /** Reachability in the call graph of a scenario, by the names of its systems and client groups. */
 import { groupBy, reachable } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
-import { callsBetween, clientGroupsOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
+import { programs } from "../programs.ts";
+import { discoveryEdgesOf } from "./discovery.ts";
+import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
 import {
   calledSystems,
@@ -23,6 +25,22 @@ interface Call {
   readonly to: Name;
 }
 
+/** Returns the distinct call graph edges between named systems and client groups. */
+export function callsBetween(
+  document: ScenarioDocument,
+): readonly { readonly from: string; readonly to: string }[] {
+  const clients = clientGroupsOf(document).map(({ name, calls }) => ({ from: name, to: calls }));
+  const systems = systemsOf(document).flatMap(({ name, settings: { program, options } }) =>
+    programs[program]!.calls(options).map(({ system }) => ({ from: name, to: system })),
+  );
+  const seen = new Set<string>();
+  return [...clients, ...systems, ...discoveryEdgesOf(document)].flatMap(({ from, to }) => {
+    if (from === undefined || to === undefined || seen.has(`${from} ${to}`)) return [];
+    seen.add(`${from} ${to}`);
+    return [{ from, to }];
+  });
+}
+
 /**
  * Returns the systems that requests can reach, including discovery systems. If no client sends requests, the scenario
  * is about its protocols, so all systems count.
@@ -30,7 +48,7 @@ interface Call {
 export function systemsInUse(document: ScenarioDocument): readonly System[] {
   const entries = clientGroupsOf(document)
     .filter((group) => maySend(group, document))
-    .flatMap(({ calls, discovery }) => [calls, discovery ?? calls]);
+    .flatMap(({ name, calls, discovery }) => [name, calls, discovery ?? calls]);
   const reached = reachableVia(callsBetween(document))(entries);
   return systemsOf(document).filter(({ name }) => entries.length === 0 || reached.has(name));
 }

@@ -16,6 +16,7 @@ import {
   type SystemCall,
 } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
+import { registryUsersOf } from "./discovery.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import {
@@ -323,6 +324,7 @@ class FlowModel {
     const isUneven = (chosen = "leader-hint"): boolean =>
       system.replicas.length > 1 && chosen !== "leader-hint" && (chosen !== "random" || isOnLeader);
     this.#omit(group.path.join("."), {
+      discovery: registryUsersOf(this.#scenario.document).some(({ owner }) => owner === group),
       target: isUneven(target),
       readTarget: isUneven(readTarget),
       overrides: Object.keys(overrides).length > 0,

@@ -1,10 +1,10 @@
 import { formatDuration, formatTime } from "../../base/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 import { meanUs } from "../../kernel/index.ts";
-import { connectedVia, systemsInUse } from "./call-graph.ts";
+import { callsBetween, connectedVia, systemsInUse } from "./call-graph.ts";
 import type { Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
-import { callsBetween, clientGroupsOf, type ClientGroup, type System } from "./systems.ts";
+import { clientGroupsOf, type ClientGroup, type System } from "./systems.ts";
 import { Topology, type Edge } from "../warnings/topology.ts";
 
 /** A behavior that recurs with its own period. */

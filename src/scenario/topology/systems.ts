@@ -1,5 +1,6 @@
 import { groupBy, reachable } from "../../base/index.ts";
 import { selectorsOfSlot, type NodeId, type Program, type ReplicaSetPlan } from "../../runtime/index.ts";
+import type { DiscoveryConfig, ResolverOptions } from "../../rpc/index.ts";
 import { clientCountOf } from "../../workloads/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Path } from "../parse/source-location.ts";
@@ -82,6 +83,8 @@ export interface ClientGroup {
   readonly calls: string | undefined;
   /** The key of the service discovery system, which tells the clients which node to call. */
   readonly discovery: string | undefined;
+  /** The value of the `discovery` key, if it is a map. */
+  readonly resolver: ResolverOptions | undefined;
 }
 
 /** The sections that define systems and clients. A section is absent if it failed to parse. */
@@ -149,22 +152,6 @@ export function callersOf(system: System, groups: readonly ClientGroup[]): reado
   return groupsByTarget.get(groups)!.get(system.name) ?? [];
 }
 
-/** Returns the distinct call graph edges between named systems and client groups. */
-export function callsBetween(
-  document: TopologySections,
-): readonly { readonly from: string; readonly to: string }[] {
-  const clients = clientGroupsOf(document).map(({ name, calls }) => ({ from: name, to: calls }));
-  const systems = systemsOf(document).flatMap(({ name, settings: { program, options } }) =>
-    programs[program]!.calls(options).map(({ system }) => ({ from: name, to: system })),
-  );
-  const seen = new Set<string>();
-  return [...clients, ...systems].flatMap(({ from, to }) => {
-    if (from === undefined || to === undefined || seen.has(`${from} ${to}`)) return [];
-    seen.add(`${from} ${to}`);
-    return [{ from, to }];
-  });
-}
-
 /** Returns a function that maps replica names to their IDs. */
 export function idLookup(
   replicas: readonly string[],
@@ -193,12 +180,13 @@ function toClientGroup(
   name: string | undefined,
   path: Path,
   workload: object,
-  { calls, discovery }: { readonly calls?: string; readonly discovery?: string | undefined } = {},
+  { calls, discovery }: { readonly calls?: string; readonly discovery?: DiscoveryConfig | undefined } = {},
 ): ClientGroup {
   const kind = workloadOf(workload);
   const clients = kind.clientNames(workload);
   const count = clientCountOf(workload as Parameters<typeof clientCountOf>[0]);
-  return { name, path, workload, kind: kind.name, clients, count, calls, discovery };
+  const [system, resolver] = typeof discovery === "object" ? [discovery.registry, discovery] : [discovery];
+  return { name, path, workload, kind: kind.name, clients, count, calls, discovery: system, resolver };
 }
 
 export function numberedNames(name: string, count: number): string[] {

@@ -7,6 +7,7 @@ import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkPair } from "./pair.ts";
 import { checkProgram } from "./program.ts";
+import { checkDiscovery } from "./discovery.ts";
 import { checkSharedClients, explainSharedName } from "./shared-clients.ts";
 import { parseStateCondition } from "./state-condition.ts";
 import { checkSystems, supportedWorkloads } from "./systems.ts";
@@ -99,6 +100,7 @@ export function checkNames(
       ...checkNodeLists(sections, nodes),
       ...checkNetwork(sections, nodes),
       ...checkWorkloads(sections, nodes),
+      ...checkDiscovery(sections, nodes),
       ...checkSharedClients(sections, nodes),
       ...checkFaults(sections, nodes),
       ...validateModelCheck(sections, nodes),

@@ -21,7 +21,9 @@ export function checkSharedClients(sections: Sections, nodes: Nodes): Diagnostic
         accepted: [`groups of at most ${groupDigits(MAX_CLIENT_NODES)} clients`],
       });
       return [
-        ...(group.discovery === undefined ? [] : [refuse([...group.path, "discovery"], "subscription")]),
+        ...(group.discovery === undefined
+          ? []
+          : [refuse([...group.path, "discovery"], "subscription or cached answers")]),
         ...cpuSettings(group, sections, nodes).map((path) => refuse(path, "CPU")),
         ...statefulLinks(group, sections, nodes).map((path) =>
           refuse(path, `link with \`${path.at(-1)}\`; use \`network.links\` to set it only between systems`),

@@ -5,6 +5,7 @@ import { programServesClients } from "./program.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
 import { missing, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import { isRegistry, recordsOf } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { systemsBehind, callersOf, type ClientGroup, type System } from "../topology/systems.ts";
@@ -14,7 +15,7 @@ import type { ScenarioData } from "../parse/yaml-text.ts";
  * Checks that a scenario uses either `cluster` and `workload`, or `services` and `clients`, and that all calls are
  * valid.
  */
-export function checkSystems({ services }: Sections, nodes: Nodes, yaml: ScenarioData): Diagnostic[] {
+export function checkSystems(sections: Sections, nodes: Nodes, yaml: ScenarioData): Diagnostic[] {
   const has = (key: string): boolean => hasPath(yaml.data, [key]);
   if (!has("cluster") && !has("services")) return [missing(["cluster"])];
   if (has("cluster") && has("services")) return [conflictingSections("services", "cluster")];
@@ -22,7 +23,7 @@ export function checkSystems({ services }: Sections, nodes: Nodes, yaml: Scenari
   // are in the other section, report only that, because their calls cannot be validated.
   if (has("services") && has("workload")) return [conflictingSections("workload", "services", "clients")];
   if (has("cluster") && has("clients")) return [conflictingSections("clients", "cluster", "workload")];
-  return services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes);
+  return sections.services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes, sections);
 }
 
 function conflictingSections(found: string, otherSection: string, instead?: string): Diagnostic {
@@ -54,7 +55,7 @@ function checkSingleSystem({ systems }: Nodes): Diagnostic[] {
 }
 
 /** Checks that each call targets an existing system that can serve it, and that no system is unused. */
-function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
+function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections: Sections): Diagnostic[] {
   const names = systems.flatMap(({ name }) => name ?? []);
   const calls = systems.flatMap((system) => callsOf(system));
   const problems = [
@@ -69,6 +70,13 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
   const used = new Set([
     ...groups.map((group) => group.calls),
     ...calls.flatMap(({ from, to }) => [from, to]),
+    ...systems
+      .filter(isRegistry)
+      .flatMap((registry) =>
+        recordsOf(registry, sections).flatMap(({ records }) =>
+          Object.entries(records).flatMap(([name, record]) => (record === name ? [] : record)),
+        ),
+      ),
   ]);
   const unused = systems.filter(({ name, program }) => !used.has(name) && programServesClients(program));
   return [
@@ -108,7 +116,7 @@ function withPrograms(names: readonly string[]): string[] {
 }
 
 function checkCall(
-  { calls, discovery, path, kind }: ClientGroup,
+  { calls, discovery, resolver, path, kind }: ClientGroup,
   systems: readonly System[],
   names: readonly string[],
 ): Diagnostic[] {
@@ -117,6 +125,7 @@ function checkCall(
   if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
   if (
     discovery !== undefined &&
+    resolver === undefined &&
     !systems.some((one) => one.name === discovery && providesDiscovery(one.program))
   )
     return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
@@ -140,7 +149,7 @@ function operationReceivers(system: System, systems: readonly System[]): readonl
 }
 
 function providesDiscovery({ messages }: Program): boolean {
-  return Object.hasOwn(messages, "Named");
+  return Object.hasOwn(messages, "Named") || Object.hasOwn(messages, "Answer");
 }
 
 function invalidDiscovery(directory: string, path: Path, systems: readonly System[]): Diagnostic {

@@ -6,6 +6,7 @@ import { clientPolicies } from "../../workloads/index.ts";
 import { programServesClients } from "../validate/program.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
+import { registryUsersOf } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import {
@@ -116,7 +117,7 @@ export class Topology {
         system,
         Array.from(new Set(replicaOptions.slice(first, (first += system.replicas.length)))),
       );
-    this.edges = [
+    const edges: Edge[] = [
       ...this.groups.flatMap((from) => clientEdges(from, this.systemNamed(from.calls))),
       ...this.systems.flatMap((from) =>
         this.optionsOf(from)
@@ -149,7 +150,15 @@ export class Topology {
           ),
       ),
     ];
+    const users = new Map(registryUsersOf(document).map((user) => [user.owner, user]));
+    this.edges = edges.flatMap((edge) => [
+      edge,
+      ...(users.get(edge.from)?.standbys ?? [])
+        .filter(({ name }) => name === edge.to.name)
+        .map(({ system }) => ({ ...edge, to: this.systemNamed(system) })),
+    ]);
     this.channels = [
+      ...Array.from(users.values(), ({ owner, registry }) => [owner, this.systemNamed(registry)] as const),
       // Add a channel from a system to itself if the system has internal traffic:
       //
       // - A protocol with several nodes, such as a Raft cluster, sends messages between its nodes.

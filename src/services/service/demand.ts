@@ -24,7 +24,14 @@ export function serviceDemand(
 ): Demand {
   const { endpoints, concurrency, blocking, maxInFlight, contention, pauses, warmUp, coldStart } = options;
   const isAdaptive = typeof maxInFlight === "object";
-  context.omit({ contention, pauses, warmUp, coldStart, maxInFlight: isAdaptive });
+  context.omit({
+    contention,
+    pauses,
+    warmUp,
+    coldStart,
+    discovery: options.discovery,
+    maxInFlight: isAdaptive,
+  });
   const { loadShedding, queueTimeout, queueSize = Infinity } = options;
   const sheds = isAdaptive || (loadShedding ?? queueTimeout) !== undefined;
   context.rejectsAbove(sheds ? 0 : Math.min(maxInFlight ?? Infinity, concurrency + queueSize));

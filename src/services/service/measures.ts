@@ -1,5 +1,5 @@
 import type { ServiceOptions } from "./options.ts";
-import { callerBurst } from "../../rpc/index.ts";
+import { callerBurst, LOOKUP_MEASURES, resolversOf, type Resolver } from "../../rpc/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { areaUntil, type Occupancy } from "../occupancy.ts";
 import { burstInUse } from "../rate-limit.ts";
@@ -19,6 +19,13 @@ const integral = (description: string, of: (state: ServiceState) => Occupancy): 
 });
 
 const hasEndpoints = (options: unknown): boolean => (options as ServiceOptions).endpoints !== undefined;
+
+const lookupCounter = (name: keyof typeof LOOKUP_MEASURES, count: keyof Resolver["counts"]): Measured =>
+  counter(LOOKUP_MEASURES[name].description, ({ options, rpc }) =>
+    options.discovery === undefined
+      ? 0
+      : resolversOf(rpc).reduce((sum, { counts }) => sum + counts[count], 0),
+  );
 
 /** The counters and gauges of a service. */
 export const serviceMeasures = {
@@ -165,6 +172,9 @@ export const serviceMeasures = {
     ...integral("core time in use, µs", ({ busyCores }) => busyCores),
     stopsWhilePaused: true,
   },
+  lookups: lookupCounter("lookups", "lookups"),
+  "lookups-failed": lookupCounter("lookups-failed", "failures"),
+  "stale-answers": lookupCounter("stale-answers", "stale"),
 } satisfies Readonly<Record<string, Measured>>;
 
 const all: readonly Measured[] = Object.values(serviceMeasures);

@@ -22,7 +22,14 @@ import {
   type OptionWarning,
   type Usage,
 } from "../../runtime/index.ts";
-import { callPolicy, rateLimitSchema, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
+import {
+  callPolicy,
+  discoverySchema,
+  rateLimitSchema,
+  type CallPolicy,
+  type DiscoveryConfig,
+  type RateLimit,
+} from "../../rpc/index.ts";
 import { adaptiveLimitSchema, type AdaptiveLimitPolicy } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
 import { shedding, type Shedding } from "./shedding.ts";
@@ -66,6 +73,7 @@ export interface ServiceOptions {
   /** The policy for calls that do not have their own. */
   readonly policy?: CallPolicy | undefined;
   readonly policies: Readonly<Record<string, CallPolicy>>;
+  readonly discovery?: DiscoveryConfig | undefined;
   /** Whether a request holds its slot while it waits for downstream calls, as a thread does. */
   readonly blocking: boolean;
   /** Whether the service drops requests that their caller cancels. */
@@ -160,6 +168,11 @@ export const serviceOptions = z.strictObject({
     .record(identifier, callPolicy)
     .default({})
     .describe("Call policies by system name. Each entry replaces `policy` for calls to that system."),
+  discovery: discoverySchema
+    .optional()
+    .describe(
+      "Registry in which each replica looks up the systems that it calls. See [Service discovery](discovery.md). Default: the replicas always know the current nodes.",
+    ),
   forwardSession: z
     .boolean()
     .default(false)
@@ -361,6 +374,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     blocking:
       !blocking && plan.steps.every(({ kind }) => NEVER_WAITS.includes(kind)) && "the service makes no calls",
     policy: plan.edges.every(({ policyAt }) => policyAt.length > 1) && "no call of this service uses it",
+    discovery: plan.edges.length === 0 && "the service makes no calls",
     idempotencyTtl: !usesDisk(plan) && "no step is `idempotent` or a `saga`",
     forwardSession:
       (options.calls.length === 0 && "the service has no `calls`") ||

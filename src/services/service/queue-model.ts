@@ -28,6 +28,7 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     calls: true,
     policy: true,
     policies: true,
+    discovery: true,
     blocking: options.blocking,
     cancellable: true,
     cores: true,

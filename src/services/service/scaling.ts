@@ -75,6 +75,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       calls: false,
       policy: false,
       policies: false,
+      discovery: options.discovery !== undefined && "the rate of lookups depends on the number of replicas",
       blocking: false,
       cancellable: false,
       cores: false,

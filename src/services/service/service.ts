@@ -36,7 +36,14 @@ import {
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
+  describeResolver,
+  onAnswer,
   onCallTimer,
+  onLookupTimer,
+  resolverCooldowns,
+  RESOLVER_TIMERS,
+  resolversOf,
+  untriggeredDiscovery,
   onDisconnect,
   onResponse,
   outstandingOf,
@@ -46,6 +53,7 @@ import {
   spentReserveOf,
   untriggeredDeadline,
   untriggeredLayers,
+  type Answer,
 } from "../../rpc/index.ts";
 import {
   NO_SPAN,
@@ -58,6 +66,7 @@ import {
   type Ineffective,
   type Invariant,
   type NodeDescription,
+  type NodeNames,
   type Program,
 } from "../../runtime/index.ts";
 import { isServiceSteady, measureService, serviceMeasures } from "./measures.ts";
@@ -169,10 +178,10 @@ const littlesLaw: Invariant<ServiceState> = {
  * Unless a request is canceled, the service keeps working on it after its caller times out, and each retry adds more
  * work. This wasted work is what lets a retry storm outlast its trigger.
  */
-export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel, ServiceOptions> = {
+export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel | Answer, ServiceOptions> = {
   name: "service",
-  messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS],
+  messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" }, Lookup: { family: "other" } },
+  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS, ...RESOLVER_TIMERS],
   init(options, ctx) {
     recordResources(options, ctx);
     return createService(options, ctx);
@@ -190,6 +199,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     const execution = executionOf(state, ctx);
     if (message.kind === "Request") onRequest(execution, from, message);
     else if (message.kind === "Response") onResponse(execution, from, message);
+    else if (message.kind === "Answer") onAnswer(execution, message);
     else onCancel(execution, message);
     settle(execution);
     if (isOutOfMemory(state))
@@ -203,6 +213,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     else if (name === "pause") onPause(state, ctx);
     else if (name === "step") onStepTimer(execution, state.tasks.items[key]!);
     else if (name === "connect") onConnected(execution, key);
+    else if (RESOLVER_TIMERS.includes(name)) onLookupTimer(execution, name, key);
     else onCallTimer(execution, name, key);
     settle(execution);
   },
@@ -237,7 +248,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     reconfigurable: RECONFIGURABLE_OPTIONS,
     defaults: { errorRate: 0 },
     onReconfigure: reconfigureService,
-    sharedOptions: ["endpoints"],
+    sharedOptions: ["endpoints", "discovery"],
     untriggeredOptions,
     timerlessOptions: ["queueDiscipline", "loadShedding.target", "loadShedding.adaptiveLifo"],
     ineffectiveOptions: ineffectiveServiceOptions,
@@ -269,6 +280,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       return [
         ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
         ...rpc.edges.flatMap((edge) => cooldownsOf(edge, nowUs)),
+        ...resolversOf(rpc).flatMap((resolver) => resolverCooldowns(resolver, nowUs)),
         ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
         ...leaseCooldowns(state, nowUs),
         ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
@@ -317,6 +329,7 @@ export const entry = createProgramEntry({
   problems: serviceProblems,
   warnings: serviceWarnings,
   calls: serviceCalls,
+  discovery: ({ discovery }) => discovery,
   demand: serviceDemand,
   link: linkService,
   metrics: serviceMetrics,
@@ -346,6 +359,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
   const noWork = !hadWork && "no request had any service time";
   return {
     concurrency: options.concurrency > 1 && isOneSlot && !state.hadOverlap && "never two concurrent requests",
+    ...(options.discovery !== undefined && untriggeredDiscovery(resolversOf(rpc))),
     maxInFlight: refused === 0 && "no request rejected",
     memory: !isOutOfMemory(state) && "never exceeded",
     queueSize: refused === 0 && "no request rejected",
@@ -412,7 +426,7 @@ function onProgress(execution: Execution): void {
     onWorkDone(execution, handle);
 }
 
-function describeService(state: ServiceState, _names: unknown, nowUs: number): NodeDescription {
+function describeService(state: ServiceState, names: NodeNames, nowUs: number): NodeDescription {
   const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
   const busy = state.inUse.count;
   const waiting = queue.length - queue.checks;
@@ -435,6 +449,7 @@ function describeService(state: ServiceState, _names: unknown, nowUs: number): N
       ...(shed > 0 ? [["shed", String(shed)] as const] : []),
       ...(expired > 0 ? [["expired or canceled", String(expired)] as const] : []),
       ...(failed > 0 ? [["failed", String(failed)] as const] : []),
+      ...resolversOf(state.rpc).map((resolver) => describeResolver(resolver, names, nowUs)),
       ["mean time in system", formatMs(meanValue(sojourn))],
       ["p99 time in system", formatMs(quantileValue(sojourn, 0.99))],
       ...(state.degraded > 0 ? [["degraded", String(state.degraded)] as const] : []),

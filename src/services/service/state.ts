@@ -19,6 +19,7 @@ import {
   createWindow,
   DEFAULT_POLICY,
   edgeTo,
+  toResolverOptions,
   type Cancelable,
   type DeduplicationWindow,
   type LastRequests,
@@ -209,6 +210,7 @@ const NO_COUNTS: Counts = {
 export function createService(options: ServiceOptions, ctx: Context, durable?: Durable): ServiceState {
   if (options.pauses !== undefined) ctx.setTimer("pause", ctx.sampleUs(options.pauses.interval));
   const plan = planOf(options);
+  const resolver = options.discovery === undefined ? undefined : toResolverOptions(options.discovery);
   return {
     options,
     plan,
@@ -242,7 +244,7 @@ export function createService(options: ServiceOptions, ctx: Context, durable?: D
     adaptiveLimit:
       typeof options.maxInFlight === "object" ? createAdaptiveLimit(options.maxInFlight) : undefined,
     rpc: createRpcClient(
-      plan.edges.map(({ to, policy = DEFAULT_POLICY }) => edgeTo(to, policy, ctx)),
+      plan.edges.map(({ to, policy = DEFAULT_POLICY }) => ({ ...edgeTo(to, policy, ctx), resolver })),
       ctx,
     ),
     checks: { ...NO_COUNTS, inSystem: 0, inUse: createOccupancy(ctx.monotonicTime()) },

@@ -150,6 +150,20 @@ export function isIn(node: Node, names: ReadonlySet<string> | undefined): boolea
 }
 
 function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
+  const calls = configuredCalls(node, nodes);
+  if (node.spec.discovery === undefined) return calls;
+  // A cached answer makes the registry optional, and a record can replace a system with its standby.
+  const { registry, standbys } = node.spec.discovery;
+  const targets = calls.flatMap((call) => {
+    const others = standbys.filter(({ name }) => name === call.system);
+    return others.length === 0
+      ? call
+      : [call, ...others].map(({ system }) => ({ ...call, system, isConditional: true }));
+  });
+  return [...targets, { system: registry, isConditional: true }];
+}
+
+function configuredCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
   if (node.isReplica) return callsOf(node).filter(({ probability }) => probability !== 0);
   const directory = (node.spec.options as ClientOptions | undefined)?.directory?.[0];
   const call = { system: node.spec.calls ?? "" };

@@ -479,6 +479,16 @@ export const terms: readonly Term[] = [
     lesson: "services/stuck-rollout",
   },
   {
+    names: ["service registry"],
+    description: "A system, such as DNS, that maps the name of a service to the addresses of its replicas.",
+    lesson: "services/dns-failover",
+  },
+  {
+    names: ["serve-stale"],
+    description: "Using an expired answer while the registry that could refresh it is unavailable.",
+    lesson: "services/dns-failover",
+  },
+  {
     names: ["raft/election-safety"],
     description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",

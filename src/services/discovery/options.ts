@@ -1,0 +1,62 @@
+import * as z from "zod";
+import { discoverySchema, recordsSchema } from "../../rpc/index.ts";
+import { distribution, duration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
+
+export const registryOptions = z.strictObject({
+  records: recordsSchema
+    .optional()
+    .describe(
+      "What each name resolves to: the ready replicas of a system, as in `{ shop: shop }` or `{ shop: standby }`, or a list of the named system's nodes, as in `{ db: [db2] }`. A name is a system that callers call.",
+    ),
+  ttl: duration.optional().describe("Time for which an answer may be cached. Default: 30s."),
+  negativeTtl: duration
+    .optional()
+    .describe("Time for which an answer without nodes may be cached (RFC 2308). Default: the `ttl`."),
+  propagationDelay: duration
+    .optional()
+    .describe("Time until a change of a record or of its ready replicas appears in answers. Default: 0."),
+  discovery: discoverySchema
+    .optional()
+    .describe("Another registry, whose answers this one caches. It replaces `records`."),
+  resetTtl: z
+    .boolean()
+    .optional()
+    .describe(
+      "With `discovery`: whether a cached answer is passed on with its full TTL instead of the remainder. Default: false.",
+    ),
+  concurrency: wholeNumber(1, 100_000)
+    .prefault(1)
+    .describe("Number of lookups that a replica serves at a time."),
+  serviceTime: distribution.prefault("0").describe("Service time of a lookup."),
+  queueSize: wholeNumber(0)
+    .optional()
+    .describe(
+      "Maximum number of waiting lookups. Further ones are dropped without an answer. Default: unlimited.",
+    ),
+});
+
+export type RegistryOptions = z.output<typeof registryOptions>;
+
+export const DEFAULT_TTL_US = 30_000_000;
+
+/** Requires the options of either an authoritative registry or a caching one. */
+export function registryProblems(options: RegistryOptions): OptionProblem[] {
+  const isCache = options.discovery !== undefined;
+  if (!isCache && options.records === undefined) {
+    const accepted = ["records: { shop: shop }", "discovery: another-registry"];
+    return [
+      { option: [], problem: "a registry requires `records` or `discovery`", found: "neither", accepted },
+    ];
+  }
+  const misplaced = isCache
+    ? (["records", "ttl", "negativeTtl", "propagationDelay"] as const)
+    : (["resetTtl"] as const);
+  return misplaced
+    .filter((option) => options[option] !== undefined)
+    .map((option) => ({
+      option,
+      problem: `\`${option}\` does not apply to a registry ${isCache ? "with" : "without"} \`discovery\``,
+      found: option,
+      accepted: [`${option} in a registry with ${isCache ? "records" : "discovery"}`],
+    }));
+}
