@@ -10,7 +10,7 @@ services:
 clients:
   people:
     calls: primary
-    discovery: { registry: dns, timeout: 400ms }
+    discovery: { registry: dns }
     count: 20
     rate: 20/s
     mix: { read: 100 }

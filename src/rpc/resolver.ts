@@ -223,6 +223,9 @@ export function resolverCooldowns(resolver: Resolver, nowUs: number): Cooldown[]
   const { options, name, ttlUs, expiresUs, recheckUs, attempts } = resolver;
   const cooldowns: Cooldown[] = [];
   if (nowUs < expiresUs) cooldowns.push({ name: `cached answer for "${name}"`, durationUs: ttlUs });
+  // With such a TTL, the run has not shown that the next lookup will succeed.
+  if (ttlUs > nowUs)
+    cooldowns.push({ name: `cached answer for "${name}"`, durationUs: ttlUs, isLatent: true });
   if (attempts > 0)
     cooldowns.push({ name: `lookup of "${name}"`, durationUs: options.timeout * options.maxAttempts });
   if (recheckUs > -Infinity && canServeStale(resolver, nowUs))

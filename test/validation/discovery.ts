@@ -4,21 +4,22 @@ import { toPublished, type Row } from "./queues.ts";
 
 const SERVERS =
   "s: { concurrency: 1000, serviceTime: 0 }, standby: { concurrency: 1000, serviceTime: 0 }, dns: { program: registry, records: { s: s }, ttl: 30s }";
-const REPOINT = "{ at: 70s, reconfigure: dns, to: { records: { s: standby } } }";
+const REPOINT = "{ at: 72s, reconfigure: dns, to: { records: { s: standby } } }";
 const RATE = 2;
 
 /** Ten phases, evenly spread over the TTL, in seconds. */
 const PHASES = Array.from({ length: 10 }, (_, index) => 3 * index + 1.5);
 
+/** Returns a client that sends its first request at `from` seconds. */
 function busyClient(name: string, registry: string, from: number, more = ""): string {
-  return `${name}: { calls: s, discovery: ${registry}, rate: ${RATE}/s, arrivals: constant, mix: { read: 100 }, from: ${from}s, policy: {}, ${more} }`;
+  return `${name}: { calls: s, discovery: ${registry}, rate: ${RATE}/s, arrivals: constant, mix: { read: 100 }, from: ${from - 1 / RATE}s, policy: {}, ${more} }`;
 }
 
 /** Expects the mean time for which a client keeps calling the old system, and no call after the maximum. */
 function staleTime(clients: number, meanS: number, maxS: number): Row["figures"] {
   return [
-    { metric: "requests-served of s from 70s", expected: meanS, within: "0.5", scale: 1 / (clients * RATE) },
-    { metric: `requests-served of s from ${70 + maxS}s`, expected: 0, within: "0.01" },
+    { metric: "requests-served of s from 72s", expected: meanS, within: "1%", scale: 1 / (clients * RATE) },
+    { metric: `requests-served of s from ${72 + maxS}s`, expected: 0, within: "0.01" },
   ];
 }
 
@@ -29,7 +30,7 @@ function twoLayers(resetTtl: boolean): Omit<Row, "what" | "figures"> {
   );
   const clients = PHASES.flatMap((phase, i) => [
     // Until the change, a client without a cache makes its registry refresh on time.
-    busyClient(`warm-${i}-`, `{ registry: cache-${i}-, maxTtl: 0 }`, phase, "until: 69s"),
+    busyClient(`warm-${i}-`, `{ registry: cache-${i}-, maxTtl: 0 }`, phase, "until: 71s"),
     ...PHASES.map((offset, j) => busyClient(`client-${i}-${j}-`, `cache-${i}-`, phase + offset)),
   ]);
   return {

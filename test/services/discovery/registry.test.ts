@@ -83,7 +83,7 @@ describe("a caller's cache", () => {
 
   it("calls a deleted replica until the answer expires", () => {
     expectMetrics(
-      { shop: "versions: { v2: {} }", faults: "{ at: 15.5s, deploy: shop, version: v2 }" },
+      { shop: "versions: { v2: {} }, preStopDelay: 0", faults: "{ at: 15.5s, deploy: shop, version: v2 }" },
       { "operations-fail": 7 },
     );
   });
@@ -168,7 +168,7 @@ describe("a caching registry", () => {
     const others = "local: { program: registry, discovery: { registry: dns, timeout: 100ms } }";
     const setup = { others, discovery: "local", faults: "{ at: 0s, crash: dns }", until: "1.5s" };
     expectMetrics(setup, {
-      "lookups-failed of users": 1,
+      "lookups-failed": 3,
       "lookups-failed of local": 2,
       "operations-fail": 1,
     });

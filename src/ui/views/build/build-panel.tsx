@@ -19,7 +19,10 @@ const COMPONENT_TYPES: readonly (readonly [kind: Kind, title: string, descriptio
   ["queue", "Queue", "buffers updates for workers"],
   ["stream", "Stream", "a partitioned log with consumer groups"],
   ["store", "Store", "Raft, primary-backup, quorum or another protocol"],
+  ["registry", "Registry", "tells clients which nodes to call, as DNS does"],
 ];
+
+const REGISTRY_ICON = "M-9 -10H9V10H-9ZM-5 -5H5M-5 0H5M-5 5H1";
 
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
 export function BuildPanel(): ReactNode {
@@ -45,7 +48,7 @@ export function BuildPanel(): ReactNode {
                 onBlur={() => setPreviewed(undefined)}
               >
                 <svg viewBox="-13 -13 26 26" aria-hidden="true">
-                  <path d={ICONS[kind]} />
+                  <path d={kind === "registry" ? REGISTRY_ICON : ICONS[kind]} />
                 </svg>
                 {title}
               </Button>
@@ -97,7 +100,9 @@ function Preview({ kind }: { readonly kind: Kind }): ReactNode {
     );
     setPreview({
       added: all.flatMap((one) =>
-        known.has(one.name) || one.kind === "other" ? [] : [{ name: one.name, kind: one.kind }],
+        known.has(one.name) || one.kind === "other"
+          ? []
+          : [{ name: one.name, kind: one.kind === "registry" ? "store" : one.kind }],
       ),
       calls: [...(fixed ?? []), ...all.flatMap(({ name, calls }) => calls.map((to) => ({ from: name, to })))],
     });

@@ -76,7 +76,7 @@ const apply = (change: Change, announcement: string): Promise<boolean> =>
 
 function Wiring({ component, all }: { component: Component; all: readonly Component[] }): ReactNode {
   const { name, kind, calls } = component;
-  const others = all.filter((one) => one.kind !== "clients" && one.name !== name);
+  const others = all.filter((one) => one.kind !== "clients" && one.kind !== "registry" && one.name !== name);
   const endpoints = endpointsOf(component);
   const rename = async (next: string): Promise<void> => {
     if (next === "") return;

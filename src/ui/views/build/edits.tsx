@@ -10,6 +10,7 @@ import { play, seek } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import type { Change } from "./systems.ts";
+import { withRecords } from "./wiring.ts";
 
 /** The part of the builder in which an edit was made and where its error is shown. */
 type BuilderSection = "add" | "component" | "settings" | "policy" | "trial";
@@ -35,7 +36,8 @@ export async function applyBuilderEdit(
     const data = change(before, (text) => sideEffects.add(text));
     if (typeof data === "string") why = data;
     else isChanged = !isDeepEqual(data, before);
-    return typeof data === "string" ? before : data;
+    if (typeof data === "string") return before;
+    return at === "add" || at === "component" ? withRecords(data) : data;
   });
   if (error !== undefined) why = formatProblem(error);
   useRejectedEdit.setState({ at, why });

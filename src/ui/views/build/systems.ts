@@ -9,7 +9,15 @@ export type Warn = (sideEffect: string) => void;
 /** An edit that returns the new data or an error message. */
 export type Change = (data: Data, warn?: Warn) => Data | string;
 
-export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "stream" | "store";
+export type Kind =
+  | "clients"
+  | "load-balancer"
+  | "service"
+  | "cache"
+  | "queue"
+  | "stream"
+  | "store"
+  | "registry";
 
 /** The settings of a new component of each kind. */
 export const PALETTE: Readonly<Record<Kind, Data>> = {
@@ -20,6 +28,7 @@ export const PALETTE: Readonly<Record<Kind, Data>> = {
   queue: { program: "queue", prefetch: 10 },
   stream: { program: "stream", partitions: 4 },
   store: { program: "raft", nodes: 5 },
+  registry: { program: "registry", ttl: "30s" },
 };
 
 /** The replication protocols that the editor offers for a store. */
@@ -84,7 +93,7 @@ function programOf({ program = DEFAULT_PROGRAM }: Data): unknown {
 }
 
 export function hasEditableCalls(kind: Component["kind"]): boolean {
-  return kind !== "store" && kind !== "other";
+  return kind !== "store" && kind !== "registry" && kind !== "other";
 }
 
 function componentOf(name: string, kind: Component["kind"], value: unknown): Component {
@@ -105,7 +114,9 @@ export function endpointsOf({ settings }: Component): string[] {
 export function targetsOf(data: Data): string[] {
   return componentsOf(data).flatMap((one) => {
     const endpoints = one.kind === "store" ? ["read", "write"] : endpointsOf(one);
-    return one.kind === "clients" ? [] : [one.name, ...endpoints.map((name) => `${one.name}.${name}`)];
+    return one.kind === "clients" || one.kind === "registry"
+      ? []
+      : [one.name, ...endpoints.map((name) => `${one.name}.${name}`)];
   });
 }
 

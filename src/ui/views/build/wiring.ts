@@ -128,6 +128,29 @@ function redirect(data: Data, from: string, to: string | undefined): Data {
   return callersOf(data, from).reduce((all, caller) => rewire(all, caller, from, to), data);
 }
 
+/** Adds the records that an edit has made necessary, and removes those of systems that no longer exist. */
+export function withRecords(data: Data): Data {
+  const all = componentsOf(data);
+  return all.reduce((into, registry) => {
+    if (registry.kind !== "registry" || !("records" in registry.settings)) return into;
+    const called = all.filter((one) => registryOf(one) === registry.name).flatMap(({ calls }) => calls);
+    const kept = Object.entries(mapAt(registry.settings, "records")).filter(([name]) =>
+      all.some((one) => one.name === name),
+    );
+    const added = called
+      .filter((name) => !kept.some(([own]) => own === name))
+      .map((name) => [name, name] as const);
+    return withSettings(into, registry, {
+      ...registry.settings,
+      records: Object.fromEntries([...kept, ...added]),
+    });
+  }, data);
+}
+
+function registryOf({ settings }: Component): unknown {
+  return mapAt(settings, "discovery")["registry"] ?? settings["discovery"];
+}
+
 /** Removes the call from `from` to `to`. */
 export function disconnect(data: Data, from: string, to: string): Data {
   const caller = componentNamed(data, from);
@@ -141,6 +164,15 @@ export function disconnect(data: Data, from: string, to: string): Data {
 export function removeComponent(data: Data, name: string, warn?: Warn): Data | string {
   const removed = componentNamed(data, name);
   if (removed === undefined) return data;
+  const user = componentsOf(data).find((one) => registryOf(one) === name);
+  if (user !== undefined) {
+    warn?.(`${user.name} no longer uses discovery.`);
+    return removeComponent(
+      withSettings(data, user, withKey(user.settings, "discovery", undefined)),
+      name,
+      warn,
+    );
+  }
   const callers = callersOf(data, name);
   const stranded = callers.find(
     ({ kind, calls }) => kind !== "service" && calls.length === 1 && removed.calls.length === 0,
@@ -170,13 +202,17 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
 /** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */
 const REFERENCING_SECTIONS = "faults nemesis network metrics checks claims params pair view".split(" ");
 /** Settings of a component, other than its calls, that can refer to a component or its nodes. */
-const REFERENCING_SETTINGS = "options nodeOptions initiallyDown clocks discovery target script".split(" ");
+const REFERENCING_SETTINGS = "options nodeOptions initiallyDown clocks discovery records target script".split(
+  " ",
+);
 
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
   if (componentNamed(data, next) !== undefined) return `the name "${next}" is already in use`;
   const renameIn = (map: Data, keys: readonly string[]): Data =>
-    mapValues(map, (value, key) => (keys.includes(key) ? replaceName(data, value, name, next) : value));
+    mapValues(map, (value, key) =>
+      keys.includes(key) ? (replaceName(data, { [key]: value }, name, next) as Data)[key] : value,
+    );
   const renameComponents = (map: unknown): Data =>
     Object.fromEntries(
       Object.entries(map as Data).map(([key, value]) => [
@@ -225,13 +261,13 @@ function replaceName(data: Data, root: unknown, name: string, next: string): unk
     !longer.some((one) => word.startsWith(one.name));
   const inText = (text: string): string =>
     text.replaceAll(WORD, (word) => (isOwn(word) ? next + word.slice(name.length) : word));
-  const visit = (value: unknown): unknown => {
+  const visit = (value: unknown, areKeysNames = false): unknown => {
     if (typeof value === "string") return inText(value);
-    if (!isRecord(value)) return Array.isArray(value) ? value.map(visit) : value;
+    if (!isRecord(value)) return Array.isArray(value) ? value.map((item) => visit(item)) : value;
     // A key that is just the name belongs to the format, like `cache` or `store`. Others are nodes or paths.
     const entries = Object.entries(value).map(([key, part]) => [
-      key === name ? key : inText(key),
-      UNRENAMED_KEYS.includes(key) ? part : visit(part),
+      key === name && !areKeysNames ? key : inText(key),
+      UNRENAMED_KEYS.includes(key) ? part : visit(part, key === "records"),
     ]);
     return Object.fromEntries(entries);
   };
@@ -247,6 +283,7 @@ const NAMES: Readonly<Record<Kind, readonly string[]>> = {
   queue: ["jobs", "messages", "tasks"],
   stream: ["events", "changes", "clicks"],
   store: ["store", "ledger", "archive"],
+  registry: ["dns", "names"],
 };
 
 interface Added {
@@ -259,6 +296,7 @@ interface Added {
  *
  * - Clients call the same system as the existing clients.
  * - A load balancer is inserted in front of a service, and a cache in front of a store or service.
+ * - A registry is used by the clients that have no `discovery`.
  * - Any other component is called by the selected service, or else by the last service in the call chain.
  * - A queue or stream is added together with a service that consumes it.
  */
@@ -274,6 +312,13 @@ export function addComponent(data: Data, kind: Kind, selected?: string, warn?: W
     data: put(redirect(into, to, name), { calls: to }),
   });
   if (kind === "clients") return { name, data: connect(put(data), name, entryPoint(all, chosen), warn) };
+  if (kind === "registry") {
+    const users = all.filter((one) => one.kind === "clients" && !("discovery" in one.settings));
+    const records = Object.fromEntries(users.flatMap(({ calls }) => calls.map((system) => [system, system])));
+    const use = (into: Data, user: Component): Data =>
+      withSettings(into, user, { ...user.settings, discovery: name });
+    return { name, data: users.reduce(use, put(data, { records })) };
+  }
   if (kind === "cache") {
     const isStore = (one: Component): boolean => one.kind === "store";
     const isBackend = chosen !== undefined && (chosen.kind === "service" || isStore(chosen));
@@ -312,7 +357,7 @@ export function addComponent(data: Data, kind: Kind, selected?: string, warn?: W
  * - The first system in the scenario.
  */
 function entryPoint(all: readonly Component[], chosen: Component | undefined): string {
-  if (chosen !== undefined && chosen.kind !== "clients") return chosen.name;
+  if (chosen !== undefined && chosen.kind !== "clients" && chosen.kind !== "registry") return chosen.name;
   const called = chosen?.calls[0] ?? all.find(({ kind }) => kind === "clients")?.calls[0];
   return called ?? all.find(({ kind }) => kind !== "clients")?.name ?? "";
 }

@@ -10,6 +10,7 @@ import {
   disconnect,
   removeComponent,
   renameComponent,
+  withRecords,
 } from "../../../../src/ui/views/build/wiring.ts";
 import { createSession } from "../../../../src/session/index.ts";
 import { finish } from "../../../session/small-run.ts";
@@ -320,4 +321,16 @@ it("renames every component of the gallery's scenarios, and back", () => {
     });
   });
   expect(problems).toEqual([]);
+});
+
+it("keeps a registry's records valid when components are added, renamed and removed", () => {
+  const text = after(
+    START,
+    add("registry"),
+    (data) => withRecords(add("load-balancer")(data)),
+    (data) => renameComponent(data, "gateway", "front"),
+    (data) => renameComponent(data, "dns", "names"),
+  );
+  expect(dataOf(text)).toMatchObject({ services: { names: { records: { front: "front" } } } });
+  expect(after(text, (data) => removeComponent(data, "names"))).not.toMatch(/discovery|registry/);
 });
