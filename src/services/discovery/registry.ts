@@ -60,6 +60,8 @@ interface RegistryState {
   /** The number of queries in `CacheEntry.waiting`. */
   forwarded: number;
   hadNegativeAnswer: boolean;
+  /** Whether two lookups have ever needed a slot at the same time. */
+  hadOverlap: boolean;
 }
 
 interface Query {
@@ -128,6 +130,7 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
         if (JSON.stringify(record) !== JSON.stringify(before![name])) publish(state, name, ctx);
     },
     untriggeredOptions: (state) => ({
+      concurrency: !state.hadOverlap && "never two concurrent lookups",
       negativeTtl: !state.hadNegativeAnswer && "every answer had a node",
       propagationDelay: state.changeCount === 0 && "no answer changed",
       queueSize: state.rejected === 0 && "no lookup dropped",
@@ -224,6 +227,7 @@ function init(options: RegistryOptions, ctx: Context): RegistryState {
     rejected: 0,
     forwarded: 0,
     hadNegativeAnswer: false,
+    hadOverlap: false,
   };
 }
 
@@ -251,6 +255,7 @@ function onPropagated({ changes, answers }: RegistryState): void {
 function onLookup(state: RegistryState, query: Query, ctx: Context): void {
   const { concurrency, queueSize = Infinity } = state.options;
   state.arrived++;
+  state.hadOverlap ||= slabSize(state.active) > 0;
   if (slabSize(state.active) < concurrency) startWork(state, query, ctx);
   else if (fifoLength(state.queue) < queueSize) enqueue(state.queue, query);
   else state.rejected++;
