@@ -40,7 +40,7 @@ export function recordsOf(
       "reconfigure" in fault &&
       fault.to.records !== undefined &&
       fault.reconfigure.some((selector) => selectors.has(selector))
-        ? { records: fault.to.records as Records, path: ["faults", index, "to", "records"] }
+        ? { records: fault.to.records, path: ["faults", index, "to", "records"] }
         : [],
     ),
   ];
