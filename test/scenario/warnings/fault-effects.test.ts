@@ -59,6 +59,12 @@ const CALLEES: Readonly<Record<string, object>> = {
 /** Returns a small valid scenario in which `s` runs the program, with clients if it serves any. */
 function baseOf(program: string): Record<string, unknown> {
   const { options, calls, isFlat, program: facts } = programs[program]!;
+  if (programs[program]!.records !== undefined)
+    return {
+      ...baseOf("service"),
+      services: { s: { program, records: { service: "service" }, ttl: "50ms" }, service: CALLEES["service"] },
+      clients: { c: { calls: "service", discovery: "s", rate: "40/s" } },
+    };
   const forms = [
     { consumerGroups: { g: { consumer: "service" } } },
     { calls: "service" },
