@@ -68,7 +68,7 @@ const settings = components.flatMap((component) =>
   })),
 );
 
-it.each(settings)(
+it.each(settings.filter(({ component }) => component.records === undefined))(
   "every request completes after changing $name from any value to any other",
   ({ component, key }) => {
     const before = [{}, ...valuesOf(component.fields[key]!, 6, "before").map((value) => ({ [key]: value }))];
@@ -82,6 +82,17 @@ it.each(settings)(
       ),
     );
     expect(accepted.length).toBeGreaterThanOrEqual(before.length);
+  },
+);
+
+it.each(settings.filter(({ component }) => component.records !== undefined))(
+  "every request that needs a lookup completes after changing $name",
+  ({ component, key }) => {
+    const services = { s0: { program: component.name, records: { s1: "s1" }, ttl: "20ms" }, s1: {} };
+    const client = { calls: "s1", discovery: "s0", policy: { timeout: "1min" } };
+    const values = key === "records" ? [{ s1: [] }, { s1: ["s11"] }] : valuesOf(changeable[key]!, 3, "after");
+    for (const value of values)
+      expect(drains(services, client, { reconfigure: "s0", to: { [key]: value } })).toBe(true);
   },
 );
 
