@@ -1,6 +1,13 @@
 /** Chooses the node of each attempt. */
 import { countLeading } from "../base/index.ts";
-import { NO_NODE, type Context, type Message, type MessageStyle, type NodeId } from "../runtime/index.ts";
+import {
+  NO_NODE,
+  type Context,
+  type Members,
+  type Message,
+  type MessageStyle,
+  type NodeId,
+} from "../runtime/index.ts";
 import { copiesOf, retriesOf, type Call, type Edge, type Target } from "./call.ts";
 import { callRandom } from "./policy/plan-retry.ts";
 
@@ -9,10 +16,17 @@ export function nodesOf({ options: { to } }: Pick<Edge, "options">, ctx: Context
   return to === undefined ? ctx.replicas : ctx.resolve(to);
 }
 
-/** Like `nodesOf`, but returns only the members of a replica set. It can have none. */
-export function replicasOf(edge: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
-  const { to } = edge.options;
-  return (to === undefined ? undefined : ctx.membersOf(to)?.nodes) ?? nodesOf(edge, ctx);
+/** Like `nodesOf`, but returns only the members of a replica set, or a registry's latest answer. It can be empty. */
+export function replicasOf(edge: Pick<Edge, "options" | "discovery">, ctx: Context): readonly NodeId[] {
+  return membersOf(edge, ctx)?.nodes ?? (edge.discovery === undefined ? nodesOf(edge, ctx) : []);
+}
+
+function membersOf(
+  { options: { to }, discovery }: Pick<Edge, "options" | "discovery">,
+  ctx: Context,
+): Members | undefined {
+  if (discovery !== undefined) return discovery.resolver.members;
+  return to === undefined ? undefined : ctx.membersOf(to);
 }
 
 /** The first of the numbers of `callRandom` that decide whether an attempt goes to a canary. */
@@ -23,7 +37,7 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none
   const target = targetOf(edge, call);
   const replicas = replicasOf(edge, ctx);
   if (call.pinned !== undefined) return call.pinned;
-  const split = edge.options.to === undefined ? undefined : ctx.membersOf(edge.options.to)?.split;
+  const split = membersOf(edge, ctx)?.split;
   if (split !== undefined && !split.isMirror && typeof target !== "number") {
     const share = replicas.length === 0 ? 1 : split.share;
     const draw = callRandom(call.jitter, edge.options.ordinal, call.id, SPLIT_DRAWS - call.attempts);

@@ -376,11 +376,11 @@ it("states that it omits the requests that a load balancer sends to spares", () 
 it("states that it omits bursts, hedges and competition between closed loops", () => {
   const omittedOf = (api: string, clients: string): readonly string[] =>
     estimateOf(`api: { serviceTime: 10ms${api} }`, clients).omitted;
-  const open = "u: { calls: api, rate: 10/s }";
-  expect(omittedOf(", rateLimit: { rate: 200/s, burst: 1 }", open)).toEqual([
+  const steady = "u: { calls: api, rate: 10/s }";
+  expect(omittedOf(", rateLimit: { rate: 200/s, burst: 1 }", steady)).toEqual([
     expect.stringContaining("rejects short bursts"),
   ]);
-  expect(omittedOf(", rateLimit: { rate: 200/s, burst: 200 }", open)).toEqual([]);
+  expect(omittedOf(", rateLimit: { rate: 200/s, burst: 200 }", steady)).toEqual([]);
   expect(omittedOf("", "u: { calls: api, rate: 10/s, policy: { hedging: { delay: 5ms } } }")).toEqual([
     "the hedged calls from u to api",
   ]);
