@@ -10,6 +10,7 @@ import {
   type Fence,
   type Value,
 } from "../runtime/index.ts";
+import { migrate, MIGRATION_COMMANDS } from "./key-migration.ts";
 
 /**
  * A key-value store as a deterministic state machine, in plain data. The same commands in the same order produce the
@@ -30,7 +31,7 @@ export type KeyValue = PersistentMap<string, Value>;
 export interface Outcome {
   outcome: "ok" | "fail";
   value: Value;
-  error?: "fenced";
+  error?: "fenced" | "stale-epoch";
 }
 
 export function createKeyValue(): KeyValue {
@@ -40,7 +41,7 @@ export function createKeyValue(): KeyValue {
 /** Returns the error for a request that the store can never execute, or undefined if the request is valid. */
 export function requestErrorOf(request: ClientRequest): ErrorCode | undefined {
   if (request.f === "read" || request.f === "write" || request.f === FENCED_READ) return undefined;
-  if (request.f !== "cas") return "unknown-operation";
+  if (request.f !== "cas") return MIGRATION_COMMANDS.includes(request.f) ? undefined : "unknown-operation";
   return Array.isArray(request.value) && request.value.length === 2 ? undefined : "cas-takes-a-pair";
 }
 
@@ -89,8 +90,9 @@ export function describeCommand(request: ClientRequest): string {
 }
 
 /** Returns a short summary of a request, such as `x 7`, `x 3 to 4` or `x ?`. */
-export function describeRequest({ f, key, value }: ClientRequest): string {
+export function describeRequest({ f, key, value, epoch }: ClientRequest): string {
   if (f === "read" || f === FENCED_READ) return `${key} ?`;
+  if (MIGRATION_COMMANDS.includes(f)) return `epoch ${epoch}`;
   if (f === "cas" && Array.isArray(value))
     return `${key} ${value.map((one) => toCanonicalJson(one as Value)).join(" to ")}`;
   return `${key} ${toCanonicalJson(value)}`;
@@ -106,6 +108,8 @@ export function describeRequest({ f, key, value }: ClientRequest): string {
 export interface SessionStore {
   readonly store: KeyValue;
   readonly sessions: PersistentMap<number, StoredResult>;
+  /** The epoch of the latest migration command, if the store is a shard that has executed one. */
+  epoch?: number;
 }
 
 /** The ID and result of a session's latest executed request. */
@@ -125,6 +129,13 @@ export function executeOnce(machine: SessionStore, request: ClientRequest): Stor
   const known = machine.sessions.get(request.session);
   if (known !== undefined && request.id <= known.id) return request.id === known.id ? known : undefined;
   const result = { id: request.id, outcome: "ok" as const, value: null };
+  if (request.epoch !== undefined) {
+    // The session does not record the rejection, because the router sends the request again.
+    if (request.epoch < (machine.epoch ?? 0)) return { ...result, outcome: "fail", error: "stale-epoch" };
+    if (MIGRATION_COMMANDS.includes(request.f)) return { ...result, value: migrate(machine, request) };
+    // Even a failed request must make its key migrate, so that its session reaches the key's new shard.
+    if (!machine.store.has(request.key)) machine.store.set(request.key, null);
+  }
   execute(machine.store, request, result);
   machine.sessions.set(request.session, result);
   return result;

@@ -6,7 +6,7 @@ import { idempotencyKeyOf } from "./deduplication.ts";
 import { contextOf } from "./server.ts";
 
 /** The stored form of a deferred request. Plain data. */
-export interface DeferredRequest extends Operation {
+export interface DeferredRequest extends Omit<Operation, "epoch"> {
   readonly idempotencyKey: number;
   readonly context: RequestContext | undefined;
 }

@@ -20,7 +20,7 @@ export function sendRequest(
   isRetransmission = false,
 ): void {
   const { session, id, context, tokens } = call;
-  const { f, key, value, operationId, endpoint, idempotencyKey, compensates, batchSize, fence } =
+  const { f, key, value, operationId, endpoint, idempotencyKey, compensates, batchSize, fence, epoch } =
     call.operation;
   // List the common fields in one literal. An object spread is slow and produces a different hidden class, which slows
   // down every request handler.
@@ -40,6 +40,7 @@ export function sendRequest(
   if (compensates !== undefined) request.compensates = compensates;
   if (batchSize !== undefined) request.batchSize = batchSize;
   if (fence !== undefined) request.fence = fence;
+  if (epoch !== undefined) request.epoch = epoch;
   if (tokens !== undefined) {
     request.tokens = tokens;
     request.token = tokens[edge.options.to ?? ""] ?? null;

@@ -12,7 +12,7 @@ import { err, ok, type Result } from "../base/index.ts";
 import { CONTROLLER_PROGRAM, controllers } from "../controllers/index.ts";
 import { protocols } from "../protocols/index.ts";
 import type { ProgramEntry, ProgramLoader, ProgramRegistry } from "../runtime/index.ts";
-import { DEFAULT_PROGRAM, services } from "../services/index.ts";
+import { DEFAULT_PROGRAM, ROUTER_PROGRAM, services } from "../services/index.ts";
 import { ENGINE } from "./engine.ts";
 import { KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./metrics/known-metrics.ts";
 import { valueAtPath } from "./parse/source-location.ts";
@@ -68,6 +68,7 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
   ].filter((name) => typeof name === "string");
   const areKnown = names.length > 0 && names.every((name) => Object.hasOwn(active, name));
   const implicit = systems.length > 0 && names.includes(DEFAULT_PROGRAM) ? [CONTROLLER_PROGRAM] : [];
+  if (systems.some((system) => valueAtPath(system, ["shards"]) !== undefined)) implicit.push(ROUTER_PROGRAM);
   return loadPrograms(areKnown ? [...new Set([...names, ...implicit])] : undefined);
 }
 

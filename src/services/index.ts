@@ -9,3 +9,4 @@ export {
 export * from "./registry.ts";
 export type { ServiceState } from "./service/state.ts";
 export { assignors } from "./stream/assignors.ts";
+export type { RESHARD } from "./shard-router/options.ts";

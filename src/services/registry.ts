@@ -3,11 +3,15 @@ import type { ProgramRegistry } from "../runtime/index.ts";
 /** The program that a system under `services` runs if the scenario omits its `program` key. */
 export const DEFAULT_PROGRAM = "service";
 
+/** The program that stands for a system with `shards`. A scenario does not name it; see `ProgramEntry.repeats`. */
+export const ROUTER_PROGRAM = "shard-router";
+
 /** The service programs, by the value of `program` in a scenario. */
 export const services: ProgramRegistry = {
   "load-balancer": () => import("./load-balancer/load-balancer.ts"),
   cache: () => import("./cache/cache.ts"),
   queue: () => import("./queue/queue.ts"),
   service: () => import("./service/service.ts"),
+  "shard-router": () => import("./shard-router/shard-router.ts"),
   stream: () => import("./stream/stream.ts"),
 };

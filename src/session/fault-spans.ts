@@ -15,7 +15,15 @@ import type { Timeline } from "./timeline.ts";
  * node. A permanent change is shown as an instant, rather than as a span that lasts to the end of the run. A temporary
  * change is shown as a span.
  */
-const SETTINGS: readonly string[] = ["load", "reconfigure", "clock-step", "restart", "scale", "deploy"];
+const SETTINGS: readonly string[] = [
+  "load",
+  "reconfigure",
+  "clock-step",
+  "restart",
+  "scale",
+  "deploy",
+  "reshard",
+];
 
 /**
  * Returns the time span of each fault so far, in the order of their start. A fault on several targets lasts until the

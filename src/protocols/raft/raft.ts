@@ -102,6 +102,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   server: { checksFences: true },
   store: {
     contents: ({ machine }) => machine.store,
+    migratesKeys: () => true,
     appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],
     log: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
     committedCount: ({ lastApplied }) => lastApplied,

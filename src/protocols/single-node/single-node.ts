@@ -171,6 +171,7 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   },
   store: {
     contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
+    migratesKeys: ({ cdc, idempotency }) => (cdc ?? idempotency) === undefined,
     log: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
     committedCount: ({ applied }) => applied,
   },

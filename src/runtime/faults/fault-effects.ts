@@ -125,12 +125,16 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       return affectNodes(nodes, fault.nodes, (node) => reconfigureNode(node, fault.settings, id));
     }
     case "scale":
-    case "deploy": {
+    case "deploy":
+    case "reshard": {
       const { affectedLabel: _, ...impact } = onNodes(
         cluster,
         fault.nodes,
         ({ status, program, state, context }) =>
-          status === "up" && program.controller!.onAction(state, fault, context),
+          status === "up" &&
+          (fault.do === "reshard"
+            ? program.sharding!.onReshard(state, fault.change, context)
+            : program.controller!.onAction(state, fault, context)),
       );
       return impact;
     }

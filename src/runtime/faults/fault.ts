@@ -91,6 +91,8 @@ export type Fault =
   /** Switches all later random numbers to a different seed. */
   | { readonly do: "reseed"; readonly seed: string }
   | ControllerAction
+  /** `nodes` selects the router of a sharded system, and `change` has the fault's other keys. */
+  | { readonly do: "reshard"; readonly nodes: Selector; readonly change: { readonly to: number } }
   | MessageFault
   | StepFault;
 
@@ -124,6 +126,8 @@ export interface Operation {
   readonly compensates?: number | undefined;
   /** The number of items in a batched call. Default: 1. */
   readonly batchSize?: number | undefined;
+  /** The epoch of the shard router that sent the operation. A store rejects it after a migration command of a later epoch. */
+  readonly epoch?: number | undefined;
   /**
    * The fencing token of a lease that the caller holds. A store rejects the operation if it has seen a higher token.
    */
@@ -229,6 +233,8 @@ function describeAction(fault: Fault): string {
       return `scale ${fault.system} to ${fault.replicas}`;
     case "deploy":
       return `deploy ${fault.system} ${fault.version}`;
+    case "reshard":
+      return `reshard ${formatSelector(fault.nodes)} to ${fault.change.to}`;
     case "reseed":
       return `reseed ${fault.seed}`;
     case "slow-link":

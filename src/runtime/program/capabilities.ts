@@ -157,6 +157,12 @@ export interface ControllerCapability<S> {
   onNodeChange(state: S, ctx: Context): void;
 }
 
+/** Routes requests to the shards of a system. */
+export interface ShardingCapability<S> {
+  /** Executes a `reshard` fault, given its own keys. If it has no effect, returns the reason. */
+  onReshard(state: S, change: object, ctx: Context): string | undefined;
+}
+
 /** Issues the operations of a workload. */
 export interface ClientCapability<S> {
   /**
@@ -202,6 +208,8 @@ export interface StoreCapability<S, O> {
    * session.
    */
   readonly ignoresSessions?: true;
+  /** Whether the program executes the commands with which a shard router moves keys. Default: false. */
+  migratesKeys?(options: O): boolean;
   /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */
   committedCount?(state: S): number;
   /**

@@ -40,6 +40,7 @@ export const ERRORS = {
   "unknown-operation": permanent,
   "cas-takes-a-pair": permanent,
   fenced: permanent,
+  "stale-epoch": permanent,
   compensated: permanent,
   timeout: noResponse,
   disconnected: noResponse,

@@ -66,6 +66,14 @@ export interface ProgramEntry {
       queues: readonly string[],
     ) => ReplicaSetPlan;
   };
+  /** Set for the router of sharded systems, which scenarios do not name. Its `options` are a system's `shards` key. */
+  readonly repeats?: {
+    /** The keys of a `reshard` fault. */
+    readonly action: z.ZodRawShape;
+    readonly plan: (shards: unknown, system: string, program: Program) => ShardPlan;
+    /** Validates a `reshard` fault against the options of the router's node. */
+    readonly actionProblems: (options: unknown, fault: unknown) => readonly OptionProblem[];
+  };
   /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;
 }
@@ -77,6 +85,14 @@ export interface ReplicaSetPlan {
   readonly versions: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly maxReplicas: number;
   /** The options of the controller's node. */
+  readonly options: unknown;
+  readonly problems: readonly OptionProblem[];
+}
+
+/** The systems into which a system with `shards` expands. */
+export interface ShardPlan {
+  readonly systems: readonly string[];
+  /** The options of the router's node. */
   readonly options: unknown;
   readonly problems: readonly OptionProblem[];
 }
@@ -182,6 +198,8 @@ export interface SystemCall {
    * request. Default: 1.
    */
   readonly probability?: number | undefined;
+  /** Set if the callee is one of several shards, of which exactly one gets each request. */
+  readonly isShard?: true;
   /** True if the program retries this downstream call even when the scenario configures no `policy` for it. */
   readonly retriesByDefault?: true;
   /** Whether the program cancels the call if a call or step that runs in parallel fails. */

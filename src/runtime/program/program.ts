@@ -18,6 +18,7 @@ import type {
   ReplicationCapability,
   SafetyCapability,
   ServerCapability,
+  ShardingCapability,
   StoreCapability,
   TimingCapability,
 } from "./capabilities.ts";
@@ -82,6 +83,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown> 
   readonly admin?: AdminCapability<S>;
   readonly config?: ConfigCapability<S, O>;
   readonly controller?: ControllerCapability<S>;
+  readonly sharding?: ShardingCapability<S>;
   readonly client?: ClientCapability<S>;
   readonly store?: StoreCapability<S, O>;
   readonly replication?: ReplicationCapability<S, O>;

@@ -116,6 +116,11 @@ export function toFault(entry: FaultEntry): Fault {
     const strategy = withoutKeys(entry, ["at", "every", "until", "disabled", "deploy", "version"]);
     return { do: "deploy", ...controlled(entry.deploy), version: entry.version, strategy };
   }
+  if ("reshard" in entry) {
+    const { to, ranges, directory, rate } = entry;
+    const change = { to, ranges, directory, rate };
+    return { do: "reshard", nodes: [entry.reshard], change };
+  }
   if ("reseed" in entry) return { do: "reseed", seed: entry.reseed };
   if ("drop-message" in entry) return { do: "drop-message", ...entry["drop-message"], ...messageOf(entry) };
   if ("delay-message" in entry)

@@ -34,7 +34,7 @@ export function expandReplicaSets(sections: Sections): {
   let reserved = 0;
   for (const [name, settings] of managed) {
     const { nodes, initiallyDown, managedBy = {} } = settings;
-    const [path, controller] = [["services", name], controllerOf(name)];
+    const [path, controller] = [["services", settings.shardOf ?? name], controllerOf(name)];
     const report = (key: string, problem: string): void =>
       void problems.push({ path: [...path, key], atKey: true, problem });
     if (typeof nodes !== "number")

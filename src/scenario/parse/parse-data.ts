@@ -3,6 +3,7 @@ import type { z } from "zod";
 import { linkSections } from "../compile/link.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { expandReplicaSets } from "../compile/replica-sets.ts";
+import { expandShards } from "../compile/shards.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { schemasAt } from "../schema/json-schema.ts";
@@ -45,14 +46,21 @@ export function validateScenarioData(
   parseSection: SectionParser = (_, schema, data) => schema.safeParse(data),
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
-  const managed = expandReplicaSets(written);
+  const sharded = expandShards(written);
+  const managed = expandReplicaSets(sharded.values);
   const linked = linkSections(managed.values, yaml.data);
   const values = expandRegions(linked.values);
   // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
   const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;
   const named = isRemeasured ? { ...values, pair: undefined } : values;
   const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
-  const all = [...problems, ...managed.problems, ...linked.problems, ...checked.problems];
+  const all = [
+    ...problems,
+    ...sharded.problems,
+    ...managed.problems,
+    ...linked.problems,
+    ...checked.problems,
+  ];
   return all.length > 0
     ? { problems: all }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };

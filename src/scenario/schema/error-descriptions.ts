@@ -22,6 +22,8 @@ export const ERROR_DESCRIPTIONS: Readonly<Record<ErrorCode, string>> = {
     "A key-value store received a request that is not a read, a write or a compare-and-set (HTTP 400).",
   "cas-takes-a-pair": "The compare-and-set is malformed (HTTP 400).",
   fenced: "The store has seen a higher fencing token.",
+  "stale-epoch":
+    "A shard received a write that its router sent before keys moved. The router sends it again.",
   compensated:
     "A step of the saga failed. The saga compensated its completed steps, unless `onCompensationFailure` let it give up.",
   timeout: "No response arrived in time.",

@@ -12,6 +12,7 @@ import {
 } from "../../runtime/index.ts";
 import type { ACTIONS } from "../../controllers/index.ts";
 import { callPolicy, rateLimitSchema } from "../../rpc/index.ts";
+import type { RESHARD } from "../../services/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
 /** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
@@ -332,7 +333,8 @@ const faultForms = (known: typeof workloads) => ({
 });
 
 type ActionForm<Shape extends z.ZodRawShape> = z.ZodObject<typeof timingFields & Shape, z.core.$strict>;
-type ActionForms = { [kind in keyof typeof ACTIONS]: ActionForm<(typeof ACTIONS)[kind]> };
+type Actions = typeof ACTIONS & { reshard: typeof RESHARD };
+type ActionForms = { [kind in keyof Actions]: ActionForm<Actions[kind]> };
 
 /** Returns the schema of a `faults` entry that can use the given workloads' operations and a controller's actions. */
 export function faultEntryFor(

@@ -19,7 +19,7 @@ import { figureSchema } from "../figure/figure-schema.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
-import { DEFAULT_PROGRAM } from "../../services/index.ts";
+import { DEFAULT_PROGRAM, ROUTER_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of replicas, and of client nodes. Both together must fit the kernel's 16-bit node IDs. */
 export const MAX_NODES = 30_000;
@@ -242,6 +242,7 @@ function serviceForm(
       ...(options as z.ZodObject).shape,
       ...common,
       ...managed,
+      ...shardsKey(known),
     })
     .transform((form) => {
       const {
@@ -253,8 +254,9 @@ function serviceForm(
         clocks,
         cpuPerEvent,
         failures,
+        shards,
         ...own
-      } = form;
+      } = form as typeof form & { readonly shards?: unknown };
       const keys = Object.keys(own).filter((key) => key in managed);
       return {
         program,
@@ -265,6 +267,7 @@ function serviceForm(
         clocks,
         cpuPerEvent,
         ...(failures && { failures }),
+        ...(shards !== undefined && { shards }),
         options: withoutKeys(own, keys),
         ...(keys.length > 0 && {
           managedBy: Object.fromEntries(keys.map((key) => [key, (own as Record<string, unknown>)[key]])),
@@ -279,14 +282,22 @@ function serviceForm(
  */
 function systemSchemaFor({ programs: known }: Registries) {
   const forms = nameable(known).map((entry) =>
-    entry[1].isFlat === true ? serviceForm(entry, known) : clusterForm(entry),
+    entry[1].isFlat === true ? serviceForm(entry, known) : clusterForm(entry).extend(shardsKey(known)),
   );
   return z.discriminatedUnion("program", forms as ClusterForms);
 }
 
+/** Returns the `shards` key of a `services` entry, which the router defines. */
+function shardsKey(known: Registries["programs"]): object {
+  const shards = known[ROUTER_PROGRAM]?.options
+    .optional()
+    .describe("Repeats the system once for each shard, behind a router that has the system's name.");
+  return shards === undefined ? {} : { shards };
+}
+
 /** Returns the programs that a scenario can name. */
 export function nameable(known: Registries["programs"]): [string, Registries["programs"][string]][] {
-  return Object.entries(known).filter(([, { manages }]) => manages === undefined);
+  return Object.entries(known).filter(([, { manages, repeats }]) => (manages ?? repeats) === undefined);
 }
 
 function clusterSchemaFor(known: Registries) {
@@ -596,10 +607,14 @@ let cachedFormat: ReturnType<typeof formatFor> | undefined;
 export function scenarioFormat(): ReturnType<typeof formatFor> {
   if (cachedFormat?.programs !== programs) {
     assert(Object.keys(programs).length > 0, "call loadPrograms() before parsing a scenario");
+    const reshard = programs[ROUTER_PROGRAM]?.repeats?.action;
     cachedFormat = formatFor({
       programs,
       workloads,
-      faultEntry: faultEntryFor(workloads, programs[CONTROLLER_PROGRAM]?.manages?.actions),
+      faultEntry: faultEntryFor(workloads, {
+        ...programs[CONTROLLER_PROGRAM]?.manages?.actions,
+        ...(reshard && { reshard }),
+      }),
     });
   }
   return cachedFormat;

@@ -124,8 +124,9 @@ function routesToStores(graph: EndpointGraph, entry: System, { isRead, endpoint 
         endpoint: isOperation
           ? undefined
           : (call.endpoint ?? (names === undefined ? route.endpoint : undefined)),
-        // A cached read still returns a value that came from the store.
-        isCertain: isCertain && (isRead ? (call.probability ?? 1) === 1 : isAlwaysCalled(call)),
+        // A cached read still returns a value that came from the store. Together, shards act as one store.
+        isCertain:
+          isCertain && (call.isShard ?? (isRead ? (call.probability ?? 1) === 1 : isAlwaysCalled(call))),
         change: change ?? own,
       });
     }

@@ -24,6 +24,10 @@ export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]> & {
   readonly managedBy?: unknown;
   /** Set if the service has a controller. `nodes` then lists all reserved nodes. */
   readonly replicaSet?: ReplicaSetPlan;
+  /** The `shards` key of a system, until it is expanded. */
+  readonly shards?: unknown;
+  /** For a shard, the name of the system that defines it. */
+  readonly shardOf?: string;
 };
 
 /** Returns the name of the system that manages the replicas of a service. */
@@ -100,11 +104,14 @@ export function systemsOf(document: TopologySections): readonly System[] {
   return systems;
 }
 
-function findSystems({ cluster, services = {} }: TopologySections): readonly System[] {
+function findSystems({ cluster, services: written }: TopologySections): readonly System[] {
+  const services: Readonly<Record<string, ClusterSettings>> = written ?? {};
   const shorthand = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
   return [
     ...shorthand,
-    ...Object.keys(services).map((name) => toSystem(name, ["services", name], services[name]!)),
+    ...Object.keys(services).map((name) =>
+      toSystem(name, ["services", services[name]!.shardOf ?? name], services[name]!),
+    ),
   ];
 }
 
@@ -182,7 +189,7 @@ function toSystem(name: string | undefined, path: Path, settings: ClusterSetting
     name,
     path,
     nodesAt: [...path, isFlat ? "replicas" : "nodes"],
-    optionsAt: isFlat ? path : [...path, "options"],
+    optionsAt: isFlat ? path : [...path, entry.repeats === undefined ? "options" : "shards"],
     settings,
     program: entry.program,
     replicas,

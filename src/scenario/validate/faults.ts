@@ -13,6 +13,7 @@ import type { FaultEntry, Nemesis } from "../schema/fault-schema.ts";
 import { findExcessFailures, MAX_FAILURES } from "../compile/failures.ts";
 import { expectedNemesisFaults, MAX_NEMESIS_FAULTS } from "../compile/nemesis.ts";
 import type { Path } from "../parse/source-location.ts";
+import { optionProblem } from "./nodes.ts";
 import { programs } from "../programs.ts";
 import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
@@ -224,6 +225,7 @@ function checkTargetedFault(fault: FaultEntry, nodes: Nodes, path: Path): Diagno
   if ("reconfigure" in fault) return checkReconfigure(fault, nodes, path);
   if ("scale" in fault || "deploy" in fault)
     return nodes.areReplicasKnown ? checkAction(fault, nodes, path) : [];
+  if ("reshard" in fault) return nodes.areReplicasKnown ? checkReshard(fault, nodes, path) : [];
   if ("admin" in fault) return checkCommandTargets(fault, nodes, path);
   if ("deliver" in fault) return checkType(fault.type, nodes, path);
   if ("fire-timer" in fault) return checkTimer(fault, nodes, path);
@@ -266,6 +268,37 @@ function checkAction(
   const [first, second] = programs[CONTROLLER_PROGRAM]!.manages!.exclusiveKeys.filter((one) => one in fault);
   const problem = `a deployment has one strategy: either \`${first}\` or \`${second}\``;
   return second === undefined ? [] : [{ path: [...path, second], atKey: true, problem }];
+}
+
+function checkReshard(
+  fault: Extract<FaultEntry, { reshard: string }>,
+  { systems }: Nodes,
+  path: Path,
+): Diagnostic[] {
+  const routers = systems.filter(({ program }) => program.sharding !== undefined);
+  const router = routers.find(({ name }) => name === fault.reshard);
+  if (router === undefined)
+    return [
+      unknownAt(
+        [...path, "reshard"],
+        "sharded system",
+        fault.reshard,
+        routers.map(({ name }) => name!),
+      ),
+    ];
+  const { program, settings } = systems.find((one) => one.settings.shardOf === fault.reshard)!;
+  if (program.store !== undefined && program.store.migratesKeys?.(settings.options) !== true)
+    return [
+      {
+        path: [...path, "reshard"],
+        problem: `the store "${fault.reshard}" cannot move its keys`,
+        found: program.name,
+        accepted: ["raft", "single-node without `cdc` and `idempotency`"],
+      },
+    ];
+  return programs[router.settings.program]!.repeats!.actionProblems(router.settings.options, fault).map(
+    (problem) => optionProblem(problem, path),
+  );
 }
 
 function checkOperation(

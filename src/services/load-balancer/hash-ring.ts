@@ -1,12 +1,7 @@
-import { countLeading, hashText } from "../../base/index.ts";
+import { countLeading } from "../../base/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
+import { createRing, pointOf, RING_POINTS, walkRing } from "../ring-points.ts";
 import { includes, listOf, MEMBERS, totalOf, type Pool } from "./pool.ts";
-
-/** The number of points per backend. */
-export const RING_POINTS = 160;
-
-/** Packs a 32-bit point and a backend's index into one number that sorts by both. */
-const INDEX_RANGE = 65_536;
 
 /** A consistent hash ring (Karger et al. 1997). Its tables are built on first use and never change. */
 export class HashRing {
@@ -34,11 +29,8 @@ export class HashRing {
   }
 
   #walk(point: number, pool: Pool): number {
-    const all = (this.#all ??= this.#allPoints());
-    for (let at = countLeading(all.length, (index) => all[index]! < point * INDEX_RANGE); ; at++) {
-      const backend = all[at % all.length]! & (INDEX_RANGE - 1);
-      if (includes(pool, MEMBERS, backend)) return backend;
-    }
+    this.#all ??= createRing(this.#names);
+    return walkRing(this.#all, point, (backend) => includes(pool, MEMBERS, backend));
   }
 
   #nearest(point: number, backends: readonly number[]): number {
@@ -50,15 +42,6 @@ export class HashRing {
     return backends[distances.indexOf(Math.min(...distances))]!;
   }
 
-  #allPoints(): Float64Array {
-    const all = new Float64Array(this.#names.length * RING_POINTS);
-    this.#names.forEach((name, backend) => {
-      for (let at = 0; at < RING_POINTS; at++)
-        all[backend * RING_POINTS + at] = pointOf(name, at) * INDEX_RANGE + backend;
-    });
-    return all.sort();
-  }
-
   #pointsOf(backend: number): Uint32Array {
     let points = this.#byBackend.get(backend);
     if (points === undefined) {
@@ -67,10 +50,6 @@ export class HashRing {
     }
     return points;
   }
-}
-
-function pointOf(name: string, number: number): number {
-  return hashText(`${name}-${number}`);
 }
 
 /** A ring depends only on the names of its nodes, so all load balancers share it and checkpoints leave it out. */

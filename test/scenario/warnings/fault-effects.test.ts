@@ -48,6 +48,8 @@ const FAULTS: readonly Record<string, unknown>[] = [
   { scale: "s", to: 2 },
   { deploy: "s", version: "v1" },
   { deploy: "s", version: "v2" },
+  { reshard: "s", to: 1 },
+  { reshard: "s", to: 2 },
 ];
 
 /** Callees for programs that must call another system. */
@@ -143,6 +145,16 @@ it("reports a `scale` or `deploy` fault if and only if it leaves a replica set u
     [false, 1],
     [true, 0],
   ]);
+});
+
+it("reports a `reshard` fault if and only if it leaves the layout unchanged", () => {
+  const base = baseOf("service");
+  const services = base["services"] as Record<string, object>;
+  const sharded = { ...base, services: { ...services, s: { ...services["s"], shards: { count: 2 } } } };
+  const missed = FAULTS.filter((fault) => "reshard" in fault).map(
+    (fault) => outcomeOf({ ...sharded, faults: [{ at: "613ms", ...fault }] })!.missed.length,
+  );
+  expect(missed).toEqual([0, 1]);
 });
 
 describe.each(PROGRAM_NAMES)("a fault on %s", (program) => {

@@ -69,7 +69,7 @@ export interface Disturbance {
    * load change that does not come from `faults`, such as a change in a client's `rate` curve.
    */
   readonly key: string | undefined;
-  /** `scale` and `deploy` faults have the kind `reconfigure`. */
+  /** `scale`, `deploy` and `reshard` faults have the kind `reconfigure`. */
   readonly kind: Fault["do"];
   /**
    * The fault as defined in the scenario. Undefined for a load change that does not come from `faults`, such as a
@@ -241,7 +241,7 @@ function derive(cluster: Cluster): Derived {
     ({ fault }) => fault !== undefined && fault.missed === undefined && !HARMLESS_FAULTS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean =>
-    ["load", "reconfigure", "scale", "deploy"].includes(fault!.fault.do);
+    ["load", "reconfigure", "scale", "deploy", "reshard"].includes(fault!.fault.do);
   const spares = started.find((note) => isInitialCrash(note, cluster));
   const sparePeriods = spares === undefined ? [] : faultPeriods(cluster, notes, [spares], endsUs);
   const faultNotes = started.filter(
@@ -561,6 +561,14 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
       const initial = replicas[0]!.spec.slot!.version;
       return replicas.map((node): Step => ({ ...common, node: node.id, setting: fault.do, initial, value }));
     }
+    if (fault.do === "reshard")
+      return targets.map((node): Step => ({
+        ...common,
+        node,
+        setting: fault.do,
+        initial: "",
+        value: `fault ${id}`,
+      }));
     if (fault.do !== "reconfigure") return [];
     return targets.flatMap((node) =>
       Object.entries(fault.settings)

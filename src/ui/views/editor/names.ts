@@ -37,7 +37,8 @@ export function namesFor(
   const { title, description = "", type, enum: values } = schema;
   const describesNode = type === "string" && values === undefined && /\b(replica|node)\b/i.test(description);
   if (title !== "a name") return describesNode ? replicasOf(root, data, path) : [];
-  if (section === "faults" && (key === "scale" || key === "deploy")) return systemNames(data);
+  if (section === "faults" && (key === "scale" || key === "deploy" || key === "reshard"))
+    return systemNames(data);
   if (section === "faults" && key === "version") {
     const service = mapIn(data, "services")[String(valueAtPath(data, ["faults", second!, "deploy"]))];
     return [

@@ -1,0 +1,175 @@
+/** The node that stands for a sharded system. See docs/sharding.md. */
+import {
+  cooldownsOf,
+  countdownsOf,
+  isAdaptiveCaller,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
+  reactionsOf,
+  RPC_TIMERS,
+  saturationOf,
+  spentReserveOf,
+  takeResult,
+  untriggeredLayers,
+  type Edge,
+} from "../../rpc/index.ts";
+import {
+  CLIENT_MESSAGES,
+  createProgramEntry,
+  type ClientReply,
+  type ClientRequest,
+  type Context,
+  type NodeDescription,
+  type Program,
+} from "../../runtime/index.ts";
+import { onCommandResult, onMigrationTimer, onReshard, onSaved, restore } from "./migration.ts";
+import {
+  planShards,
+  RESHARD,
+  reshardProblems,
+  shardsSchema,
+  type Reshard,
+  type RouterOptions,
+} from "./options.ts";
+import { onRequest, onResult } from "./requests.ts";
+import { createRouter, type Router, type RouterState } from "./state.ts";
+
+const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptions> = {
+  name: "shard-router",
+  messages: CLIENT_MESSAGES,
+  timers: ["migrate", ...RPC_TIMERS],
+  init: createRouter,
+  onRestart(durable, ctx, options) {
+    const state = createRouter(options, ctx);
+    handle(state, ctx, (router) => restore(router, durable));
+    return state;
+  },
+  onMessage(state, from, message, ctx) {
+    handle(state, ctx, (router) =>
+      message.kind === "Request" ? onRequest(router, from, message) : onResponse(router, from, message),
+    );
+  },
+  onTimer(state, name, ctx, key) {
+    handle(state, ctx, (router) =>
+      name === "migrate" ? onMigrationTimer(router) : onCallTimer(router, name, key),
+    );
+  },
+  disk: { onDisk: (state, _, ctx) => handle(state, ctx, onSaved) },
+  network: {
+    onDisconnect: (state, peer, reason, ctx) =>
+      handle(state, ctx, (router) => onDisconnect(router, peer, reason)),
+  },
+  timing: { ignoresWallClock: true },
+  sharding: {
+    onReshard: (state, change, ctx) => onReshard({ state, rpc: state.rpc, ctx }, change as Reshard),
+  },
+  config: {
+    untriggeredOptions: (state) =>
+      untriggeredLayers(
+        "policy",
+        requestEdges(state).map(({ layers }) => layers),
+      ),
+  },
+  server: { honors: ({ shardKey }) => (shardKey === "tenant" ? ["tenant", "deadline"] : ["deadline"]) },
+  forwarding: {
+    pendingWrites: ({ pending }) => pending.items.flatMap((one) => one?.request ?? []),
+    forwards: ["tenant", "priority", "deadline", "session"],
+    relaysOperations: () => true,
+    isTransparent: () => true,
+  },
+  metrics: {
+    measures: {
+      arrived: { kind: "counter", description: "requests that arrived", whilePaused: "arrivals" },
+      responses: { kind: "counter", description: "requests that received a response" },
+      "keys-moved": { kind: "counter", description: "keys that moved to another shard" },
+      "queue-length": {
+        kind: "gauge",
+        description: "requests waiting for their key to move",
+        role: "backlog",
+        whilePaused: "requests",
+      },
+      "in-flight": { kind: "gauge", description: "requests in flight at shards" },
+    },
+    measure: ({ arrived, responded, moved, held }) => [
+      arrived,
+      responded,
+      moved,
+      held.length,
+      arrived - responded - held.length,
+    ],
+    isSteady: () => true,
+  },
+  recovery: {
+    pendingChange: ({ migration }) => migration && "a resharding is in progress",
+    isAdaptive: (state) => requestEdges(state).some(isAdaptiveCaller),
+    cooldowns: (state, nowUs) => requestEdges(state).flatMap((edge) => cooldownsOf(edge, nowUs)),
+    reactions: (state) => requestEdges(state).flatMap(reactionsOf),
+    countdowns: (state) => requestEdges(state).flatMap(countdownsOf),
+    spentReserve: (state) => requestEdges(state).map(spentReserveOf).find(Boolean),
+    saturation: (state) => requestEdges(state).map(saturationOf),
+  },
+  display: {
+    kind: "load-balancer",
+    describe,
+    notes: ["reshard"],
+    keyEvents: ["reshard"],
+    assumptions: [
+      "A sharded system has one router, which accepts any number of requests and also coordinates resharding.",
+      "Moving a batch of keys costs a shard as much as one write.",
+    ],
+  },
+};
+
+export const entry = createProgramEntry({
+  program: shardRouter,
+  options: shardsSchema as never,
+  calls: ({ systems, policy }: RouterOptions) =>
+    systems.map((system) => ({
+      at: [],
+      system,
+      isShard: true,
+      probability: 1 / systems.length,
+      policy,
+      policyAt: ["policy"],
+    })),
+  metrics: [
+    {
+      name: "keys-moved",
+      kind: "counter",
+      measure: "keys-moved",
+      description:
+        "Keys of a sharded store that a `reshard` fault has moved. Only keys that were written move.",
+    },
+  ],
+  scaling: { reason: "the load of a shard depends on its keys" },
+  repeats: { action: RESHARD, plan: planShards, actionProblems: reshardProblems },
+});
+
+/** Runs a handler, and then handles the calls that have ended. */
+function handle(state: RouterState, ctx: Context, handler: (router: Router) => unknown): void {
+  const router = { state, rpc: state.rpc, ctx };
+  handler(router);
+  for (let result = takeResult(state.rpc); result !== undefined; result = takeResult(state.rpc))
+    if (result.call.edge < state.options.systems.length) onResult(router, result);
+    else onCommandResult(router, result);
+}
+
+function requestEdges({ rpc, options }: RouterState): Edge[] {
+  return rpc.edges.slice(0, options.systems.length);
+}
+
+function describe({ options, layout, migration, routed, moved, held }: RouterState): NodeDescription {
+  return {
+    brief:
+      migration === undefined
+        ? `${layout.count} shards`
+        : `${layout.count} → ${migration.layout.count} shards`,
+    rows: [
+      ["placement", options.by],
+      ["keys moved", String(moved)],
+      ["held requests", String(held.length)],
+      ...options.systems.slice(0, 16).map((name, index) => [name, `${routed[index]} requests`] as const),
+    ],
+  };
+}
