@@ -37,3 +37,7 @@ steps:
     because: Automation can act on a failure before anyone reads an alert. It can also make the failure worse.
   - lesson: services/stuck-rollout
     because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.
+  - lesson: services/hot-shard
+    because: Any replica can serve any request. A shard serves only its own keys, so its load depends on them.
+  - lesson: services/resharding
+    because: A better placement of keys helps only once their data has moved.

@@ -15,6 +15,7 @@ import {
   type DisplayKind,
   type Note,
   type PartitionView,
+  type ShardView,
   type PendingMessage,
   type RecordedEntry,
   type ReplicaSlot,
@@ -728,6 +729,8 @@ export interface NodeFrame {
   readonly queuedFrom?: Readonly<Record<number, number>>;
   /** For a replica of a store, its values. */
   readonly values?: ReplicaValues;
+  /** For a shard router, its shards. */
+  readonly shards?: readonly ShardView[];
   /** For a stream, its partitions. */
   readonly partitions?: readonly PartitionView[];
   /** For a service, its pools and locks. */

@@ -15,6 +15,9 @@ export interface ModelBounds {
 
 /** Returns why the model checker cannot run a scenario, or undefined if it can. */
 export function whyNotCheckable({ document }: Scenario): string | undefined {
+  const router = systemsOf(document).find(({ program }) => program.sharding !== undefined);
+  if (router !== undefined)
+    return `"${router.name!}" has \`shards\`, which the model checker does not support`;
   const managed = systemsOf(document).find(({ settings }) => settings.replicaSet !== undefined);
   return (
     managed && `"${managed.name!}" is a replica set, but the model checker requires a fixed set of nodes`

@@ -347,6 +347,8 @@ export interface NodeDescription extends Partial<Role> {
   readonly log?: readonly LogCell[];
   /** The partitions of a stream. */
   readonly partitions?: readonly PartitionView[];
+  /** The shards behind a router. */
+  readonly shards?: readonly ShardView[];
   /** The pools and locks of a service. */
   readonly resources?: readonly ResourceView[];
   /** Short phrases for the states that stop the node's requests although it is up, such as `Circuit breaker open`. */
@@ -361,6 +363,14 @@ export interface ResourceView {
   /** The total number of connections. Set only for a pool. */
   readonly size?: number;
   readonly waiting: number;
+}
+
+/** A shard, with the number of requests that it has been sent and its part of a sample of the keys. */
+export interface ShardView {
+  readonly name: string;
+  readonly requests: number;
+  /** `rank` orders the sample by key or by hash. `target` is the index of the shard to which a key has yet to move. */
+  readonly keys: readonly { readonly key: string; readonly rank: number; readonly target?: number }[];
 }
 
 /** A partition of a stream: its end offset and the progress of each consumer group. */

@@ -1,5 +1,6 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
 import type { z } from "zod";
+import { groupBy } from "../../base/index.ts";
 import { linkSections } from "../compile/link.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { expandReplicaSets } from "../compile/replica-sets.ts";
@@ -62,8 +63,16 @@ export function validateScenarioData(
     ...checked.problems,
   ];
   return all.length > 0
-    ? { problems: all }
+    ? { problems: sharded.values === written ? all : withoutRepeats(all) }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
+}
+
+/** Removes the copies of a diagnostic that each shard of a system reports. */
+function withoutRepeats(problems: readonly Diagnostic[]): Diagnostic[] {
+  return Array.from(
+    groupBy(problems, ({ path, problem }) => `${path.join()} ${problem}`).values(),
+    ([first]) => first!,
+  );
 }
 
 type Checked = ReturnType<typeof checkNames>;

@@ -253,6 +253,7 @@ class FlowModel {
       this.#omit(`faults[${index}]`, {
         load: "load" in fault && !fault.disabled,
         scale: "scale" in fault && !fault.disabled,
+        reshard: "reshard" in fault && !fault.disabled,
       }),
     );
     const groups = clientGroupsOf(document).map((group) => ({ group, arrivals: this.#arrivalsOf(group) }));

@@ -40,6 +40,19 @@ export function isController({ program }: System): boolean {
   return program.controller !== undefined;
 }
 
+/**
+ * Concatenates the findings about each system. Shards share their settings, so a finding about a shard is included once,
+ * and only if it holds for all shards of that system.
+ */
+export function commonToShards<T>(systems: readonly System[], find: (system: System) => readonly T[]): T[] {
+  return Array.from(groupBy(systems, (system) => system.settings.shardOf ?? system).values()).flatMap(
+    (shards) => {
+      const others = shards.slice(1).map((shard) => JSON.stringify(find(shard)));
+      return find(shards[0]!).filter((one) => others.every((all) => all.includes(JSON.stringify(one))));
+    },
+  );
+}
+
 /** Returns the replicas of a system without the nodes that a replica set reserves for later. */
 export function initialReplicasOf({ replicas, settings: { replicaSet } }: System): readonly string[] {
   return replicaSet === undefined ? replicas : replicas.filter((_, at) => replicaSet.slots[at]!.isInitial);

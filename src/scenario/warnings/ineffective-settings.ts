@@ -9,6 +9,7 @@ import { requestedMetrics } from "../compile/recording.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import {
+  commonToShards,
   isStore,
   systemsBehind,
   tokenReceivers,
@@ -53,19 +54,23 @@ type Change = Extract<FaultEntry, { reconfigure: unknown }>["to"];
 export function ineffectiveSettings(topology: Topology, addsFaults: boolean): string[] {
   const flows = traceFlows(topology);
   const findings: Findings[] = [
-    ...topology.systems.flatMap((system) => systemFindings(system, flows.get(system)!, topology, addsFaults)),
     ...topology.groups.flatMap((group) => clientFindings(group, topology, addsFaults)),
     ...policyFindings(topology, flows),
     ...networkFindings(topology, addsFaults),
     ...reconfigureFindings(topology, flows, addsFaults),
   ];
-  const warnings = findings.flatMap(([parent, reasons]) =>
+  const toWarnings = ([parent, reasons]: Findings): string[] =>
     Object.entries(reasons).flatMap(([option, reason]) => {
       const path = writtenPath(optionPath(parent, option), topology.scenario.written);
       if (reason === false || isNeutral(option, valueAtPath(topology.scenario.written, path))) return [];
       return [`\`${formatPath(path)}\` ${describeReason(reason)}`];
-    }),
-  );
+    });
+  const warnings = [
+    ...commonToShards(topology.systems, (system) =>
+      systemFindings(system, flows.get(system)!, topology, addsFaults).flatMap(toWarnings),
+    ),
+    ...findings.flatMap(toWarnings),
+  ];
   return [
     ...warnings,
     ...topology.systems.flatMap((system) => [

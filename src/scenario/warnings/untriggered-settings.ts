@@ -11,7 +11,7 @@ import {
 } from "../../runtime/index.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
-import { controllerOf, tokenReceivers, type System } from "../topology/systems.ts";
+import { commonToShards, controllerOf, tokenReceivers, type System } from "../topology/systems.ts";
 import { isNeutral, linksOf, optionPath } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
@@ -91,7 +91,7 @@ export function untriggeredSettings(
           ),
         ];
   const settings = [
-    ...topology.systems.flatMap((system) => [
+    ...commonToShards(topology.systems, (system) => [
       ...untriggeredOnAll(system.replicas, system.optionsAt),
       ...untriggeredFailures(system, cluster),
       ...perNodeSettings(system, "nodeOptions", system.settings.nodeOptions),

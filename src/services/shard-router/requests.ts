@@ -22,6 +22,8 @@ import {
 import { tenantOf } from "../tenants.ts";
 import { locate, type Pending, type Router, type RouterState } from "./state.ts";
 
+const SAMPLE_SIZE = 40;
+
 export function onRequest(router: Router, client: NodeId, request: ClientRequest): void {
   const { state, ctx } = router;
   if (isProbe(request)) {
@@ -41,6 +43,7 @@ export function onRequest(router: Router, client: NodeId, request: ClientRequest
     response: undefined,
     wasRerouted: false,
   };
+  if (state.sample.size < SAMPLE_SIZE) state.sample.add(keyOf(state, pending));
   route(router, slabInsert(state.pending, pending));
 }
 
@@ -52,7 +55,7 @@ export function releaseHeld(router: Router): void {
 function route(router: Router, handle: number): void {
   const { state } = router;
   const pending = state.pending.items[handle]!;
-  const shard = currentShard(state, pending);
+  const shard = locate(state, keyOf(state, pending));
   if (shard === undefined) {
     state.held.push(handle);
     return;
@@ -74,8 +77,8 @@ function route(router: Router, handle: number): void {
   }
 }
 
-function currentShard(state: RouterState, { client, request }: Pending): number | undefined {
-  return locate(state, state.options.shardKey === "key" ? request.key : tenantOf(client, request));
+function keyOf({ options }: RouterState, { client, request }: Pending): string {
+  return options.shardKey === "key" ? request.key : tenantOf(client, request);
 }
 
 export function onResult(router: Router, result: CallResult): void {
@@ -90,7 +93,7 @@ export function onResult(router: Router, result: CallResult): void {
   const mayHaveMissed =
     state.options.isStore &&
     isReadOnly(request) &&
-    (pending.generation !== state.generation || currentShard(state, pending) !== pending.shard);
+    (pending.generation !== state.generation || locate(state, keyOf(state, pending)) !== pending.shard);
   if (error === "stale-epoch" || mayHaveMissed) {
     pending.wasRerouted = true;
     state.epoch = Math.max(state.epoch, ctx.monotonicTime());

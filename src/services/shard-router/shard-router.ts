@@ -1,4 +1,5 @@
 /** The node that stands for a sharded system. See docs/sharding.md. */
+import { hashText } from "../../base/index.ts";
 import {
   cooldownsOf,
   countdownsOf,
@@ -17,11 +18,14 @@ import {
 import {
   CLIENT_MESSAGES,
   createProgramEntry,
+  inSequence,
+  scaleDemand,
   type ClientReply,
   type ClientRequest,
   type Context,
   type NodeDescription,
   type Program,
+  type ShardView,
 } from "../../runtime/index.ts";
 import { onCommandResult, onMigrationTimer, onReshard, onSaved, restore } from "./migration.ts";
 import {
@@ -33,7 +37,8 @@ import {
   type RouterOptions,
 } from "./options.ts";
 import { onRequest, onResult } from "./requests.ts";
-import { createRouter, type Router, type RouterState } from "./state.ts";
+import { shardOf, sortKey } from "./placement.ts";
+import { createRouter, locate, type Router, type RouterState } from "./state.ts";
 
 const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptions> = {
   name: "shard-router",
@@ -133,6 +138,13 @@ export const entry = createProgramEntry({
       policy,
       policyAt: ["policy"],
     })),
+  demand({ by, shardKey, count, systems, scatterGather }, request, context) {
+    const isEven = count === 1 || (by === "hash" && shardKey === "key" && context.hasEvenKeys(count));
+    context.omit({ "by (uneven load on the shards)": !isEven, scatterGather });
+    return inSequence(
+      systems.slice(0, count).map((system) => scaleDemand(context.call(system, request), 1 / count)),
+    );
+  },
   metrics: [
     {
       name: "keys-moved",
@@ -159,7 +171,8 @@ function requestEdges({ rpc, options }: RouterState): Edge[] {
   return rpc.edges.slice(0, options.systems.length);
 }
 
-function describe({ options, layout, migration, routed, moved, held }: RouterState): NodeDescription {
+function describe(state: RouterState): NodeDescription {
+  const { options, layout, migration, moved, held } = state;
   return {
     brief:
       migration === undefined
@@ -169,7 +182,30 @@ function describe({ options, layout, migration, routed, moved, held }: RouterSta
       ["placement", options.by],
       ["keys moved", String(moved)],
       ["held requests", String(held.length)],
-      ...options.systems.slice(0, 16).map((name, index) => [name, `${routed[index]} requests`] as const),
     ],
+    shards: shardViews(state),
   };
+}
+
+function shardViews(state: RouterState): ShardView[] {
+  const {
+    options: { by, systems },
+    layout,
+    migration,
+    routed,
+    sample,
+  } = state;
+  const order = by === "range" ? sortKey : hashText;
+  const keys = Array.from(sample)
+    .sort((one, other) => (order(one) < order(other) ? -1 : 1))
+    .map((key, rank) => {
+      const shard = locate(state, key) ?? shardOf(by, layout, key);
+      const target = shardOf(by, migration?.layout ?? layout, key);
+      return { key, rank, shard, ...(target !== shard && { target }) };
+    });
+  return systems.map((name, index) => ({
+    name,
+    requests: routed[index]!,
+    keys: keys.filter(({ shard }) => shard === index),
+  }));
 }

@@ -27,6 +27,8 @@ export interface RouterState {
   epoch: number;
   /** The number of requests that were routed to each shard. */
   readonly routed: number[];
+  /** The first keys that this process has routed, for display. */
+  readonly sample: Set<string>;
   arrived: number;
   responded: number;
   moved: number;
@@ -91,6 +93,7 @@ export function createRouter(options: RouterOptions, ctx: Context): RouterState 
     generation: 0,
     epoch: ctx.monotonicTime(),
     routed: systems.map(() => 0),
+    sample: new Set(),
     arrived: 0,
     responded: 0,
     moved: 0,

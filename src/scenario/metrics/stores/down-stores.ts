@@ -60,7 +60,9 @@ export function unknownIfSkipped(metric: Metric): Metric {
     compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
     whyUnknown: (view) =>
       isUnknown(view)
-        ? "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
+        ? view.cluster.nodes.some(({ program }) => program.sharding !== undefined)
+          ? "it does not follow keys across shards"
+          : "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
         : metric.whyUnknown?.(view),
   };
 }

@@ -479,6 +479,16 @@ export const terms: readonly Term[] = [
     lesson: "services/stuck-rollout",
   },
   {
+    names: ["shard"],
+    description: "One of several independent copies of a system, each of which serves a part of the keys.",
+    lesson: "services/hot-shard",
+  },
+  {
+    names: ["resharding"],
+    description: "Changing which shard serves which keys, and moving their data accordingly.",
+    lesson: "services/resharding",
+  },
+  {
     names: ["raft/election-safety"],
     description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",

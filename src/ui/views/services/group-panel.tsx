@@ -22,6 +22,7 @@ import { CallTables, Resources } from "./data/call-tables.tsx";
 import { CountTable, MAX_ROWS } from "./count-table.tsx";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
+import { ShardMap } from "./shard-map.tsx";
 import { IncidentEvents, IncidentList } from "./incident-list.tsx";
 import { systemAt } from "./data/system-state.ts";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
@@ -63,6 +64,7 @@ export function GroupPanel(): ReactNode {
         <Replicas {...now} group={existing} />
       )}
       {replicaSet !== undefined && <Decisions {...now} group={replicaSet} />}
+      <ShardMap group={group} />
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row, window)} />}
       {["service", "cache", "clients"].includes(group.kind) && <LatencyBreakdownBar {...now} group={group} />}

@@ -1,0 +1,125 @@
+import { describe, expect, it } from "vitest";
+import { whyNotCheckable } from "../../src/experiments/model-check/check-model.ts";
+import { createRun, warningsOf, type RunResult } from "../../src/scenario/index.ts";
+import { shardIndex, shardLabel, shardOf } from "../../src/services/shard-router/placement.ts";
+import { parse } from "../properties/components.ts";
+import type { Data } from "../properties/draw-value.ts";
+
+function scenarioOf(s: Data, more: Data = {}, clients: Data = {}): ReturnType<typeof parse> {
+  const users = { calls: "s", rate: "200/s", keys: 50, policy: { timeout: "1s" }, ...clients };
+  return parse({
+    lightcone: 2,
+    title: "Shards",
+    services: { s },
+    clients: { users },
+    run: { until: "2s" },
+    ...more,
+  });
+}
+
+function metricsOf(...args: Parameters<typeof scenarioOf>): RunResult["metrics"] {
+  const run = createRun(scenarioOf(...args));
+  run.advance();
+  return run.result().metrics;
+}
+
+const STORE = { program: "single-node", nodes: 1 };
+
+describe("placement", () => {
+  it("names shards like spreadsheet columns", () => {
+    expect([0, 25, 26, 701, 702].map(shardLabel)).toEqual(["a", "z", "aa", "zz", "aaa"]);
+    expect(["a", "z", "aa", "zz", "aaa"].map(shardIndex)).toEqual([0, 25, 26, 701, 702]);
+  });
+
+  it("includes the start of a range, and sorts numbers numerically", () => {
+    const ranges = [{ to: "k2" }, { from: "k2", to: "k10" }, { from: "k10", shard: "a" }];
+    const shards = ["k1", "k2", "k9", "k10", "x"].map((key) => shardOf("range", { count: 2, ranges }, key));
+    expect(shards).toEqual([0, 1, 1, 0, 0]);
+  });
+
+  it("moves keys on a ring only to the new shard", () => {
+    const keys = Array.from({ length: 10_000 }, (_, index) => `k${index}`);
+    const place = (count: number): number[] => keys.map((key) => shardOf("consistent-hash", { count }, key));
+    const before = place(10);
+    expect(new Set(place(11).filter((shard, at) => shard !== before[at]))).toEqual(new Set([10]));
+    expect(place(10)).toEqual(before);
+  });
+});
+
+describe("routing", () => {
+  it("sends a tenant to its shard in the directory", () => {
+    const shards = { count: 3, shardKey: "tenant", by: "directory", directory: { acme: "c" } };
+    const metrics = ["requests of s-a", "requests of s-b"];
+    expect(metricsOf({ serviceTime: "1ms", shards }, { metrics }, { tenant: "acme" })).toEqual({
+      "requests of s-a": 0,
+      "requests of s-b": 0,
+    });
+  });
+
+  it("makes a scatter-gather read wait for the slowest shard, and fail with any", () => {
+    const service = (slow: Data): Data => ({
+      concurrency: 100,
+      serviceTime: "1ms",
+      nodeOptions: { "s-c1": slow },
+      shards: { count: 3, scatterGather: "100%" },
+    });
+    const [more, reads] = [{ metrics: ["latency mean", "availability"] }, { mix: { read: 1 } }];
+    // Four messages of 1 ms each.
+    expect(metricsOf(service({ serviceTime: "30ms" }), more, reads)["latency mean"]).toBe(34);
+    expect(metricsOf(service({ errorRate: "100%" }), more, reads)["availability"]).toBe(0);
+  });
+});
+
+describe("resharding", () => {
+  const shards = { count: 1, maxCount: 2, by: "range", ranges: [{}] };
+  const split = { at: "3s", reshard: "s", to: 2, ranges: [{ to: "k11" }, { from: "k11" }], rate: "20/s" };
+  const run = { until: "8s" };
+
+  it("moves exactly the keys of the new range, at the given rate", () => {
+    const metrics = ["keys-moved", "keys-moved from 3s to 4s"];
+    expect(metricsOf({ ...STORE, shards }, { faults: [split], run, metrics })).toEqual({
+      "keys-moved": 40,
+      "keys-moved from 3s to 4s": 20,
+    });
+  });
+
+  it("resumes after a crash of the router", () => {
+    const faults = [split, { at: "3.55s", crash: "s", for: "1s" }];
+    expect(metricsOf({ ...STORE, shards }, { faults, run, metrics: ["keys-moved"] })).toEqual({
+      "keys-moved": 40,
+    });
+  });
+});
+
+describe("validation", () => {
+  const ranged = (...ranges: Data[]): Data => ({ shards: { count: 2, by: "range", ranges } });
+  const reshard = (more: Data = {}): Data => ({ faults: [{ at: "1s", reshard: "s", to: 1, ...more }] });
+
+  it.each<[Data, Data, RegExp]>([
+    [ranged({ to: "k5" }, { from: "k7" }), {}, /gap: no range has the keys from k5 to k7/],
+    [ranged({ to: "k10" }, { from: "k7" }), {}, /overlap: this range starts at k7/],
+    [ranged({ from: "k1", to: "k5" }, { from: "k5" }), {}, /gap: .* before k1/],
+    [ranged({ to: "k5" }, { from: "k5", to: "k9" }), {}, /gap: .* from k9 on/],
+    [ranged({}), {}, /each of the 2 shards requires a range/],
+    [ranged({ to: "k5" }, { from: "k5" }), reshard(), /`by: range` requires `ranges`/],
+    [{ shards: { count: 2, by: "directory", directory: { k1: "c" } } }, {}, /no shard c/],
+    [{ shards: { count: 2 } }, reshard({ to: 3 }), /`shards.maxCount` of 2/],
+    [{ shards: { count: 2 } }, reshard({ rate: "1/s" }), /`rate` requires a store/],
+    [{ program: "quorum", shards: { count: 2 } }, reshard(), /cannot move its keys/],
+    [{ ...STORE, shards: { count: 2, shardKey: "tenant" } }, {}, /must be sharded by key/],
+    [{ replicas: 1_000, shards: { count: 1_000 } }, {}, /the limit is 30000/],
+  ])("rejects %j %j", (system, more, error) => {
+    expect(() => scenarioOf(system, more)).toThrow(error);
+  });
+
+  it("warns about a setting only if it has no effect on any shard", () => {
+    const store = { ...STORE, disk: { flushInterval: "1s" }, shards: { count: 2 } };
+    const warnings = (faults: Data[]): string => warningsOf(scenarioOf(store, { faults })).join();
+    expect(warnings([])).toContain("flushInterval");
+    expect(warnings([{ at: "1s", crash: "s-b", for: "100ms" }])).not.toContain("flushInterval");
+  });
+
+  it("refuses model checking", () => {
+    expect(whyNotCheckable(scenarioOf({ ...STORE, shards: { count: 2 } }))).toContain("`shards`");
+  });
+});
