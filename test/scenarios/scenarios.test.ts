@@ -247,7 +247,8 @@ describe("known-bad variants", () => {
 
   it("cover every injectable bug of every protocol", () => {
     const shown = bad.map((file) => {
-      const { program, options } = scenarios.get(file)!.document.cluster as ProgramChoice;
+      const { cluster, services = {} } = scenarios.get(file)!.document;
+      const { program, options } = (cluster ?? Object.values(services)[0]) as ProgramChoice;
       return `${program} ${JSON.stringify(options["bug"])}`;
     });
     const known = Object.entries(programs).flatMap(([name, { options }]) =>

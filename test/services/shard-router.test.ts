@@ -56,6 +56,19 @@ describe("routing", () => {
     });
   });
 
+  it("diagnoses a hot shard from its own share of the load", () => {
+    const shards = { count: 2, by: "range", ranges: [{ to: "k41" }, { from: "k41" }] };
+    const hot = createRun(
+      scenarioOf({ serviceTime: "10ms", maxInFlight: 10, shards }, { run: { until: "10s" } }),
+    );
+    hot.advance();
+    const { headline, detail } = hot.result().diagnosis!;
+    expect(headline).toContain("exceeds the capacity of s-a");
+    // It has 40 of the 50 keys, and so 160 of the 200 requests per second.
+    expect(detail).toMatch(/\b1[56]\d req\/s/);
+    expect(detail).not.toContain("load balancer");
+  });
+
   it("makes a scatter-gather read wait for the slowest shard, and fail with any", () => {
     const service = (slow: Data): Data => ({
       concurrency: 100,
@@ -81,6 +94,15 @@ describe("resharding", () => {
       "keys-moved": 40,
       "keys-moved from 3s to 4s": 20,
     });
+  });
+
+  it.each(["hash", "consistent-hash"])("stays linearizable from 10 to 11 shards by %s", (by) => {
+    const store = { ...STORE, shards: { count: 10, maxCount: 11, by } };
+    const growth = createRun(
+      scenarioOf(store, { faults: [{ at: "1s", reshard: "s", to: 11, rate: "100/s" }] }),
+    );
+    growth.advance();
+    expect(growth.result().checks).toMatchObject([{ name: "linearizable", verdict: "valid" }]);
   });
 
   it("resumes after a crash of the router", () => {

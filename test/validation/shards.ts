@@ -4,7 +4,8 @@ import { openLoopClients, percentageOf, toPublished, type Row } from "./queues.t
 
 const KEYS = 10_000;
 
-/** Writes almost all keys, and then adds an eleventh shard under load. A key is missed with a probability of e^-7. */
+/** Writes almost all keys, and then adds an eleventh shard under load. A key is missed with a probability of e^-7.
+ * test/services/shard-router.test.ts checks that such a history is linearizable. */
 function growth(by: string, percent: number, points: number): Row {
   return {
     what: `keys moved from 10 to 11 shards, ${by}`,
@@ -12,9 +13,8 @@ function growth(by: string, percent: number, points: number): Row {
     services: `s: { program: single-node, nodes: 1, shards: { count: 10, maxCount: 11, by: ${by} } }`,
     clients: `people: { calls: s, rate: 1000/s, keys: ${KEYS}, mix: { write: 100 }, policy: {} }`,
     faults: "{ at: 70s, reshard: s, to: 11, rate: 10000/s }",
-    checks: "linearizable",
-    record: "full",
-    runs: 2,
+    checks: "",
+    runs: 4,
     until: "75s",
     figures: [{ metric: "keys-moved", expected: percent, within: `${points}`, scale: 100 / KEYS }],
   };
@@ -26,8 +26,8 @@ function skew(what: string, shards: string, shard: string, percent: number): Row
     source: "Zipf 0.99",
     services: `s: { concurrency: 100, serviceTime: 0, shards: { ${shards} } }`,
     clients: openLoopClients("1000/s", `keys: ${KEYS}, keyDistribution: zipf(0.99), policy: {}`),
-    runs: 10,
-    until: "20s",
+    runs: 20,
+    until: "10s",
     figures: [percentageOf(`requests of s-${shard}`, "operations-ok", percent, 0.4)],
   };
 }

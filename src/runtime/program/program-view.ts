@@ -183,7 +183,15 @@ export interface QueueModel {
   };
 }
 
-export type DisplayKind = "service" | "load-balancer" | "cache" | "queue" | "stream" | "store" | "controller";
+export type DisplayKind =
+  | "service"
+  | "load-balancer"
+  | "cache"
+  | "queue"
+  | "stream"
+  | "store"
+  | "controller"
+  | "router";
 
 /**
  * A value that is sampled over time. Its `kind` is one of:

@@ -12,7 +12,7 @@ import type { Operation } from "../../history/index.ts";
 import { entrySystemLookup, plainKeys } from "./store-histories.ts";
 import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
 import { reachedByEveryWrite, writtenStores } from "../topology/call-graph.ts";
-import { entrySystemsOf, reachableStores } from "../topology/stores.ts";
+import { callsOf, entrySystemsOf, reachableStores } from "../topology/stores.ts";
 
 /** The progress of the clients' updates toward one store. Updates are identified by `Operation.index`. */
 export interface StoreTrace {
@@ -92,6 +92,9 @@ export function traceUpdates(
     notes.filter(({ kind }) => kind === "skipped-call"),
     ({ text }) => text,
   );
+  const shards = new Set<string | undefined>(
+    cluster.nodes.flatMap((node) => (node.program.sharding ? callsOf(node).map(({ system }) => system) : [])),
+  );
   return stores.map(({ store, received, fronts }) => {
     const { group } = store.spec;
     const required = fronts.filter((entrySystem) => reachedByEveryWrite(entrySystem, cluster).has(store));
@@ -99,7 +102,13 @@ export function traceUpdates(
     const isReceivedOrPending = (id: number): boolean => received.has(id) || pending.has(id);
     return {
       store,
-      updates: operations.filter((one) => isUpdate(one) && fronts.includes(entrySystemOf(one))),
+      // An update that a shard has not received may belong to another one.
+      updates: operations.filter(
+        (one) =>
+          isUpdate(one) &&
+          fronts.includes(entrySystemOf(one)) &&
+          (!shards.has(group) || received.has(one.index)),
+      ),
       isRequired: required.length > 0,
       mustReceive: (update) => required.includes(entrySystemOf(update)),
       received,

@@ -12,6 +12,17 @@ export function describeSection(name: string, schema: JsonSchema, required: bool
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
+/** Renders the reference table for the `shards` key of a system. */
+export function describeShards({ properties = {}, required = [] }: JsonSchema): string[] {
+  const { policy } = properties;
+  const form = {
+    required,
+    properties: { ...properties, policy: { description: policy!.description!, title: "a policy" } },
+  };
+  const intro = "Any entry of `services` can have `shards`. See [Sharding](sharding.md).";
+  return ["## Shards", "", intro, "", ...describeKeys("shards", form, Object.keys(properties))];
+}
+
 /** Renders the reference table for a step. Does not expand the keys of `policy`, which have their own table. */
 export function describeStep({ properties = {} }: JsonSchema): string[] {
   const { policy, ...others } = properties;

@@ -3,12 +3,12 @@ import { describeChecks } from "./describe-checks.ts";
 import { claimFunctions } from "../claims/functions.ts";
 import { ENGINE } from "../engine.ts";
 import { SERIES } from "../figure/series.ts";
-import { documentJsonSchema } from "./json-schema.ts";
+import { documentJsonSchema, schemasAt } from "./json-schema.ts";
 import { allMetrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { nameable } from "./scenario-schema.ts";
 import { programs } from "../programs.ts";
-import { code, describeSection, describeStep, table } from "./reference-tables.ts";
+import { code, describeSection, describeShards, describeStep, table } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
 import { FAILURES, failureOf, matchesFailure } from "../../rpc/index.ts";
 import { ERRORS, type ErrorCode, type Program } from "../../runtime/index.ts";
@@ -65,6 +65,7 @@ export function scenarioReference(): string {
     ...head(),
     ...sectionsPart(),
     ...describeStep(documentJsonSchema().$defs!["step"]!),
+    ...describeShards(schemasAt(["services", "db", "shards"], { services: { db: {} } })[0]!),
     ...errorsPart(),
     ...clientsPart(),
     ...settingsPart(),

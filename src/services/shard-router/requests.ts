@@ -31,6 +31,7 @@ export function onRequest(router: Router, client: NodeId, request: ClientRequest
     return;
   }
   if (isLoad(request)) state.arrived++;
+  if (isRetry(request)) state.repeated++;
   const { scatterGather } = state.options;
   const pending: Pending = {
     client,

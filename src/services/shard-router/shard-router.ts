@@ -86,6 +86,11 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
   metrics: {
     measures: {
       arrived: { kind: "counter", description: "requests that arrived", whilePaused: "arrivals" },
+      "arrived-retries": {
+        kind: "counter",
+        description: "arrivals that were retries",
+        whilePaused: "retries",
+      },
       responses: { kind: "counter", description: "requests that received a response" },
       "keys-moved": { kind: "counter", description: "keys that moved to another shard" },
       "queue-length": {
@@ -96,8 +101,9 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
       },
       "in-flight": { kind: "gauge", description: "requests in flight at shards" },
     },
-    measure: ({ arrived, responded, moved, held }) => [
+    measure: ({ arrived, repeated, responded, moved, held }) => [
       arrived,
+      repeated,
       responded,
       moved,
       held.length,
@@ -115,7 +121,7 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
     saturation: (state) => requestEdges(state).map(saturationOf),
   },
   display: {
-    kind: "load-balancer",
+    kind: "router",
     describe,
     notes: ["reshard"],
     keyEvents: ["reshard"],

@@ -30,6 +30,7 @@ export interface RouterState {
   /** The first keys that this process has routed, for display. */
   readonly sample: Set<string>;
   arrived: number;
+  repeated: number;
   responded: number;
   moved: number;
 }
@@ -95,6 +96,7 @@ export function createRouter(options: RouterOptions, ctx: Context): RouterState 
     routed: systems.map(() => 0),
     sample: new Set(),
     arrived: 0,
+    repeated: 0,
     responded: 0,
     moved: 0,
   };

@@ -245,7 +245,9 @@ export class RunLoad {
       ({ nodes }) => this.#info.nodes[nodes[0]!]!,
     );
     if (!senders.some(({ isHedging }) => isHedging)) return "retries";
-    const origins = senders.filter(({ displayKind }) => displayKind !== "load-balancer");
+    const origins = senders.filter(
+      ({ displayKind }) => displayKind !== "load-balancer" && displayKind !== "router",
+    );
     return origins.every(({ policy }) => policy?.maxAttempts === 1) ? "hedges" : "retries and hedges";
   }
 

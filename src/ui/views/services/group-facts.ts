@@ -40,6 +40,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
     "waiting for CPU, or paused": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
     "waiting for a connection, or paused": kind === "load-balancer" ? waiting : 0,
+    "waiting for a key to move, or paused": kind === "router" ? waiting : 0,
     "CPU run queue length": gauge("run-queue-length"),
     "bulkhead queue length": gauge("bulkhead-queue-length"),
   };
@@ -50,7 +51,7 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
 
 function ownFacts(load: RunLoad, group: CallGroup, row: number, window?: RateWindow): readonly SampledFact[] {
   const { name, kind } = group;
-  if (kind === "store" || kind === "controller") return [];
+  if (kind === "store" || kind === "controller" || kind === "router") return [];
   if (kind === "cache") return cacheFacts(cacheLoad(load, group, row, window));
   if (kind === "queue") return queueFacts(queueLoad(load, group, row, window));
   if (kind === "stream") return streamFacts(streamLoad(load, group, row, window));

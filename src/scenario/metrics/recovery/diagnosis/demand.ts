@@ -239,6 +239,11 @@ interface Source {
   readonly scale: Scale;
 }
 
+/** Returns whether a component passes its callers' retries on as retries. */
+function isRelay({ kind }: Component): boolean {
+  return kind === "load-balancer" || kind === "router";
+}
+
 const UNSCALED: Scale = { offered: 1, repeaters: [] };
 
 /** Follows all routes from a bottleneck back to the clients. Its methods return undefined rather than guess. */
@@ -272,7 +277,7 @@ class Routes {
     if (sources === undefined) return undefined;
     if (sources.length === 0) return UNSCALED;
     // A load balancer passes its callers' retries on as retries, so they are counted once, at the backend.
-    const isCounted = callee.kind !== "load-balancer" || callee === this.#path.at(-1);
+    const isCounted = !isRelay(callee) || callee === this.#path.at(-1);
     const repeated = sum(sources.map((one) => one.weight * one.retried));
     const repeaters = [
       ...sources.flatMap(({ weight, scale }) =>
@@ -324,7 +329,7 @@ class Routes {
     const weight = Math.min(1, ratio(attempts, arrivals ?? 0));
     const repeats =
       retried === undefined
-        ? mean(systems.map((one) => (one.kind === "load-balancer" ? (retriedAt(one, window) ?? 0) : 0)))
+        ? mean(systems.map((one) => (isRelay(one) ? (retriedAt(one, window) ?? 0) : 0)))
         : Math.min(1, ratio(Math.max(0, retried - weight * resent), 1 - weight));
     const scales = systems.flatMap((one) => this.#scaleFrom(one) ?? []);
     if (scales.length < systems.length) return undefined;
@@ -489,7 +494,7 @@ export function calleesAround({ path, kind }: Limit): Component[] {
 /** Returns the callers that repeat requests to `calleesAround`, the one with the most repeats first. */
 export function repeatersAround(limit: Limit, window: LoadWindow): Repeater[] {
   const all = calleesAround(limit)
-    .filter((one) => one === limit.path.at(-1) || one.kind !== "load-balancer")
+    .filter((one) => one === limit.path.at(-1) || !isRelay(one))
     .flatMap((callee) =>
       repeatsInto(callee, window, retriedAt(callee, window) ?? 0)
         .filter(({ fraction }) => fraction >= MARGIN)
@@ -510,8 +515,7 @@ export function repeatersAround(limit: Limit, window: LoadWindow): Repeater[] {
  * @param fraction - The fraction of the arrivals that are repeats.
  */
 function repeatsInto(callee: Component, window: LoadWindow, fraction: number): Repeater[] {
-  const isBalancer = ({ kind }: Component): boolean => kind === "load-balancer";
-  const entries = Array.from(reachable([callee], (one) => one.callers.filter(isBalancer)));
+  const entries = Array.from(reachable([callee], (one) => one.callers.filter(isRelay)));
   const callers = Array.from(new Set(entries.flatMap((one) => one.callers)));
   const isAnswered = ({ nodes }: Component): boolean => window.rate(nodes, "timely", "late") > 0;
   // If more requests are sent than arrive, a caller that receives no response is cut off.
