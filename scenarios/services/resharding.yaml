@@ -14,7 +14,7 @@ clients:
 faults:
   - { at: 3s, reshard: db, to: 4, rate: 20/s }
   - { at: 3.2s, crash: db-b.leader, for: 1s }
-run: { until: 12s }
+run: { until: 8s }
 params:
   by: { path: services.db.shards.by, choices: [consistent-hash, hash], label: placement }
 metrics: [keys-moved, availability from 1s]

@@ -62,7 +62,7 @@ describe("routing", () => {
       scenarioOf({ serviceTime: "10ms", maxInFlight: 10, shards }, { run: { until: "10s" } }),
     );
     hot.advance();
-    const { headline, detail } = hot.result().diagnosis!;
+    const { headline, detail } = hot.result({ diagnoses: true }).diagnosis!;
     expect(headline).toContain("exceeds the capacity of s-a");
     // It has 40 of the 50 keys, and so 160 of the 200 requests per second.
     expect(detail).toMatch(/\b1[56]\d req\/s/);

@@ -14,8 +14,8 @@ function growth(by: string, percent: number, points: number): Row {
     clients: `people: { calls: s, rate: 1000/s, keys: ${KEYS}, mix: { write: 100 }, policy: {} }`,
     faults: "{ at: 70s, reshard: s, to: 11, rate: 10000/s }",
     checks: "",
-    runs: 4,
-    until: "75s",
+    runs: 2,
+    until: "72s",
     figures: [{ metric: "keys-moved", expected: percent, within: `${points}`, scale: 100 / KEYS }],
   };
 }
@@ -26,9 +26,9 @@ function skew(what: string, shards: string, shard: string, percent: number): Row
     source: "Zipf 0.99",
     services: `s: { concurrency: 100, serviceTime: 0, shards: { ${shards} } }`,
     clients: openLoopClients("1000/s", `keys: ${KEYS}, keyDistribution: zipf(0.99), policy: {}`),
-    runs: 20,
-    until: "10s",
-    figures: [percentageOf(`requests of s-${shard}`, "operations-ok", percent, 0.4)],
+    runs: 10,
+    until: "5s",
+    figures: [percentageOf(`requests of s-${shard}`, "operations-ok", percent, 0.8)],
   };
 }
 

@@ -545,9 +545,9 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
   };
   const counted = [
     ...(clients.length === 0 ? [] : [ofClients()]),
-    ...origins.filter(isBalancer).map((one) => ofSystem(one, window.rate(one.nodes, "retried"))),
+    ...origins.filter(isRelay).map((one) => ofSystem(one, window.rate(one.nodes, "retried"))),
   ];
-  const systems = origins.filter((one) => one.kind !== "clients" && !isBalancer(one) && !isIdle(one, window));
+  const systems = origins.filter((one) => one.kind !== "clients" && !isRelay(one) && !isIdle(one, window));
   const allowed = systems.filter((one) => kindsOf(one, entries).length > 0);
   // A `reconfigure` fault can have given a system another policy.
   const others = allowed.length > 0 ? allowed : systems;
