@@ -64,7 +64,12 @@ describe("a session", () => {
 
   it("lists all programs in the error for an unknown one", async () => {
     expect(await newSession().open(source("chian"))).toMatchObject({
-      error: [{ nearest: "chain", accepted: Object.keys({ ...protocols, ...services }) }],
+      error: [
+        {
+          nearest: "chain",
+          accepted: Object.keys({ ...protocols, ...services }).filter((name) => name !== "shard-router"),
+        },
+      ],
     });
   });
 

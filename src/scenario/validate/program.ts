@@ -2,6 +2,7 @@ import type { Program } from "../../runtime/index.ts";
 import { nodesNamedBy } from "../compile/fault-plan.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import { nameable } from "../schema/scenario-schema.ts";
 import { programs } from "../programs.ts";
 import { systemsSelectedBy, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
@@ -39,7 +40,9 @@ function checkReplicas({ program: { name, replication }, replicas, nodesAt }: Sy
 /** Checks that the program serves clients. `clientGroupPath` is where the error is reported. */
 function checkServesClients({ program }: System, clientGroupPath: Diagnostic["path"]): Diagnostic[] {
   if (programServesClients(program)) return [];
-  const accepted = Object.keys(programs).filter((name) => programServesClients(programs[name]!.program));
+  const accepted = nameable(programs).flatMap(([name, { program }]) =>
+    programServesClients(program) ? name : [],
+  );
   const problem = `the program "${program.name}" does not serve clients, so it cannot have a workload`;
   return [
     { path: clientGroupPath, atKey: true, problem, accepted: accepted.map((name) => `program: ${name}`) },
