@@ -40,8 +40,8 @@ function checkReplicas({ program: { name, replication }, replicas, nodesAt }: Sy
 /** Checks that the program serves clients. `clientGroupPath` is where the error is reported. */
 function checkServesClients({ program }: System, clientGroupPath: Diagnostic["path"]): Diagnostic[] {
   if (programServesClients(program)) return [];
-  const accepted = nameable(programs).flatMap(([name, { program }]) =>
-    programServesClients(program) ? name : [],
+  const accepted = nameable(programs).flatMap(([name, entry]) =>
+    programServesClients(entry.program) ? name : [],
   );
   const problem = `the program "${program.name}" does not serve clients, so it cannot have a workload`;
   return [
