@@ -39,3 +39,7 @@ steps:
     because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.
   - lesson: services/dns-failover
     because: A controller can replace a server in seconds. Its callers learn of the change only when their cached answers expire.
+  - lesson: services/hot-shard
+    because: Any replica can serve any request. A shard serves only its own keys, so its load depends on them.
+  - lesson: services/resharding
+    because: A better placement of keys helps only once their data has moved.

@@ -3,6 +3,9 @@ import type { ProgramRegistry } from "../runtime/index.ts";
 /** The program that a system under `services` runs if the scenario omits its `program` key. */
 export const DEFAULT_PROGRAM = "service";
 
+/** The program that stands for a system with `shards`. A scenario does not name it; see `ProgramEntry.repeats`. */
+export const ROUTER_PROGRAM = "shard-router";
+
 /** The service programs, by the value of `program` in a scenario. */
 export const services: ProgramRegistry = {
   "load-balancer": () => import("./load-balancer/load-balancer.ts"),
@@ -10,5 +13,6 @@ export const services: ProgramRegistry = {
   queue: () => import("./queue/queue.ts"),
   registry: () => import("./discovery/registry.ts"),
   service: () => import("./service/service.ts"),
+  "shard-router": () => import("./shard-router/shard-router.ts"),
   stream: () => import("./stream/stream.ts"),
 };

@@ -13,6 +13,7 @@ import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
 import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
+import { shards } from "./shards.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
 import { formatFigureValue, tableHead, tableRow } from "./table.ts";
@@ -33,6 +34,7 @@ const experiments = [
   ...endpoints,
   ...replicaSets,
   ...discovery,
+  ...shards,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

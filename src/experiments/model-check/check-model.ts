@@ -17,6 +17,9 @@ export interface ModelBounds {
 export function whyNotCheckable({ document }: Scenario): string | undefined {
   if (document.controllers !== undefined)
     return "the rules under `controllers` depend on time, but the model checker has none";
+  const router = systemsOf(document).find(({ program }) => program.sharding !== undefined);
+  if (router !== undefined)
+    return `"${router.name!}" has \`shards\`, which the model checker does not support`;
   const managed = systemsOf(document).find(({ settings }) => settings.replicaSet !== undefined);
   return (
     managed && `"${managed.name!}" is a replica set, but the model checker requires a fixed set of nodes`

@@ -1,9 +1,11 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
 import type { z } from "zod";
+import { groupBy } from "../../base/index.ts";
 import { linkSections } from "../compile/link.ts";
 import { expandRegions } from "../compile/regions.ts";
 import { expandReplicaSets } from "../compile/replica-sets.ts";
 import { expandRules } from "../compile/rules.ts";
+import { expandShards } from "../compile/shards.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { schemasAt } from "../schema/json-schema.ts";
@@ -46,7 +48,8 @@ export function validateScenarioData(
   parseSection: SectionParser = (_, schema, data) => schema.safeParse(data),
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
-  const managed = expandReplicaSets(written);
+  const sharded = expandShards(written);
+  const managed = expandReplicaSets(sharded.values);
   const ruled = expandRules(managed.values);
   const linked = linkSections(ruled.values, yaml.data);
   const values = expandRegions(linked.values);
@@ -54,10 +57,24 @@ export function validateScenarioData(
   const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;
   const named = isRemeasured ? { ...values, pair: undefined } : values;
   const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
-  const all = [...problems, ...managed.problems, ...ruled.problems, ...linked.problems, ...checked.problems];
+  const all = [
+    ...problems,
+    ...sharded.problems,
+    ...managed.problems, ...ruled.problems,
+    ...linked.problems,
+    ...checked.problems,
+  ];
   return all.length > 0
-    ? { problems: all }
+    ? { problems: sharded.values === written ? all : withoutRepeats(all) }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
+}
+
+/** Removes the copies of a diagnostic that each shard of a system reports. */
+function withoutRepeats(problems: readonly Diagnostic[]): Diagnostic[] {
+  return Array.from(
+    groupBy(problems, ({ path, problem }) => `${path.join()} ${problem}`).values(),
+    ([first]) => first!,
+  );
 }
 
 type Checked = ReturnType<typeof checkNames>;

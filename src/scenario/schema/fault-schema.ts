@@ -13,6 +13,7 @@ import {
 } from "../../runtime/index.ts";
 import type { ACTIONS } from "../../controllers/index.ts";
 import { callPolicy, recordsSchema, rateLimitSchema } from "../../rpc/index.ts";
+import type { RESHARD } from "../../services/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
 /** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
@@ -336,7 +337,8 @@ const faultForms = (known: typeof workloads) => ({
 });
 
 type ActionForm<Shape extends z.ZodRawShape> = z.ZodObject<typeof timingFields & Shape, z.core.$strict>;
-type ActionForms = { [kind in keyof typeof ACTIONS]: ActionForm<(typeof ACTIONS)[kind]> };
+type Actions = typeof ACTIONS & { reshard: typeof RESHARD };
+type ActionForms = { [kind in keyof Actions]: ActionForm<Actions[kind]> };
 
 /** The kinds of fault that need an exact message, event or time, so that a rule cannot use them. */
 const SCHEDULED_ONLY = [

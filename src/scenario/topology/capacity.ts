@@ -254,6 +254,7 @@ class FlowModel {
       this.#omit(`faults[${index}]`, {
         load: "load" in fault && !fault.disabled,
         scale: "scale" in fault && !fault.disabled,
+        reshard: "reshard" in fault && !fault.disabled,
       }),
     );
     this.#omit("controllers", document.controllers ?? {});

@@ -26,6 +26,10 @@ export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]> & {
   readonly managedBy?: unknown;
   /** Set if the service has a controller. `nodes` then lists all reserved nodes. */
   readonly replicaSet?: ReplicaSetPlan;
+  /** The `shards` key of a system, until it is expanded. */
+  readonly shards?: unknown;
+  /** For a shard, the name of the system that defines it. */
+  readonly shardOf?: string;
 };
 
 /** Returns the name of the system that manages the replicas of a service. */
@@ -36,6 +40,19 @@ export function controllerOf(service: string): string {
 /** Returns whether a system is a rule or the implicit controller of a replica set. */
 export function isController({ program }: System): boolean {
   return program.display.kind === "controller";
+}
+
+/**
+ * Concatenates the findings about each system. Shards share their settings, so a finding about a shard is included once,
+ * and only if it holds for all shards of that system.
+ */
+export function commonToShards<T>(systems: readonly System[], find: (system: System) => readonly T[]): T[] {
+  return Array.from(groupBy(systems, (system) => system.settings.shardOf ?? system).values()).flatMap(
+    (shards) => {
+      const others = shards.slice(1).map((shard) => JSON.stringify(find(shard)));
+      return find(shards[0]!).filter((one) => others.every((all) => all.includes(JSON.stringify(one))));
+    },
+  );
 }
 
 /** Returns the replicas of a system without the nodes that a replica set reserves for later. */
@@ -104,14 +121,15 @@ export function systemsOf(document: TopologySections): readonly System[] {
   return systems;
 }
 
-function findSystems({ cluster, services = {} }: TopologySections): readonly System[] {
+function findSystems({ cluster, services: written }: TopologySections): readonly System[] {
+  const services: Readonly<Record<string, ClusterSettings>> = written ?? {};
   const shorthand = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
   return [
     ...shorthand,
     ...Object.keys(services).map((name) =>
       toSystem(
         name,
-        [services[name]!.program === RULE_PROGRAM ? "controllers" : "services", name],
+        [services[name]!.program === RULE_PROGRAM ? "controllers" : "services", services[name]!.shardOf ?? name],
         services[name]!,
       ),
     ),
@@ -176,7 +194,7 @@ function toSystem(name: string | undefined, path: Path, settings: ClusterSetting
     name,
     path,
     nodesAt: [...path, isFlat ? "replicas" : "nodes"],
-    optionsAt: isFlat ? path : [...path, "options"],
+    optionsAt: isFlat ? path : [...path, entry.repeats === undefined ? "options" : "shards"],
     settings,
     program: entry.program,
     replicas,
