@@ -3,15 +3,14 @@
  * status and the metrics of the pods. See docs/replica-sets.md.
  */
 import { readFileSync } from "node:fs";
-import { expect, it } from "vitest";
-import { createHistory, decide, recommend } from "../../src/controllers/replica-set/autoscaler.ts";
-import { replicaSetSchema } from "../../src/controllers/replica-set/options.ts";
+import { afterEach, expect, it, vi } from "vitest";
 import type { ControllerState } from "../../src/controllers/replica-set/state.ts";
-import type { Fault } from "../../src/runtime/index.ts";
+import type { Fault, NodeId } from "../../src/runtime/index.ts";
+import { Control } from "../../src/runtime/node/control.ts";
 import { toFault } from "../../src/scenario/compile/fault-plan.ts";
 import { createRun } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
-import { textOf } from "./scenario.ts";
+import { simulate, textOf } from "./scenario.ts";
 
 function read<T>(name: string): T[] {
   const lines = readFileSync(`test/controllers/fixtures/${name}.ndjson`, "utf8").trim().split("\n");
@@ -72,23 +71,50 @@ it.each(rollouts)("reproduces the rollout $name", ({ replicas, maxSurge, maxUnav
 interface Decision {
   readonly target: number;
   /** The number of pods, their state, and their CPU utilization in percent. */
-  readonly pods: readonly (readonly [count: number, state: string, value: number | null])[];
+  readonly pods: readonly (readonly [count: number, state: keyof typeof CREATED, value: number | null])[];
   readonly replicas: number;
 }
+
+/** Replaces the CPU counters of the replicas, as the script of the recording did. Null reports no sample. */
+function reportCpu(percentOf: (node: NodeId) => number | null): void {
+  const counters = new Map<NodeId, number[]>();
+  vi.spyOn(Control.prototype, "measure").mockImplementation((node, names) => {
+    if (names[0] !== "busy-core-time") return [0];
+    const [[busyUs = 0, availableUs = 0], percent] = [counters.get(node) ?? [], percentOf(node)];
+    if (percent !== null) counters.set(node, [busyUs + Math.round(percent * 10), availableUs + 1000]);
+    return counters.get(node) ?? [0, 0];
+  });
+}
+
+afterEach(() => void vi.restoreAllMocks());
+
+const NO_LIMITS =
+  "{ scaleUp: { policies: [{ type: replicas, value: 100, period: 15s }] }, scaleDown: { stabilizationWindow: 0 } }";
+/** The time at which a pod in each state is created, in seconds. The autoscaler decides at 600 s. */
+const CREATED = { ready: 0, "unready-old": 0, "never-ready": 1, "unready-young": 500, pending: 590 };
 
 it.each(cases.filter((one) => "pods" in one))(
   "reproduces the autoscaler decision %#",
   ({ target, pods, replicas }) => {
-    const readings = pods.flatMap(([count, state, value]) =>
-      Array.from({ length: count }, () => ({
-        value: value ?? undefined,
-        isPending: state === "pending",
-        isReady: state === "ready",
-        wasEverReady: state !== "never-ready" && state !== "pending",
-        isYoung: state === "unready-young",
-      })),
-    );
-    expect(recommend({ target }, readings, readings.length)?.replicas).toBe(replicas);
+    const all = pods
+      .flatMap(([count, state, value]) => Array.from({ length: count }, () => ({ state, value })))
+      .sort((a, b) => CREATED[a.state] - CREATED[b.state]);
+    const faults = all.flatMap(({ state }, index) => {
+      const [at, pod] = [CREATED[state], `shop${index + 1}`];
+      const gate = (command: string, delay: number): string =>
+        `{ at: ${at + delay}s, admin: shop-controller, command: ${command}, target: ${pod} }`;
+      return [
+        ...(at > 0 ? [`{ at: ${at}s, scale: shop, to: ${index + 1} }`] : []),
+        ...(state === "unready-young" ? [gate("ready", 30)] : []),
+        ...(state.startsWith("unready") ? [gate("unready", 40)] : []),
+      ];
+    });
+    const initial = all.filter(({ state }) => CREATED[state] === 0).length;
+    const shop = `replicas: ${initial}, maxReplicas: 40, startupTime: 20s, readinessGate: true, autoscale: { target: ${target}%, interval: 600s, behavior: ${NO_LIMITS} }`;
+    reportCpu((node) => all[node]!.value);
+    const { notes } = simulate({ shop, faults: faults.join(", "), until: "601s" });
+    expect(notes("desired-replicas").findLast(({ at }) => at < 600)!.value).toBe(all.length);
+    expect(notes("desired-replicas").at(-1)!.value).toBe(replicas);
   },
 );
 
@@ -123,20 +149,16 @@ it.each(cases.filter((one) => "load" in one))("reproduces the autoscaler trace %
     })),
   });
   const behavior = { scaleUp: rulesOf(trace.behavior.scaleUp), scaleDown: rulesOf(trace.behavior.scaleDown) };
-  const config = replicaSetSchema.parse({ autoscale: { target: `${trace.target}%`, behavior } }).autoscale!;
-  const history = createHistory(trace.start, 0);
-  let current = trace.start;
+  const shop = `replicas: ${trace.start}, maxReplicas: ${trace.max}, autoscale: { target: ${trace.target}%, behavior: ${JSON.stringify(behavior)} }`;
+  // The recorded autoscaler made its first decision as soon as it was created.
+  const faults = "{ at: 1ms, fire-timer: shop-controller, timer: autoscale }";
+  const { cluster } = createRun(open(textOf({ shop, faults, until: "1h" })));
+  let [current, percent] = [trace.start, 0];
+  reportCpu(() => percent);
   const counts = trace.load.map((load, period) => {
-    const reading = {
-      value: load / current,
-      isPending: false,
-      isReady: true,
-      wasEverReady: true,
-      isYoung: false,
-    };
-    const readings = Array.from({ length: current }, () => reading);
-    const recommended = recommend(config, readings, current)!.replicas;
-    current = decide(config, trace.max, history, recommended, current, period * 15e6).replicas;
+    percent = load / current;
+    cluster.run(period * 15e6 + 1e6);
+    current = (cluster.nodeNamed("shop-controller1")!.state as ControllerState).desired;
     return current;
   });
   expect(counts).toEqual(trace.replicas);

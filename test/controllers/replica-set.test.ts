@@ -281,6 +281,8 @@ it.each([
   ],
   ["autoscale: { target: 50% }", "", "requires `maxReplicas`"],
   ["versions: { v2: { errorRat: 1% } }", "", 'did you mean "errorRate"'],
+  ["warmPool: {}", "", "requires `startupTime`"],
+  ["startupTime: 1s, warmPool: { maxPreparedCapacity: 0 }", "", "always be empty"],
   ["versions: { v1: {} }", "", "the service as written"],
   ["maxReplicas: 4", "{ at: 1s, scale: shop, to: 5 }", "0 to 4"],
   ["replicas: 2", "{ at: 1s, scale: shop, to: 1 }", "`scale` requires `maxReplicas`"],

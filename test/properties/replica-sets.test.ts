@@ -65,7 +65,13 @@ function drawReplicaSet(seed: number): { data: Generated; name: string } | undef
       },
     ]),
   }));
-  const service = { ...base.services[name], ...fixed, ...Object.fromEntries(keys) };
+  const warmPool = {
+    minSize: random.between(1, 2),
+    maxPreparedCapacity: random.between(0, 5),
+    resumeTime: time(50),
+  };
+  const warm = random.chance(0.3) && { startupTime: time(300), warmPool };
+  const service = { ...base.services[name], ...fixed, ...Object.fromEntries(keys), ...warm };
   const data = {
     ...base,
     services: { ...base.services, [name]: service },

@@ -43,6 +43,7 @@ const RESYNC_INTERVAL_US = 10_000_000;
 /** The options that can remain without effect, each with the evidence that it did. */
 const EVIDENCE = {
   startupProbe: "no replica started",
+  warmPool: "no replica was taken from the pool",
   "readinessProbe.initialDelay": "no replica started",
   "readinessProbe.timeout": "no probe failed",
   "readinessProbe.failureThreshold": "no probe failed",
@@ -271,6 +272,7 @@ function describe({
   isPaused,
   isRollingOut,
   version,
+  warmPool,
 }: ControllerState): NodeDescription {
   const draining = sets.reduce((count, { nodes }) => count - nodes.length, replicas.size);
   return {
@@ -282,6 +284,7 @@ function describe({
           [set.version, `${set.ready}/${set.desired} ready${set.isStandby ? ", standby" : ""}`] as const,
       ),
       ["draining", String(draining)],
+      ...(warmPool ? [["warm pool", `${warmPool.initializedUs.length}, initializing or warm`] as const] : []),
       ...(isRollingOut ? [["rollout", `${version}, ${isPaused ? "paused" : "in progress"}`] as const] : []),
     ],
   };

@@ -8,6 +8,7 @@ import {
   positiveDuration,
   rate,
   wholeNumber,
+  type Distribution,
 } from "../../runtime/index.ts";
 import { err, ok } from "../../base/index.ts";
 
@@ -126,6 +127,23 @@ export const replicaSetSchema = z
     startupTime: distribution.describe(
       "Time from the start or restart of a replica until it accepts requests. Default: 0.",
     ),
+    warmPool: z
+      .strictObject({
+        minSize: wholeNumber(0, MAX_REPLICAS)
+          .prefault(0)
+          .describe("The fewest replicas that the pool is refilled to."),
+        maxPreparedCapacity: wholeNumber(0, MAX_REPLICAS)
+          .optional()
+          .describe(
+            "The pool is refilled to this number minus the desired replicas, or to `minSize` if that is more. Default: `maxReplicas`.",
+          ),
+        resumeTime: distribution
+          .prefault("0")
+          .describe("Time until a replica from the pool accepts requests. It replaces the `startupTime`."),
+      })
+      .describe(
+        "Initializes replicas before they are needed, as a warm pool of Amazon EC2 Auto Scaling does. Requires `startupTime`.",
+      ),
     discoveryDelay: duration.describe(
       "Time until callers learn that a replica has become ready, unready or draining. Default: 0.",
     ),
@@ -202,6 +220,13 @@ export const FIRST_VERSION = "v1";
 
 export function versionNames({ versions = {} }: ReplicaSetConfig): string[] {
   return [...new Set([FIRST_VERSION, ...Object.keys(versions)])];
+}
+
+export function startupTimeOf(
+  { versions, startupTime }: ReplicaSetConfig,
+  version: string,
+): Distribution | undefined {
+  return versions?.[version]?.startupTime ?? startupTime;
 }
 
 /** Returns the zone of the node at an index among the nodes of its version. */

@@ -9,6 +9,7 @@ import {
   type ControllerOptions,
   type ReplicaSetConfig,
 } from "./options.ts";
+import { warmPoolSize } from "./warm-pool.ts";
 
 /** The most nodes that a version has beyond `maxReplicas`, for replicas that drain or have failed. */
 const MAX_SPARE_NODES = 100;
@@ -87,6 +88,20 @@ function problemsOf(
       found: autoscale.source,
       accepted: queues,
     });
+  if (config.warmPool !== undefined && config.startupTime === undefined)
+    report(
+      "warmPool",
+      "`warmPool` requires `startupTime`, which is the time that it saves",
+      "warmPool",
+      "`startupTime` next to `warmPool`",
+    );
+  else if (config.warmPool !== undefined && warmPoolSize(options, 0) === 0)
+    report(
+      ["warmPool", "maxPreparedCapacity"],
+      "the warm pool would always be empty",
+      0,
+      "1 or more, or a `minSize`",
+    );
   if (config.preStopDelay !== undefined && preStopDelay > options.terminationGracePeriod)
     report(
       "preStopDelay",

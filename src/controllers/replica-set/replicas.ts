@@ -3,7 +3,7 @@ import { formatDuration, groupBy, pluralize, pow } from "../../base/index.ts";
 import { beginCall, type CallResult } from "../../rpc/index.ts";
 import { HEALTH_CHECK, type NodeId, type ReplicaPhase } from "../../runtime/index.ts";
 import { readCounter } from "./readings.ts";
-import { versionNames, zoneAt } from "./options.ts";
+import { startupTimeOf, versionNames, zoneAt } from "./options.ts";
 import {
   createReplica,
   explain,
@@ -13,6 +13,7 @@ import {
   type Replica,
   type VersionSet,
 } from "./state.ts";
+import { takeFromWarmPool } from "./warm-pool.ts";
 
 /** The interval at which a draining replica is checked for requests in flight. */
 const DRAIN_POLL_US = 100_000;
@@ -46,9 +47,10 @@ function place(controller: Controller, set: VersionSet): void {
     free: free.toReversed(),
     count: existing.get(zone)?.length ?? 0,
   }));
+  let [warm, cold] = [0, 0];
   while (set.nodes.length < set.desired) {
     const [zone] = zones.filter(({ free }) => free.length > 0).sort((a, b) => a.count - b.count);
-    if (zone === undefined) return;
+    if (zone === undefined) break;
     zone.count++;
     const node = zone.free.pop()!;
     const replica = createReplica(
@@ -60,12 +62,21 @@ function place(controller: Controller, set: VersionSet): void {
     replicas.set(node, replica);
     set.nodes.push(node);
     ctx.control.setPhase(node, replica.phase);
-    boot(controller, replica);
+    const isWarm = takeFromWarmPool(controller, set.version);
+    if (isWarm) warm++;
+    else cold++;
+    boot(controller, replica, isWarm);
   }
+  if (warm > 0) state.triggered.add("warmPool");
+  if (options.warmPool !== undefined && warm + cold > 0)
+    explain(
+      controller,
+      `starts ${pluralize(warm + cold, "replica")}: ${warm} from the warm pool and ${cold} cold`,
+    );
 }
 
-/** Starts a replica's process. It accepts requests after its `startupTime`, but its probes begin now. */
-function boot(controller: Controller, replica: Replica): void {
+/** Starts a replica's process. It accepts requests after its `startupTime` or `resumeTime`, but its probes begin now. */
+function boot(controller: Controller, replica: Replica, isWarm = false): void {
   const { state, ctx } = controller;
   const { options } = state;
   state.triggered.add("startupProbe").add("readinessProbe.initialDelay");
@@ -74,8 +85,9 @@ function boot(controller: Controller, replica: Replica): void {
   replica.streaks = [0, 0, 0];
   replica.hasPassedStartup = options.startupProbe === undefined;
   replica.passesReadiness = options.readinessProbe === undefined;
-  const startupTime =
-    options.versions?.[state.sets[replica.set]!.version]?.startupTime ?? options.startupTime;
+  const startupTime = isWarm
+    ? options.warmPool!.resumeTime
+    : startupTimeOf(options, state.sets[replica.set]!.version);
   wakeIn(controller, replica, startupTime === undefined ? 0 : ctx.sampleUs(startupTime));
   for (const name of PROBES) {
     const probe = options[name];

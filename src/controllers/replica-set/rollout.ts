@@ -13,6 +13,7 @@ import {
   type ControllerState,
   type VersionSet,
 } from "./state.ts";
+import { refillWarmPool } from "./warm-pool.ts";
 
 /** Starts to replace all replicas with those of a version. */
 export function deploy(controller: Controller, version: string, strategy: Strategy): void {
@@ -66,6 +67,7 @@ export function reconcile(controller: Controller): void {
     if (state.isRollingOut) explainProgress(controller, before);
   }
   for (const set of state.sets) resize(controller, set, set.desired);
+  refillWarmPool(controller);
 }
 
 function newestSet(state: ControllerState): VersionSet {

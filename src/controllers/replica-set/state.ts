@@ -3,6 +3,7 @@ import type { Context, Members, NodeId, ReplicaPhase } from "../../runtime/index
 import { rollingSchema, type Strategy } from "./actions.ts";
 import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
 import { FIRST_VERSION, type ControllerOptions } from "./options.ts";
+import { warmPoolSize, type WarmPool } from "./warm-pool.ts";
 
 /** The probes, in the order of the RPC client's edges. Each is also the name of a timer, keyed by node. */
 export const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
@@ -32,6 +33,7 @@ export interface ControllerState {
   readUs: number;
   /** The options that have had an effect. */
   readonly triggered: Set<string>;
+  readonly warmPool?: WarmPool;
 }
 
 /** The replicas of one version, like a Kubernetes ReplicaSet. */
@@ -115,6 +117,12 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     history: createHistory(replicas, 0),
     readUs: 0,
     triggered: new Set(),
+    ...(options.warmPool && {
+      warmPool: {
+        version: FIRST_VERSION,
+        initializedUs: Array<number>(warmPoolSize(options, replicas)).fill(0),
+      },
+    }),
   };
 }
 

@@ -1,4 +1,4 @@
-import { formatDuration } from "../../base/index.ts";
+import { formatDuration, formatPercent } from "../../base/index.ts";
 import {
   TRANSACTION,
   formatTransactionSteps,
@@ -277,6 +277,10 @@ function describeAction(fault: Fault): string {
  */
 function describeSetting([name, value]: readonly [string, unknown]): string {
   if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
+  if (name === "flags")
+    return Object.entries(value as Record<string, number>)
+      .map(([flag, share]) => `flag ${flag} ${formatPercent(share)}`)
+      .join(", ");
   const setting = value as Distribution | { readonly kind?: undefined; calls?: number; perUs?: number };
   if (setting.kind === "constant") return `${name} ${formatDuration(setting.us)}`;
   if (setting.kind === "exponential") return `${name} exponential(${formatDuration(setting.meanUs)})`;

@@ -2,6 +2,7 @@ import * as z from "zod";
 import {
   distribution,
   duration,
+  identifier,
   keyedUnion,
   positiveDuration,
   probability,
@@ -264,6 +265,9 @@ const faultForms = (known: typeof workloads) => ({
           "New queue timeout of a service. Also applies to requests that are already queued.",
         ),
         rateLimit: rateLimitSchema.describe("New rate limit of a service or load balancer."),
+        flags: z
+          .record(identifier, probability)
+          .describe("New percentages of a service's feature flags. All of its flags must be listed."),
       })
       .partial()
       .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),

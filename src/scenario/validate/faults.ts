@@ -350,6 +350,8 @@ function checkReconfigure(
           found: selector,
         },
       ];
+    if (Object.keys(to).every((key) => known.includes(key)))
+      return systemsSelectedBy(selector, nodes).flatMap((system) => checkFlags(to.flags, system, path));
     return Object.keys(to)
       .filter((key) => !known.includes(key))
       .map((key) => ({
@@ -360,6 +362,34 @@ function checkReconfigure(
         accepted: [...new Set(known)],
       }));
   });
+}
+
+/** Requires new `flags` to have the names of the old ones, because they replace them as a whole. */
+function checkFlags(
+  flags: object | undefined,
+  { name, program, settings }: System,
+  path: Path,
+): Diagnostic[] {
+  if (flags === undefined || program.config?.reconfigurable?.includes("flags") !== true) return [];
+  const versions = Object.values(settings.replicaSet?.versions ?? {});
+  const sources = [settings.options, ...versions, ...Object.values(settings.nodeOptions)] as {
+    flags?: object;
+  }[];
+  const names = new Set(sources.flatMap((options) => Object.keys(options.flags ?? {})));
+  const at = [...path, "to", "flags"];
+  const unknown = Object.keys(flags).find((flag) => !names.has(flag));
+  if (unknown !== undefined)
+    return [{ ...unknownAt([...at, unknown], "flag", unknown, [...names]), atKey: true }];
+  const missing = [...names].find((flag) => !Object.hasOwn(flags, flag));
+  return missing === undefined
+    ? []
+    : [
+        {
+          path: at,
+          problem: `\`flags\` replaces all flags of "${name ?? "cluster"}", so it must also list "${missing}"`,
+          accepted: [`${missing}: 0%`],
+        },
+      ];
 }
 
 /** Rejects a `target` that names more nodes than the command accepts. */

@@ -53,8 +53,8 @@ export function serviceEndpoints(options: ServiceOptions): ReadonlyMap<string, E
   );
 }
 
-function isSkippedAtTimes({ probability = 1 }: StepConfig): boolean {
-  return probability < 1;
+function isSkippedAtTimes({ probability = 1, flag, unlessFlag }: StepConfig): boolean {
+  return probability < 1 || (flag ?? unlessFlag) !== undefined;
 }
 
 function amountsOf(steps: Steps, ofTarget: (target: string) => Amounts): Amounts {

@@ -110,6 +110,14 @@ function demandOfStep(
       return step.only === undefined || step.only === `${request.f}s`
         ? scaleDemand(inner(step.body), step.probability)
         : NO_DEMAND;
+    case "flag": {
+      const share = options.flags![step.name]!;
+      context.omit({
+        [`flags.${step.name} (its share of the requests can differ from its percentage)`]:
+          share > 0 && share < 1,
+      });
+      return scaleDemand(inner(step.body), step.runsIfOn ? share : 1 - share);
+    }
     case "cache":
       return context.isBestCase ? NO_DEMAND : inner(step.body);
     case "hold": {

@@ -42,6 +42,9 @@ export interface ServiceOptions {
   /** The probability that a request fails after its service time. */
   readonly errorRate?: number | undefined;
   readonly endpoints?: Readonly<Record<string, Steps>> | undefined;
+  /** The fraction of keys or tenants for which each feature flag is on. */
+  readonly flags?: Readonly<Record<string, number>> | undefined;
+  readonly flagStickiness?: "key" | "tenant" | undefined;
   readonly pools: Readonly<Record<string, PoolConfig>>;
   readonly locks: Readonly<Record<string, LockConfig>>;
   readonly idempotencyTtl: number;
@@ -102,6 +105,18 @@ export const serviceOptions = z.strictObject({
     .optional()
     .describe(
       "Endpoints by name, each a step or a list of steps. All endpoints share the service's slots. Cannot be combined with `calls`. See [Endpoints](endpoints.md).",
+    ),
+  flags: z
+    .record(identifier, probabilitySchema)
+    .optional()
+    .describe(
+      "Feature flags by name, each with the percentage of keys or tenants for which it is on. Steps test them with `flag` and `unlessFlag`. See [Feature flags](endpoints.md#feature-flags).",
+    ),
+  flagStickiness: z
+    .enum(["key", "tenant"])
+    .optional()
+    .describe(
+      "Whether a flag has the same value for all requests with one `key`, or from one `tenant`. A client without a `tenant` is its own tenant. Default: key.",
     ),
   pools: pools
     .default({})
@@ -243,11 +258,13 @@ export function serviceHonors({
   rateLimit,
   tenantWeights,
   cancellable,
+  flagStickiness,
   endpoints: all,
 }: ServiceOptions): readonly ContextField[] {
   const hasTenants =
     queueDiscipline === "fair" ||
     rateLimit?.per === "tenant" ||
+    flagStickiness === "tenant" ||
     Object.keys(tenantWeights).length > 0 ||
     allSteps({ endpoints: all }).some(({ step }) => step.cache?.per === "tenant");
   return [
@@ -267,7 +284,7 @@ export function takesOneSlot(options: ServiceOptions): boolean {
  * The step kinds that wait only for service time. During these steps, a request keeps its slot even in a non-blocking
  * service.
  */
-const NEVER_WAITS: readonly Step["kind"][] = ["work", "sequence", "chance", "key", "fallback"];
+const NEVER_WAITS: readonly Step["kind"][] = ["work", "sequence", "chance", "flag", "key", "fallback"];
 
 /** Warns if a service with several replicas relies on idempotency keys, because replicas do not share them. */
 export function serviceWarnings(options: ServiceOptions, replicas: number): readonly OptionWarning[] {
@@ -304,6 +321,11 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       !steps.some((step) => step[kind] === name) && `no step has \`${kind}: ${name}\``,
     ]),
   );
+  const usedFlags = new Set(plan.steps.flatMap((step) => (step.kind === "flag" ? step.name : [])));
+  const unusedFlags = Object.keys(options.flags ?? {}).map((name) => [
+    `flags.${name}`,
+    !usedFlags.has(name) && `no step has \`flag: ${name}\` or \`unlessFlag: ${name}\``,
+  ]);
   const isOneSlot = takesOneSlot(options);
   const bounded = `its callers keep at most ${pluralize(usage.maxInFlight, "request")} in flight per node unless one times out`;
   const neverQueues =
@@ -367,7 +389,8 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (!usage.hasWrites && "no writes arrive") ||
       (!usage.reachesStore && "no call reaches a store, except through a queue or stream"),
     errorRate: options.errorRate === 0 && "it is 0",
-    ...(Object.fromEntries(unusedResources) as Ineffective),
+    flagStickiness: usedFlags.size === 0 && "no step has a `flag` or an `unlessFlag`",
+    ...(Object.fromEntries([...unusedResources, ...unusedFlags]) as Ineffective),
     ...ineffectiveStepKeys(options),
     "rateLimit.per": rateLimit?.per === "tenant" && usage.tenantProblem,
     "rateLimit.burst":

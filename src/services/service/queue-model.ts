@@ -13,6 +13,8 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     errorRate: true,
     endpoints: options.endpoints === undefined,
     // Only endpoints use these.
+    flags: true,
+    flagStickiness: true,
     pools: true,
     locks: true,
     idempotencyTtl: true,

@@ -90,6 +90,7 @@ const RECONFIGURABLE_OPTIONS: readonly (keyof ServiceOptions)[] = [
   "queueSize",
   "queueTimeout",
   "rateLimit",
+  "flags",
 ];
 
 /** Records the new number of slots in the trace of each queued request. Deadlock detection uses these spans. */

@@ -134,6 +134,8 @@ class Compiler {
   #step(config: StepConfig, at: OptionPath, outer: Scope, isWholeEndpoint = false): number {
     const {
       probability,
+      flag,
+      unlessFlag,
       optional,
       fallback,
       repeat,
@@ -186,9 +188,14 @@ class Compiler {
       body = this.#add({
         kind: "fallback",
         body,
-        fallback: alternative("fallback", this.#scopeInside({ probability, key: ownKey, keys }, outer)),
+        fallback: alternative(
+          "fallback",
+          this.#scopeInside({ probability, flag, unlessFlag, key: ownKey, keys }, outer),
+        ),
       });
     body = this.#withKey(config, at, body);
+    if (unlessFlag !== undefined) body = this.#add({ kind: "flag", name: unlessFlag, runsIfOn: false, body });
+    if (flag !== undefined) body = this.#add({ kind: "flag", name: flag, runsIfOn: true, body });
     return probability === undefined
       ? body
       : this.#add({ kind: "chance", probability, only: undefined, body });
@@ -201,7 +208,8 @@ class Compiler {
   }
 
   #scopeInside(config: StepConfig, outer: Scope): Scope {
-    const { probability, optional, fallback, cache, sagaStep, concurrency = 1 } = config;
+    const { optional, fallback, cache, sagaStep, concurrency = 1 } = config;
+    const probability = (config.flag ?? config.unlessFlag) === undefined ? config.probability : NaN;
     return {
       ...outer,
       probability: probability === undefined ? outer.probability : probability * (outer.probability ?? 1),

@@ -1,6 +1,8 @@
 /** The control-flow steps, which determine how other steps run. */
+import { hashText } from "../../../base/index.ts";
 import { deriveKey } from "../../../rpc/index.ts";
 import { isReadOnly, keyName } from "../../../runtime/index.ts";
+import { tenantOf } from "../../tenants.ts";
 import type { Forking, StepOf } from "./step.ts";
 import {
   abort,
@@ -43,6 +45,25 @@ export const onChance: Handler<StepOf<"chance">> = (
   const { request, hasMismatch } = jobOf(state, task);
   const applies = only === undefined || (only === "reads") === isReadOnly(request);
   return (hasMismatch || ctx.random() < probability) && applies ? body : DONE;
+};
+
+/**
+ * Runs a step depending on a feature flag. Each key or tenant has a fixed position in [0, 1) for each flag name, and the
+ * flag is on below its percentage. So all replicas and services agree, and raising the percentage turns it off for none.
+ */
+export const onFlag: Handler<StepOf<"flag">> = (
+  { state, ctx },
+  task,
+  frame,
+  { name, runsIfOn, body },
+  error,
+) => {
+  if (frame.phase++ > 0) return error ?? DONE;
+  const { client, request } = jobOf(state, task);
+  const { flags, flagStickiness } = state.options;
+  const unit = flagStickiness === "tenant" ? tenantOf(client, request) : request.key;
+  const isOn = hashText(`${ctx.seedHash} ${name} ${unit}`) / 0x1_0000_0000 < flags![name]!;
+  return isOn === runsIfOn ? body : DONE;
 };
 
 export const onKey: Handler<StepOf<"key">> = ({ state, ctx }, task, frame, { key, salt, body }, error) => {

@@ -2,7 +2,16 @@
 import { dequeue, slabRemove } from "../../../base/index.ts";
 import { addCallLatency, LATENCY_COMPONENT, takeResult, type CallResult } from "../../../rpc/index.ts";
 import { onCall, onUpdate, onWork } from "./actions.ts";
-import { onChance, onChildEnded, onFallback, onKey, onParallel, onRepeat, onSequence } from "./control.ts";
+import {
+  onChance,
+  onChildEnded,
+  onFallback,
+  onFlag,
+  onKey,
+  onParallel,
+  onRepeat,
+  onSequence,
+} from "./control.ts";
 import { onLease, onRenew } from "./lease.ts";
 import { onHold } from "./resources.ts";
 import { onCache, onIdempotent } from "./reuse.ts";
@@ -91,6 +100,8 @@ function advanceStep(
       return onWork(execution, task, frame, step, error);
     case "call":
       return onCall(execution, task, frame, step, error);
+    case "flag":
+      return onFlag(execution, task, frame, step, error);
     case "chance":
       return onChance(execution, task, frame, step, error);
     case "parallel":

@@ -51,6 +51,8 @@ export interface StepConfig {
   readonly onFailure?: Steps | undefined;
   readonly sagaCompensation?: string | undefined;
   readonly probability?: number | undefined;
+  readonly flag?: string | undefined;
+  readonly unlessFlag?: string | undefined;
   readonly key?: string | undefined;
   readonly keys?: number | undefined;
   readonly optional?: boolean | undefined;
@@ -140,6 +142,10 @@ const step: z.ZodType<StepConfig> = z
       "Name of a choreographed saga. This step undoes the service's `sagaStep` in that saga.",
     ),
     probability: probability.describe("Probability that a request runs this step. Default: 100%."),
+    flag: identifier.describe("Name of a feature flag under `flags`. The step runs only if the flag is on."),
+    unlessFlag: identifier.describe(
+      "Name of a feature flag under `flags`. The step runs only if the flag is off.",
+    ),
     key: identifier.describe("Key that this step uses instead of the request's key."),
     keys: wholeNumber(1, 1_000_000).describe(
       "Makes this step use a random key, chosen from this many keys. The keys have the same names as a workload's keys. A retried request picks the same key.",

@@ -38,6 +38,7 @@ export interface CallSite {
   /** The target as written, such as `stock.reserve`. */
   readonly target: string;
   readonly use: "call" | "compensation" | "update" | "lease";
+  /** NaN behind a feature flag, because its percentage can change during the run. */
   readonly probability: number | undefined;
   readonly only: "reads" | "writes" | undefined;
   /**
@@ -64,6 +65,7 @@ export type Step =
       readonly only: "reads" | "writes" | undefined;
       readonly body: number;
     }
+  | { readonly kind: "flag"; readonly name: string; readonly runsIfOn: boolean; readonly body: number }
   | { readonly kind: "key"; readonly key: string | number; readonly salt: number; readonly body: number }
   | { readonly kind: "fallback"; readonly body: number; readonly fallback: number | undefined }
   | WorkStep

@@ -21,6 +21,8 @@ const PLAIN_WORK: readonly Key[] = [
   "key",
   "keys",
   "probability",
+  "flag",
+  "unlessFlag",
   "readOnly",
 ];
 
@@ -49,6 +51,8 @@ const EXCLUSIVE: readonly (readonly [Key, Key, advice?: string])[] = [
   ["optional", "fallback"],
   ["sagaStep", "sagaCompensation"],
   ["compensate", "probability"],
+  ["compensate", "flag"],
+  ["compensate", "unlessFlag"],
   [
     "compensate",
     "repeat",
@@ -232,6 +236,8 @@ function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[]
     problems.push(
       problemAt(at, "compensate", "a compensation must belong to one of the `steps` of a `saga`"),
     );
+  if (step.unlessFlag !== undefined && step.unlessFlag === step.flag)
+    problems.push(problemAt(at, "unlessFlag", "`flag` and `unlessFlag` must differ, or the step never runs"));
   if (step.readOnly !== undefined && at.length > 2)
     problems.push(
       problemAt(at, "readOnly", "`readOnly` applies to a whole endpoint", [
@@ -283,11 +289,11 @@ function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[]
 
 function checkNames(
   { step, at }: Visit,
-  { pools, locks }: ServiceOptions,
+  { pools, locks, flags = {} }: ServiceOptions,
   sagas: readonly string[],
 ): OptionProblem[] {
   const check = (
-    key: "pool" | "lock" | "sagaCompensation",
+    key: "pool" | "lock" | "flag" | "unlessFlag" | "sagaCompensation",
     names: readonly string[],
     problem: string,
     hint: string,
@@ -304,6 +310,16 @@ function checkNames(
           },
         ];
   return [
+    ...(["flag", "unlessFlag"] as const).flatMap((key) =>
+      step[key] === undefined || Object.hasOwn(flags, step[key])
+        ? []
+        : check(
+            key,
+            Object.keys(flags),
+            `unknown flag "${step[key]}"`,
+            `flags: { ${step[key]}: 10% } in this service`,
+          ),
+    ),
     ...check(
       "pool",
       Object.keys(pools),

@@ -27,6 +27,8 @@ const modifier = fc.constantFrom<object>(
   { repeat: 3, concurrency: 2 },
   { cache: { ttl: "20ms", refreshAhead: "20%" } },
   { probability: "70%" },
+  { flag: "f" },
+  { unlessFlag: "f" },
   { keys: 2 },
 );
 
@@ -104,6 +106,7 @@ it("releases every slot, connection, lock and task after running random steps un
             ...service,
             endpoints: { ...endpoints, direct: ["b.get", "db.read"] },
             policy: { timeout: "15ms" },
+            flags: { f: "50%" },
             disk: { fsyncLatency: "1ms" },
             pools: { p: { size: 2, acquireTimeout }, lazy: { size: 2, acquireTimeout, connectTime: "3ms" } },
             locks: {
