@@ -37,3 +37,5 @@ steps:
     because: Automation can act on a failure before anyone reads an alert. It can also make the failure worse.
   - lesson: services/stuck-rollout
     because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.
+  - lesson: services/autoscaling-lag
+    because: Even an autoscaler that sees the load correctly needs time to add capacity.

@@ -1,11 +1,16 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { formatInputError, valuesOf } from "../../src/base/index.ts";
 import { fuzzTargetOf, readModelBounds } from "../../src/experiments/index.ts";
+import { kindsFor } from "../../src/experiments/fuzz/draw-faults.ts";
+import { drawCampaign, drawTrial } from "../../src/experiments/fuzz/draw-trial.ts";
+import { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import { standardMitigations } from "../../src/experiments/mitigations/standard.ts";
 import {
   createRun,
   estimateCapacity,
   fleetsOf,
+  parseScenario,
   untriggeredSettings,
   warningsOf,
 } from "../../src/scenario/index.ts";
@@ -185,6 +190,34 @@ describe("experiments on a replica set", () => {
 
   it("fuzzes the initial replicas", () => {
     expect(fuzzTargetOf(scenarioOf("maxReplicas: 8")).replicas).toEqual(["shop1", "shop2"]);
+  });
+
+  it("fuzzes with `scale` and `deploy` faults that are valid", () => {
+    const target = fuzzTargetOf(scenarioOf("maxReplicas: 8, versions: { v2: {} }"));
+    const random = new FuzzRandom("1", "test");
+    const kinds = kindsFor(2, target.replicaSets);
+    const trials = Array.from({ length: 30 }, (_, seed) =>
+      drawTrial(target, drawCampaign(target, kinds, random), seed, random),
+    );
+    expect(trials.filter((data) => !parseScenario("", "trial.yaml", { data }).ok)).toEqual([]);
+    for (const key of ["scale", "deploy", "recreate"]) expect(JSON.stringify(trials)).toContain(`"${key}":`);
+    expect(kindsFor(2, fuzzTargetOf(scenarioOf("startupTime: 1s")).replicaSets)).toEqual(kindsFor(2));
+  });
+
+  it("ends a liveness-probe death spiral with a mitigation", () => {
+    const file = "scenarios/services/liveness-death-spiral.yaml";
+    const runWith = (set: readonly (readonly [string, string])[]) => {
+      const parsed = parseScenario(readFileSync(file), file, { set });
+      if (!parsed.ok) throw new Error(formatInputError(parsed.error[0]!));
+      const run = createRun(parsed.value);
+      run.advance();
+      return { scenario: parsed.value, ...run.result({ diagnoses: true }) };
+    };
+    const { scenario, diagnosis } = runWith([]);
+    const mitigation = standardMitigations(scenario, diagnosis).find(
+      ({ name }) => name === "Tolerant liveness probes",
+    )!;
+    expect(runWith("set" in mitigation ? mitigation.set : []).metrics["restarts"]).toBe(0);
   });
 
   it("derives mitigations from the replicas that exist", () => {

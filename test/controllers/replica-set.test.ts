@@ -212,6 +212,34 @@ describe("failures", () => {
     },
   );
 
+  it("lets only nodes with a replica fail at random", () => {
+    const { notes } = simulate({
+      shop: "maxReplicas: 3, failures: { mtbf: 9s..9s, mttr: 1s..1s }",
+      faults: "{ at: 9.5s, scale: shop, to: 2 }",
+      until: "25s",
+    });
+    expect(
+      notes("fault")
+        .map(({ at, text }) => `${at} ${text}`)
+        .filter((text) => text.includes("crash")),
+    ).toEqual(["9 crash shop1 for 1s", "19 crash shop1 for 1s", "19 crash shop2 for 1s"]);
+    expect(notes("replica").find(({ node }) => node === "shop2")).toMatchObject({ at: 9.5 });
+  });
+
+  it.each([
+    ["{ at: 1s, crash: shop2, for: 5s }", 1],
+    ["{ at: 1s, crash: shop2, for: 5s }, { at: 8s, scale: shop, to: 2 }", 1],
+    ["{ at: 1s, crash: shop2, for: 5s }, { at: 3s, scale: shop, to: 2 }", 0],
+    ["{ at: 1s, crash: shop, for: 5s }", 0],
+  ])(
+    "reports a crash of a node without a replica as skipped, unless it was needed: %s",
+    (faults, skipped) => {
+      expect(
+        simulate({ shop: "maxReplicas: 3", faults, until: "10s", metrics: ["skipped-faults"] }).metrics,
+      ).toEqual([skipped]);
+    },
+  );
+
   it("does not start reserved nodes when faults end", () => {
     const { metrics } = simulate({
       shop: "replicas: 2, maxReplicas: 5",
@@ -224,23 +252,6 @@ describe("failures", () => {
 });
 
 describe("the autoscaler", () => {
-  const stepsOf = (setup: Setup): number[] =>
-    simulate(setup)
-      .notes("desired-replicas")
-      .map(({ value }) => value);
-  /** 28 replicas' worth of work, of which the excess is rejected. */
-  const overload = (autoscale: string): Setup => ({
-    shop: `replicas: 2, maxReplicas: 50, serviceTime: constant(20ms), maxInFlight: 3, autoscale: { ${autoscale}, behavior: {} }`,
-    others: "lb: { program: load-balancer, calls: shop, algorithm: least-connections }",
-    users: "calls: lb, rate: 1400/s, arrivals: constant",
-    until: "110s",
-  });
-
-  it("reaches its target faster by request rate than by utilization, which cannot exceed 100%", () => {
-    expect(stepsOf(overload("metric: request-rate, target: 35.5/s"))).toEqual([2, 6, 12, 24, 40]);
-    expect(stepsOf(overload("target: 70%"))).toEqual([2, 3, 5, 8, 12, 18, 26, 38]);
-  });
-
   it("scales down 5 minutes after the last high recommendation", () => {
     const { notes } = simulate({
       shop: "replicas: 8, maxReplicas: 8, autoscale: { target: 50%, minReplicas: 2 }",
@@ -250,6 +261,32 @@ describe("the autoscaler", () => {
       { at: 300, text: expect.stringContaining("from 8 to 2 replicas") as string },
     ]);
   });
+});
+
+it("applies `network.links` to the replicas of a zone, including later ones", () => {
+  const text = textOf({
+    shop: "maxReplicas: 2, zones: [a, b], serviceTime: 0",
+    users: "calls: shop, rate: 20/s",
+    faults: "{ at: 5s, scale: shop, to: 2 }",
+    until: "10s",
+    metrics: ["latency max to 4s", "latency max from 6s"],
+  });
+  const run = createRun(
+    open(`${text}\nnetwork: { latency: 1ms, links: [{ between: [users, zone.b], latency: 50ms }] }`),
+  );
+  run.advance();
+  expect(Object.values(run.result().metrics)).toEqual([2, 100]);
+});
+
+it("runs other steps in a version that turns a flag on", () => {
+  const { metrics } = simulate({
+    shop: "flags: { new: 0% }, versions: { v2: { flags: { new: 100% } } }, endpoints: { get: { flag: new, errorRate: 100% } }",
+    users: "calls: shop, rate: 20/s, mix: { get: 1 }",
+    faults: "{ at: 5s, deploy: shop, version: v2 }",
+    until: "10s",
+    metrics: ["availability to 4s", "availability from 6s"],
+  });
+  expect(metrics).toEqual([1, 0]);
 });
 
 it("continues from a checkpoint in the middle of a rollout", () => {
@@ -283,6 +320,7 @@ it.each([
   ["versions: { v2: { errorRat: 1% } }", "", 'did you mean "errorRate"'],
   ["warmPool: {}", "", "requires `startupTime`"],
   ["startupTime: 1s, warmPool: { maxPreparedCapacity: 0 }", "", "always be empty"],
+  ["versions: { v2: { endpoints: { a: { serviceTime: 0 } } } }", "", "with a `flag`"],
   ["versions: { v1: {} }", "", "the service as written"],
   ["maxReplicas: 4", "{ at: 1s, scale: shop, to: 5 }", "0 to 4"],
   ["replicas: 2", "{ at: 1s, scale: shop, to: 1 }", "`scale` requires `maxReplicas`"],

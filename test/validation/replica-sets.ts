@@ -1,9 +1,22 @@
 /** Probes, rollouts and autoscaling, compared with closed-form results. */
 import type { Published } from "./published.ts";
-import { openLoopClients, toPublished, type Row } from "./queues.ts";
+import { openLoopClients, toPublished, type ExactFigure, type Row } from "./queues.ts";
 
 const NO_LOAD = openLoopClients("0.0001/s");
 const BAD_BUILD = "replicas: 10, concurrency: 100, serviceTime: 0, versions: { v2: { errorRate: 20% } }";
+const FAILOVER = "policy: { preset: failover }";
+const FAILURES = "failures: { mtbf: 99min, mttr: 1min }";
+
+/** An autoscaled service that rejects the excess load. */
+const overloaded = (autoscale: string): string =>
+  `s: { program: load-balancer, calls: api, algorithm: least-connections }, api: { replicas: 2, maxReplicas: 50, serviceTime: constant(100ms), maxInFlight: 3, autoscale: { ${autoscale}, behavior: {} } }`;
+
+const desiredAfterEachDecision = (counts: readonly number[]): ExactFigure[] =>
+  counts.map((expected, step) => ({
+    metric: `desired-replicas mean from ${15 * step + 16}s to ${15 * step + 19}s`,
+    expected,
+    within: "0.01%",
+  }));
 
 const rows: readonly Row[] = [
   {
@@ -80,6 +93,76 @@ const rows: readonly Row[] = [
       { metric: "queue-length max of s", expected: 3_000, within: "1%" },
       { metric: "time-until queue-length <= 0 of s from 60s", expected: 60, within: "1%", scale: 1 / 1000 },
     ],
+  },
+  {
+    // The work would fill 28 replicas, and a replica at 70% serves 7 requests per second.
+    what: "autoscaling from 2 replicas by request rate",
+    source: "Kubernetes HPA",
+    services: overloaded("metric: request-rate, target: 7.1/s"),
+    clients: openLoopClients("280/s", "arrivals: constant, policy: {}"),
+    runs: 2,
+    until: "80s",
+    figures: desiredAfterEachDecision([6, 12, 24, 40, 40]),
+  },
+  {
+    // Utilization cannot exceed 100%, so each step multiplies the replicas by at most 100 / 70.
+    what: "autoscaling from 2 replicas by utilization",
+    source: "Kubernetes HPA",
+    services: overloaded("target: 70%"),
+    clients: openLoopClients("280/s", "arrivals: constant, policy: {}"),
+    runs: 2,
+    until: "110s",
+    figures: desiredAfterEachDecision([3, 5, 8, 12, 18, 26, 38]),
+  },
+  {
+    // Only a cold start takes time, so the mean latency is the fraction of cold starts times 1 ms.
+    what: "cold starts, a call per 5 min, warm for 10 min",
+    source: "e^(−λT)",
+    services: "s: { serviceTime: 0, coldStart: constant(1ms), idleTimeout: 10min }",
+    clients: openLoopClients("12/h"),
+    runs: 20,
+    until: "1000h",
+    figures: [{ metric: "latency mean", expected: 13.53, within: "0.3", scale: 100 }],
+  },
+  {
+    what: "1 of 1 nodes, each down 1% of the time",
+    source: "k of n",
+    services: `s: { serviceTime: 0, ${FAILURES} }`,
+    clients: openLoopClients("6/h", "policy: { timeout: 1ms }"),
+    runs: 20,
+    until: "1500h",
+    figures: [{ metric: "error-rate", expected: 1, within: "0.1", scale: 100 }],
+  },
+  {
+    what: "1 of 2 nodes, each down 1% of the time",
+    source: "k of n",
+    services: `s: { replicas: 2, serviceTime: 0, ${FAILURES} }`,
+    clients: openLoopClients("30/h", FAILOVER),
+    runs: 20,
+    until: "2500h",
+    figures: [{ metric: "error-rate", expected: 0.01, within: "0.003", scale: 100 }],
+  },
+  {
+    what: "2 of 3 nodes, each down 1% of the time",
+    source: "k of n",
+    services: `s: { program: abd, nodes: 3, ${FAILURES} }`,
+    clients: openLoopClients("12/h", FAILOVER),
+    checks: "",
+    runs: 20,
+    until: "1800h",
+    figures: [{ metric: "error-rate", expected: 0.0298, within: "0.009", scale: 100 }],
+  },
+  {
+    // Each replica is up for 99 s, and then needs 1 s for its repair and 10 s for its startup. The next failure can
+    // interrupt the startup, so it is ready for the fraction 0.99 e^(−10 / 99) of the time.
+    what: "ready replicas of 5, with failures and a startup",
+    source: "renewal theory",
+    services:
+      "s: { replicas: 5, maxReplicas: 10, startupTime: constant(10s), failures: { mtbf: 99s, mttr: 1s } }",
+    clients: NO_LOAD,
+    runs: 10,
+    until: "10000s",
+    figures: [{ metric: "ready-replicas mean", expected: 4.4744, within: "0.5%" }],
   },
 ];
 

@@ -1,6 +1,6 @@
 import { formatDuration } from "../../base/index.ts";
 import { roundToMs, type FuzzRandom } from "./random.ts";
-import type { RawScenario } from "./fuzz-target.ts";
+import type { FuzzTarget, RawScenario } from "./fuzz-target.ts";
 
 /**
  * The default fault kinds for fuzzing. All are transient, and every program is expected to tolerate them. Clock jumps
@@ -20,7 +20,7 @@ export const FAULT_KINDS = [
   "disk-slow",
 ] as const;
 
-export type FaultKind = (typeof FAULT_KINDS)[number];
+export type FaultKind = (typeof FAULT_KINDS)[number] | "scale" | "deploy";
 
 /** Fault kinds that require at least two replicas. */
 const BETWEEN_REPLICAS: readonly FaultKind[] = [
@@ -33,9 +33,22 @@ const BETWEEN_REPLICAS: readonly FaultKind[] = [
   "reorder",
 ];
 
-/** Returns the fault kinds that apply to a system with this many replicas. */
-export function kindsFor(replicas: number, kinds: readonly FaultKind[] = FAULT_KINDS): readonly FaultKind[] {
-  return replicas > 1 ? kinds : kinds.filter((kind) => !BETWEEN_REPLICAS.includes(kind));
+/** Returns the fault kinds that apply to a scenario with this many replicas, and these replica sets. */
+export function kindsFor(
+  replicas: number,
+  replicaSets: FuzzTarget["replicaSets"] = [],
+): readonly FaultKind[] {
+  return [
+    ...FAULT_KINDS.filter((kind) => replicas > 1 || !BETWEEN_REPLICAS.includes(kind)),
+    ...(["scale", "deploy"] as const).filter((kind) => replicaSets.some((set) => supports(set, kind))),
+  ];
+}
+
+function supports(
+  { maxReplicas, versions }: FuzzTarget["replicaSets"][number],
+  kind: "scale" | "deploy",
+): boolean {
+  return (kind === "scale" ? maxReplicas : versions.length) > 1;
 }
 
 /** The parameters for generating a trial's faults. */
@@ -46,9 +59,7 @@ export interface FaultProfile {
   readonly maxDurationUs: number;
 }
 
-interface FaultContext {
-  readonly replicas: readonly string[];
-  readonly hasLeader: boolean;
+interface FaultContext extends Pick<FuzzTarget, "replicas" | "replicaSets" | "hasLeader"> {
   /** Whether the first fault starts immediately. */
   readonly startsImmediately?: boolean;
   /**
@@ -80,7 +91,11 @@ export function drawFaults(
   return planned
     .sort((a, b) => a.atUs - b.atUs)
     .flatMap(({ atUs, forUs, faults }) =>
-      faults.map((fault) => ({ at: formatDuration(atUs), ...fault, for: formatDuration(forUs) })),
+      faults.map((fault) => ({
+        at: formatDuration(atUs),
+        ...fault,
+        ...(!("scale" in fault || "deploy" in fault) && { for: formatDuration(forUs) }),
+      })),
     );
 }
 
@@ -92,7 +107,7 @@ function drawTimeUs(instants: readonly number[], fromUs: number, untilUs: number
 /** Generates one fault, or a pair for a bidirectional cut. */
 function drawFault(
   kind: FaultKind,
-  { replicas, hasLeader }: FaultContext,
+  { replicas, replicaSets, hasLeader }: FaultContext,
   rng: FuzzRandom,
 ): readonly RawScenario[] {
   const pickNode = (): string => (hasLeader && rng.chance(0.3) ? "leader" : rng.pick(replicas));
@@ -118,6 +133,19 @@ function drawFault(
     case "duplicate":
     case "reorder":
       return [{ [kind]: "all", probability: probability() }];
+    case "scale":
+    case "deploy": {
+      const { name, maxReplicas, versions } = rng.pick(replicaSets.filter((set) => supports(set, kind)));
+      return kind === "scale"
+        ? [{ scale: name, to: rng.between(1, maxReplicas) }]
+        : [
+            {
+              deploy: name,
+              version: rng.pick(versions),
+              [rng.pick(["rolling", "recreate", "blueGreen"])]: {},
+            },
+          ];
+    }
     case "disk-slow":
       return [{ "disk-slow": pickNode(), add: formatDuration(rng.logUniformUs(1_000, 200_000)) }];
   }

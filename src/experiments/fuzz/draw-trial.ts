@@ -93,7 +93,7 @@ export function drawTrial(
 export function branchTrial(
   data: RawScenario,
   atUs: number,
-  { replicas, hasLeader }: FuzzTarget,
+  { replicas, replicaSets, hasLeader }: FuzzTarget,
   { faultProfile, faultPeriodUs }: Campaign,
   rng: FuzzRandom,
 ): RawScenario {
@@ -101,7 +101,7 @@ export function branchTrial(
   const fromUs = 1_000 * Math.floor(atUs / 1_000 + 1);
   const { script = [] } = (data["workload"] ?? {}) as { readonly script?: readonly RawScenario[] };
   const instants = [fromUs, ...script.map(timeOf)];
-  const context = { replicas, hasLeader, instants, startsImmediately: rng.chance(0.7) };
+  const context = { replicas, replicaSets, hasLeader, instants, startsImmediately: rng.chance(0.7) };
   return { ...data, faults: [...before, ...drawFaults(faultProfile, context, fromUs, faultPeriodUs, rng)] };
 }
 

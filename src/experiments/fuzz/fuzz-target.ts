@@ -20,6 +20,13 @@ export interface FuzzTarget {
   /** The scenario sections that every generated run preserves, such as `cluster` and `network`. */
   readonly preserved: RawScenario;
   readonly replicas: readonly string[];
+  /** The services that `scale` and `deploy` faults can change. */
+  readonly replicaSets: readonly {
+    readonly name: string;
+    /** 0 if the service sets no `maxReplicas`. */
+    readonly maxReplicas: number;
+    readonly versions: readonly string[];
+  }[];
   /**
    * The scenario under test, reduced to three replicas. Present only if the scenario has more and stays valid with
    * three. A smaller cluster needs fewer faults to expose a bug.
@@ -112,6 +119,15 @@ export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
     ...smallerOf(scenario, preserved, workload),
     replicas: systemsOf(scenario.document).flatMap((system) =>
       isController(system) ? [] : initialReplicasOf(system),
+    ),
+    replicaSets: systemsOf(scenario.document).flatMap(({ name, settings: { replicaSet, managedBy } }) =>
+      replicaSet === undefined
+        ? []
+        : {
+            name: name!,
+            maxReplicas: (managedBy as { maxReplicas?: number } | undefined)?.maxReplicas ?? 0,
+            versions: Array.from(new Set(replicaSet.slots.map(({ version }) => version))),
+          },
     ),
     hasLeader: storeCapabilities(scenario).hasRoles,
     workload,

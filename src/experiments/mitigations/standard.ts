@@ -151,6 +151,9 @@ export function standardMitigations(
       }),
     ...(typeof longerVisibility(site) !== "string" && { "Longer visibility timeout": longerVisibility }),
     ...(typeof tolerantHealthChecks(site) !== "string" && { "Tolerant health checks": tolerantHealthChecks }),
+    ...(typeof tolerantLivenessProbes(site) !== "string" && {
+      "Tolerant liveness probes": tolerantLivenessProbes,
+    }),
     ...(typeof fewerHealthChecks(site) !== "string" && { "Fewer health checks": fewerHealthChecks }),
     ...(site.path.some((one) => optionsOf(one).contention !== undefined) && {
       "Concurrency limit": limitConcurrency,
@@ -982,6 +985,25 @@ function changePolicies(
       .map(([key, value]) => setting([...policyAt, ...key.split(".")], value));
   });
   return { change: change + at(calls.map(({ from }) => from)), set: Array.from(new Map(set)) };
+}
+
+function tolerantLivenessProbes({ edges, path }: Site): Proposal {
+  const systems = path.length > 0 ? path : Array.from(new Set(edges.map(({ to }) => to)));
+  return combine(
+    systems.flatMap((system) => {
+      const { livenessProbe } = (system.settings.managedBy ?? {}) as {
+        livenessProbe?: { failureThreshold: number };
+      };
+      if (livenessProbe === undefined) return [];
+      const failures = 10 * livenessProbe.failureThreshold;
+      return changeOption(
+        system,
+        "livenessProbe.failureThreshold",
+        failures,
+        `Restart after ${failures} failed probes`,
+      );
+    }),
+  );
 }
 
 function changeOption(system: System, key: string, value: unknown, change: string): Proposal {

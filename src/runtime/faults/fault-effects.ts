@@ -32,7 +32,8 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
     cluster.recorder.note(NO_NODE, "fault-end", payload.text, payload.id);
     return;
   }
-  const { fault } = payload.planned;
+  const { fault, requiresReplicaOn } = payload.planned;
+  if (requiresReplicaOn !== undefined && cluster.nodeNamed(requiresReplicaOn)!.phase === "gone") return;
   const id = ++cluster.conditionCount;
   const reason = UNUSED_REASONS[fault.do];
   if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
@@ -343,13 +344,18 @@ function undo(cluster: Cluster, effect: Effect): void {
  */
 function startOutage(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
   let isRedundant = outage.kind === "down";
+  let isVacant = isRedundant;
   const impact = onNodes(cluster, selector, (node) => {
+    isVacant &&= node.phase === "gone";
     isRedundant &&= node.outages.some(({ kind }) => kind === "down");
     return addOutage(cluster, node, outage);
   });
   // Crashing nodes that are already down changes nothing, so record this fault as having had no effect. If the earlier
   // crash fault ends first, this fault becomes the reason why a node stays down, and `takeOver` removes the record.
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
+  // The controller removes this record if it looks for a free node during the crash (see `Control.hasFailed`).
+  else if (isVacant)
+    cluster.recorder.unusedFaults.set(outage.id, "the node had no replica, and none was to be started");
   const undoEffects = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoEffects };
 }

@@ -209,6 +209,8 @@ export interface PlannedFault {
    * the series has no `until`. Random failures have no `everyUs`.
    */
   readonly series?: { readonly everyUs?: number; readonly isEndless: boolean };
+  /** Set for a random failure in a replica set. It occurs only if the node with this name has a replica at that time. */
+  readonly requiresReplicaOn?: string;
 }
 
 /** Returns a short label for the timeline, such as `crash n3` or `partition n1 n2 | n3 n4 n5`. */

@@ -1,6 +1,7 @@
 /** Lets a controller start and stop the replicas of a system, and tell callers which of them to use. */
 import type { Cluster } from "../cluster.ts";
 import { addOutage, endOutages } from "../faults/outages.ts";
+import { markUsed } from "../faults/unused-faults.ts";
 import type { NodeId } from "../program/program.ts";
 import { measureNode } from "../recording/samples.ts";
 import { execute } from "./lifecycle.ts";
@@ -63,7 +64,9 @@ export class Control {
 
   /** Returns whether a fault keeps a node down, so that `start` would not start its process. */
   hasFailed(id: NodeId): boolean {
-    return this.#cluster.nodes[id]!.outages.some(({ kind }) => kind === "down");
+    const node = this.#cluster.nodes[id]!;
+    if (node.phase === "gone") markUsed(this.#cluster, node, "down");
+    return node.outages.some(({ kind }) => kind === "down");
   }
 
   /** Returns whether a node has a process. It may be paused. */

@@ -42,7 +42,7 @@ export function findExcessFailures(systems: readonly System[], untilUs: number):
 
 /** Yields the crashes of each node, which alternates between running and being repaired. */
 function* drawFailures(
-  { replicas, settings: { failures } }: System,
+  { replicas, settings: { failures, replicaSet } }: System,
   untilUs: number,
   streamOf: (node: string) => RandomStream,
 ): Iterable<PlannedFault> {
@@ -54,7 +54,12 @@ function* drawFailures(
     let atUs = Math.max(1, sampleUncappedUs(mtbf, random));
     while (atUs < Math.min(until, untilUs)) {
       const forUs = Math.max(1, sampleUncappedUs(mttr, random));
-      yield { atUs, fault: { do: "crash", nodes: [node], forUs }, ...series };
+      yield {
+        atUs,
+        fault: { do: "crash", nodes: [node], forUs },
+        ...series,
+        ...(replicaSet && { requiresReplicaOn: node }),
+      };
       atUs += forUs + Math.max(1, sampleUncappedUs(mtbf, random));
     }
   }

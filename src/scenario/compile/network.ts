@@ -1,7 +1,7 @@
 import { NO_NODE, type LinkSpec, type NetworkSpec, type NodeId } from "../../runtime/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, systemsOf, type TopologySections } from "../topology/systems.ts";
+import { clientGroupsOf, replicaGroupsOf, systemsOf, type TopologySections } from "../topology/systems.ts";
 
 type LinkSettings = ScenarioDocument["network"]["clients"] & object;
 
@@ -38,12 +38,14 @@ export function linkOverrides({
   const replicaIds = replicas.map((_, id) => id);
   const clientIds = clients.map((_, index) => replicas.length + index);
   const nodeIds = new Map([...replicas, ...clients].map((name, id) => [name, id]));
+  const replicaGroups = network.links.length === 0 ? undefined : replicaGroupsOf(systems);
   const idsOf = (ends: readonly string[]): NodeId[] => {
     const ids = ends.flatMap((end): NodeId[] => {
       if (end === "replicas") return replicaIds;
       if (end === "clients") return clientIds;
       if (end === "all") return [...replicaIds, ...clientIds];
       if (Object.hasOwn(network.regions, end)) return idsOf(network.regions[end]!);
+      if (replicaGroups?.has(end) === true) return replicaGroups.get(end)!.map((name) => nodeIds.get(name)!);
       const system = systems.find(({ name }) => name === end);
       const group = groups.find(({ name }) => name === end);
       if (system !== undefined || group !== undefined) return idsOf(system?.replicas ?? group!.clients);

@@ -95,22 +95,30 @@ const connections = {
     ),
 };
 
-const linkEnds = "nodes, regions, `replicas`, `clients` or `all` (replicas and clients)";
+const linkEndName = z
+  .string()
+  .regex(/^[A-Za-z][\w-]{0,63}(\.[A-Za-z][\w-]{0,63})?$/, "expected a name, such as n1 or zone.a")
+  .meta({ title: "a name", forms: ["n1", "zone.a"] });
+const linkEnd = z
+  .union([linkEndName, z.array(linkEndName).min(1)])
+  .transform((value) => (typeof value === "string" ? [value] : value));
+const linkEnds =
+  "nodes, regions, versions or zones of replica sets (`shop.v2`, `zone.a`), `replicas`, `clients` or `all` (replicas and clients)";
 const linkForms = {
   from: z.strictObject({
-    from: oneOrMore.describe(`The sending end of the links: ${linkEnds}.`),
-    to: oneOrMore.describe(`The receiving end of the links: ${linkEnds}.`),
+    from: linkEnd.describe(`The sending end of the links: ${linkEnds}.`),
+    to: linkEnd.describe(`The receiving end of the links: ${linkEnds}.`),
     ...linkOverrides,
   }),
   between: z.strictObject({
     between: z
-      .tuple([oneOrMore, oneOrMore])
+      .tuple([linkEnd, linkEnd])
       .describe(`The two ends of the links, in both directions: ${linkEnds}.`),
     ...linkOverrides,
     ...connections,
   }),
   within: z.strictObject({
-    within: oneOrMore.describe(`The set whose internal links are configured: ${linkEnds}.`),
+    within: linkEnd.describe(`The set whose internal links are configured: ${linkEnds}.`),
     ...linkOverrides,
     ...connections,
   }),

@@ -3,6 +3,7 @@ import { CLIENT_MESSAGES, SELECTOR_KEYWORDS } from "../../runtime/index.ts";
 import type { Path } from "../parse/source-location.ts";
 import { unknownItems, unknownKeys, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
+import { replicaGroupsOf } from "../topology/systems.ts";
 
 /** Keywords that select several nodes in `links`. */
 export const LINK_KEYWORDS = ["replicas", "clients", "all"];
@@ -27,7 +28,7 @@ export function checkNetwork({ network }: Sections, known: Nodes): Diagnostic[] 
     const path = ["network", "regions", region];
     pushAll(problems, unknownItems(network.regions[region]!, path, "node", [...nodes, ...named]));
   }
-  const ends = [...nodes, ...named, ...regions, ...LINK_KEYWORDS];
+  const ends = [...nodes, ...named, ...regions, ...replicaGroupsOf(systems).keys(), ...LINK_KEYWORDS];
   network.links.forEach((link, index) => {
     const path = ["network", "links", index];
     if ("within" in link)

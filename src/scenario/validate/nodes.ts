@@ -82,7 +82,10 @@ function checkOptionsOf(
         problems.push({
           path: [...path, key],
           atKey: true,
-          problem: `"${key}" must be the same on all nodes of "${program}"; set it under "options"`,
+          problem:
+            path.at(-2) === "versions"
+              ? `"${key}" must be the same in all versions; guard the steps that differ with a \`flag\`, and set \`flags\` in this version`
+              : `"${key}" must be the same on all nodes of "${program}"; set it under "options"`,
           found: key,
         });
     const parsed = entry.options.safeParse({ ...common, ...own });

@@ -2,9 +2,11 @@
  * Finds the settings, such as a timeout or a `maxInFlight` limit, that a scenario configures but that a run never
  * triggered. Another seed or load may trigger them.
  */
+import { valuesOf } from "../../base/index.ts";
 import {
   untriggeredOptions,
   type Cluster,
+  type Fault,
   type Ineffective,
   type Node,
   type Saturation,
@@ -119,12 +121,18 @@ export function untriggeredSettings(
 
 function untriggeredFailures(
   { path, replicas, settings: { failures } }: System,
-  { spec }: Cluster,
+  { spec, notes }: Cluster,
 ): UntriggeredSetting[] {
   if (failures === undefined) return [];
   const setting = formatPath([...path, "failures"]);
   const names = new Set(replicas);
-  if (spec.drawnFaults?.some(({ fault }) => fault.do === "crash" && names.has(fault.nodes[0]!)) !== true)
+  const isOwn = ({ fault }: { readonly fault: Fault }): boolean =>
+    fault.do === "crash" && names.has(fault.nodes[0]!);
+  // A failure that was drawn for a node without a replica does not occur.
+  if (
+    spec.drawnFaults?.some(isOwn) !== true ||
+    !valuesOf(notes).some(({ fault }) => fault !== undefined && isOwn(fault))
+  )
     return [{ setting, evidence: "no node failed" }];
   return (failures.until ?? 0) >= spec.untilUs
     ? [{ setting: `${setting}.until`, evidence: "the run ended first" }]

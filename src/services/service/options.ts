@@ -82,6 +82,7 @@ export interface ServiceOptions {
   readonly contention?: { readonly halfSpeedAt: number; readonly exponent: number } | undefined;
   readonly pauses?: { readonly interval: Distribution; readonly duration: Distribution } | undefined;
   readonly coldStart?: Distribution | undefined;
+  readonly idleTimeout?: number | undefined;
   readonly warmUp?: { readonly duration: number; readonly initialSpeed: number } | undefined;
 }
 
@@ -239,6 +240,11 @@ export const serviceOptions = z.strictObject({
     .describe(
       "Startup time with scale to zero. A node with no requests in flight shuts down and takes this long to start again.",
     ),
+  idleTimeout: positiveDuration
+    .optional()
+    .describe(
+      "With `coldStart`: the time for which an idle node is kept warm before it shuts down. Default: 0.",
+    ),
   warmUp: z
     .strictObject({
       duration: positiveDuration.describe("Time from process start until full speed."),
@@ -379,6 +385,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       (warmUp?.initialSpeed === 1 && "with `initialSpeed: 100%`, the service starts at full speed"),
     pauses:
       pauses?.duration.kind === "constant" && pauses.duration.us === 0 && `${NEVER_APPLIES}\`duration\` is 0`,
+    idleTimeout: coldStart === undefined && "the service has no `coldStart`",
     cancellable: !hasBranches(plan) && usage.cancellationProblem,
     blocking:
       !blocking && plan.steps.every(({ kind }) => NEVER_WAITS.includes(kind)) && "the service makes no calls",

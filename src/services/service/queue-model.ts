@@ -36,6 +36,7 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     contention: true,
     pauses: options.pauses === undefined,
     coldStart: options.coldStart === undefined,
+    idleTimeout: true,
     memory: options.memory === undefined,
     warmUp: options.warmUp === undefined,
   };

@@ -216,7 +216,7 @@ function hasQueueTimeout({ queueTimeout, loadShedding }: ServiceOptions): boolea
 export function onQueueTimeout(state: ServiceState, handle: number, ctx: Context): void {
   const job = state.jobs.items[handle]!;
   leaveQueue(state.queue, state.jobs, handle);
-  depart(state, job, ctx.monotonicTime());
+  depart(state, job, ctx);
   drop(state, job, timeoutReason(job), ctx);
 }
 
@@ -233,7 +233,7 @@ export function onCancel(execution: Execution, cancel: Cancel): void {
   countsOf(state, job).expired++;
   ctx.endSpan(job.queueSpan, "canceled");
   dropCanceled(state.cancelable, job.request, ctx);
-  depart(state, job, ctx.monotonicTime());
+  depart(state, job, ctx);
   leaveQueue(state.queue, state.jobs, handle);
   if (hasQueueTimeout(state.options)) ctx.cancelTimer("wait-timeout", handle);
 }
@@ -329,7 +329,7 @@ function onTaskEnded(execution: Execution, task: Task, error: StepError | undefi
   job.tasks--;
   if (task.isRoot && !job.hasLeft) finish(state, job, task, error, ctx);
   if (job.tasks === 0) slabRemove(state.jobs, task.job);
-  scaleToZeroIfIdle(state);
+  scaleToZeroIfIdle(state, ctx);
   if (task.holdsSlot) freeSlot(execution, task);
 }
 
@@ -349,7 +349,7 @@ function finish(state: ServiceState, job: Job, task: Task, error: StepError | un
       isFailure,
     );
   job.hasLeft = true;
-  depart(state, job, nowUs);
+  depart(state, job, ctx);
   if (task.isAborted) dropCanceled(state.cancelable, job.request, ctx);
   else
     respondAndStore(
@@ -427,7 +427,7 @@ function startNext(execution: Execution, nowUs: number): void {
       startService(execution, handle, job, nowUs);
       return;
     }
-    depart(state, job, nowUs);
+    depart(state, job, ctx);
     slabRemove(jobs, handle);
     drop(state, job, reason, ctx);
   }
@@ -439,7 +439,8 @@ function isPastDeadline({ request, arrivedUs }: Job, nowUs: number): boolean {
   return nowUs >= deadlineOf(request, arrivedUs);
 }
 
-function depart(state: ServiceState, { arrivedUs, request, root, isProbe }: Job, nowUs: number): void {
+function depart(state: ServiceState, { arrivedUs, request, root, isProbe }: Job, ctx: Context): void {
+  const nowUs = ctx.monotonicTime();
   removeCancelable(state.cancelable, request);
   if (isProbe) {
     state.checks.inSystem--;
@@ -451,11 +452,18 @@ function depart(state: ServiceState, { arrivedUs, request, root, isProbe }: Job,
     changeOccupancy(state.occupancy, -1, nowUs);
     state.arrivalTimeSumUs = (state.arrivalTimeSumUs - arrivedUs) | 0;
   }
-  scaleToZeroIfIdle(state);
+  scaleToZeroIfIdle(state, ctx);
+}
+
+/** Scales an idle node to zero, or restarts its `idleTimeout`. */
+function scaleToZeroIfIdle(state: ServiceState, ctx: Context): void {
+  const { coldStart, idleTimeout } = state.options;
+  if (coldStart === undefined) return;
+  if (idleTimeout === undefined) onIdleTimeout(state);
+  else ctx.setTimer("idle", idleTimeout);
 }
 
 /** Scales the node to zero if it has no requests and no background tasks, such as a resumed saga. */
-function scaleToZeroIfIdle(state: ServiceState): void {
-  if (state.options.coldStart !== undefined && inFlightCount(state) + slabSize(state.tasks) === 0)
-    state.isScaledToZero = true;
+export function onIdleTimeout(state: ServiceState): void {
+  if (inFlightCount(state) + slabSize(state.tasks) === 0) state.isScaledToZero = true;
 }

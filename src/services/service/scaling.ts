@@ -86,6 +86,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       pauses:
         options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",
       coldStart: options.coldStart !== undefined && NOT_VALIDATED,
+      idleTimeout: false,
       warmUp: options.warmUp !== undefined && NOT_VALIDATED,
     }),
   };

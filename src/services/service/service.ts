@@ -23,6 +23,7 @@ import {
   executionOf,
   fillFreeSlots,
   onCancel,
+  onIdleTimeout,
   onQueueTimeout,
   onRequest,
   onWorkDone,
@@ -173,7 +174,7 @@ const littlesLaw: Invariant<ServiceState> = {
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel, ServiceOptions> = {
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS],
+  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS, "idle"],
   init(options, ctx) {
     recordResources(options, ctx);
     return createService(options, ctx);
@@ -204,6 +205,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     else if (name === "pause") onPause(state, ctx);
     else if (name === "step") onStepTimer(execution, state.tasks.items[key]!);
     else if (name === "connect") onConnected(execution, key);
+    else if (name === "idle") onIdleTimeout(state);
     else onCallTimer(execution, name, key);
     settle(execution);
   },

@@ -152,7 +152,7 @@ function runFile(exportInput: ExportInput): string[] {
 export class VectorClocks {
   readonly #trace: Trace;
   readonly #nodes: number;
-  /** The clock of each process's latest event. */
+  /** The clock of each process's latest event. Processes without events share one clock of zeros. */
   readonly #latest: Uint32Array[];
   readonly #waiting = new Map<number, { clock: Uint32Array; effects: number }>();
   readonly #effects: Uint32Array;
@@ -161,7 +161,7 @@ export class VectorClocks {
   constructor(trace: Trace, nodes: number) {
     this.#trace = trace;
     this.#nodes = nodes;
-    this.#latest = Array.from({ length: nodes + 1 }, () => new Uint32Array(nodes + 1));
+    this.#latest = Array<Uint32Array>(nodes + 1).fill(new Uint32Array(nodes + 1));
     this.#effects = countEffects(trace);
   }
 

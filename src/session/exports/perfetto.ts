@@ -57,9 +57,12 @@ function otherData(exportInput: ExportInput): Record<string, string> {
 }
 
 function nameLines({ cluster, scenario }: ExportInput): string {
+  const noted = new Set(valuesOf(cluster.notes).map(({ node }) => node));
+  // A reserved node that never had a replica has no events.
+  const used = cluster.nodes.filter(({ id, spec }) => spec.slot?.isInitial !== false || noted.has(id));
   const processes = [
     [1, scenario.title] as const,
-    ...cluster.nodes.map(({ id, name }) => [processOf(id), name] as const),
+    ...used.map(({ id, name }) => [processOf(id), name] as const),
   ];
   const names = processes.flatMap(([pid, name]) => [
     line({ ph: "M", name: "process_name", pid, args: { name } }),

@@ -108,6 +108,7 @@ class CompletionLane extends KeyEventLane {
  *
  * - Kind `role` is any role change other than becoming leader.
  * - Kind `annotation` is an event that a node's program explicitly announces.
+ * - Kind `decision` is such an event of a controller or coordinator. It is listed even if the run has many.
  */
 export interface KeyEvent {
   readonly event: number;
@@ -121,6 +122,7 @@ export const KEY_EVENT_KINDS = [
   "leader",
   "role",
   "annotation",
+  "decision",
   "fault",
   "violation",
   "commit",
@@ -132,7 +134,14 @@ export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
  * Kinds of key events that the UI describes in text during playback. Commits and operation completions are too frequent
  * for that, but playback can still stop at them.
  */
-export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "annotation", "fault", "violation"];
+export const NARRATED_KINDS: readonly KeyEventKind[] = [
+  "leader",
+  "role",
+  "annotation",
+  "decision",
+  "fault",
+  "violation",
+];
 
 /**
  * The events that are important enough to slow down playback. Annotations, such as a consumer group's rebalance, are
@@ -149,6 +158,7 @@ export class KeyEventIndex {
     leader: new StoredLane(),
     role: new StoredLane(),
     annotation: new StoredLane(),
+    decision: new StoredLane(),
     fault: new StoredLane(),
     violation: new StoredLane(),
     commit: new StoredLane(),
@@ -185,7 +195,7 @@ export class KeyEventIndex {
       const description = action === undefined ? formatRoleChange(role, leads) : `${action} ballot ${value}`;
       this.#lanes[leads ? "leader" : "role"].add(event, timeUs, node, this.#textId(description));
     } else if (this.#annotationKinds.includes(kind)) {
-      this.#lanes.annotation.add(event, timeUs, node, this.#textId(text));
+      this.#lanes[kind === "decision" ? kind : "annotation"].add(event, timeUs, node, this.#textId(text));
     }
   }
 
@@ -306,7 +316,7 @@ export class KeyEventIndex {
     if (kind === "commit") return `${name} commits ${value}`;
     if (kind === "operation") return formatCompletion(name, this.#lanes.operation.operations[rank]!);
     const text = this.#texts[value] ?? "";
-    if (kind === "annotation") return `${name}: ${text}`;
+    if (kind === "annotation" || kind === "decision") return `${name}: ${text}`;
     return kind === "leader" || kind === "role" ? `${name} ${text}` : text;
   }
 }

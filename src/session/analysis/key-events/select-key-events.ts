@@ -14,7 +14,7 @@ export function narratedKinds(keyEvents: Pick<KeyEventIndex, "count">): readonly
   const infrequentKinds = (["annotation", "operation"] as const).filter(
     (kind) => keyEvents.count(kind) <= MAX_NARRATED_PER_KIND,
   );
-  return [...MAJOR_EVENT_KINDS, ...infrequentKinds];
+  return [...MAJOR_EVENT_KINDS, "decision", ...infrequentKinds];
 }
 
 /** Returns the most recent key events at or before `event`, in chronological order. */

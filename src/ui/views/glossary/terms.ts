@@ -479,6 +479,12 @@ export const terms: readonly Term[] = [
     lesson: "services/stuck-rollout",
   },
   {
+    names: ["warm pool"],
+    description:
+      "Replicas that are initialized in advance and kept idle, so that they can take traffic quickly.",
+    lesson: "services/autoscaling-lag",
+  },
+  {
     names: ["raft/election-safety"],
     description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",

@@ -18,9 +18,8 @@ export function KeyEvents(): ReactNode {
     listed.push(next);
     // A controller's decision can share its event with the fault that caused it.
     const fault = data.keyEvents.last(next.event, ["fault"]);
-    const decision = data.keyEvents.last(next.event, ["annotation"]);
-    if (fault?.event === next.event && decision?.event === next.event && kinds.includes("annotation"))
-      listed.splice(-1, 1, fault, decision);
+    const decision = data.keyEvents.last(next.event, ["decision"]);
+    if (fault?.event === next.event && decision?.event === next.event) listed.splice(-1, 1, fault, decision);
   }
   if (listed.length === 0) return null;
   const items = listed.map(({ event, timeUs, text }) => ({

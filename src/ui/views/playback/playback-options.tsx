@@ -21,6 +21,7 @@ const TITLES: Readonly<Record<KeyEventKind, string>> = {
   leader: "a node becomes leader",
   role: "another role changes",
   annotation: "a protocol takes a notable step",
+  decision: "a controller or coordinator decides",
   fault: "a fault begins or ends",
   violation: "an invariant is violated",
   commit: "an entry is committed",
