@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { loadOf, timeSeriesOf } from "../../src/session/index.ts";
+import { loadOf, narratedKinds, timeSeriesOf } from "../../src/session/index.ts";
 import { runToEnd } from "./small-run.ts";
 
 /** One replica is replaced every 2 s from 1.5 s, and an old one drains for 1 s. */
@@ -30,6 +30,23 @@ it("tells a replica that its controller stops from one that crashes", async () =
   expect(info.nodes.filter((_, id) => nodes[id]!.status === "down")).toMatchObject([{ name: "shop-v2-1" }]);
   const exported = await (await session.exportRun("perfetto")).content.text();
   expect(exported.match(/"name":"down"/g)).toHaveLength(1);
+});
+
+it.each(["perfetto", "shiviz"] as const)("leaves nodes that never ran out of a %s export", async (format) => {
+  const { session } = await runToEnd(text);
+  const exported = await (await session.exportRun(format)).content.text();
+  expect(["shop2", "shop3", "shop-v2-3", "shop-v2-4"].filter((name) => exported.includes(name))).toEqual([
+    "shop2",
+    "shop-v2-3",
+  ]);
+});
+
+it("lists a controller's decisions however many there are", async () => {
+  const probe =
+    "livenessProbe: { interval: 50ms, failureThreshold: 1, initialDelay: 50ms }, restartBackoff: { initialBackoff: 0 }";
+  const { data } = await runToEnd(text.replace("startupTime: 2s", `startupTime: 2s, ${probe}`));
+  expect(data.keyEvents.count("decision")).toBeGreaterThan(60);
+  expect(narratedKinds(data.keyEvents)).toContain("decision");
 });
 
 it("charts the desired replicas, and the ready replicas of each version", async () => {
