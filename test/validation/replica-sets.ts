@@ -9,7 +9,7 @@ const FAILURES = "failures: { mtbf: 99min, mttr: 1min }";
 
 /** An autoscaled service that rejects the excess load. */
 const overloaded = (autoscale: string): string =>
-  `s: { program: load-balancer, calls: api, algorithm: least-connections }, api: { replicas: 2, maxReplicas: 50, serviceTime: constant(100ms), maxInFlight: 3, autoscale: { ${autoscale}, behavior: {} } }`;
+  `s: { program: load-balancer, calls: api, algorithm: least-connections }, api: { replicas: 2, maxReplicas: 50, serviceTime: constant(20ms), maxInFlight: 3, autoscale: { ${autoscale}, behavior: {} } }`;
 
 const desiredAfterEachDecision = (counts: readonly number[]): ExactFigure[] =>
   counts.map((expected, step) => ({
@@ -95,11 +95,11 @@ const rows: readonly Row[] = [
     ],
   },
   {
-    // The work would fill 28 replicas, and a replica at 70% serves 7 requests per second.
+    // The work would fill 28 replicas, and a replica at 70% serves 35 requests per second.
     what: "autoscaling from 2 replicas by request rate",
     source: "Kubernetes HPA",
-    services: overloaded("metric: request-rate, target: 7.1/s"),
-    clients: openLoopClients("280/s", "arrivals: constant, policy: {}"),
+    services: overloaded("metric: request-rate, target: 35.5/s"),
+    clients: openLoopClients("1400/s", "arrivals: constant, policy: {}"),
     runs: 2,
     until: "80s",
     figures: desiredAfterEachDecision([6, 12, 24, 40, 40]),
@@ -109,7 +109,7 @@ const rows: readonly Row[] = [
     what: "autoscaling from 2 replicas by utilization",
     source: "Kubernetes HPA",
     services: overloaded("target: 70%"),
-    clients: openLoopClients("280/s", "arrivals: constant, policy: {}"),
+    clients: openLoopClients("1400/s", "arrivals: constant, policy: {}"),
     runs: 2,
     until: "110s",
     figures: desiredAfterEachDecision([3, 5, 8, 12, 18, 26, 38]),
