@@ -48,8 +48,6 @@ function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.Refin
   });
 }
 
-const oneOrMore = z.union([name, names]).transform((value) => (typeof value === "string" ? [value] : value));
-
 const messageKind = z.string().regex(NAME, "a message type must be a valid name");
 
 const link = {

@@ -28,7 +28,7 @@ const modifier = fc.constantFrom<object>(
   { cache: { ttl: "20ms", refreshAhead: "20%" } },
   { probability: "70%" },
   { flag: "f" },
-  { unlessFlag: "f" },
+  { unlessFlag: "g" },
   { keys: 2 },
 );
 
@@ -106,7 +106,7 @@ it("releases every slot, connection, lock and task after running random steps un
             ...service,
             endpoints: { ...endpoints, direct: ["b.get", "db.read"] },
             policy: { timeout: "15ms" },
-            flags: { f: "50%" },
+            flags: { f: "50%", g: "30%" },
             disk: { fsyncLatency: "1ms" },
             pools: { p: { size: 2, acquireTimeout }, lazy: { size: 2, acquireTimeout, connectTime: "3ms" } },
             locks: {
