@@ -161,7 +161,8 @@ export class VectorClocks {
   constructor(trace: Trace, nodes: number) {
     this.#trace = trace;
     this.#nodes = nodes;
-    this.#latest = Array<Uint32Array>(nodes + 1).fill(new Uint32Array(nodes + 1));
+    const zeros = new Uint32Array(nodes + 1);
+    this.#latest = Array.from({ length: nodes + 1 }, () => zeros);
     this.#effects = countEffects(trace);
   }
 
