@@ -1,4 +1,4 @@
-import { formatDuration } from "../../base/index.ts";
+import { formatDuration, formatPercent } from "../../base/index.ts";
 import {
   TRANSACTION,
   formatTransactionSteps,
@@ -214,6 +214,8 @@ export interface PlannedFault {
    * the series has no `until`. Random failures have no `everyUs`.
    */
   readonly series?: { readonly everyUs?: number; readonly isEndless: boolean };
+  /** Set for a random failure in a replica set. It occurs only if the node with this name has a replica at that time. */
+  readonly requiresReplicaOn?: string;
 }
 
 /** Returns a short label for the timeline, such as `crash n3` or `partition n1 n2 | n3 n4 n5`. */
@@ -289,6 +291,10 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
       .map(([key, record]) => `${key} → ${typeof record === "string" ? record : `[${record.join(", ")}]`}`)
       .join(", ");
   if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
+  if (name === "flags")
+    return Object.entries(value as Record<string, number>)
+      .map(([flag, share]) => `flag ${flag} ${formatPercent(share)}`)
+      .join(", ");
   const setting = value as Distribution | { readonly kind?: undefined; calls?: number; perUs?: number };
   if (setting.kind === "constant") return `${name} ${formatDuration(setting.us)}`;
   if (setting.kind === "exponential") return `${name} exponential(${formatDuration(setting.meanUs)})`;

@@ -5,6 +5,7 @@ import { describeFault, type Fault } from "../faults/fault.ts";
 import { scheduleCausedFault } from "../faults/fault-schedule.ts";
 import { isRandom, resolveNodes } from "../faults/select-nodes.ts";
 import { addOutage, endOutages } from "../faults/outages.ts";
+import { markUsed } from "../faults/unused-faults.ts";
 import type { NodeId } from "../program/program.ts";
 import { sumCallCounts, type CallCounts } from "../recording/calls.ts";
 import { gaugeReader, measureNode } from "../recording/samples.ts";
@@ -83,7 +84,9 @@ export class Control {
 
   /** Returns whether a fault keeps a node down, so that `start` would not start its process. */
   hasFailed(id: NodeId): boolean {
-    return this.#cluster.nodes[id]!.outages.some(({ kind }) => kind === "down");
+    const node = this.#cluster.nodes[id]!;
+    if (node.phase === "gone") markUsed(this.#cluster, node, "down");
+    return node.outages.some(({ kind }) => kind === "down");
   }
 
   /** Returns whether a node has a process. It may be paused. */

@@ -3,6 +3,7 @@ import { withoutKeys } from "../../base/index.ts";
 import {
   distribution,
   duration,
+  identifier,
   keyedUnion,
   positiveDuration,
   probability,
@@ -269,6 +270,9 @@ const faultForms = (known: typeof workloads) => ({
           "New queue timeout of a service. Also applies to requests that are already queued.",
         ),
         rateLimit: rateLimitSchema.describe("New rate limit of a service or load balancer."),
+        flags: z
+          .record(identifier, probability)
+          .describe("New percentages of a service's feature flags. All of its flags must be listed."),
       })
       .partial()
       .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),

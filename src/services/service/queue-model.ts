@@ -13,6 +13,8 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     errorRate: true,
     endpoints: options.endpoints === undefined,
     // Only endpoints use these.
+    flags: true,
+    flagStickiness: true,
     pools: true,
     locks: true,
     idempotencyTtl: true,
@@ -35,6 +37,7 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     contention: true,
     pauses: options.pauses === undefined,
     coldStart: options.coldStart === undefined,
+    idleTimeout: true,
     memory: options.memory === undefined,
     warmUp: options.warmUp === undefined,
   };

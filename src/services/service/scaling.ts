@@ -15,6 +15,7 @@ const STEP_OBSTACLES: Record<Step["kind"], string | false> = {
   sequence: false,
   parallel: false,
   chance: false,
+  flag: "the share of the requests for which a flag is on depends on the number of keys or tenants",
   key: false,
   fallback: false,
   work: false,
@@ -60,6 +61,8 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       serviceTime: false,
       errorRate: false,
       endpoints,
+      flags: false,
+      flagStickiness: false,
       pools: false,
       locks: Object.keys(locks).length > 0 && SHARED_STATE,
       idempotencyTtl: false,
@@ -84,6 +87,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       pauses:
         options.pauses !== undefined && "the pause of one replica affects a larger share of a smaller fleet",
       coldStart: options.coldStart !== undefined && NOT_VALIDATED,
+      idleTimeout: false,
       warmUp: options.warmUp !== undefined && NOT_VALIDATED,
     }),
   };

@@ -23,6 +23,7 @@ import {
   executionOf,
   fillFreeSlots,
   onCancel,
+  onIdleTimeout,
   onQueueTimeout,
   onRequest,
   onWorkDone,
@@ -99,6 +100,7 @@ const RECONFIGURABLE_OPTIONS: readonly (keyof ServiceOptions)[] = [
   "queueSize",
   "queueTimeout",
   "rateLimit",
+  "flags",
 ];
 
 /** Records the new number of slots in the trace of each queued request. Deadlock detection uses these spans. */
@@ -181,7 +183,7 @@ const littlesLaw: Invariant<ServiceState> = {
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel | Answer, ServiceOptions> = {
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" }, Lookup: { family: "other" } },
-  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS, ...RESOLVER_TIMERS],
+  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS, ...RESOLVER_TIMERS, "idle"],
   init(options, ctx) {
     recordResources(options, ctx);
     return createService(options, ctx);
@@ -214,6 +216,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     else if (name === "step") onStepTimer(execution, state.tasks.items[key]!);
     else if (name === "connect") onConnected(execution, key);
     else if (RESOLVER_TIMERS.includes(name)) onLookupTimer(execution, name, key);
+    else if (name === "idle") onIdleTimeout(state);
     else onCallTimer(execution, name, key);
     settle(execution);
   },
