@@ -37,3 +37,9 @@ steps:
     because: Automation can act on a failure before anyone reads an alert. It can also make the failure worse.
   - lesson: services/stuck-rollout
     because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.
+  - lesson: services/strangler-migration
+    because: A rollout replaces the replicas of one service. Routes can replace a whole system, one endpoint at a time.
+  - lesson: services/api-sunset
+    because: A migration ends when the old route is removed. That is harder if other people control the clients.
+  - lesson: services/cells
+    because: Routes can also keep tenants apart, so that one failure reaches only some of them.

@@ -33,7 +33,7 @@ claims:
   - { description: "The autoscaler keeps 10 replicas, although the ready ones are saturated and a third of the requests fail.", expect: "metric(desired-replicas max) == 10 and metric(cpu-utilization from 3min) > 0.99 and metric(availability from 3min) < 0.72" }
   - { description: "If the new version starts, the autoscaler adds replicas and the requests succeed.", with: { startup: 10s }, expect: "metric(desired-replicas max) >= 16 and metric(availability from 3min) > 0.99" }
 lesson: ./stuck-rollout.md
-next: pairs/cap
+next: services/strangler-migration
 view:
   result: "At most {desired-replicas max} replicas desired; {availability from 3min} of requests succeed"
   figure: { kind: time-series, title: Desired and ready replicas, series: [desired-replicas of shop as Desired, ready-replicas of shop as Ready], interval: 2s }

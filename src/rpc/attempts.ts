@@ -228,7 +228,7 @@ export function closeAttempt(
   indexAttempt(caller.rpc, call, attempt, -1);
   leaveLayers(layers, options.policy, attempt, result, ctx.monotonicTime());
   if (attempt.awaitsConnection) caller.selector!.onWaitEnded(call, result === "rejected");
-  if (attempt.number > 0) selectorOf(caller, call)?.release(attempt.node);
+  if (attempt.number > 0) selectorOf(caller, call)?.release(call, attempt.node);
   if (attempt.span !== NO_SPAN) ctx.endSpan(attempt.span, spanErrorOf(result));
   if (attempt.traced !== undefined) traceBulkhead(caller, call, attempt, spanErrorOf(result));
 }
@@ -299,7 +299,7 @@ function recordFailedRequest(
     layers.triggered["retryBudget.failureCost"] = true;
   }
   if (response?.outcome !== "redirect" && error !== "deadline-exceeded")
-    selectorOf(caller, call)?.onFailure(attempt.node, failureOf(error, response));
+    selectorOf(caller, call)?.onFailure(call, attempt.node, failureOf(error, response));
   if (response !== undefined) return;
   forgetNode(edge, attempt.node, caller.ctx);
   if (adaptiveThrottling !== undefined)
@@ -335,7 +335,7 @@ function retryOrFail(
   // As in HAProxy, a call that waits to retry on the same node counts as in flight there. Otherwise, a dead node would
   // always be the least loaded.
   if (wasSent && !isRedispatch && retry!.target.startsWith("same"))
-    retries.staysOnNode = selectorOf(caller, call)?.acquireNode(call.node) ?? true;
+    retries.staysOnNode = selectorOf(caller, call)?.acquireNode(call, call.node) ?? true;
   retries.hops = waitUs === IMMEDIATELY && failure !== "timeout" ? retries.hops + 1 : 0;
   retries.pausedSinceUs = ctx.monotonicTime();
   if (waitUs === IMMEDIATELY) {
@@ -406,7 +406,7 @@ export function endCall(
     leaveLayers(edge.layers, edge.options.policy, call.permit, reported, ctx.monotonicTime());
     traceBulkhead(caller, call, call.permit, error);
   }
-  if (call.retries?.staysOnNode === true) selectorOf(caller, call)?.release(call.node);
+  if (call.retries?.staysOnNode === true) selectorOf(caller, call)?.release(call, call.node);
   if (call.armedUs < Infinity) ctx.cancelTimer("timeout", call.slot);
   if (call.retries?.isBackingOff === true) ctx.cancelTimer("backoff", call.slot);
   call.hasEnded = true;

@@ -24,7 +24,8 @@ import { selectUser, userOf, type Users } from "./users.ts";
  * outcome, like a process in Jepsen.
  */
 export interface RpcClient {
-  readonly edges: readonly Edge[];
+  /** A program may append edges during a run. */
+  readonly edges: Edge[];
   /** The calls in flight, indexed by `Call.slot`. */
   readonly calls: Slab<Call>;
   /** The sessions that are in use or idle, by ID. */
@@ -279,13 +280,13 @@ export interface Selector {
   /** After `acquire` has returned `wait`, returns the nodes that could serve the call, and the connection limit of each. */
   awaitedConnections(call: Call): { readonly nodes: readonly NodeId[]; readonly limit: number };
   /** Reserves a connection to a specific node, such as the target of a redirect. Returns whether this succeeded. */
-  acquireNode(node: NodeId): boolean;
-  release(node: NodeId): void;
+  acquireNode(call: Call, node: NodeId): boolean;
+  release(call: Call, node: NodeId): void;
   /** Returns whether an eligible node remains at which the call has not failed. */
   hasUntriedNode(call: Call): boolean;
   /** Called for any response to an unfinished attempt, including an error. `sentUs` is on the monotonic clock. */
-  onResponse(node: NodeId, sentUs: number): void;
-  onFailure(node: NodeId, failure: Failure): void;
+  onResponse(call: Call, node: NodeId, sentUs: number): void;
+  onFailure(call: Call, node: NodeId, failure: Failure): void;
   /** Called when an attempt leaves the queue without getting a connection. */
   onWaitEnded(call: Call, hasTimedOut: boolean): void;
   /** The longest wait for a connection, in microseconds. */

@@ -60,24 +60,8 @@ export function createRpcClient(
   ctx: Context,
   sessions = { first: -1 - ctx.self, step: -ctx.nodeCount },
 ): RpcClient {
-  const nowUs = ctx.monotonicTime();
   return {
-    edges: edges.map((options): Edge => ({
-      options: withUniformShape(options),
-      layers: createPolicyState(options.policy, nowUs),
-      // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
-      // current time exceeds all earlier IDs, because an edge starts less than one call per microsecond on average.
-      lastId: nowUs,
-      inFlight: 0,
-      resent: 0,
-      delivered: 0,
-      redelivered: 0,
-      readsSent: 0,
-      idle: [],
-      hint: undefined,
-      configuration: 0,
-      home: options.ordinal % Math.max(1, replicasOf({ options }, ctx).length),
-    })),
+    edges: edges.map((options) => createEdge(options, ctx)),
     calls: createSlab(),
     sessions: new Map(),
     nextSession: sessions.first,
@@ -87,6 +71,26 @@ export function createRpcClient(
     late: 0,
     slotsByNode: undefined,
     users: undefined,
+  };
+}
+
+export function createEdge(options: EdgeOptions, ctx: Context): Edge {
+  const nowUs = ctx.monotonicTime();
+  return {
+    options: withUniformShape(options),
+    layers: createPolicyState(options.policy, nowUs),
+    // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
+    // current time exceeds all earlier IDs, because an edge starts less than one call per microsecond on average.
+    lastId: nowUs,
+    inFlight: 0,
+    resent: 0,
+    delivered: 0,
+    redelivered: 0,
+    readsSent: 0,
+    idle: [],
+    hint: undefined,
+    configuration: 0,
+    home: options.ordinal % Math.max(1, replicasOf({ options }, ctx).length),
   };
 }
 

@@ -76,3 +76,4 @@ export { callRandom } from "./policy/plan-retry.ts";
 export { FAILURES, failureOf, matchesFailure, retryBackoffUs, type Failure } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";
 export { findPreset, override, type Versioned } from "./preset.ts";
+export { destinationsOf, routesSchema, splitDestination, type Route } from "./routes.ts";

@@ -24,9 +24,12 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
   const session = rpc.sessions.get(response.session);
   const edge = session && rpc.edges[session.edge]!;
   let isAwaited = false;
+  // A forwarded session has calls on several edges if an upstream retry is routed to another destination.
+  let hasOtherEdge = false;
   for (let slot = session?.newest; slot !== undefined;) {
     const call = rpc.calls.items[slot]!;
     slot = call.previous;
+    hasOtherEdge ||= call.edge !== session!.edge;
     if (call.id === response.id && onCallResponse(caller, call, from, response)) isAwaited = true;
   }
   if (isSuccess(response) && edge?.options.isProbe !== true) {
@@ -35,7 +38,8 @@ export function onResponse(caller: Caller, from: NodeId, response: ClientRespons
     else if (rpc.late < rpc.edges.reduce((count, { layers }) => count + layers.counts.timeouts, 0))
       rpc.late++;
   }
-  if (isAwaited) admit(caller, edge!);
+  if (isAwaited && hasOtherEdge) for (const one of rpc.edges) admit(caller, one);
+  else if (isAwaited) admit(caller, edge!);
   return isAwaited;
 }
 
@@ -48,7 +52,7 @@ function onCallResponse(caller: Caller, call: Call, from: NodeId, response: Clie
     if (!isSuccess(response) || call.attempts === 0) return false;
     edge.layers.triggered.acceptLateResponses = true;
     if (!policy.acceptLateResponses) return false;
-  } else selectorOf(caller, call)?.onResponse(attempt.node, attempt.sentUs);
+  } else selectorOf(caller, call)?.onResponse(call, attempt.node, attempt.sentUs);
   if (call.tokens !== undefined && (token !== undefined || tokens !== undefined)) {
     call.newTokens = { ...call.newTokens, ...tokens, ...(token !== undefined && { [to]: token }) };
     call.tokens = { ...call.tokens, ...call.newTokens };
@@ -120,12 +124,12 @@ function onRedirect(caller: Caller, call: Call, attempt: Attempt, response: Clie
     (leader === node && token === undefined) ||
     retriesOf(call).hops >= MAX_HOPS ||
     edge.options.target === "named" ||
-    (leader !== node && selector?.acquireNode(leader) === false)
+    (leader !== node && selector?.acquireNode(call, leader) === false)
   ) {
     failAttempt(caller, call, attempt, "no-leader", response);
     return;
   }
-  if (leader !== node) selector?.release(node);
+  if (leader !== node) selector?.release(call, node);
   if (attempt.span !== NO_SPAN) caller.ctx.endSpan(attempt.span, "redirected");
   // The network may have duplicated the request, and the other copy may already be in the node's log.
   call.isUncertain = true;

@@ -118,7 +118,7 @@ function onDeadline(caller: Caller, call: Call): void {
       recordThrottleResult(layers.throttle!, adaptiveThrottling, false, nowUs);
     forgetNode(edge, attempt.node, ctx);
     // An inherited deadline can be arbitrarily short, so its expiration does not count against the node's health.
-    if (!isInherited) selectorOf(caller, call)?.onFailure(attempt.node, "timeout");
+    if (!isInherited) selectorOf(caller, call)?.onFailure(call, attempt.node, "timeout");
   }
   const error = isInherited ? "deadline-exceeded" : isLeaderless ? "no-leader" : "timeout";
   const type = call.isUncertain && !call.isReadOnly ? "info" : "fail";

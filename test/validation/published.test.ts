@@ -12,6 +12,7 @@ import { published, type Published } from "./published.ts";
 import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
 import { replicaSets } from "./replica-sets.ts";
+import { routes } from "./routes.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
 import { formatFigureValue, tableHead, tableRow } from "./table.ts";
@@ -31,6 +32,7 @@ const experiments = [
   ...transients,
   ...endpoints,
   ...replicaSets,
+  ...routes,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

@@ -91,6 +91,10 @@ export class RecordingContext implements Context {
     return false;
   }
 
+  selectorsOf(): readonly string[] {
+    return [];
+  }
+
   membersOf(): undefined {
     return undefined;
   }

@@ -6,6 +6,7 @@ import { readClock, readWorkClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Control, Members } from "../node/control.ts";
 import { issueWrite, sync } from "../node/disk.ts";
+import { selectorsOfSlot } from "../faults/select-nodes.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
 import type { Node, NodeStatus } from "../node/node.ts";
@@ -87,6 +88,11 @@ export class NodeContext implements Context {
   membersOf(group: string): Members | undefined {
     const { members } = this.#cluster;
     return members.size === 0 ? undefined : members.get(group);
+  }
+
+  selectorsOf(node: NodeId): readonly string[] {
+    const { group, slot } = this.#cluster.nodes[node]!.spec;
+    return group === undefined ? [] : [group, ...(slot === undefined ? [] : selectorsOfSlot(group, slot))];
   }
 
   get control(): Control {

@@ -157,6 +157,11 @@ export interface SystemCall {
    * key or value. The clients' history then cannot be checked against that data.
    */
   readonly changesOperation?: boolean;
+  /**
+   * Set if a route table decides which requests cause the call. Returns whether the initial table can send a request
+   * for an endpoint, `read` or `write` to the callee. The table can change during a run.
+   */
+  readonly routesEndpoint?: (endpoint: string) => boolean;
   /** The lease that the call maintains, if its `use` is `lease`. Its settings are next to the option at `at`. */
   readonly lease?: { readonly name: string; readonly perKey: boolean };
   /**

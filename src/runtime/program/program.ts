@@ -178,6 +178,8 @@ export interface Context {
    * reserved nodes.
    */
   membersOf(group: string): Members | undefined;
+  /** Returns a node's system or client group, and its version and zone if it has them: `shop`, `shop.v2`, `zone.a`. */
+  selectorsOf(node: NodeId): readonly string[];
   /** For programs with the `controller` capability, and the replicas that they manage, only. */
   readonly control: Control;
   /**

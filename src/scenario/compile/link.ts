@@ -245,7 +245,7 @@ class Linker {
         found: "mix",
         accepted: [`calls: ${system.name}`],
       });
-    const names = Array.from(service === undefined ? [] : graph.endpointsOf(service)!.keys());
+    const names = Array.from(graph.endpointsBehind(system));
     // If the clients also reach a store, keep their default mix of reads and writes.
     const isSole = written.length === 0 && names.length === 1 && !graph.reachedBy(system).some(isStore);
     const only = called ?? (isSole ? names[0] : undefined);
@@ -382,13 +382,14 @@ class Linker {
   }
 
   /**
-   * Checks that every service behind `system` has the endpoint `name`. `others` lists additional valid names for the
+   * Checks that every service that a request to `system` for the endpoint `name` can reach has it. `others` lists additional valid names for the
    * diagnostic.
    */
   #checkEndpoint(system: System, name: string, path: Path, atKey: boolean, others: readonly string[]): void {
-    const services = this.#graph.servicesBehind(system);
-    const lacking =
-      services.length === 0 ? system : services.find((one) => !this.#graph.endpointsOf(one)!.has(name));
+    const graph = this.#graph;
+    const lacking = graph.hasEndpoint(system, name)
+      ? graph.servicesBehind(system, "any", name).find((one) => !graph.endpointsOf(one)!.has(name))
+      : (graph.servicesBehind(system, "any", name)[0] ?? graph.servicesBehind(system)[0] ?? system);
     // Limit the number of problems, because each one lists all endpoints and there can be thousands.
     if (lacking === undefined || this.problems.length >= MAX_REPORTED_ERRORS) return;
     const known = this.#graph.endpointsOf(lacking)?.keys();
@@ -408,7 +409,8 @@ class Linker {
    * endpoint with the operation's name, or to the service's only endpoint.
    */
   #checkOperation(system: System, f: string, path: Path, atKey = false): void {
-    for (const service of this.#graph.servicesBehind(system, f === "read" ? "reads" : "any")) {
+    const [kind, routed] = f === "read" ? (["reads", f] as const) : (["any", "write"] as const);
+    for (const service of this.#graph.servicesBehind(system, kind, routed)) {
       const names = Array.from(this.#graph.endpointsOf(service)!.keys());
       const endpoint = names.length === 1 ? names[0] : names.find((name) => name === f);
       if (

@@ -11,7 +11,7 @@ import {
   type ProgramEntry,
 } from "../../runtime/index.ts";
 import type { ACTIONS } from "../../controllers/index.ts";
-import { callPolicy, rateLimitSchema } from "../../rpc/index.ts";
+import { callPolicy, rateLimitSchema, routesSchema } from "../../rpc/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
 /** A single selector, such as `n1`, `leader`, `store` or `store.leader`. */
@@ -264,6 +264,9 @@ const faultForms = (known: typeof workloads) => ({
           "New queue timeout of a service. Also applies to requests that are already queued.",
         ),
         rateLimit: rateLimitSchema.describe("New rate limit of a service or load balancer."),
+        routes: routesSchema.describe(
+          "New route table of a load balancer. It can name only systems that the initial table names, so list a standby there with a share of 0%.",
+        ),
       })
       .partial()
       .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),

@@ -139,10 +139,10 @@ export class EndpointFeatures {
       ?.amountsOf((target) => ofCall(splitTarget(target).system, splitTarget(target).endpoint));
     amounts ??= graph
       .callsFrom(site.system, site.endpoint)
-      .reduce((sum, { system, endpoint, probability = 1, only }) => {
+      .reduce((sum, { system, endpoint, probability = 1, only, isConditional }) => {
         const { added, subtracted } =
           only === "reads" ? NO_AMOUNTS : ofCall(system, endpoint ?? site.endpoint);
-        if (probability < 1 && added !== subtracted) return VARYING_AMOUNTS;
+        if ((probability < 1 || isConditional === true) && added !== subtracted) return VARYING_AMOUNTS;
         return { added: sum.added + added, subtracted: sum.subtracted + subtracted };
       }, NO_AMOUNTS);
     this.#amounts.set(key, amounts);

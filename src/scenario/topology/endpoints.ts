@@ -37,15 +37,17 @@ export function isAsync({ program }: System): boolean {
   return program.forwarding?.isAsync === true;
 }
 
+function isRouted({ routesEndpoint }: SystemCall, endpoint: string | undefined): boolean {
+  return endpoint === undefined || routesEndpoint?.(endpoint) !== false;
+}
+
 export class EndpointGraph {
   readonly #systems: ReadonlyMap<string | undefined, System>;
   readonly #calls = new Map<System, ReadonlyMap<string | undefined, readonly SystemCall[]>>();
   readonly #endpoints = new Map<System, ReadonlyMap<string, EndpointInfo> | undefined>();
-  readonly #reached = {
-    any: new Map<System, readonly System[]>(),
-    reads: new Map<System, readonly System[]>(),
-  };
+  readonly #reached = new Map<string, readonly System[]>();
   readonly #access = new Map<string, Access>();
+  #hasRoutes = false;
   /** The first cycle of synchronous calls found so far. */
   cycle: readonly Hop[] | undefined;
 
@@ -54,6 +56,7 @@ export class EndpointGraph {
     for (const system of systems) {
       const { program, options } = system.settings;
       const calls = programs[program]!.calls(options);
+      this.#hasRoutes ||= calls.some(({ routesEndpoint }) => routesEndpoint !== undefined);
       this.#calls.set(
         system,
         groupBy(calls, ({ from }) => from),
@@ -87,23 +90,30 @@ export class EndpointGraph {
    * Returns `system` and the systems to which it forwards a request unchanged, directly or indirectly.
    *
    * @param kind - With `reads`, leaves out the systems that receive only writes, as in change data capture.
+   * @param name - An endpoint, `read` or `write`. Leaves out the systems to which no initial route sends such requests.
    */
-  reachedBy(system: System, kind: "any" | "reads" = "any"): readonly System[] {
-    const reached = this.#reached[kind];
-    if (!reached.has(system)) {
+  reachedBy(system: System, kind: "any" | "reads" = "any", name?: string): readonly System[] {
+    const key = `${system.name} ${kind} ${this.#hasRoutes ? name : ""}`;
+    if (!this.#reached.has(key)) {
       const found = reachable([system], (caller) =>
         (this.#calls.get(caller)!.get(undefined) ?? [])
           .filter(({ endpoint, only }) => endpoint === undefined && (kind === "any" || only !== "writes"))
+          .filter((call) => isRouted(call, name))
           .flatMap((call) => this.#systems.get(call.system) ?? []),
       );
-      reached.set(system, Array.from(found));
+      this.#reached.set(key, Array.from(found));
     }
-    return reached.get(system)!;
+    return this.#reached.get(key)!;
   }
 
-  /** Returns the services that interpret the endpoint name of a request to `system`. */
-  servicesBehind(system: System, kind: "any" | "reads" = "any"): readonly System[] {
-    return this.reachedBy(system, kind).filter((one) => this.endpointsOf(one) !== undefined);
+  /** Returns the services that interpret the endpoint name of a request to `system`. See `reachedBy`. */
+  servicesBehind(system: System, kind: "any" | "reads" = "any", name?: string): readonly System[] {
+    return this.reachedBy(system, kind, name).filter((one) => this.endpointsOf(one) !== undefined);
+  }
+
+  /** Returns the endpoints of all services behind `system`. */
+  endpointsBehind(system: System): ReadonlySet<string> {
+    return new Set(this.servicesBehind(system).flatMap((one) => Array.from(this.endpointsOf(one)!.keys())));
   }
 
   /** Returns whether a service behind `system` has an endpoint with this name. */
@@ -173,6 +183,7 @@ export class EndpointGraph {
     return calls.flatMap((call) => {
       // The consumer of a store's changes may read that store, because a read is not published.
       if (!isNamed && from.endpoint === "read" && call.only === "writes") return [];
+      if (!isRouted(call, from.endpoint)) return [];
       const callee = this.#systems.get(call.system);
       const endpoint = call.endpoint ?? (isNamed ? undefined : from.endpoint);
       // Skip a callee that the program cannot call. That error is reported separately.

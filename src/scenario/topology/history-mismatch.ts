@@ -30,16 +30,22 @@ export function findHistoryMismatches(
   groups: readonly ClientGroup[],
 ): ReadonlyMap<string | undefined, string> {
   const mismatches = new Map<string | undefined, string>();
-  if (systems.every(({ program, settings }) => program.server?.endpoints?.(settings.options) === undefined))
-    return mismatches;
   const graph = new EndpointGraph(systems);
+  const dividing = new Set(systems.filter((system) => dividesData(system, graph, systems)));
+  if (dividing.size === 0 && systems.every((system) => graph.endpointsOf(system) === undefined))
+    return mismatches;
   const entries = systems
     .filter((system) => callersOf(system, groups).length > 0)
     .map((system) => ({ system, reached: [system, ...systemsBehind(system, systems)] }));
   const byStore = new Map<System, string>();
   for (const { system, reached } of entries) {
-    if (!reached.some(isStore) || reached.every((one) => graph.endpointsOf(one) === undefined)) continue;
-    const reason = describeMismatch(graph, system, callersOf(system, groups).flatMap(requestsOf));
+    if (!reached.some(isStore)) continue;
+    const router = reached.find((one) => dividing.has(one));
+    if (router === undefined && reached.every((one) => graph.endpointsOf(one) === undefined)) continue;
+    const reason =
+      router === undefined
+        ? describeMismatch(graph, system, callersOf(system, groups).flatMap(requestsOf))
+        : `the routes of "${router.name}" lead to systems that can use different data`;
     if (reason === undefined) continue;
     mismatches.set(system.name, `the clients' history does not describe the stored data, because ${reason}`);
     for (const store of reached.filter(isStore)) byStore.set(store, mismatches.get(system.name)!);
@@ -50,6 +56,22 @@ export function findHistoryMismatches(
       mismatches.set(system.name, byStore.get(shared)!);
   }
   return mismatches;
+}
+
+/**
+ * Returns whether the data that a request uses can depend on its route. It cannot if all destinations relay the request
+ * to the same store.
+ */
+function dividesData(router: System, graph: EndpointGraph, systems: readonly System[]): boolean {
+  const callees = graph
+    .callsOf(router)
+    .flatMap((call) => (call.routesEndpoint === undefined ? [] : graph.system(call.system)!));
+  if (callees.length < 2) return false;
+  const reached = callees.map((callee) => [callee, ...systemsBehind(callee, systems)]);
+  const stores = new Set(reached.flat().filter(isStore));
+  const relays = (all: readonly System[]): boolean =>
+    all.some(isStore) && all.every((one) => graph.endpointsOf(one) === undefined);
+  return stores.size > 1 || (stores.size === 1 && !reached.every(relays));
 }
 
 function requestsOf({ kind, workload }: ClientGroup): Request[] {

@@ -18,6 +18,7 @@ import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { replicaGroupsOf, type System } from "../topology/systems.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
+import { checkNewRoutes } from "./routes.ts";
 import { acceptsOperation, workloadOf } from "../compile/workload.ts";
 
 /** Reports faults that use unknown names, never take effect, or change nothing. */
@@ -350,6 +351,13 @@ function checkReconfigure(
           found: selector,
         },
       ];
+    const { routes } = to;
+    const invalid =
+      routes &&
+      systemsSelectedBy(selector, nodes).flatMap((system) =>
+        checkNewRoutes(routes, system, nodes, [...path, "to", "routes"]),
+      );
+    if (invalid !== undefined && invalid.length > 0) return invalid;
     return Object.keys(to)
       .filter((key) => !known.includes(key))
       .map((key) => ({

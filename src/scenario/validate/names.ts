@@ -9,6 +9,7 @@ import { checkPair } from "./pair.ts";
 import { checkProgram } from "./program.ts";
 import { checkSharedClients, explainSharedName } from "./shared-clients.ts";
 import { parseStateCondition } from "./state-condition.ts";
+import { checkRoutes } from "./routes.ts";
 import { checkSystems, supportedWorkloads } from "./systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
@@ -94,6 +95,7 @@ export function checkNames(
     ...(lesson.text === undefined ? {} : { lesson: lesson.text }),
     problems: [
       ...checkSystems(sections, nodes, yaml),
+      ...checkRoutes(nodes),
       ...checkNodeNames(nodes),
       ...options.problems,
       ...checkNodeLists(sections, nodes),

@@ -103,8 +103,8 @@ export function whyIgnored(
     // A `reconfigure` fault or a scenario parameter may select a queue discipline or rate limit that uses the request's
     // tenant or priority, such as `queueDiscipline: fair`. In that case, assume that the system uses both fields.
     const isSelectable =
-      topology.isChanged(system, "queueDiscipline", "rateLimit") ||
-      topology.hasParameter(system, "queueDiscipline", "rateLimit");
+      topology.isChanged(system, "queueDiscipline", "rateLimit", "routes") ||
+      topology.hasParameter(system, "queueDiscipline", "rateLimit", "routes");
     if (isSelectable && (field === "tenant" || field === "priority")) return false;
     const callees = topology.edges.filter(({ from }) => from === system).map(({ to }) => to);
     if (forwardedBy(system, topology).includes(field)) for (const callee of callees) reached.add(callee);

@@ -56,7 +56,7 @@ export function warningsOf(
       ...optionWarnings(system),
       ...programCallWarnings(system, topology, minLatency),
       ...shortTtls(system, topology, minLatency),
-      ...balancedStore(system, topology),
+      ...balancedStores(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
       ...undeployedVersions(system, scenario),
@@ -151,11 +151,13 @@ function programCallWarnings(
 }
 
 /** Warns about a load balancer in front of a store in which only one node accepts writes. */
-function balancedStore({ name, settings }: System, topology: Topology): string[] {
-  const calls = programs[settings.program]!.calls(settings.options).find(
-    ({ membership }) => membership !== undefined,
-  )?.system;
-  if (calls === undefined) return [];
+function balancedStores({ name, settings }: System, topology: Topology): string[] {
+  return programs[settings.program]!.calls(settings.options).flatMap(({ system, membership }) =>
+    membership === undefined ? [] : balancedStore(name, system, topology),
+  );
+}
+
+function balancedStore(name: string | undefined, calls: string, topology: Topology): string[] {
   const store = topology.systemNamed(calls);
   if (store.replicas.length === 1 || store.program.replication?.roleOf === undefined) return [];
   if (store.program.replication.roles?.join() === "primary,spare")

@@ -18,9 +18,10 @@ import {
   unblock,
   type Waiter,
 } from "./connection-queues.ts";
+import { destinationOf, edgeKindOf, EDGES, type Destination } from "./destination.ts";
 import { findBySum, MEMBERS, OPEN, totalOf } from "./pool.ts";
 import { addInFlight, indexOf, isFull, onFailure, recordResponseTime } from "./servers.ts";
-import { EDGES, type BalancerState } from "./state.ts";
+import type { BalancerState } from "./state.ts";
 
 /**
  * Selects a backend for each attempt, or queues the attempt until a connection is free. A new instance is created for each event.
@@ -47,144 +48,152 @@ export class Backends implements Caller, Selector {
   }
 
   acquire(call: Call): NodeId | "wait" | "none" {
-    const { state } = this;
-    if (avoidsFullBackend(state)) state.triggered.connections = true;
-    recordArrival(state.saturation, state.waiting);
+    const destination = destinationOf(this.state, call);
+    const { options, servers, triggered } = destination;
+    if (avoidsFullBackend(destination)) triggered.connections = true;
+    recordArrival(destination.saturation, destination.waiting);
     const routed = this.#routed(call);
-    const server = chooseBackend(state, routed, this.ctx);
+    const server = chooseBackend(destination, routed, this.ctx);
     if (server === "none") return server;
-    if (server !== "full" && !this.#isFull(server)) return this.#take(server);
+    if (server !== "full" && hasFreeConnection(destination, server)) return take(destination, server);
     // A retry that must avoid backend A is kept out of the shared queue. At the head of that queue, it could not take a
     // free connection to A, and would block the requests behind it that could. It waits in A's queue instead. This does
     // not send it to A, because `admit` chooses the backend again.
-    const excluded = state.options.policy.retry?.target === "another" ? routed.failed.at(-1) : undefined;
-    const queue = server === "full" ? (excluded ?? state.servers.all.length) : server;
-    addWaiter(state.queues, queue, call.slot);
+    const excluded = options.policy.retry?.target === "another" ? routed.failed.at(-1) : undefined;
+    const queue = server === "full" ? (excluded ?? servers.all.length) : server;
+    addWaiter(destination.queues, queue, call.slot);
     this.#countWaiting(call, 1);
-    state.triggered.connections = true;
+    triggered.connections = true;
     this.#awaited = server;
     return "wait";
   }
 
   awaitedConnections(call: Call): { nodes: NodeId[]; limit: number } {
-    const { state, ctx } = this;
+    const destination = destinationOf(this.state, call);
     const servers =
-      this.#awaited === "full" ? candidatesFor(state, this.#routed(call), ctx) : [this.#awaited];
+      this.#awaited === "full" ? candidatesFor(destination, this.#routed(call), this.ctx) : [this.#awaited];
     return {
-      nodes: servers.map((server) => state.servers.all[server]!.node),
-      limit: state.options.connections!.max,
+      nodes: servers.map((server) => destination.servers.all[server]!.node),
+      limit: destination.options.connections!.max,
     };
   }
 
-  acquireNode(node: NodeId): boolean {
-    const server = indexOf(this.state.servers, node);
+  acquireNode(call: Call, node: NodeId): boolean {
+    const destination = destinationOf(this.state, call);
+    const server = indexOf(destination.servers, node);
     if (server === undefined) return false;
-    const isFree = !this.#isFull(server);
-    if (isFree) this.#take(server);
-    else this.state.triggered.connections = true;
+    const isFree = hasFreeConnection(destination, server);
+    if (isFree) take(destination, server);
+    else destination.triggered.connections = true;
     return isFree;
   }
 
-  release(node: NodeId): void {
-    const server = indexOf(this.state.servers, node)!;
-    addInFlight(this.state, server, -1);
-    unblock(this.state.queues, server);
+  release(call: Call, node: NodeId): void {
+    const destination = destinationOf(this.state, call);
+    const server = indexOf(destination.servers, node)!;
+    addInFlight(destination, server, -1);
+    unblock(destination.queues, server);
   }
 
   hasUntriedNode(call: Call): boolean {
-    return hasCandidate(this.state, this.#routed(call), this.ctx);
+    return hasCandidate(destinationOf(this.state, call), this.#routed(call), this.ctx);
   }
 
-  onResponse(node: NodeId, sentUs: number): void {
-    const { state, ctx } = this;
-    if (state.options.algorithm === "least-response-time")
-      recordResponseTime(state, indexOf(state.servers, node)!, ctx.monotonicTime() - sentUs);
+  onResponse(call: Call, node: NodeId, sentUs: number): void {
+    if (this.state.options.algorithm !== "least-response-time") return;
+    const destination = destinationOf(this.state, call);
+    recordResponseTime(destination, indexOf(destination.servers, node)!, this.ctx.monotonicTime() - sentUs);
   }
 
-  onFailure(node: NodeId, failure: Failure): void {
+  onFailure(call: Call, node: NodeId, failure: Failure): void {
+    const destination = destinationOf(this.state, call);
     this.state.hadFailure = true;
-    onFailure(this.state, indexOf(this.state.servers, node)!, failure, this.ctx);
+    onFailure(destination, indexOf(destination.servers, node)!, failure, this.ctx);
   }
 
   onWaitEnded(call: Call, hasTimedOut: boolean): void {
-    this.#endWait(call, this.state.queues.bySlot.get(call.slot)![0]!);
+    const { queues, triggered, saturation } = destinationOf(this.state, call);
+    this.#endWait(call, queues.bySlot.get(call.slot)![0]!);
     if (!hasTimedOut) return;
-    this.state.triggered["connections.queueTimeout"] = true;
-    if (call.edge === EDGES.requests) this.state.queueTimeouts = (this.state.queueTimeouts ?? 0) + 1;
+    triggered["connections.queueTimeout"] = true;
+    if (edgeKindOf(call) === EDGES.requests) this.state.queueTimeouts = (this.state.queueTimeouts ?? 0) + 1;
     // The queue timeout defaults to the policy's timeout, which has then had an effect too.
     const { options, layers } = this.rpc.edges[call.edge]!;
     if (this.queueTimeoutUs === options.policy.timeoutUs) layers.triggered.timeout = true;
-    this.state.saturation.heldBack++;
+    saturation.heldBack++;
   }
 
-  /** Sends queued attempts while connections are free. */
-  admit(): void {
+  /** Sends a destination's queued attempts while connections are free. */
+  admit(destination: Destination): void {
     const {
       queues,
       servers: { pool },
-    } = this.state;
+    } = destination;
     let from = 0;
     while (totalOf(pool, OPEN) > 0) {
       // A retry may return to the backend where it failed once no other has a free connection.
       if (totalOf(pool, OPEN) === 1) unblock(queues, findBySum(pool, OPEN, 0));
       const queue = nextReady(queues, from);
       if (queue === undefined) return;
-      from = this.#admitHead(queue) ? queue : queue + 1;
+      from = this.#admitHead(destination, queue) ? queue : queue + 1;
     }
   }
 
   /** Sends the oldest attempt in a queue if it can get a connection. Returns whether it did. */
-  #admitHead(queue: number): boolean {
-    const { state, ctx } = this;
-    const waiter = headOf(state.queues, queue);
+  #admitHead(destination: Destination, queue: number): boolean {
+    const { queues, options } = destination;
+    const waiter = headOf(queues, queue);
     if (waiter === undefined) {
-      block(state.queues, queue, NONE);
+      block(queues, queue, NONE);
       return false;
     }
     const call = this.rpc.calls.items[waiter.slot]!;
     const routed = this.#routed(call);
-    const server = chooseBackend(state, routed, ctx);
-    if (typeof server === "number" && !this.#isFull(server)) {
+    const server = chooseBackend(destination, routed, this.ctx);
+    if (typeof server === "number" && hasFreeConnection(destination, server)) {
       this.#endWait(call, waiter);
-      resumeCall(this, call, this.#take(server));
+      resumeCall(this, call, take(destination, server));
       return true;
     }
     // The eligible backends of a hedged call can change while it waits, so its queue stays ready.
-    if (isHashed(state.options) && call.hedges === undefined)
-      block(state.queues, queue, blockersOf(state, routed, ctx));
+    if (isHashed(options) && call.hedges === undefined)
+      block(queues, queue, blockersOf(destination, routed, this.ctx));
     return false;
   }
 
-  #isFull(server: number): boolean {
-    return isFull(this.state.servers.all[server]!, this.state.options);
-  }
-
-  #take(server: number): NodeId {
-    addInFlight(this.state, server, 1);
-    return this.state.servers.all[server]!.node;
-  }
-
   #endWait(call: Call, waiter: Waiter): void {
-    removeWaiter(this.state.queues, waiter);
+    removeWaiter(destinationOf(this.state, call).queues, waiter);
     this.#countWaiting(call, -1);
   }
 
-  #countWaiting({ edge }: Call, by: 1 | -1): void {
+  #countWaiting(call: Call, by: 1 | -1): void {
+    destinationOf(this.state, call).waiting += by;
     this.state.waiting += by;
-    if (edge === EDGES.requests) this.state.waitingLoad += by;
+    if (edgeKindOf(call) === EDGES.requests) this.state.waitingLoad += by;
   }
 
-  #routed({ handle, retries, hedges }: Call): Routed {
+  #routed(call: Call): Routed {
+    const { handle, retries, hedges } = call;
     return {
       incoming: this.state.pending.items[handle]!,
-      failed: retries === undefined ? NONE : this.#indexesOf(retries.failedNodes),
-      hedged: hedges === undefined ? NONE : this.#indexesOf(hedges.nodes),
+      failed: retries === undefined ? NONE : this.#indexesOf(call, retries.failedNodes),
+      hedged: hedges === undefined ? NONE : this.#indexesOf(call, hedges.nodes),
     };
   }
 
-  #indexesOf(nodes: readonly NodeId[]): readonly number[] {
-    return nodes.flatMap((node) => indexOf(this.state.servers, node) ?? []);
+  #indexesOf(call: Call, nodes: readonly NodeId[]): readonly number[] {
+    const { servers } = destinationOf(this.state, call);
+    return nodes.flatMap((node) => indexOf(servers, node) ?? []);
   }
+}
+
+function hasFreeConnection({ servers, options }: Destination, server: number): boolean {
+  return !isFull(servers.all[server]!, options);
+}
+
+function take(destination: Destination, server: number): NodeId {
+  addInFlight(destination, server, 1);
+  return destination.servers.all[server]!.node;
 }
 
 const NONE: readonly number[] = [];
@@ -193,6 +202,6 @@ const NONE: readonly number[] = [];
  * Returns whether the algorithm must skip at least one backend because that backend is at its connection limit. Hash
  * algorithms never skip a backend: the request waits until the backend for its key has a free connection.
  */
-function avoidsFullBackend({ options, servers: { pool } }: BalancerState): boolean {
+function avoidsFullBackend({ options, servers: { pool } }: Destination): boolean {
   return totalOf(pool, OPEN) < totalOf(pool, MEMBERS) && !isHashed(options);
 }

@@ -1,6 +1,7 @@
 import type { Incoming } from "../../rpc/index.ts";
 import { hashText } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
+import type { Destination } from "./destination.ts";
 import { ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
 import {
@@ -29,7 +30,6 @@ import {
   type Server,
 } from "./servers.ts";
 import { shardOf, type Shard } from "./shards.ts";
-import type { BalancerState } from "./state.ts";
 
 /** A backend index, `none` if no backend is in rotation, or `full` if all are at their connection limit. */
 type Choice = number | "none" | "full";
@@ -47,31 +47,31 @@ export interface Routed {
  * Selects the backend for a request with the configured algorithm. Hash algorithms may return a backend that is at its
  * connection limit.
  */
-export function chooseBackend(state: BalancerState, routed: Routed, ctx: Context): Choice {
-  const { servers, options } = state;
+export function chooseBackend(destination: Destination, routed: Routed, ctx: Context): Choice {
+  const { servers, options } = destination;
   const { incoming, failed, hedged } = routed;
   const { key } = incoming.request;
-  if (servers.warming.length > 0) warmUp(state, ctx.monotonicTime());
-  const shard = shardFor(state, incoming, ctx);
-  const pool = poolOf(state, shard);
+  if (servers.warming.length > 0) warmUp(destination, ctx.monotonicTime());
+  const shard = shardFor(destination, incoming, ctx);
+  const pool = poolOf(destination, shard);
   const rotation = shard ?? servers;
-  if (failed.length + hedged.length === 0) return choose(state, pool, rotation, key, ctx);
+  if (failed.length + hedged.length === 0) return choose(destination, pool, rotation, key, ctx);
   const excluded = excludedBy(options, routed);
-  const other = without(state, pool, [...excluded, ...avoidedBy(options, routed)], () =>
-    totalOf(pool, OPEN) > 0 ? choose(state, pool, rotation, key, ctx) : undefined,
+  const other = without(destination, pool, [...excluded, ...avoidedBy(options, routed)], () =>
+    totalOf(pool, OPEN) > 0 ? choose(destination, pool, rotation, key, ctx) : undefined,
   );
-  return other ?? without(state, pool, excluded, () => choose(state, pool, rotation, key, ctx));
+  return other ?? without(destination, pool, excluded, () => choose(destination, pool, rotation, key, ctx));
 }
 
 /**
  * Returns the backends on which the choice of a hash algorithm depends: the one that it prefers for a request, and those
  * at which the request has failed.
  */
-export function blockersOf(state: BalancerState, routed: Routed, ctx: Context): readonly number[] {
-  const { servers, options } = state;
+export function blockersOf(destination: Destination, routed: Routed, ctx: Context): readonly number[] {
+  const { servers, options } = destination;
   const skipped = [...excludedBy(options, routed), ...avoidedBy(options, routed)];
-  const preferred = without(state, servers.pool, skipped, () =>
-    choose(state, servers.pool, servers, routed.incoming.request.key, ctx),
+  const preferred = without(destination, servers.pool, skipped, () =>
+    choose(destination, servers.pool, servers, routed.incoming.request.key, ctx),
   );
   return typeof preferred === "number" ? [preferred, ...skipped] : skipped;
 }
@@ -80,15 +80,20 @@ export function blockersOf(state: BalancerState, routed: Routed, ctx: Context): 
  * Lists the backends eligible for a request: those in rotation that are in its tenant's shard. With
  * `retry.target: another`, excludes the backends at which the request has failed.
  */
-export function candidatesFor(state: BalancerState, routed: Routed, ctx: Context): number[] {
-  const pool = poolOf(state, shardFor(state, routed.incoming, ctx));
-  return without(state, pool, excludedBy(state.options, routed), () => listOf(pool, MEMBERS));
+export function candidatesFor(destination: Destination, routed: Routed, ctx: Context): number[] {
+  const pool = poolOf(destination, shardFor(destination, routed.incoming, ctx));
+  return without(destination, pool, excludedBy(destination.options, routed), () => listOf(pool, MEMBERS));
 }
 
 /** Returns whether `candidatesFor` would find a backend. */
-export function hasCandidate(state: BalancerState, routed: Routed, ctx: Context): boolean {
-  const pool = poolOf(state, shardFor(state, routed.incoming, ctx));
-  return without(state, pool, excludedBy(state.options, routed), () => totalOf(pool, MEMBERS) > 0);
+export function hasCandidate(destination: Destination, routed: Routed, ctx: Context): boolean {
+  const pool = poolOf(destination, shardFor(destination, routed.incoming, ctx));
+  return without(
+    destination,
+    pool,
+    excludedBy(destination.options, routed),
+    () => totalOf(pool, MEMBERS) > 0,
+  );
 }
 
 export function isHashed({ algorithm }: BalancerOptions): boolean {
@@ -105,7 +110,7 @@ function avoidedBy({ algorithm }: BalancerOptions, { failed, hedged }: Routed): 
 }
 
 function shardFor(
-  { shards, servers, options }: BalancerState,
+  { shards, servers, options }: Destination,
   { client, request }: Incoming,
   ctx: Context,
 ): Shard | undefined {
@@ -138,11 +143,11 @@ function without<T>(fleet: Fleet, pool: Pool, backends: readonly number[], query
 
 /** @param rotation - Holds the round-robin position in the pool. */
 function choose(fleet: Fleet, pool: Pool, rotation: { turn: number }, key: string, ctx: Context): Choice {
-  const { algorithm, calls } = fleet.options;
+  const { algorithm } = fleet.options;
   const members = totalOf(pool, MEMBERS);
   if (members === 0) return "none";
   if (algorithm === "hash") return findBySum(pool, MEMBERS, hashText(key) % members);
-  if (algorithm === "consistent-hash") return ringOf(calls, ctx).lookup(hashText(key), pool);
+  if (algorithm === "consistent-hash") return ringOf(fleet.system, ctx).lookup(hashText(key), pool);
   if (algorithm === "rendezvous-hash") {
     const { servers } = fleet;
     return rendezvous(

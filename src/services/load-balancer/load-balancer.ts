@@ -1,3 +1,4 @@
+import { groupBy, sum } from "../../base/index.ts";
 import { Backends } from "./backends.ts";
 import { forward, onCancel, onRequest, runHealthChecks, settle } from "./requests.ts";
 import {
@@ -17,6 +18,7 @@ import {
   untriggeredDeadline,
   untriggeredLayers,
   type Edge,
+  type Route,
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -28,9 +30,12 @@ import {
   type NodeDescription,
   type NodeNames,
   type Program,
+  type Saturation,
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { drain, healthCountdowns, onEjectionEnd, onMembership, type Server } from "./servers.ts";
+import { edgeIndexOf, EDGES, edgesOf, type Destination } from "./destination.ts";
+import { onMembership, setRoutes, type ActiveRoute } from "./routes.ts";
+import { drain, healthCountdowns, onEjectionEnd, type Server } from "./servers.ts";
 import {
   balancerCalls,
   balancerDemand,
@@ -38,12 +43,13 @@ import {
   balancerProblems,
   ineffectiveBalancerOptions,
   resolveBalancerOptions,
+  routesOf,
   type BalancerConfig,
 } from "./schema.ts";
 import { balancerScaling } from "./scaling.ts";
-import { createBalancer, EDGES, EVIDENCE, type BalancerState } from "./state.ts";
+import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
-/** A load balancer. It distributes requests across the nodes of one system and relays their responses. */
+/** A load balancer. It routes each request to a destination, distributes requests across its nodes, and relays their responses. */
 export const balancer: Program<BalancerState, ClientRequest | ClientReply | Cancel, BalancerConfig> = {
   name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
@@ -60,7 +66,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   onTimer(state, name, ctx, key) {
     const backends = new Backends(state, ctx);
     if (name === "work") forward(backends, key);
-    else if (name === "return") onEjectionEnd(state, key, ctx);
+    else if (name === "return") onEjectionEnd(state.destinations, key, ctx);
     else if (name === "check") runHealthChecks(backends);
     else onCallTimer(backends, name, key);
     settle(backends);
@@ -72,8 +78,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       settle(backends);
     },
     onMembership(state, system, ctx) {
-      if (system !== state.options.calls) return;
-      onMembership(state, ctx);
+      if (!state.destinations.some((destination) => destination.system === system)) return;
+      onMembership(state, system, ctx);
       settle(new Backends(state, ctx));
     },
   },
@@ -89,45 +95,37 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     },
   },
   config: {
-    reconfigurable: ["rateLimit", "serviceTime"],
-    onReconfigure(state, to) {
+    reconfigurable: ["rateLimit", "serviceTime", "routes"],
+    sharedOptions: ["routes"],
+    onReconfigure(state, { routes, ...to }, ctx) {
+      if (routes !== undefined) setRoutes(state, routes as readonly Route[], ctx);
       state.options = { ...state.options, ...to };
       if ("rateLimit" in to) state.limiter.clear();
     },
-    untriggeredOptions: ({ options, throttled, hadFailure, triggered, rpc: { edges } }) => ({
-      // Report `preset` as unused if the run would have been the same without it. A preset, such as `haproxy`, changes
-      // the simulator's default behavior only in these situations:
-      //
-      // - An attempt fails.
-      // - The connection limit delays or diverts a request.
-      // - The power-of-two-choices algorithm samples with replacement.
-      preset:
-        !hadFailure &&
-        !triggered.connections &&
-        !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
-        "no attempt failed",
-      inheritedDeadline: untriggeredDeadline(edges),
-      rateLimit: throttled === 0 && "no request throttled",
-      "healthCheck.timeout": edges[EDGES.healthChecks]!.layers.counts.timeouts === 0 && "never expired",
-      ...untriggeredLayers("policy", [edges[EDGES.requests]!.layers, edges[EDGES.relayedProbes]!.layers]),
-      ...Object.fromEntries(
-        Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text]),
-      ),
-    }),
+    untriggeredOptions,
     ineffectiveOptions: ineffectiveBalancerOptions,
   },
   server: {
-    requestPath: ({ serviceTime, calls }) => ({ serviceTime, steps: [[{ to: calls }]] }),
+    requestPath: ({ serviceTime, calls }) => ({
+      serviceTime,
+      steps: calls === undefined ? [] : [[{ to: calls }]],
+    }),
     cancels: true,
     hasOtherBottleneck: ({ rateLimit }) => rateLimit !== undefined,
-    honors: ({ shuffleShardSize, rateLimit }) =>
-      shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant", "deadline"] : ["deadline"],
+    honors: ({ shuffleShardSize, rateLimit, routes = [] }) =>
+      shuffleShardSize !== undefined ||
+      rateLimit?.per === "tenant" ||
+      routes.some(({ match, hashBy }) => match.tenant !== undefined || hashBy === "tenant")
+        ? ["tenant", "deadline"]
+        : ["deadline"],
   },
   forwarding: {
     pendingWrites: ({ pending }) => pending.items.flatMap((one) => one?.request ?? []),
     forwards: ["tenant", "priority", "deadline", "cancellation", "session"],
     relaysOperations: () => true,
-    isTransparent: () => true,
+    isTransparent: (config) =>
+      balancerCalls(config).length === 1 &&
+      routesOf(config).every(({ mirror }) => Object.keys(mirror).length === 0),
   },
   metrics: {
     measures: {
@@ -158,22 +156,26 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
         description: "requests admitted in excess of the sustained rate limit",
         role: "burst",
       },
+      unrouted: counter("requests that matched no route"),
+      mirrored: counter("copies of requests whose responses are discarded"),
     },
     measure: (state, nowUs) => [
       state.arrived,
       state.repeated,
       state.throttled,
-      requestEdge(state).layers.counts.retries,
+      totalOf(state, (_, { layers }) => layers.counts.retries),
       state.failed,
       state.responded,
       state.rpc.timely,
       state.rpc.late,
       state.queueTimeouts ?? 0,
-      state.ejections,
+      totalOf(state, ({ ejections }) => ejections),
       state.waitingLoad,
-      Math.max(0, requestEdge(state).inFlight - state.waitingLoad - requestEdge(state).layers.waiting),
-      state.servers.counts.healthy,
+      Math.max(0, totalOf(state, (_, { inFlight, layers }) => inFlight - layers.waiting) - state.waitingLoad),
+      totalOf(state, ({ servers }) => servers.counts.healthy),
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
+      state.unrouted,
+      state.mirrored,
     ],
     isSteady: ({ limiter, options }, nowUs) => burstInUse(limiter, options.rateLimit, nowUs) === 0,
   },
@@ -190,28 +192,39 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       (state.options.passiveHealthCheck ?? state.options.healthCheck ?? state.options.rateLimit) !==
         undefined ||
       state.options.algorithm === "least-response-time" ||
-      isAdaptiveCaller(requestEdge(state)),
+      edgesOf(state).some(isAdaptiveCaller),
     queueModel(state) {
       const { passiveHealthCheck, healthCheck, rateLimit, connections, serviceTime, algorithm } =
         state.options;
-      return algorithm !== "least-response-time" &&
+      const [{ endpoints, tenants, callers, mirrors }] = state.routes as [ActiveRoute];
+      const isPlain =
+        state.destinations.length === 1 &&
+        mirrors.length === 0 &&
+        (endpoints ?? tenants ?? callers) === undefined;
+      return isPlain &&
+        algorithm !== "least-response-time" &&
         (passiveHealthCheck ?? healthCheck ?? rateLimit ?? connections ?? serviceTime) === undefined
-        ? queueModelOf([requestEdge(state)])
+        ? queueModelOf(edgesOf(state))
         : undefined;
     },
     cooldowns: (state, nowUs) => [
       ...limitCooldowns(state.limiter.values(), state.options.rateLimit, nowUs),
-      ...cooldownsOf(requestEdge(state), nowUs),
+      ...edgesOf(state).flatMap((edge) => cooldownsOf(edge, nowUs)),
     ],
     reactions: (state) => [
       ...limitReactions(state.limiter.values(), state.options.rateLimit),
-      ...reactionsOf(requestEdge(state)),
+      ...edgesOf(state).flatMap(reactionsOf),
     ],
-    countdowns: (state, _, nowUs) => [...healthCountdowns(state, nowUs), ...countdownsOf(requestEdge(state))],
-    spentReserve: (state) => spentReserveOf(requestEdge(state)),
-    saturation: (state) => [
-      state.options.policy.bulkhead === undefined ? state.saturation : saturationOf(requestEdge(state)),
-    ],
+    countdowns: (state, _, nowUs) =>
+      edgesOf(state).flatMap((edge, index) => [
+        ...healthCountdowns(state.destinations[index]!, nowUs),
+        ...countdownsOf(edge),
+      ]),
+    spentReserve: (state) =>
+      edgesOf(state)
+        .map(spentReserveOf)
+        .find((reserve) => reserve !== undefined),
+    saturation,
   },
   display: {
     kind: "load-balancer",
@@ -240,41 +253,118 @@ export const entry = createProgramEntry({
       description:
         "Times that a balancer took a backend out of rotation because its `healthCheck` failed or `passiveHealthCheck` applied. Each balancer replica and each of the two mechanisms counts separately. Draining is not counted.",
     },
+    {
+      name: "unrouted-requests",
+      kind: "counter",
+      measure: "unrouted",
+      description: "Requests that a load balancer rejected because they matched none of its `routes`.",
+    },
+    {
+      name: "mirrored-requests",
+      kind: "counter",
+      measure: "mirrored",
+      description:
+        "Copies of requests that a load balancer made for a route's `mirror` or for a shadow deployment.",
+    },
   ],
   link: (options, linked) => ({ ...options, linked }),
   isFlat: true,
   scaling: balancerScaling,
 });
 
-function requestEdge({ rpc }: BalancerState): Edge {
-  return rpc.edges[EDGES.requests]!;
+/** Sums a value over the destinations and their request edges. */
+function totalOf(
+  { destinations, rpc }: BalancerState,
+  valueOf: (destination: Destination, edge: Edge) => number,
+): number {
+  let total = 0;
+  for (const one of destinations) total += valueOf(one, rpc.edges[edgeIndexOf(one, EDGES.requests)]!);
+  return total;
+}
+
+/** Returns, for each system that the load balancer calls, the saturation of its most restricted destination. */
+function saturation(state: BalancerState): (Saturation | undefined)[] {
+  const edges = edgesOf(state);
+  const of = (one: Destination): Saturation | undefined =>
+    state.options.policy.bulkhead === undefined ? one.saturation : saturationOf(edges[one.index]!);
+  return Array.from(
+    groupBy(state.destinations, ({ system }) => system).values(),
+    (same) => same.map(of).sort((a, b) => (b?.heldBack ?? 0) - (a?.heldBack ?? 0))[0],
+  );
+}
+
+function untriggeredOptions(state: BalancerState): Readonly<Record<string, string | false>> {
+  const { options, destinations, throttled, hadFailure, matched, rpc } = state;
+  const isTriggered = (key: string): boolean => destinations.some(({ triggered }) => key in triggered);
+  const relaying = [...edgesOf(state), ...edgesOf(state, EDGES.relayedProbes)];
+  return {
+    // Report `preset` as unused if the run would have been the same without it. A preset, such as `haproxy`, changes
+    // the simulator's default behavior only in these situations:
+    //
+    // - An attempt fails.
+    // - The connection limit delays or diverts a request.
+    // - The power-of-two-choices algorithm samples with replacement.
+    preset:
+      !hadFailure &&
+      !isTriggered("connections") &&
+      !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
+      "no attempt failed",
+    inheritedDeadline: untriggeredDeadline(rpc.edges),
+    rateLimit: throttled === 0 && "no request throttled",
+    "healthCheck.timeout":
+      edgesOf(state, EDGES.healthChecks).every(({ layers }) => layers.counts.timeouts === 0) &&
+      "never expired",
+    ...untriggeredLayers(
+      "policy",
+      relaying.map(({ layers }) => layers),
+    ),
+    ...Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !isTriggered(key) && text])),
+    ...Object.fromEntries(
+      matched.map((has, index) => [`routes.${index}.match`, !has && "matched no request"]),
+    ),
+  };
 }
 
 function counter(description: string): Measure {
   return { kind: "counter", description };
 }
 
-function describe(
-  { servers, arrived, responded, throttled, failed, rpc, waiting }: BalancerState,
-  names: NodeNames,
-): NodeDescription {
-  const { all, counts, isPanicking } = servers;
+function describe(state: BalancerState, names: NodeNames): NodeDescription {
+  const { destinations, arrived, responded, throttled, failed, waiting, unrouted, mirrored } = state;
+  const formatHealth = (some: readonly Destination[]): string => {
+    const healthy = sum(some.map(({ servers }) => servers.counts.healthy));
+    const isPanicking = some.some(({ servers }) => servers.isPanicking);
+    return `${healthy} of ${sum(some.map(({ servers }) => servers.listed))} healthy${isPanicking ? ", panic mode" : ""}`;
+  };
+  const edges = edgesOf(state);
+  const backends =
+    destinations.length > 1
+      ? destinations
+          .slice(0, MAX_ROWS)
+          .map(
+            (one) => [one.name, `${formatHealth([one])}, ${edges[one.index]!.inFlight} in flight`] as const,
+          )
+      : destinations[0]!.servers.all
+          .filter(({ isListed }) => isListed)
+          .slice(0, MAX_ROWS)
+          .map((server) => [names(server.node), formatBackendStatus(server)] as const);
   return {
-    brief: `${counts.healthy} of ${servers.listed} healthy${isPanicking ? ", panic mode" : ""}`,
+    brief: formatHealth(destinations),
     rows: [
       ["arrived", String(arrived)],
       ["responses", String(responded)],
       ...(throttled > 0 ? [["rate-limited", String(throttled)] as const] : []),
       ["failed", String(failed)],
-      ["retried", String(rpc.edges[EDGES.requests]!.layers.counts.retries)],
+      ...(unrouted > 0 ? [["no route", String(unrouted)] as const] : []),
+      ...(mirrored > 0 ? [["mirrored", String(mirrored)] as const] : []),
+      ["retried", String(totalOf(state, (_, { layers }) => layers.counts.retries))],
       ...(waiting > 0 ? [["queued", String(waiting)] as const] : []),
-      ...all
-        .filter(({ isListed }) => isListed)
-        .slice(0, 16)
-        .map((server): [string, string] => [names(server.node), formatBackendStatus(server)]),
+      ...backends,
     ],
   };
 }
+
+const MAX_ROWS = 16;
 
 function formatBackendStatus({ inFlight, isDown, isDraining, ejectedUntilUs }: Server): string {
   if (isDown) return "unhealthy: health checks failed";

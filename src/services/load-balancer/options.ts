@@ -27,9 +27,8 @@ export type BalancingAlgorithm = (typeof BALANCING_ALGORITHMS)[number];
 export const FAILURES = ["rejected", "throttled", "error", "unreachable", "disconnected", "timeout"] as const;
 export type Failure = (typeof FAILURES)[number];
 
-/** Load balancer options with presets and defaults resolved. Times are in microseconds. */
+/** Load balancer options with presets and defaults resolved, except the routes. Times are in microseconds. */
 export interface BalancerOptions {
-  readonly calls: string;
   readonly algorithm: BalancingAlgorithm;
   /** The number of backends that `power-of-two-choices` samples. Default: 2. */
   readonly choiceCount?: number;

@@ -29,8 +29,10 @@ import {
 } from "../../runtime/index.ts";
 import { checkRate } from "../rate-limit.ts";
 import type { Backends } from "./backends.ts";
+import { destinationOf, edgeIndexOf, edgeKindOf, EDGES, type Destination } from "./destination.ts";
+import { chooseDestination, drawSplit, isDrawn, matchRoute } from "./routes.ts";
 import { onHealthCheckResult } from "./servers.ts";
-import { EDGES, type Pending } from "./state.ts";
+import type { Pending } from "./state.ts";
 
 export function onRequest(backends: Backends, client: NodeId, request: ClientRequest): void {
   const { state, ctx } = backends;
@@ -44,17 +46,69 @@ export function onRequest(backends: Backends, client: NodeId, request: ClientReq
     respond(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);
     return;
   }
-  const handle = slabInsert<Pending>(state.pending, { client, request, arrivedUs, slot: undefined });
+  const handle = slabInsert<Pending>(state.pending, {
+    client,
+    request,
+    arrivedUs,
+    slot: undefined,
+    isCopy: false,
+  });
   addCancelable(state.cancelable, request, handle);
   if (serviceTime === undefined) forward(backends, handle);
   else ctx.setTimer("work", ctx.sampleUs(serviceTime), handle);
 }
 
-/** Starts the call for a request, after the load balancer's own service time. */
+/** Routes a request and starts its calls, after the load balancer's own service time. */
 export function forward(backends: Backends, handle: number): void {
+  const { state, ctx } = backends;
+  const pending = state.pending.items[handle]!;
+  const route = matchRoute(state, pending, ctx);
+  if (route === undefined) {
+    rejectUnrouted(backends, handle);
+    return;
+  }
+  sendThroughSplit(backends, chooseDestination(state, route, pending, ctx), handle);
+  if (isProbe(pending.request)) return;
+  for (const { destination, share } of route.mirrors)
+    if (isDrawn(share, ctx))
+      sendThroughSplit(backends, state.destinations[destination]!, copy(backends, handle));
+}
+
+function rejectUnrouted({ state, ctx }: Backends, handle: number): void {
+  const { client, request, arrivedUs } = slabRemove(state.pending, handle);
+  removeCancelable(state.cancelable, request);
+  if (isLoad(request)) {
+    state.unrouted++;
+    state.failed++;
+  }
+  const latency = createLatencyBreakdown();
+  latency[LATENCY_COMPONENT.service] = ctx.monotonicTime() - arrivedUs;
+  respond(client, request, { outcome: "fail", error: "rejected" }, ctx, latency);
+}
+
+/** Sends a request to a destination, or to the new version if a canary or shadow deployment selects the request. */
+function sendThroughSplit(backends: Backends, destination: Destination, handle: number): void {
+  const { state, ctx } = backends;
+  const split = drawSplit(state, destination, ctx);
+  send(backends, split?.isMirror === false ? split.destination : destination, handle);
+  if (split?.isMirror === true && !isProbe(state.pending.items[handle]!.request))
+    send(backends, split.destination, copy(backends, handle));
+}
+
+/** Adds a mirrored copy of a request, and returns its handle. */
+function copy({ state }: Backends, handle: number): number {
+  const { client, request, arrivedUs } = state.pending.items[handle]!;
+  if (isLoad(request)) state.mirrored++;
+  return slabInsert<Pending>(state.pending, { client, request, arrivedUs, slot: undefined, isCopy: true });
+}
+
+function send(backends: Backends, destination: Destination, handle: number): void {
   const pending = backends.state.pending.items[handle]!;
   const { request } = pending;
-  const context = contextOf(pending, true, originOf(request), isRetry(request));
+  // A copy is independent of its caller. In the caller's session, its response could be taken for that of the original.
+  const context = pending.isCopy
+    ? { ...contextOf(pending, false, undefined, isRetry(request)), untilUs: Infinity, tokens: undefined }
+    : contextOf(pending, true, originOf(request), isRetry(request));
   // A constant `jitter` is enough, because it is hashed with the call ID. Drawing a random number here would change the
   // numbers that the balancing algorithm draws.
   const options = {
@@ -65,12 +119,8 @@ export function forward(backends: Backends, handle: number): void {
     context,
     pinned: undefined,
   };
-  pending.slot = beginCall(
-    backends,
-    isProbe(request) ? EDGES.relayedProbes : EDGES.requests,
-    request,
-    options,
-  ).slot;
+  const edge = edgeIndexOf(destination, isProbe(request) ? EDGES.relayedProbes : EDGES.requests);
+  pending.slot = beginCall(backends, edge, request, options).slot;
 }
 
 /** Drops a request that its caller has canceled, and propagates the cancellation to the backend. */
@@ -91,11 +141,12 @@ export function onCancel(backends: Backends, cancel: Cancel): void {
 /** Sends a health check to every backend and schedules the next round. */
 export function runHealthChecks(backends: Backends): void {
   const { state, ctx } = backends;
-  state.servers.all.forEach(({ node: pinned, isListed }, handle) => {
-    if (!isListed) return;
-    const options = { handle, isReadOnly: true, nodeDraw: 0, jitter: 0, context: undefined, pinned };
-    beginCall(backends, EDGES.healthChecks, HEALTH_CHECK, options);
-  });
+  for (const destination of state.destinations)
+    destination.servers.all.forEach(({ node: pinned, isListed }, handle) => {
+      if (!isListed) return;
+      const options = { handle, isReadOnly: true, nodeDraw: 0, jitter: 0, context: undefined, pinned };
+      beginCall(backends, edgeIndexOf(destination, EDGES.healthChecks), HEALTH_CHECK, options);
+    });
   ctx.setTimer("check", state.options.healthCheck!.interval);
 }
 
@@ -104,16 +155,18 @@ export function settle(backends: Backends): void {
   const { state, rpc, ctx } = backends;
   for (let result = takeResult(rpc); result !== undefined; result = takeResult(rpc)) {
     const { call, response } = result;
-    if (call.edge !== EDGES.healthChecks) relay(backends, result);
-    else
-      onHealthCheckResult(state, call.handle, response !== undefined && response.error !== "rejected", ctx);
+    const isPassed = response !== undefined && response.error !== "rejected";
+    if (edgeKindOf(call) !== EDGES.healthChecks) relay(backends, result);
+    else onHealthCheckResult(destinationOf(state, call), call.handle, isPassed, ctx);
   }
-  if (state.waiting > 0) backends.admit();
+  if (state.waiting === 0) return;
+  for (const destination of state.destinations) if (destination.waiting > 0) backends.admit(destination);
 }
 
 function relay({ state, ctx }: Backends, result: CallResult): void {
   const { call, error, response } = result;
-  const { client, request, arrivedUs } = slabRemove(state.pending, call.handle);
+  const { client, request, arrivedUs, isCopy } = slabRemove(state.pending, call.handle);
+  if (isCopy) return;
   removeCancelable(state.cancelable, request);
   if (error === "canceled" && response === undefined) return;
   if (isLoad(request)) state[response === undefined ? "failed" : "responded"]++;

@@ -10,9 +10,9 @@ export function balancerScaling(config: BalancerConfig): Scaling {
   return {
     replicas: "kept",
     serviceTimes: options.serviceTime === undefined ? [] : [options.serviceTime],
-    rotatesOver: ["round-robin", "least-connections"].includes(options.algorithm) ? options.calls : undefined,
-    obstacles: obstaclesIn<BalancerOptions>({
-      calls: false,
+    rotatesOver: ["round-robin", "least-connections"].includes(options.algorithm) ? config.calls : undefined,
+    obstacles: obstaclesIn<BalancerOptions & Pick<BalancerConfig, "routes">>({
+      routes: config.routes !== undefined && NOT_VALIDATED,
       algorithm:
         (options.algorithm.endsWith("hash") &&
           "the load of a hot key stays on one backend, so backends are not loaded equally") ||

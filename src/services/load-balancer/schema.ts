@@ -1,21 +1,27 @@
 import { withRateLimit } from "../rate-limit.ts";
 import * as z from "zod";
-import { pluralize } from "../../base/index.ts";
+import { groupBy, pluralize, sum } from "../../base/index.ts";
 import {
+  destinationsOf,
   findPreset,
   override,
   policyErrors,
   rateLimitSchema,
+  routesSchema,
+  splitDestination,
   toCallPolicy,
   type CallPolicy,
+  type Route,
   type Versioned,
 } from "../../rpc/index.ts";
 import {
   distribution,
   holding,
+  inBackground,
   inSequence,
   NEVER_APPLIES,
   NO_DEMAND,
+  scaleDemand,
   wholeNumber,
   type Demand,
   type DemandContext,
@@ -100,7 +106,18 @@ const balancerPresetSchema = z.string().transform((presetName, context) => {
  * Load balancer options as written in a scenario. Omitted keys fall back to the preset, then to the documented default.
  */
 export const balancerOptions = z.strictObject({
-  calls: z.string().min(1).describe("System whose nodes are the backends, by its key under `services`."),
+  calls: z
+    .string()
+    .min(1)
+    .optional()
+    .describe(
+      "System whose nodes are the backends, by its key under `services`. Shorthand for one route. Required unless `routes` is set.",
+    ),
+  routes: routesSchema
+    .optional()
+    .describe(
+      "Route table. A request takes the first route that it matches, and is rejected if there is none. All other settings, except `rateLimit` and `serviceTime`, apply to each destination separately. See routing.md.",
+    ),
   preset: balancerPresetSchema
     .optional()
     .describe(
@@ -129,7 +146,7 @@ export const balancerOptions = z.strictObject({
 export type BalancerConfig = z.output<typeof balancerOptions> & { readonly linked?: Linked | undefined };
 
 export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig): BalancerOptions {
-  const { calls, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
+  const { calls: _, routes: __, weights, shuffleShardSize, rateLimit, serviceTime, ...knobs } = own;
   const {
     algorithm,
     choiceCount,
@@ -142,7 +159,6 @@ export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig):
   } = override(preset, knobs);
   const policy = policyOf({ preset, ...own });
   return {
-    calls,
     weights,
     shuffleShardSize,
     rateLimit,
@@ -162,6 +178,11 @@ export function resolveBalancerOptions({ preset = {}, ...own }: BalancerConfig):
   };
 }
 
+/** Returns the initial route table. It is empty only if the options are invalid. */
+export function routesOf({ calls, routes = [] }: BalancerConfig): readonly Route[] {
+  return calls === undefined ? routes : [{ match: {}, to: { [calls]: 1 }, mirror: {} }];
+}
+
 function policyOf({ preset, policy }: BalancerConfig): CallPolicy {
   return toCallPolicy(policy ?? preset?.policy ?? { preset: "proxy" }, policy && preset?.policy);
 }
@@ -176,34 +197,91 @@ function resolveEjection(config: NonNullable<BalancerConfig["passiveHealthCheck"
 }
 
 export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
-  const { calls, weights, shuffleShardSize, healthCheck, connections, policy } =
-    resolveBalancerOptions(config);
+  const { weights, shuffleShardSize, healthCheck, connections, policy } = resolveBalancerOptions(config);
   const membership =
     shuffleShardSize !== undefined ? "sharded" : healthCheck === undefined ? "static" : "checked";
-  const problems = (nodes: readonly string[]): readonly OptionProblem[] => [
-    ...validateWeights(weights, nodes),
-    ...validateShardSize(shuffleShardSize, calls, nodes),
-  ];
   // Name the option that limits concurrent calls, so that a warning can point to it as a bottleneck. Leave the optional
   // `bound` field unset, because `connections` is not a strict limit on a backend's requests: health checks and
   // canceled requests hold no connection.
   const concurrency = connections && policy.bulkhead === undefined ? { option: "connections" } : undefined;
-  return [
-    {
-      at: ["calls"],
-      system: calls,
-      weights,
-      membership,
-      concurrency,
-      policy,
-      policyAt: ["policy"],
-      problems,
+  const { calls, routes = [] } = config;
+  const callTo = (system: string, at: SystemCall["at"]): SystemCall => ({
+    at,
+    system,
+    weights,
+    membership,
+    concurrency,
+    policy,
+    policyAt: ["policy"],
+    problems: (nodes) => [
+      ...(bySystem.size > 1 ? [] : validateWeights(weights, nodes)),
+      ...validateShardSize(shuffleShardSize, system, nodes),
+    ],
+  });
+  const bySystem = groupBy(destinationsOf(routes), ({ name }) => splitDestination(name).system);
+  if (calls !== undefined) return [callTo(calls, ["calls"])];
+  // A `reconfigure` fault can send requests to any of the systems, so the calls do not reflect shares and mirrors.
+  return Array.from(bySystem, ([system, uses]) => ({
+    ...callTo(system, ["routes", ...uses[0]!.at]),
+    isConditional: bySystem.size > 1,
+    routesEndpoint: (endpoint) => {
+      const last = routes.findIndex(({ match }) => hasEndpoint(match, endpoint) && !needsSender(match));
+      return uses.some(
+        ({ at: [index] }) => (last < 0 || index <= last) && hasEndpoint(routes[index]!.match, endpoint),
+      );
     },
-  ];
+  }));
+}
+
+function hasEndpoint(match: Route["match"], endpoint: string): boolean {
+  return match.endpoint?.includes(endpoint) !== false;
+}
+
+/** Returns whether a route matches only the requests of some tenants or callers. */
+function needsSender({ tenant, caller }: Route["match"]): boolean {
+  return (tenant ?? caller) !== undefined;
+}
+
+function validateRoutes(config: BalancerConfig): readonly OptionProblem[] {
+  const { calls, routes, weights } = config;
+  if ((calls === undefined) === (routes === undefined))
+    return [
+      {
+        option: routes === undefined ? [] : "routes",
+        problem: `a load balancer requires either "calls" or "routes"${routes === undefined ? "" : ", but not both"}`,
+        found: routes === undefined ? "neither" : "both",
+        accepted: ["calls: SYSTEM", "routes: [{ to: SYSTEM }]"],
+        names: [],
+      },
+    ];
+  if (Object.keys(weights).length === 0 || balancerCalls(config).length === 1) return [];
+  const problem = "`weights` applies to the nodes of one system, but the routes name several systems";
+  return [{ option: "weights", problem, found: "weights", accepted: ["shares in a route's `to`"] }];
+}
+
+function ineffectiveRoutes(routes: readonly Route[], usage: Usage): Ineffective {
+  const last = routes.findIndex(({ match }) => match.endpoint === undefined && !needsSender(match));
+  return Object.fromEntries(
+    routes.flatMap(({ match, to, hashBy }, index) => {
+      const { tenant: tenants = [] } = match;
+      const strangers = tenants.map((tenant, at): [string, string | false] => [
+        tenants.length === 1 ? ".match.tenant" : `.match.tenant.${at}`,
+        !usage.hasTenant(tenant) && `${NEVER_APPLIES}no request has the tenant "${tenant}"`,
+      ]);
+      return Object.entries({
+        "": last >= 0 && index > last && `${NEVER_APPLIES}an earlier route matches every request`,
+        ...Object.fromEntries(strangers),
+        ".hashBy":
+          hashBy !== undefined &&
+          Object.values(to).filter((share) => share > 0).length === 1 &&
+          "the route sends all requests to one destination",
+      }).map(([key, reason]) => [`routes.${index}${key}`, reason]);
+    }),
+  );
 }
 
 export function balancerProblems(config: BalancerConfig): readonly OptionProblem[] {
-  return [...validatePolicy(config), ...validateShardedConnections(config)];
+  return [...validateRoutes(config), ...validatePolicy(config), ...validateShardedConnections(config)];
 }
 
 function validatePolicy(config: BalancerConfig): readonly OptionProblem[] {
@@ -276,7 +354,8 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     weights,
     shuffleShardSize,
   } = resolveBalancerOptions(config);
-  const hasOneBackend = usage.calleeReplicas === 1 && `"${config.calls}" has only one node`;
+  const callee = balancerCalls(config)[0]!.system;
+  const hasOneBackend = usage.calleeReplicas === 1 && `"${callee}" has only one node`;
   const weightValues = Object.values(weights);
   const eligible =
     usage.calleeReplicas === 0
@@ -286,7 +365,7 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
   const choices = Math.min(eligible, shuffleShardSize ?? Infinity);
   const hasNoChoice =
     hasOneBackend ||
-    (eligible === 1 && `only one node of "${config.calls}" has a weight above 0`) ||
+    (eligible === 1 && `only one node of "${callee}" has a weight above 0`) ||
     (shuffleShardSize === 1 && "with `shuffleShardSize: 1`, each tenant has only one node");
   const isHashed =
     (algorithm === "hash" || algorithm === "consistent-hash") &&
@@ -318,6 +397,7 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     (name) => weightValues.includes(0) && weights[name] !== 1,
   );
   return {
+    ...ineffectiveRoutes(config.routes ?? [], usage),
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
     // With only one eligible backend, the algorithm has no choice to make. The `NEVER_APPLIES` prefix keeps the warning
     // from claiming that the option has no effect at all: some algorithms still draw a random number, which changes the
@@ -361,7 +441,7 @@ export function balancerDemand(
   request: RequestClass,
   context: DemandContext,
 ): Demand {
-  const { calls, connections, serviceTime, rateLimit, healthCheck, weights, algorithm, shuffleShardSize } =
+  const { connections, serviceTime, rateLimit, healthCheck, weights, algorithm, shuffleShardSize } =
     resolveBalancerOptions(config);
   context.omit({
     healthCheck,
@@ -371,10 +451,29 @@ export function balancerDemand(
   });
   const own =
     serviceTime === undefined ? NO_DEMAND : inSequence([context.delay(serviceTime), context.event()]);
-  const call = holding(
-    context.call(calls, request),
-    "connections",
-    connections && connections.max * context.replicasOf(calls),
-  );
-  return withRateLimit(inSequence([own, call]), rateLimit, context);
+  const callTo = (name: string): Demand => {
+    const { system, selector } = splitDestination(name);
+    context.omit({ routes: selector !== undefined });
+    const limit = connections && connections.max * context.replicasOf(system);
+    const resource = config.routes === undefined ? "connections" : `connections to ${system}`;
+    return holding(context.call(system, request), resource, limit);
+  };
+  const callsTo = (shares: Route["to"]): (readonly [Demand, number])[] =>
+    Object.entries(shares).flatMap(([name, share]) => (share === 0 ? [] : [[callTo(name), share] as const]));
+  // The estimate does not distinguish senders, so it prefers the route that takes the requests of all other senders.
+  const routes = routesOf(config).filter(({ match }) => hasEndpoint(match, request.endpoint ?? request.f));
+  const route = routes.find(({ match }) => !needsSender(match)) ?? routes[0];
+  context.omit({ routes: route && (needsSender(routes[0]!.match) || route.hashBy !== undefined) });
+  const copies = callsTo(route?.mirror ?? {}).map(([call, share]) => inBackground(scaleDemand(call, share)));
+  return withRateLimit(inSequence([own, oneOf(callsTo(route?.to ?? {})), ...copies]), rateLimit, context);
+}
+
+/** Returns the demand of a request that makes exactly one of several calls, each with its probability. */
+function oneOf(calls: readonly (readonly [Demand, number])[]): Demand {
+  const total = inSequence(calls.map(([call, share]) => scaleDemand(call, share)));
+  const variances = calls.map(([{ latencyUs, variance = 0 }, share]) => {
+    const deviationUs = latencyUs - total.latencyUs;
+    return share * (variance + deviationUs * deviationUs);
+  });
+  return calls.length === 1 ? calls[0]![0] : { ...total, variance: sum(variances) };
 }

@@ -1,14 +1,15 @@
 import { GOLDEN_FRACTION, mean } from "../../base/index.ts";
 import { matchesFailure, type Failure } from "../../rpc/index.ts";
-import type { Context, Countdown, Members, NodeId } from "../../runtime/index.ts";
+import { NO_NODE, type Context, type Countdown, type NodeId } from "../../runtime/index.ts";
 import { unblock } from "./connection-queues.ts";
 import { RING_POINTS, ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
 import { createPool, includes, MEMBERS, setMember, totalOf, type Member, type Pool } from "./pool.ts";
 import { weightTreeOf } from "./rendezvous.ts";
 import type { BalancerState } from "./state.ts";
+import type { Destination } from "./destination.ts";
 
-/** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
+/** A destination's backends and selection state. Plain data. A backend is identified by its index in `all`. */
 export interface Servers {
   readonly all: Server[];
   /** The backends in rotation. */
@@ -49,7 +50,7 @@ export interface Server {
   /** The number of consecutive identical health check results: positive for passes, negative for failures. */
   streak: number;
   isDown: boolean;
-  /** False for a node of a replica set that is not in its member list. */
+  /** False for a node of a replica set that is not in its member list, or is outside the destination. */
   isListed: boolean;
   /** Whether an operator is draining the backend. Requests in flight continue, but it gets no new ones. */
   isDraining: boolean;
@@ -74,14 +75,17 @@ export interface Server {
   responseTimeSumUs: number;
 }
 
-/** The part of a load balancer's state that selection uses. */
-export type Fleet = Pick<BalancerState, "servers" | "options">;
+/** The part of a destination that selection uses. */
+export type Fleet = Pick<Destination, "system" | "servers" | "options">;
 
 /**
  * The most backends for which a request may visit each one. Smooth weighted round robin, continuous slow start and
  * rendezvous hashing of shards need that, so a larger fleet uses other methods that give the same shares.
  */
 export const MAX_SCANNED_BACKENDS = 64;
+
+/** The number of timer keys that each destination reserves. It exceeds the number of nodes of any system. */
+const TIMER_KEYS = 65_536;
 
 /** The number of steps in which weights rise during slow start in a large fleet. */
 const SLOW_START_STEPS = 100;
@@ -97,25 +101,24 @@ export function createServers(
   nodes: readonly NodeId[],
   names: readonly string[],
   options: BalancerOptions,
-  isDown: (node: NodeId) => boolean,
+  statusOf: (node: NodeId) => Pick<Server, "isDown" | "isListed" | "isDraining">,
   start: number,
-  members?: Members,
 ): Servers {
-  const listed = members && new Set(members.nodes);
   const weights = names.map((name) => (Object.hasOwn(options.weights, name) ? options.weights[name]! : 1));
   // The credit that a backend pays for a turn is the total weight of the backends with which it competes.
   const turnCredit = mean(weights) * Math.min(nodes.length, options.shuffleShardSize ?? Infinity);
   const all = nodes.map((node, index): Server => {
     const weight = weights[index]!;
     const phase = phaseOf(index, start);
+    const { isDown, isListed, isDraining } = statusOf(node);
     return {
       node,
       weight,
       inFlight: 0,
       streak: 0,
-      isDown: isDown(node),
-      isListed: listed?.has(node) ?? true,
-      isDraining: false,
+      isDown,
+      isListed,
+      isDraining,
       ejectedUntilUs: 0,
       failures: [],
       inRotationSinceUs: -Infinity,
@@ -145,7 +148,7 @@ export function createServers(
     warming: [],
     warmedUs: 0,
     pass: 0,
-    listed: listed?.size ?? all.length,
+    listed: all.filter(({ isListed }) => isListed).length,
     counts,
     isPanicking: false,
     weightTree: options.algorithm === "rendezvous-hash" ? weightTreeOf(pool, all) : undefined,
@@ -236,7 +239,7 @@ function phaseOf(index: number, start: number): number {
 }
 
 /** Must be called whenever the health of a backend may have changed, and be followed by `updatePanic`. */
-function updateRotation(fleet: BalancerState, index: number, ctx: Context): void {
+function updateRotation(fleet: Destination, index: number, ctx: Context): void {
   const { servers } = fleet;
   const server = servers.all[index]!;
   countHealth(servers.counts, server);
@@ -254,8 +257,8 @@ function updateRotation(fleet: BalancerState, index: number, ctx: Context): void
 }
 
 /** Enters or leaves panic mode, as the fraction of healthy backends requires. */
-export function updatePanic(state: BalancerState, ctx: Context): void {
-  const { servers, options, triggered } = state;
+export function updatePanic(destination: Destination, ctx: Context): void {
+  const { servers, options, triggered } = destination;
   const { healthy, unhealthy } = servers.counts;
   const isPanicking = healthy / (healthy + unhealthy) < options.panicThreshold;
   if (isPanicking === servers.isPanicking) return;
@@ -265,7 +268,7 @@ export function updatePanic(state: BalancerState, ctx: Context): void {
     if (server.health !== "unhealthy") return;
     // Slow start would keep the load on the few healthy backends.
     server.inRotationSinceUs = -Infinity;
-    updateRotation(state, index, ctx);
+    updateRotation(destination, index, ctx);
   });
   ctx.annotate(
     "health",
@@ -275,7 +278,7 @@ export function updatePanic(state: BalancerState, ctx: Context): void {
 
 /** Returns the backends whose waiting requests may get another backend when one joins or leaves the rotation. */
 function remappedBy(
-  { servers, options, queues }: BalancerState,
+  { system, servers, options, queues }: Destination,
   index: number,
   joins: boolean,
   ctx: Context,
@@ -285,7 +288,7 @@ function remappedBy(
   const isLocal = (hasRing || options.algorithm === "rendezvous-hash") && totalOf(pool, MEMBERS) > 0;
   if (isLocal && !joins) return [index];
   if (isLocal && hasRing && queues.blocked.size > RING_POINTS)
-    return [index, ...ringOf(options.calls, ctx).successorsOf(index, pool)];
+    return [index, ...ringOf(system, ctx).successorsOf(index, pool)];
   return Array.from(queues.blocked.keys());
 }
 
@@ -324,12 +327,12 @@ export function indexOf({ all }: Servers, node: NodeId): number | undefined {
  * it up.
  */
 export function onHealthCheckResult(
-  state: BalancerState,
+  destination: Destination,
   index: number,
   isPassed: boolean,
   ctx: Context,
 ): void {
-  const { servers, options, triggered } = state;
+  const { servers, options, triggered } = destination;
   const server = servers.all[index]!;
   if (!server.isListed) return;
   const { unhealthyThreshold, healthyThreshold } = options.healthCheck!;
@@ -339,22 +342,22 @@ export function onHealthCheckResult(
   if (!changes || (!server.isDown && ctx.suppresses("ejections", server.node))) return;
   triggered[server.isDown ? "slowStart" : "healthCheck"] = true;
   server.isDown = !server.isDown;
-  if (server.isDown) state.ejections++;
+  if (server.isDown) destination.ejections++;
   server.inRotationSinceUs = ctx.monotonicTime();
-  updateRotation(state, index, ctx);
+  updateRotation(destination, index, ctx);
   ctx.annotate(
     "health",
     `${ctx.nameOf(server.node)} ${server.isDown ? "is marked unhealthy" : "is back in rotation"}`,
   );
-  updatePanic(state, ctx);
+  updatePanic(destination, ctx);
 }
 
 /**
  * Records a failed client request for passive health checking. A sole backend is never ejected, because there is no
  * alternative.
  */
-export function onFailure(state: BalancerState, index: number, failure: Failure, ctx: Context): void {
-  const { servers, options, triggered } = state;
+export function onFailure(destination: Destination, index: number, failure: Failure, ctx: Context): void {
+  const { servers, options, triggered } = destination;
   const { passiveHealthCheck } = options;
   const server = servers.all[index]!;
   if (passiveHealthCheck === undefined || !matchesFailure(passiveHealthCheck.on, failure)) return;
@@ -369,68 +372,74 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
     server.failures.shift();
   if (server.failures.length < passiveHealthCheck.maxFailures) return;
   triggered.passiveHealthCheck = true;
-  state.ejections++;
+  destination.ejections++;
   server.failures = [];
   server.ejectedUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
-  updateRotation(state, index, ctx);
-  ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
+  updateRotation(destination, index, ctx);
+  ctx.setTimer("return", passiveHealthCheck.ejectionDuration, destination.index * TIMER_KEYS + index);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
-  updatePanic(state, ctx);
+  updatePanic(destination, ctx);
 }
 
-/** Applies a change to the member list of a replica set. A replica that joins has no history of failures or response times. */
-export function onMembership(state: BalancerState, ctx: Context): void {
-  const { servers, options, triggered } = state;
-  const listed = new Set(ctx.membersOf(options.calls)!.nodes);
+/** Replaces the list of backends. A replica that joins has no history of failures or response times. */
+export function setListed(destination: Destination, listed: ReadonlySet<NodeId>, ctx: Context): void {
+  const { servers, triggered } = destination;
   servers.listed = listed.size;
   servers.all.forEach((server, index) => {
     if (server.isListed === listed.has(server.node)) return;
     server.isListed = !server.isListed;
     if (server.isListed) {
       triggered.slowStart = true;
-      ctx.cancelTimer("return", index);
+      ctx.cancelTimer("return", destination.index * TIMER_KEYS + index);
       Object.assign(server, { streak: 0, isDown: false, ejectedUntilUs: 0, failures: [] });
       Object.assign(server, { responseTimesUs: [], responseTimeSumUs: 0 });
       server.inRotationSinceUs = ctx.monotonicTime();
     }
-    updateRotation(state, index, ctx);
+    updateRotation(destination, index, ctx);
   });
-  updatePanic(state, ctx);
+  updatePanic(destination, ctx);
 }
 
 /** Returns an ejected backend to rotation. */
-export function onEjectionEnd(state: BalancerState, index: number, ctx: Context): void {
-  const { servers, triggered } = state;
+export function onEjectionEnd(destinations: readonly Destination[], key: number, ctx: Context): void {
+  const destination = destinations[Math.floor(key / TIMER_KEYS)]!;
+  const index = key % TIMER_KEYS;
+  const { servers, triggered } = destination;
   const server = servers.all[index]!;
   triggered.slowStart = true;
   server.ejectedUntilUs = 0;
   server.inRotationSinceUs = ctx.monotonicTime();
-  updateRotation(state, index, ctx);
+  updateRotation(destination, index, ctx);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is back in rotation`);
-  updatePanic(state, ctx);
+  updatePanic(destination, ctx);
 }
 
 /** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
 export function drain(
-  state: BalancerState,
+  { destinations, draining }: BalancerState,
   node: NodeId | undefined,
   isDraining: boolean,
   ctx: Context,
 ): string | undefined {
-  const { servers, triggered } = state;
-  const index = node === undefined ? undefined : indexOf(servers, node);
-  if (index === undefined) return "the command's `target` must be a backend of this load balancer";
-  const server = servers.all[index]!;
-  if (server.isDraining === isDraining)
-    return `${ctx.nameOf(server.node)} is ${isDraining ? "already" : "not"} draining`;
-  server.isDraining = isDraining;
-  if (!isDraining) {
-    triggered.slowStart = true;
-    server.inRotationSinceUs = ctx.monotonicTime();
+  const affected = destinations.filter(({ servers }) => indexOf(servers, node ?? NO_NODE) !== undefined);
+  if (node === undefined || affected.length === 0)
+    return "the command's `target` must be a backend of this load balancer";
+  if (draining.has(node) === isDraining)
+    return `${ctx.nameOf(node)} is ${isDraining ? "already" : "not"} draining`;
+  if (isDraining) draining.add(node);
+  else draining.delete(node);
+  ctx.annotate("health", `${ctx.nameOf(node)} ${isDraining ? "is draining" : "is back in rotation"}`);
+  for (const destination of affected) {
+    const index = indexOf(destination.servers, node)!;
+    const server = destination.servers.all[index]!;
+    server.isDraining = isDraining;
+    if (!isDraining) {
+      destination.triggered.slowStart = true;
+      server.inRotationSinceUs = ctx.monotonicTime();
+    }
+    updateRotation(destination, index, ctx);
+    updatePanic(destination, ctx);
   }
-  updateRotation(state, index, ctx);
-  ctx.annotate("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
-  updatePanic(state, ctx);
   return undefined;
 }
 
@@ -438,7 +447,7 @@ export function drain(
  * Returns, for each backend, its progress toward passive ejection, toward the next active health check transition, and
  * toward the end of slow start.
  */
-export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
+export function healthCountdowns({ servers, options }: Destination, nowUs: number): Countdown[] {
   const { passiveHealthCheck, healthCheck, slowStart } = options;
   return servers.all.flatMap(({ failures, streak, isDown, inRotationSinceUs }) => [
     {

@@ -1,23 +1,15 @@
 import { createSlab, hashText, type Slab } from "../../base/index.ts";
-import {
-  callPolicy,
-  createRpcClient,
-  type Cancelable,
-  type EdgeOptions,
-  type Incoming,
-  type RpcClient,
-} from "../../rpc/index.ts";
-import type { Context, NodeId, Saturation } from "../../runtime/index.ts";
+import { createRpcClient, type Cancelable, type Incoming, type RpcClient } from "../../rpc/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
+import type { Destination } from "./destination.ts";
 import type { BalancerOptions } from "./options.ts";
-import { resolveBalancerOptions, type BalancerConfig } from "./schema.ts";
-import { createQueues, type ConnectionQueues } from "./connection-queues.ts";
-import type { Shards } from "./shards.ts";
-import { createServers, updatePanic, type Servers } from "./servers.ts";
+import { setRoutes, type ActiveRoute } from "./routes.ts";
+import { resolveBalancerOptions, routesOf, type BalancerConfig } from "./schema.ts";
 
 /**
  * The text that the report of unused settings shows for each load balancer setting, as evidence that the setting never
- * came into play. For example, an unused `connections.queueTimeout` is reported as "never expired". `BalancerState.triggered` records
+ * came into play. For example, an unused `connections.queueTimeout` is reported as "never expired". `Destination.triggered` records
  * which settings did come into play.
  */
 export const EVIDENCE = {
@@ -33,100 +25,71 @@ export const EVIDENCE = {
 
 export interface BalancerState {
   options: BalancerOptions;
-  readonly servers: Servers;
-  /** An RPC client with the edges in `EDGES`. */
+  routes: readonly ActiveRoute[];
+  /** The destinations of all route tables so far. */
+  readonly destinations: Destination[];
+  /** See `Servers.start`. */
+  readonly start: number;
+  /** The backends that an operator is draining. */
+  readonly draining: Set<NodeId>;
+  /** An RPC client with the `EDGES` of each destination. */
   readonly rpc: RpcClient;
   readonly pending: Slab<Pending>;
   readonly cancelable: Cancelable;
-  readonly queues: ConnectionQueues;
+  /** The sum of `Destination.waiting`. */
   waiting: number;
   /** The number of requests waiting for a connection, excluding the health checks and heartbeats of callers. */
   waitingLoad: number;
-  /**
-   * Shows whether the `connections` limit was a bottleneck. `requests` counts all requests to be forwarded. `heldBack`
-   * counts those that found a long queue for a connection or timed out in the queue.
-   */
-  readonly saturation: Saturation;
   readonly limiter: RateLimiter;
-  readonly shards: Shards;
   arrived: number;
   repeated: number;
   throttled: number;
-  /**
-   * The settings that came into play during the run, such as a timeout that expired. The others are reported to the
-   * user as having had no effect. `rateLimit` is not tracked here, because the `throttled` counter already shows
-   * whether it came into play.
-   */
-  readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
+  /** Whether the route at each position has matched a request, in any route table so far. */
+  readonly matched: boolean[];
+  unrouted: number;
+  mirrored: number;
   /** Whether any attempt has failed at a backend. */
   hadFailure: boolean;
   failed: number;
   responded: number;
   /** The number of attempts that timed out while they waited for a connection. Absent until the first. */
   queueTimeouts?: number;
-  /** The number of times that an active or passive health check took a backend out of rotation. */
-  ejections: number;
 }
 
-/** An accepted request. */
+/** An accepted request, or a mirrored copy of one. */
 export interface Pending extends Incoming {
   /** The slot of the request's call, or undefined during the load balancer's own service time. */
   slot: number | undefined;
+  readonly isCopy: boolean;
 }
-
-/** The indexes of the RPC client's edges. Probes that callers send through the load balancer are not counted as load. */
-export const EDGES = { requests: 0, relayedProbes: 1, healthChecks: 2 } as const;
-
-const NO_POLICY = callPolicy.parse({});
 
 export function createBalancer(config: BalancerConfig, ctx: Context): BalancerState {
   const options = resolveBalancerOptions(config);
-  const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
-  // With active health checks, exclude a backend that is not running yet (`initiallyDown`) from the initial rotation.
-  // Without them, include it, because nothing would add it later.
-  const members = ctx.membersOf(options.calls);
-  const startsDown = (node: NodeId): boolean =>
-    options.healthCheck !== undefined && members === undefined && ctx.isStoppedSpare(node);
-  const edge: EdgeOptions = {
-    to: options.calls,
-    policy: options.policy,
-    target: "selector",
-    ordinal: ctx.index,
-  };
-  const checkPolicy = { ...NO_POLICY, timeoutUs: options.healthCheck?.timeout ?? Infinity };
+  const routes = routesOf(config);
   const state: BalancerState = {
     options,
-    servers: createServers(
-      nodes,
-      nodes.map((node) => ctx.nameOf(node)),
-      options,
-      startsDown,
-      startOf(config, ctx),
-      members,
-    ),
-    rpc: createRpcClient(
-      [edge, { ...edge, isProbe: true }, { ...edge, policy: checkPolicy, target: "random", isProbe: true }],
-      ctx,
-    ),
+    routes: [],
+    destinations: [],
+    start: startOf(config, ctx),
+    draining: new Set(),
+    rpc: createRpcClient([], ctx),
     pending: createSlab(),
     cancelable: new Map(),
-    queues: createQueues(),
     waiting: 0,
     waitingLoad: 0,
-    saturation: { requests: 0, heldBack: 0 },
     limiter: new Map(),
-    shards: new Map(),
     arrived: 0,
     repeated: 0,
     throttled: 0,
-    triggered: nodes.some(startsDown) ? { healthCheck: true } : {},
+    matched: routes.map(() => false),
+    unrouted: 0,
+    mirrored: 0,
     hadFailure: false,
     failed: 0,
     responded: 0,
-    ejections: 0,
   };
-  updatePanic(state, ctx);
+  setRoutes(state, routes, ctx);
   return state;
 }
 

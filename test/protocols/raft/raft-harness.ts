@@ -134,6 +134,7 @@ export class RaftHarness {
       hasRoles: () => false,
       isStore: () => true,
       isStoppedSpare: () => false,
+      selectorsOf: () => [],
       nextOperationId: () => 0,
       callsInDoubt: () => new Set(),
       cancels: () => false,

@@ -1,4 +1,4 @@
-import { addToGroup } from "../../../base/index.ts";
+import { reachable, addToGroup } from "../../../base/index.ts";
 import type { RunInfo } from "../../api.ts";
 
 /** A system or client group in the call graph. */
@@ -48,7 +48,7 @@ export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
   const isBalancer = (name: string): boolean => kindOf(members.get(name)![0]!) === "load-balancer";
   const direct = edges
     .filter(({ from }) => !isBalancer(from))
-    .map((edge) => resolveBackend(edge, edges, isBalancer));
+    .flatMap((edge) => resolveBackends(edge, edges, isBalancer));
 
   const outgoing = new Map<string, typeof direct>();
   for (const edge of direct) addToGroup(outgoing, edge.from, edge);
@@ -78,15 +78,21 @@ export function isMeasured({ kind }: CallGroup): boolean {
 
 type Edge = RunInfo["calls"][number];
 
-/** Resolves an edge through load balancers to the backend. Each load balancer has exactly one backend system. */
-function resolveBackend(
+/** Resolves an edge through load balancers to the systems behind them. */
+function resolveBackends(
   { from, to }: Edge,
   edges: readonly Edge[],
   isBalancer: (name: string) => boolean,
-): Edge & { readonly by?: string } {
-  const next = isBalancer(to) ? edges.find((edge) => edge.from === to) : undefined;
-  if (next === undefined) return { from, to };
-  return { by: to, ...resolveBackend({ from, to: next.to }, edges, isBalancer) };
+): (Edge & { readonly by?: string })[] {
+  if (!isBalancer(to)) return [{ from, to }];
+  const backendsOf = (name: string): string[] => edges.flatMap((edge) => (edge.from === name ? edge.to : []));
+  const balancers = reachable([to], (name) => backendsOf(name).filter(isBalancer));
+  const found = Array.from(balancers).flatMap((by) =>
+    backendsOf(by).map((backend) => [backend, by] as const),
+  );
+  return Array.from(new Map(found), ([backend, by]) => ({ from, to: backend, by })).filter(
+    (edge) => !isBalancer(edge.to),
+  );
 }
 
 /** A system in which one group of clients calls one server, possibly through a load balancer. */

@@ -107,22 +107,25 @@ function Wiring({ component, all }: { component: Component; all: readonly Compon
         </label>
       )}
       <ParameterSettings component={name} />
-      {hasEditableCalls(kind) && endpoints.length === 0 && others.length > 0 && (
-        <fieldset className="build-calls actions">
-          <legend>{name} calls</legend>
-          {others.map(({ name: to }) => (
-            <ToolButton
-              key={to}
-              className="outline"
-              aria-pressed={calls.includes(to)}
-              disabled={calls.includes(to) && kind !== "service" && calls.length === 1}
-              onClick={() => wire(to)}
-            >
-              {to}
-            </ToolButton>
-          ))}
-        </fieldset>
-      )}
+      {hasEditableCalls(kind) &&
+        endpoints.length === 0 &&
+        !("routes" in component.settings) &&
+        others.length > 0 && (
+          <fieldset className="build-calls actions">
+            <legend>{name} calls</legend>
+            {others.map(({ name: to }) => (
+              <ToolButton
+                key={to}
+                className="outline"
+                aria-pressed={calls.includes(to)}
+                disabled={calls.includes(to) && kind !== "service" && calls.length === 1}
+                onClick={() => wire(to)}
+              >
+                {to}
+              </ToolButton>
+            ))}
+          </fieldset>
+        )}
       {kind === "service" && (
         <ValueField
           key={endpoints.length}

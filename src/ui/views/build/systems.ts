@@ -1,4 +1,4 @@
-import { asRecord, pluralize } from "../../../base/index.ts";
+import { asRecord, isRecord, pluralize } from "../../../base/index.ts";
 
 /** Untyped scenario data, as edited by the builder. */
 export type Data = Readonly<Record<string, unknown>>;
@@ -136,8 +136,21 @@ export function withTargets(settings: Data, replace: (target: string) => string 
     const visited = mapValues(value, (part, key) => (TARGET_KEYS.has(key) ? visit(part) : part));
     return Object.keys(visited).length < Object.keys(asRecord(value)).length ? undefined : visited;
   };
+  // A route's destinations are a name, a list of names or the keys of a map.
+  const visitDestinations = (value: unknown): unknown =>
+    isRecord(value)
+      ? Object.fromEntries(Object.entries(value).map(([name, share]) => [replace(name) ?? name, share]))
+      : visit(value);
+  const visitRoute = (route: unknown): Data =>
+    mapValues(route, (part, key) => (key === "to" || key === "mirror" ? visitDestinations(part) : part));
   return mapValues(settings, (value, key) =>
-    NAMED_KEYS.has(key) ? mapValues(value, visit) : TARGET_KEYS.has(key) ? visit(value) : value,
+    key === "routes" && Array.isArray(value)
+      ? value.map(visitRoute)
+      : NAMED_KEYS.has(key)
+        ? mapValues(value, visit)
+        : TARGET_KEYS.has(key)
+          ? visit(value)
+          : value,
   );
 }
 

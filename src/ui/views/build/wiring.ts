@@ -147,7 +147,10 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
   );
   if (stranded !== undefined) return `${stranded.name} would have no system to call`;
   const dependent = callers.find(
-    (one) => endpointsOf(removed).length > 1 || (endpointsOf(one).length > 0 && removed.calls.length === 0),
+    (one) =>
+      endpointsOf(removed).length > 1 ||
+      "routes" in one.settings ||
+      (endpointsOf(one).length > 0 && removed.calls.length === 0),
   );
   if (dependent !== undefined) return `${dependent.name} calls ${name}; remove those calls first`;
   const refersToIt = (value: unknown): boolean =>
