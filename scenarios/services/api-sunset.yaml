@@ -18,25 +18,25 @@ services:
   old-api: { concurrency: 10, serviceTime: 5ms }
   new-api: { concurrency: 10, serviceTime: 5ms }
 clients:
-  people: { calls: app, rate: 50/s, mix: { read: 100 }, policy: { timeout: 2s } }
+  people: { calls: app, rate: 30/s, mix: { read: 100 }, policy: { timeout: 2s } }
 faults:
-  - { at: 0s, deploy: app, version: v2, rolling: { maxSurge: 100%, maxUnavailable: 0 } }
-  - { at: 30s, reconfigure: gateway, to: { routes: [{ match: { caller: app.v2 }, to: new-api }] } }
+  - { at: 10s, deploy: app, version: v2, rolling: { maxSurge: 100%, maxUnavailable: 0 } }
+  - { at: 40s, reconfigure: gateway, to: { routes: [{ match: { caller: app.v2 }, to: new-api }] } }
 network: { latency: 1ms }
-run: { until: 80s }
+run: { until: 90s }
 params:
-  sunset: { path: faults.1.at, choices: [10s, 30s, 70s], label: time of the sunset }
-metrics: [unrouted-requests, availability from 30s to 33s]
+  sunset: { path: faults.1.at, choices: [20s, 40s, 80s], label: time of the sunset }
+metrics: [unrouted-requests, availability from 40s to 43s]
 predict:
-  question: "Half of the apps have upgraded after 10 s. About how many still use the old API at 30 s?"
+  question: "Half of the apps upgrade within 10 s of the release. About how many still use the old API after 30 s?"
   choices: ["None", "One in eight", "One in three"]
   answer: 2
-  revealAt: 33s
+  revealAt: 43s
   explanation: "Each period halves the rest: one half, one quarter, one eighth."
 claims:
-  - { description: "No request fails before the sunset. Right after it, about one in eight does.", expect: "metric(availability to 29s) == 1 and metric(availability from 30s to 33s) > 0.8 and metric(availability from 30s to 33s) < 0.94" }
-  - { description: "With an early sunset, about half of the requests fail at first.", with: { sunset: 10s }, expect: "metric(availability from 10s to 12s) > 0.4 and metric(availability from 10s to 12s) < 0.65" }
-  - { description: "With a late sunset, fewer than 3% of the requests fail after it.", with: { sunset: 70s }, expect: "metric(availability from 70s) > 0.97" }
+  - { description: "No request fails before the sunset. Right after it, about one in eight does.", expect: "metric(availability to 39s) == 1 and metric(availability from 40s to 43s) > 0.8 and metric(availability from 40s to 43s) < 0.94" }
+  - { description: "With an early sunset, about half of the requests fail at first.", with: { sunset: 20s }, expect: "metric(availability from 20s to 22s) > 0.4 and metric(availability from 20s to 22s) < 0.65" }
+  - { description: "With a late sunset, fewer than 3% of the requests fail after it.", with: { sunset: 80s }, expect: "metric(availability from 80s) > 0.97" }
 lesson: ./api-sunset.md
 next: services/cells
 view:

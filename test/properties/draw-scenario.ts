@@ -97,7 +97,10 @@ function drawSystems(random: FuzzRandom): DrawnSystem[] {
     });
   };
   const leaves = components.filter(
-    ({ servesClients, options }) => servesClients && options.safeParse({}).success,
+    ({ servesClients, options, problems }) =>
+      servesClients &&
+      options.safeParse({}).success &&
+      problems(options.parse({}), ["a1", "a2", "a3"]).length === 0,
   );
   add(random.pick(random.chance(0.7) ? stores : leaves));
   if (random.chance(0.15)) add(random.pick(leaves));

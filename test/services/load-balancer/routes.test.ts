@@ -164,7 +164,7 @@ describe("destinations", () => {
     const parts = {
       services: "a: { replicas: 4, zones: [x, y], serviceTime: 1ms }",
       faults: `{ at: 0s, admin: lb, command: drain, target: a1 }, ${reroute("5s", "[{ to: a.v1 }]")}`,
-      metrics: "requests of a1 from 1ms, operations-ok",
+      metrics: "requests of a1 from 100ms, operations-ok",
     };
     expect(measure("routes: [{ to: [a, a.zone.x] }]", parts)).toEqual([0, 1000]);
   });
@@ -175,7 +175,7 @@ describe("reconfiguration", () => {
 
   it("fails over to a standby, and keeps the new routes after a restart", () => {
     const faults = `${reroute("4s", "[{ to: b }]")}, { at: 6s, restart: lb }`;
-    const metrics = "requests of b to 3.99s, requests of a from 4.01s, requests of b from 7s to 9s";
+    const metrics = "requests of b to 3.9s, requests of a from 4.1s, requests of b from 7s to 9s";
     expect(measure(standby, { faults, metrics })).toEqual([0, 0, 200]);
   });
 
@@ -230,7 +230,7 @@ describe("the traffic split of a replica set", () => {
       ),
       {},
     );
-    run.advance(500_000);
+    run.advance({ untilUs: 500_000 });
     const idOf = (name: string): number => run.cluster.nodes.find((node) => node.name === name)!.id;
     run.cluster.controlOf(idOf("a-controller1")).publish("a", {
       nodes: hasStable ? [idOf("a1")] : [],
@@ -267,7 +267,9 @@ describe("analyses", () => {
   const clients = "p: { calls: lb, count: 4, rate: 20/s, keys: 2, policy: { timeout: 1s } }";
   const verdictOf = (routes: string, services: string): unknown => {
     const parts = { services, clients, metrics: "operations", rest: "checks: [linearizable]" };
-    return resultOf(open(scenario(`routes: [${routes}]`, parts))).checks["linearizable"]?.verdict;
+    return resultOf(open(scenario(`routes: [${routes}]`, parts))).checks.find(
+      ({ name }) => name === "linearizable",
+    )?.verdict;
   };
   const stores = "a: { program: single-node }, b: { program: single-node }";
 
@@ -281,7 +283,7 @@ describe("analyses", () => {
 
   it("checks the history if all destinations use one store", () => {
     const services = "a: { calls: db }, b: { calls: db }, db: { program: single-node }";
-    expect(verdictOf("{ to: [a, b] }", services)).toBe("ok");
+    expect(verdictOf("{ to: [a, b] }", services)).toBe("valid");
   });
 
   it("estimates the load of each destination", () => {
@@ -374,7 +376,7 @@ describe("invalid routes", () => {
     ],
   ])("rejects %s with %j", (balancer, parts, message) => {
     const parsed = parseScenario(scenario(balancer, parts), "test.yaml");
-    const text = parsed.ok ? "" : formatInputError(parsed.error);
+    const text = parsed.ok ? "" : parsed.error.map(formatInputError).join("\n");
     expect(text).toContain(message);
     expect(text).toMatch(/test\.yaml:\d+:\d+/);
   });

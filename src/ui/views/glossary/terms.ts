@@ -479,6 +479,27 @@ export const terms: readonly Term[] = [
     lesson: "services/stuck-rollout",
   },
   {
+    names: ["strangler migration"],
+    description:
+      "Replacing a system one endpoint at a time, by changing the routes of a gateway in front of it.",
+    lesson: "services/strangler-migration",
+  },
+  {
+    names: ["request mirroring"],
+    description: "Sending copies of real requests to another service, and discarding its responses.",
+    lesson: "services/strangler-migration",
+  },
+  {
+    names: ["sunset"],
+    description: "The time at which a provider stops serving an old version of its API.",
+    lesson: "services/api-sunset",
+  },
+  {
+    names: ["blast radius"],
+    description: "The part of a system, or of its users, that one failure can affect.",
+    lesson: "services/cells",
+  },
+  {
     names: ["raft/election-safety"],
     description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",
