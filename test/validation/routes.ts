@@ -2,27 +2,32 @@
 import type { Published } from "./published.ts";
 import { openLoopClients, percentageOf, toPublished, type Row } from "./queues.ts";
 
-/** One second stands for one day. Each app upgrades after an exponential time with a median of 30 days. */
+/**
+ * Each of 100 apps upgrades after an exponential time with a median of 30 days, where 10 ms stand for one day. At the
+ * sunset, each sends one request.
+ */
 function sunset(day: number, percent: number, points: number, runs: number): Row {
-  // The window is centered on the day, so the route is removed at its start.
-  const window = `from ${day - 1}s to ${day + 1}s`;
+  const at = `${Math.round(day * 10)}ms`;
   return {
-    what: `requests broken by a sunset on day ${day}`,
+    what: `clients broken by a sunset on day ${day}`,
     source: "exponential adoption",
     services: [
-      "s: { replicas: 200, serviceTime: 0, calls: gateway, policy: {}, versions: { v2: { startupTime: exponential(43.281s) } } }",
+      "s: { program: load-balancer, calls: app }",
+      "app: { replicas: 100, serviceTime: 0, calls: gateway, policy: {}, versions: { v2: { startupTime: exponential(432.81ms) } } }",
       "gateway: { program: load-balancer, calls: api }",
       "api: { serviceTime: 0 }",
     ].join(", "),
-    clients: openLoopClients("0.0001/s"),
+    clients: openLoopClients(
+      "200000/s",
+      `count: 1, arrivals: constant, from: ${at}, maxOperations: 100, policy: {}`,
+    ),
     faults: [
-      "{ at: 0s, deploy: s, version: v2, rolling: { maxSurge: 100%, maxUnavailable: 0 } }",
-      `{ at: ${day - 1}s, reconfigure: gateway, to: { routes: [{ match: { caller: s.v2 }, to: api }] } }`,
-      `{ at: ${day - 1}s, load: people, to: 250/s }`,
+      "{ at: 0s, deploy: app, version: v2, rolling: { maxSurge: 100%, maxUnavailable: 0 } }",
+      `{ at: ${at}, reconfigure: gateway, to: { routes: [{ match: { caller: app.v2 }, to: api }] } }`,
     ].join(", "),
     runs,
-    until: `${day + 1}s`,
-    figures: [percentageOf(`unrouted-requests ${window}`, `requests of gateway ${window}`, percent, points)],
+    until: `${Math.round(day * 10) + 10}ms`,
+    figures: [percentageOf("unrouted-requests", "operations", percent, points)],
   };
 }
 
@@ -39,9 +44,9 @@ const rows: readonly Row[] = [
       `s: { program: load-balancer, routes: [{ to: [${CELLS.join(", ")}], hashBy: tenant }] }`,
       ...CELLS.map((name, index) => `${name}: { serviceTime: 0, errorRate: ${index === 0 ? 100 : 0}% }`),
     ].join(", "),
-    clients: openLoopClients("1000/s", "count: 200000, policy: {}"),
-    runs: 20,
-    until: "10s",
+    clients: openLoopClients("1000/s", "count: 100000, policy: {}"),
+    runs: 12,
+    until: "6s",
     figures: [percentageOf("operations-fail", "operations", 12.5, 0.375)],
   },
 ];

@@ -196,7 +196,15 @@ function resolveEjection(config: NonNullable<BalancerConfig["passiveHealthCheck"
   };
 }
 
+/** Analyses query the calls once for each system, and a route table can name thousands of systems. */
+const callsCache = new WeakMap<BalancerConfig, readonly SystemCall[]>();
+
 export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
+  if (!callsCache.has(config)) callsCache.set(config, listCalls(config));
+  return callsCache.get(config)!;
+}
+
+function listCalls(config: BalancerConfig): readonly SystemCall[] {
   const { weights, shuffleShardSize, healthCheck, connections, policy } = resolveBalancerOptions(config);
   const membership =
     shuffleShardSize !== undefined ? "sharded" : healthCheck === undefined ? "static" : "checked";
