@@ -180,11 +180,13 @@ export function renameComponent(data: Data, name: string, next: string): Data | 
   if (componentNamed(data, next) !== undefined) return `the name "${next}" is already in use`;
   const renameIn = (map: Data, keys: readonly string[]): Data =>
     mapValues(map, (value, key) => (keys.includes(key) ? replaceName(data, value, name, next) : value));
+  const renamedRoutes = ({ routes }: Data): Data =>
+    routes === undefined ? {} : (replaceName(data, { routes }, name, next) as Data);
   const renameComponents = (map: unknown): Data =>
     Object.fromEntries(
       Object.entries(map as Data).map(([key, value]) => [
         key === name ? next : key,
-        renameIn(value as Data, REFERENCING_SETTINGS),
+        { ...renameIn(value as Data, REFERENCING_SETTINGS), ...renamedRoutes(value as Data) },
       ]),
     );
   return mapValues(renameIn(redirect(data, name, next), REFERENCING_SECTIONS), (value, key) =>
@@ -234,10 +236,21 @@ function replaceName(data: Data, root: unknown, name: string, next: string): unk
     // A key that is just the name belongs to the format, like `cache` or `store`. Others are nodes or paths.
     const entries = Object.entries(value).map(([key, part]) => [
       key === name ? key : inText(key),
-      UNRENAMED_KEYS.includes(key) ? part : visit(part),
+      UNRENAMED_KEYS.includes(key)
+        ? part
+        : key === "routes" && Array.isArray(part)
+          ? part.map(visitRoute)
+          : visit(part),
     ]);
     return Object.fromEntries(entries);
   };
+  // The keys of a route's shares are names. Of its conditions, only `caller` names components.
+  const visitRoute = (route: unknown): Data =>
+    mapValues(route, (part, key) => {
+      if (key === "match") return mapValues(part, (names, one) => (one === "caller" ? visit(names) : names));
+      if (!isRecord(part)) return key === "hashBy" ? part : visit(part);
+      return Object.fromEntries(Object.entries(part).map(([one, share]) => [inText(one), share]));
+    });
   return visit(root);
 }
 
