@@ -240,16 +240,20 @@ function replaceName(data: Data, root: unknown, name: string, next: string): unk
         ? part
         : key === "routes" && Array.isArray(part)
           ? part.map(visitRoute)
-          : visit(part),
+          : key === "trace" && isRecord(part)
+            ? renameKeys(part)
+            : visit(part),
     ]);
     return Object.fromEntries(entries);
   };
+  const renameKeys = (map: Data): Data =>
+    Object.fromEntries(Object.entries(map).map(([key, part]) => [inText(key), part]));
   // The keys of a route's shares are names. Of its conditions, only `caller` names components.
   const visitRoute = (route: unknown): Data =>
     mapValues(route, (part, key) => {
       if (key === "match") return mapValues(part, (names, one) => (one === "caller" ? visit(names) : names));
       if (!isRecord(part)) return key === "hashBy" ? part : visit(part);
-      return Object.fromEntries(Object.entries(part).map(([one, share]) => [inText(one), share]));
+      return renameKeys(part);
     });
   return visit(root);
 }
