@@ -35,8 +35,10 @@ steps:
     because: An alert says that requests are failing. A trace shows why, but only if the trace was sampled.
   - lesson: services/liveness-death-spiral
     because: Automation can act on a failure before anyone reads an alert. It can also make the failure worse.
+  - lesson: services/deployment-strategies
+    because: A probe cannot tell that a new version gives wrong responses. The way it is rolled out decides how many users get them.
   - lesson: services/stuck-rollout
-    because: A probe acts on one signal. When two controllers share a fleet, each changes what the other sees.
+    because: A rollout is not the only controller. When two controllers share a fleet, each changes what the other sees.
   - lesson: services/autoscaling-lag
     because: Even an autoscaler that sees the load correctly needs time to add capacity.
   - lesson: services/dns-failover
@@ -45,3 +47,9 @@ steps:
     because: Any replica can serve any request. A shard serves only its own keys, so its load depends on them.
   - lesson: services/resharding
     because: A better placement of keys helps only once their data has moved.
+  - lesson: services/strangler-migration
+    because: Resharding moves keys between copies of one system. Routes can replace a whole system, one endpoint at a time.
+  - lesson: services/api-sunset
+    because: A migration ends when the old route is removed. That is harder if other people control the clients.
+  - lesson: services/cells
+    because: Routes can also keep tenants apart, so that one failure reaches only some of them.

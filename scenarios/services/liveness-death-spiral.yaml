@@ -32,7 +32,7 @@ claims:
   - { description: "Replicas keep restarting, and most requests fail long after the spike.", expect: "metric(restarts from 2min) >= 4 and metric(availability from 2min) < 0.3" }
   - { description: "If the probe tolerates two minutes of failures, no replica restarts and the service recovers.", with: { failures: 24 }, expect: "metric(restarts) == 0 and metric(availability from 2min) > 0.98" }
 lesson: ./liveness-death-spiral.md
-next: services/stuck-rollout
+next: services/deployment-strategies
 view:
   result: "{restarts} restarts; {availability from 2min} of requests succeed after the spike"
   figure: { kind: time-series, title: Ready replicas, series: [ready-replicas of shop as Ready], interval: 2s }

@@ -30,7 +30,7 @@ claims:
   - { description: "The history stays linearizable despite the crash.", expect: "check(linearizable) == valid" }
   - { description: "With the hash modulo the number of shards, about three quarters of the keys move.", with: { by: hash }, expect: "metric(keys-moved) >= 38 and metric(keys-moved) <= 52" }
 lesson: ./resharding.md
-next: pairs/cap
+next: services/strangler-migration
 view:
   result: "{keys-moved} of 60 keys moved"
   figure: { kind: time-series, title: Load of the new shard, series: [offered-load of db as All shards, offered-load of db-d as New shard], interval: 500ms }

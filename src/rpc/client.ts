@@ -61,7 +61,6 @@ export function createRpcClient(
   ctx: Context,
   sessions = { first: -1 - ctx.self, step: -ctx.nodeCount },
 ): RpcClient {
-  const nowUs = ctx.monotonicTime();
   const shared = new Map<string, Edge["discovery"]>();
   const discoveryOf = ({ resolver, to, ordinal }: EdgeOptions, index: number): Edge["discovery"] => {
     if (resolver === undefined) return undefined;
@@ -70,26 +69,7 @@ export function createRpcClient(
     return shared.get(to!);
   };
   return {
-    edges: edges.map((options, index): Edge => ({
-      options: withUniformShape(options),
-      layers: createPolicyState(options.policy, nowUs),
-      // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
-      // current time exceeds all earlier IDs, because an edge starts less than one call per microsecond on average.
-      lastId: nowUs,
-      inFlight: 0,
-      resent: 0,
-      delivered: 0,
-      redelivered: 0,
-      readsSent: 0,
-      idle: [],
-      hint: undefined,
-      configuration: 0,
-      home:
-        options.resolver === undefined
-          ? options.ordinal % Math.max(1, replicasOf({ options, discovery: undefined }, ctx).length)
-          : options.ordinal,
-      discovery: discoveryOf(options, index),
-    })),
+    edges: edges.map((options, index) => createEdge(options, ctx, discoveryOf(options, index))),
     calls: createSlab(),
     sessions: new Map(),
     nextSession: sessions.first,
@@ -99,6 +79,30 @@ export function createRpcClient(
     late: 0,
     slotsByNode: undefined,
     users: undefined,
+  };
+}
+
+export function createEdge(options: EdgeOptions, ctx: Context, discovery?: Edge["discovery"]): Edge {
+  const nowUs = ctx.monotonicTime();
+  return {
+    options: withUniformShape(options),
+    layers: createPolicyState(options.policy, nowUs),
+    // A store remembers call IDs across the caller's restarts and drops any ID that is not higher than the last. The
+    // current time exceeds all earlier IDs, because an edge starts less than one call per microsecond on average.
+    lastId: nowUs,
+    inFlight: 0,
+    resent: 0,
+    delivered: 0,
+    redelivered: 0,
+    readsSent: 0,
+    idle: [],
+    hint: undefined,
+    configuration: 0,
+    home:
+      discovery === undefined
+        ? options.ordinal % Math.max(1, replicasOf({ options, discovery }, ctx).length)
+        : options.ordinal,
+    discovery,
   };
 }
 

@@ -14,6 +14,7 @@ import { quorums } from "./quorums.ts";
 import { discovery } from "./discovery.ts";
 import { replicaSets } from "./replica-sets.ts";
 import { shards } from "./shards.ts";
+import { routes } from "./routes.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
 import { formatFigureValue, tableHead, tableRow } from "./table.ts";
@@ -35,6 +36,7 @@ const experiments = [
   ...replicaSets,
   ...discovery,
   ...shards,
+  ...routes,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

@@ -77,6 +77,19 @@ const rows: readonly Row[] = [
     until: "65s",
     figures: [{ metric: "operations-fail", expected: 60, within: "3%" }],
   },
+  {
+    what: "a bad build for 60 s, shadow",
+    source: "exposure",
+    services: `s: { program: load-balancer, calls: api }, api: { ${BAD_BUILD} }`,
+    clients: openLoopClients("100/s"),
+    faults: "{ at: 0s, deploy: api, version: v2, shadow: {} }",
+    runs: 20,
+    until: "60s",
+    figures: [
+      { metric: "operations-fail", expected: 0, within: "0.001" },
+      { metric: "server-errors of api.v2", expected: 1_200, within: "3%" },
+    ],
+  },
   // The upper tail of the binomial distribution. Each second is one analysis.
   ...[
     { errorRate: "1%", seconds: 6_000, expected: 3.11, within: "10%" as const },

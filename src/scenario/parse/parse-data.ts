@@ -60,7 +60,8 @@ export function validateScenarioData(
   const all = [
     ...problems,
     ...sharded.problems,
-    ...managed.problems, ...ruled.problems,
+    ...managed.problems,
+    ...ruled.problems,
     ...linked.problems,
     ...checked.problems,
   ];

@@ -13,7 +13,7 @@ import {
   type ProgramEntry,
 } from "../../runtime/index.ts";
 import type { ACTIONS } from "../../controllers/index.ts";
-import { callPolicy, recordsSchema, rateLimitSchema } from "../../rpc/index.ts";
+import { callPolicy, recordsSchema, rateLimitSchema, routesSchema } from "../../rpc/index.ts";
 import type { RESHARD } from "../../services/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
 
@@ -273,6 +273,9 @@ const faultForms = (known: typeof workloads) => ({
         flags: z
           .record(identifier, probability)
           .describe("New percentages of a service's feature flags. All of its flags must be listed."),
+        routes: routesSchema.describe(
+          "New route table of a load balancer. It can name only systems that the initial table names, so list a standby there with a share of 0%.",
+        ),
       })
       .partial()
       .describe("New settings, such as `{ policy: { timeout: 1s } }` or `{ maxInFlight: 40 }`."),

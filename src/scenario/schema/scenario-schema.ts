@@ -303,7 +303,9 @@ function shardsKey(known: Registries["programs"]): object {
 
 /** Returns the programs that a scenario can name. */
 export function nameable(known: Registries["programs"]): [string, Registries["programs"][string]][] {
-  return Object.entries(known).filter(([, { program, repeats }]) => program.display.kind !== "controller" && repeats === undefined);
+  return Object.entries(known).filter(
+    ([, { program, repeats }]) => program.display.kind !== "controller" && repeats === undefined,
+  );
 }
 
 /** Every request is compared with the conditions of all rules. */

@@ -129,7 +129,10 @@ function findSystems({ cluster, services: written }: TopologySections): readonly
     ...Object.keys(services).map((name) =>
       toSystem(
         name,
-        [services[name]!.program === RULE_PROGRAM ? "controllers" : "services", services[name]!.shardOf ?? name],
+        [
+          services[name]!.program === RULE_PROGRAM ? "controllers" : "services",
+          services[name]!.shardOf ?? name,
+        ],
         services[name]!,
       ),
     ),

@@ -20,6 +20,7 @@ import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { replicaGroupsOf, type System } from "../topology/systems.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
 import { ruleActionsOf } from "../compile/rules.ts";
+import { checkNewRoutes } from "./routes.ts";
 import { acceptsOperation, workloadOf } from "../compile/workload.ts";
 
 /** Reports faults that use unknown names, never take effect, or change nothing. */
@@ -402,6 +403,13 @@ function checkReconfigure(
           found: selector,
         },
       ];
+    const { routes } = to;
+    const invalid =
+      routes &&
+      systemsSelectedBy(selector, nodes).flatMap((system) =>
+        checkNewRoutes(routes, system, nodes, [...path, "to", "routes"]),
+      );
+    if (invalid !== undefined && invalid.length > 0) return invalid;
     if (Object.keys(to).every((key) => known.includes(key)))
       return systemsSelectedBy(selector, nodes).flatMap((system) => checkFlags(to.flags, system, path));
     return Object.keys(to)

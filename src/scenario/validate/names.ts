@@ -10,6 +10,7 @@ import { checkProgram } from "./program.ts";
 import { checkDiscovery } from "./discovery.ts";
 import { checkSharedClients, explainSharedName } from "./shared-clients.ts";
 import { parseStateCondition } from "./state-condition.ts";
+import { checkRoutes } from "./routes.ts";
 import { checkSystems, supportedWorkloads } from "./systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
@@ -96,6 +97,7 @@ export function checkNames(
     ...(lesson.text === undefined ? {} : { lesson: lesson.text }),
     problems: [
       ...checkSystems(sections, nodes, yaml),
+      ...checkRoutes(nodes),
       ...checkNodeNames(nodes),
       ...options.problems,
       ...checkNodeLists(sections, nodes),

@@ -183,7 +183,17 @@ const littlesLaw: Invariant<ServiceState> = {
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel | Answer, ServiceOptions> = {
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" }, Lookup: { family: "other" } },
-  timers: ["work", "progress", "pause", "wait-timeout", "step", "connect", ...RPC_TIMERS, ...RESOLVER_TIMERS, "idle"],
+  timers: [
+    "work",
+    "progress",
+    "pause",
+    "wait-timeout",
+    "step",
+    "connect",
+    ...RPC_TIMERS,
+    ...RESOLVER_TIMERS,
+    "idle",
+  ],
   init(options, ctx) {
     recordResources(options, ctx);
     return createService(options, ctx);

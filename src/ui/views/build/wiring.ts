@@ -179,7 +179,10 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
   );
   if (stranded !== undefined) return `${stranded.name} would have no system to call`;
   const dependent = callers.find(
-    (one) => endpointsOf(removed).length > 1 || (endpointsOf(one).length > 0 && removed.calls.length === 0),
+    (one) =>
+      endpointsOf(removed).length > 1 ||
+      "routes" in one.settings ||
+      (endpointsOf(one).length > 0 && removed.calls.length === 0),
   );
   if (dependent !== undefined) return `${dependent.name} calls ${name}; remove those calls first`;
   const refersToIt = (value: unknown): boolean =>
@@ -205,9 +208,8 @@ export function removeComponent(data: Data, name: string, warn?: Warn): Data | s
 const REFERENCING_SECTIONS =
   "faults controllers nemesis network metrics checks claims params pair view".split(" ");
 /** Settings of a component, other than its calls, that can refer to a component or its nodes. */
-const REFERENCING_SETTINGS = "options nodeOptions initiallyDown clocks discovery records target script".split(
-  " ",
-);
+const REFERENCING_SETTINGS =
+  "routes options nodeOptions initiallyDown clocks discovery records target script".split(" ");
 
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */
 export function renameComponent(data: Data, name: string, next: string): Data | string {
@@ -264,16 +266,31 @@ function replaceName(data: Data, root: unknown, name: string, next: string): unk
     !longer.some((one) => word.startsWith(one.name));
   const inText = (text: string): string =>
     text.replaceAll(WORD, (word) => (isOwn(word) ? next + word.slice(name.length) : word));
-  const visit = (value: unknown, areKeysNames = false): unknown => {
+  const visit = (value: unknown): unknown => {
     if (typeof value === "string") return inText(value);
-    if (!isRecord(value)) return Array.isArray(value) ? value.map((item) => visit(item)) : value;
+    if (!isRecord(value)) return Array.isArray(value) ? value.map(visit) : value;
     // A key that is just the name belongs to the format, like `cache` or `store`. Others are nodes or paths.
     const entries = Object.entries(value).map(([key, part]) => [
-      key === name && !areKeysNames ? key : inText(key),
-      UNRENAMED_KEYS.includes(key) ? part : visit(part, key === "records"),
+      key === name ? key : inText(key),
+      UNRENAMED_KEYS.includes(key)
+        ? part
+        : key === "routes" && Array.isArray(part)
+          ? part.map(visitRoute)
+          : (key === "trace" || key === "records") && isRecord(part)
+            ? renameKeys(part)
+            : visit(part),
     ]);
     return Object.fromEntries(entries);
   };
+  const renameKeys = (map: Data): Data =>
+    Object.fromEntries(Object.entries(map).map(([key, part]) => [inText(key), visit(part)]));
+  // The keys of a route's shares are names. Of its conditions, only `caller` names components.
+  const visitRoute = (route: unknown): Data =>
+    mapValues(route, (part, key) => {
+      if (key === "match") return mapValues(part, (names, one) => (one === "caller" ? visit(names) : names));
+      if (!isRecord(part)) return key === "hashBy" ? part : visit(part);
+      return renameKeys(part);
+    });
   return visit(root);
 }
 
