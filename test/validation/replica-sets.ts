@@ -92,8 +92,8 @@ const rows: readonly Row[] = [
   },
   // The upper tail of the binomial distribution. Each second is one analysis.
   ...[
-    { errorRate: "1%", seconds: 6_000, expected: 3.11, within: "10%" as const },
-    { errorRate: "3%", seconds: 200, expected: 93.31, within: "3%" as const },
+    { errorRate: "1%", seconds: 200, expected: 3.11, within: "10%" as const },
+    { errorRate: "3%", seconds: 10, expected: 93.31, within: "3%" as const },
   ].map(({ errorRate, seconds, ...figure }) => ({
     what: `a gate of 10 errors in 500, error rate ${errorRate}`,
     source: "binomial",
@@ -101,7 +101,7 @@ const rows: readonly Row[] = [
     clients: openLoopClients("500/s", "arrivals: constant, policy: {}"),
     controllers:
       "gate: { when: metric(server-errors) >= 10, interval: 1s, repeatInterval: 1ms, do: { heal: all } }",
-    runs: 2,
+    runs: 80,
     until: `${seconds}s`,
     figures: [{ metric: "rule-triggers", scale: 100 / seconds, ...figure }],
   })),
