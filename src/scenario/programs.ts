@@ -16,6 +16,7 @@ import { DEFAULT_PROGRAM, ROUTER_PROGRAM, services } from "../services/index.ts"
 import { ENGINE } from "./engine.ts";
 import { KNOWN_METRICS, PROGRAM_METRIC_UNITS } from "./metrics/known-metrics.ts";
 import { valueAtPath } from "./parse/source-location.ts";
+import type * as ServiceSupport from "./service-support.ts";
 
 type LoadedPrograms = Readonly<Record<string, ProgramEntry>>;
 
@@ -38,6 +39,9 @@ let loadedByRegistry = new WeakMap<ProgramRegistry, LoadedPrograms>();
  */
 export let programs: LoadedPrograms = {};
 
+/** Undefined as long as only protocols have been loaded. */
+export let serviceSupport: typeof ServiceSupport | undefined;
+
 /**
  * Loads entries of the active registry.
  *
@@ -48,8 +52,13 @@ export async function loadPrograms(names: readonly string[] = Object.keys(active
   const loaders = names
     .map((name) => active[name])
     .filter((entry): entry is ProgramLoader => typeof entry === "function" && !loadedEntries.has(entry));
-  if (loaders.length === 0) return false;
-  const modules = await Promise.all(loaders.map((load) => load()));
+  const needsSupport = serviceSupport === undefined && names.some((name) => !Object.hasOwn(protocols, name));
+  if (loaders.length === 0 && !needsSupport) return false;
+  const [modules, support] = await Promise.all([
+    Promise.all(loaders.map((load) => load())),
+    needsSupport ? import("./service-support.ts") : undefined,
+  ]);
+  serviceSupport ??= support;
   for (const [index, { entry }] of modules.entries()) loadedEntries.set(loaders[index]!, entry);
   loadedByRegistry = new WeakMap();
   setRegistry(active);
@@ -58,7 +67,7 @@ export async function loadPrograms(names: readonly string[] = Object.keys(active
 
 /**
  * Loads the programs that a scenario's unvalidated data names. Loads all programs if the data names none, or names an
- * unknown one. A service can have the keys of a replica set, which the controller defines, so that is loaded with it.
+ * unknown one. With `services`, it also loads the controller, which defines the keys of a replica set.
  */
 export function loadProgramsOf(data: unknown): Promise<boolean> {
   const systems = Object.values(valueAtPath(data, ["services"]) ?? {});
@@ -67,7 +76,7 @@ export function loadProgramsOf(data: unknown): Promise<boolean> {
     ...systems.map((system) => valueAtPath(system, ["program"]) ?? DEFAULT_PROGRAM),
   ].filter((name) => typeof name === "string");
   const areKnown = names.length > 0 && names.every((name) => Object.hasOwn(active, name));
-  const implicit = systems.length > 0 && names.includes(DEFAULT_PROGRAM) ? [CONTROLLER_PROGRAM] : [];
+  const implicit = systems.length > 0 ? [CONTROLLER_PROGRAM] : [];
   if (valueAtPath(data, ["controllers"]) !== undefined) implicit.push(RULE_PROGRAM);
   if (systems.some((system) => valueAtPath(system, ["shards"]) !== undefined)) implicit.push(ROUTER_PROGRAM);
   return loadPrograms(areKnown ? [...new Set([...names, ...implicit])] : undefined);

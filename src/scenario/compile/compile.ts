@@ -17,9 +17,8 @@ import {
   type ClusterSettings,
   type System,
 } from "../topology/systems.ts";
-import { findHistoryMismatches } from "../topology/history-mismatch.ts";
 import { registryUsersOf, type RegistryUser } from "../topology/discovery.ts";
-import { programs } from "../programs.ts";
+import { programs, serviceSupport } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
 /**
@@ -111,7 +110,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   const systemsByName = new Map(systems.map((system) => [system.name, system]));
   const idsOf = idLookup(replicas);
   const users = registryUsersByName(document);
-  const mismatches = findHistoryMismatches(systems, groups);
+  const mismatches = serviceSupport?.findHistoryMismatches(systems, groups);
   return groups.flatMap((group) => {
     const system = systemsByName.get(group.calls)!;
     const others = { before, count: total - group.count };
@@ -144,7 +143,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       ...(group.name === undefined ? {} : { group: group.name, calls: system.name!, workloadId }),
       ...discoveredBy(user),
       ...(group.count > clients.length && { users: group.count }),
-      ...(mismatches.has(system.name) && { historyMismatch: mismatches.get(system.name)! }),
+      ...(mismatches?.has(system.name) && { historyMismatch: mismatches.get(system.name)! }),
       ...clockOf(system.settings, name),
       ...(typeof system.settings.cpuPerEvent === "number" ? {} : cpuOf(system.settings, name)),
     }));

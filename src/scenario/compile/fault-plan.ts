@@ -3,6 +3,7 @@ import type { Fault, Operation, PlannedFault, Selector } from "../../runtime/ind
 import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { workloads } from "../../workloads/index.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
+import type { Sections } from "../parse/parsed-sections.ts";
 import type { Path } from "../parse/source-location.ts";
 import { controllerOf } from "../topology/systems.ts";
 import { acceptsOperation } from "./workload.ts";
@@ -224,4 +225,27 @@ export function mapSelectors(
   return Object.fromEntries(
     Object.entries(entry).map(([key, value]) => [key, mapValue(key, value)]),
   ) as FaultEntry;
+}
+
+const UNTIMED = { at: { kind: "constant", us: 0 }, disabled: false } as const;
+
+/** Returns the actions of all rules, as entries of `faults` whose time has no meaning. */
+export function ruleActionsOf({
+  controllers = {},
+}: Pick<Sections, "controllers">): { fault: FaultEntry; path: Path }[] {
+  return Object.entries(controllers).flatMap(([name, rule]) =>
+    rule.do.flatMap((step, index) =>
+      "wait" in step ? [] : { fault: { ...step, ...UNTIMED }, path: ["controllers", name, "do", index] },
+    ),
+  );
+}
+
+/** Returns an edge from each rule to each system, client group or node that its actions name. */
+export function ruleTargetsOf(document: Pick<Sections, "controllers">): { from: string; to: string }[] {
+  return ruleActionsOf(document).flatMap(({ fault, path }) => {
+    const service = "scale" in fault ? fault.scale : "deploy" in fault ? fault.deploy : undefined;
+    const names =
+      service === undefined ? nodesNamedBy(fault).map(({ name }) => name.split(".")[0]!) : [service];
+    return names.map((to) => ({ from: String(path[1]), to }));
+  });
 }

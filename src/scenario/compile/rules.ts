@@ -11,32 +11,8 @@ import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import type { Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import type { FaultEntry } from "../schema/fault-schema.ts";
 import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
-import { nodesNamedBy, toFault } from "./fault-plan.ts";
-
-const UNTIMED = { at: { kind: "constant", us: 0 }, disabled: false } as const;
-
-/** Returns the actions of all rules, as entries of `faults` whose time has no meaning. */
-export function ruleActionsOf({
-  controllers = {},
-}: Pick<Sections, "controllers">): { fault: FaultEntry; path: Path }[] {
-  return Object.entries(controllers).flatMap(([name, rule]) =>
-    rule.do.flatMap((step, index) =>
-      "wait" in step ? [] : { fault: { ...step, ...UNTIMED }, path: ["controllers", name, "do", index] },
-    ),
-  );
-}
-
-/** Returns an edge from each rule to each system, client group or node that its actions name. */
-export function ruleTargetsOf(document: Pick<Sections, "controllers">): { from: string; to: string }[] {
-  return ruleActionsOf(document).flatMap(({ fault, path }) => {
-    const service = "scale" in fault ? fault.scale : "deploy" in fault ? fault.deploy : undefined;
-    const names =
-      service === undefined ? nodesNamedBy(fault).map(({ name }) => name.split(".")[0]!) : [service];
-    return names.map((to) => ({ from: String(path[1]), to }));
-  });
-}
+import { ruleActionsOf, toFault } from "./fault-plan.ts";
 
 export function expandRules(sections: Sections): {
   readonly values: Sections;

@@ -1,5 +1,4 @@
-import { EndpointFeatures } from "../topology/endpoint-features.ts";
-import { findHistoryMismatches } from "../topology/history-mismatch.ts";
+import { serviceSupport } from "../programs.ts";
 import { callersOf, isStore, systemsBehind, type ClientGroup, type System } from "../topology/systems.ts";
 import type { EndpointCheck } from "./checks.ts";
 
@@ -21,10 +20,10 @@ export function groupsWithDefaultChecks(
       .filter(({ program }) => program.forwarding?.isAsync === true)
       .flatMap((system) => systemsBehind(system, systems)),
   );
-  const mismatches = findHistoryMismatches(systems, groups);
+  const mismatches = serviceSupport?.findHistoryMismatches(systems, groups);
   return called
     .filter((system) => {
-      if (mismatches.has(system.name)) return false;
+      if (mismatches?.has(system.name) === true) return false;
       const served = servingSystem(system, systems);
       const shown = served.program.forwarding?.isProxy === true ? systemsBehind(served, systems) : [served];
       const data = shown.filter(isStore);
@@ -35,7 +34,8 @@ export function groupsWithDefaultChecks(
 
 /** Returns the endpoint checks for the features that the systems use. */
 export function defaultEndpointChecks(systems: readonly System[]): EndpointCheck[] {
-  const features = new EndpointFeatures(systems);
+  if (serviceSupport === undefined) return [];
+  const features = new serviceSupport.EndpointFeatures(systems);
   const applies: Readonly<Record<EndpointCheck, boolean>> = {
     "no-deadlock": features.mayDeadlock,
     "mutual-exclusion": features.uses("lease"),

@@ -1,15 +1,15 @@
 /** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
 import type { z } from "zod";
 import { groupBy } from "../../base/index.ts";
-import { linkSections } from "../compile/link.ts";
+import { KEY_VALUE_OPERATIONS } from "../../workloads/index.ts";
 import { expandRegions } from "../compile/regions.ts";
-import { expandReplicaSets } from "../compile/replica-sets.ts";
-import { expandRules } from "../compile/rules.ts";
-import { expandShards } from "../compile/shards.ts";
+import { workloadOf } from "../compile/workload.ts";
 import { isPlainValue } from "../edit/flow-text.ts";
+import { serviceSupport } from "../programs.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import { schemasAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
+import type { ClusterSettings } from "../topology/systems.ts";
 import { countPendingChecks } from "../validate/backends.ts";
 import { checkNames } from "../validate/names.ts";
 import { missing, schemaViolation, type Diagnostic } from "./diagnostic.ts";
@@ -48,26 +48,37 @@ export function validateScenarioData(
   parseSection: SectionParser = (_, schema, data) => schema.safeParse(data),
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
-  const sharded = expandShards(written);
-  const managed = expandReplicaSets(sharded.values);
-  const ruled = expandRules(managed.values);
-  const linked = linkSections(ruled.values, yaml.data);
+  const linked = serviceSupport?.expandAndLink(written, yaml.data) ?? withoutServices(written);
   const values = expandRegions(linked.values);
   // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
   const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;
   const named = isRemeasured ? { ...values, pair: undefined } : values;
   const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
-  const all = [
-    ...problems,
-    ...sharded.problems,
-    ...managed.problems,
-    ...ruled.problems,
-    ...linked.problems,
-    ...checked.problems,
-  ];
+  const all = [...problems, ...linked.problems, ...checked.problems];
+  const hasShards = Object.values<ClusterSettings>(written.services ?? {}).some(
+    ({ shards }) => shards !== undefined,
+  );
   return all.length > 0
-    ? { problems: sharded.values === written ? all : withoutRepeats(all) }
+    ? { problems: hasShards ? withoutRepeats(all) : all }
     : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
+}
+
+/**
+ * Returns the sections unchanged, with an error if they have services or name an endpoint. The web app then loads the
+ * remaining programs, and tries again.
+ */
+function withoutServices(values: Sections): {
+  readonly values: Sections;
+  readonly problems: readonly Diagnostic[];
+} {
+  const { mix = {}, script = [] } = (values.workload ?? {}) as { mix?: object; script?: readonly object[] };
+  const isPlain =
+    values.services === undefined &&
+    (values.workload === undefined ||
+      workloadOf(values.workload).name !== "key-value" ||
+      (Object.keys(mix).every((key) => KEY_VALUE_OPERATIONS.includes(key)) &&
+        !script.some((entry) => "call" in entry)));
+  return { values, problems: isPlain ? [] : [{ path: [], problem: "services are not loaded" }] };
 }
 
 /** Removes the copies of a diagnostic that each shard of a system reports. */

@@ -13,14 +13,11 @@ import type { FaultEntry, Nemesis } from "../schema/fault-schema.ts";
 import { findExcessFailures, MAX_FAILURES } from "../compile/failures.ts";
 import { expectedNemesisFaults, MAX_NEMESIS_FAULTS } from "../compile/nemesis.ts";
 import type { Path } from "../parse/source-location.ts";
-import { optionProblem } from "./nodes.ts";
-import { programs } from "../programs.ts";
-import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
+import { serviceSupport } from "../programs.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { replicaGroupsOf, type System } from "../topology/systems.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
-import { ruleActionsOf } from "../compile/rules.ts";
-import { checkNewRoutes } from "./routes.ts";
+import { ruleActionsOf } from "../compile/fault-plan.ts";
 import { acceptsOperation, workloadOf } from "../compile/workload.ts";
 
 /** Reports faults that use unknown names, never take effect, or change nothing. */
@@ -228,97 +225,14 @@ function checkTargetedFault(fault: FaultEntry, nodes: Nodes, path: Path): Diagno
   if ("operation" in fault) return checkOperation(fault, nodes, path);
   if ("reconfigure" in fault) return checkReconfigure(fault, nodes, path);
   if ("scale" in fault || "deploy" in fault)
-    return nodes.areReplicasKnown ? checkAction(fault, nodes, path) : [];
-  if ("reshard" in fault) return nodes.areReplicasKnown ? checkReshard(fault, nodes, path) : [];
+    return nodes.areReplicasKnown ? serviceSupport!.checkAction(fault, nodes, path) : [];
+  if ("reshard" in fault)
+    return nodes.areReplicasKnown ? serviceSupport!.checkReshard(fault, nodes, path) : [];
   if ("admin" in fault) return checkCommandTargets(fault, nodes, path);
   if ("deliver" in fault) return checkType(fault.type, nodes, path);
   if ("fire-timer" in fault) return checkTimer(fault, nodes, path);
   if (!("drop-message" in fault || "delay-message" in fault)) return [];
   return [...checkSent(fault, path), ...checkType(fault.type, nodes, path)];
-}
-
-function checkAction(
-  fault: Extract<FaultEntry, { scale: string } | { deploy: string }>,
-  { systems, groups }: Nodes,
-  path: Path,
-): Diagnostic[] {
-  const [key, name] = "scale" in fault ? ["scale", fault.scale] : ["deploy", fault.deploy];
-  const services = systems.filter(({ settings }) => programs[settings.program]!.isManageable);
-  const service = services.find((one) => one.name === name);
-  if (service === undefined)
-    return [
-      unknownAt(
-        [...path, key],
-        "service",
-        name,
-        services.flatMap((one) => one.name ?? []),
-      ),
-    ];
-  const { replicaSet } = service.settings;
-  if (replicaSet === undefined) {
-    const problem = `\`${key}\` requires \`${key === "scale" ? "maxReplicas" : "versions"}\` in the service "${name}"`;
-    return [{ path: [...path, key], problem }];
-  }
-  const { maxReplicas, slots } = replicaSet;
-  if ("scale" in fault) {
-    const problem = `"${name}" has a \`maxReplicas\` of ${maxReplicas}`;
-    return fault.to > maxReplicas
-      ? [{ path: [...path, "to"], problem, found: String(fault.to), accepted: [`0 to ${maxReplicas}`] }]
-      : [];
-  }
-  const versions = new Set(slots.map(({ version }) => version));
-  if (!versions.has(fault.version))
-    return [unknownAt([...path, "version"], "version", fault.version, versions)];
-  const split = ["canary", "shadow"].find((one) => one in fault);
-  const callers = systems.filter(({ settings }) =>
-    programs[settings.program]!.calls(settings.options).some(({ system }) => system === name),
-  );
-  const unable =
-    callers.find(
-      ({
-        program: {
-          display: { kind },
-        },
-      }) => (split === "shadow" ? kind !== "load-balancer" : kind === "queue" || kind === "stream"),
-    ) ?? groups.find(({ calls }) => split === "shadow" && calls === name);
-  if (split !== undefined && unable !== undefined) {
-    const problem = `"${unable.name!}" calls "${name}", but ${split === "shadow" ? "only a load balancer can mirror requests" : "it cannot split its messages between versions"}`;
-    return [{ path: [...path, split], atKey: true, problem }];
-  }
-  const [first, second] = programs[CONTROLLER_PROGRAM]!.manages!.exclusiveKeys.filter((one) => one in fault);
-  const problem = `a deployment has one strategy: either \`${first}\` or \`${second}\``;
-  return second === undefined ? [] : [{ path: [...path, second], atKey: true, problem }];
-}
-
-function checkReshard(
-  fault: Extract<FaultEntry, { reshard: string }>,
-  { systems }: Nodes,
-  path: Path,
-): Diagnostic[] {
-  const routers = systems.filter(({ program }) => program.sharding !== undefined);
-  const router = routers.find(({ name }) => name === fault.reshard);
-  if (router === undefined)
-    return [
-      unknownAt(
-        [...path, "reshard"],
-        "sharded system",
-        fault.reshard,
-        routers.map(({ name }) => name!),
-      ),
-    ];
-  const { program, settings } = systems.find((one) => one.settings.shardOf === fault.reshard)!;
-  if (program.store !== undefined && program.store.migratesKeys?.(settings.options) !== true)
-    return [
-      {
-        path: [...path, "reshard"],
-        problem: `the store "${fault.reshard}" cannot move its keys`,
-        found: program.name,
-        accepted: ["raft", "single-node without `cdc` and `idempotency`"],
-      },
-    ];
-  return programs[router.settings.program]!.repeats!.actionProblems(router.settings.options, fault).map(
-    (problem) => optionProblem(problem, path),
-  );
 }
 
 function checkOperation(
@@ -406,12 +320,14 @@ function checkReconfigure(
     const { routes } = to;
     const invalid =
       routes &&
-      systemsSelectedBy(selector, nodes).flatMap((system) =>
-        checkNewRoutes(routes, system, nodes, [...path, "to", "routes"]),
+      systemsSelectedBy(selector, nodes).flatMap(
+        (system) => serviceSupport?.checkNewRoutes(routes, system, nodes, [...path, "to", "routes"]) ?? [],
       );
     if (invalid !== undefined && invalid.length > 0) return invalid;
     if (Object.keys(to).every((key) => known.includes(key)))
-      return systemsSelectedBy(selector, nodes).flatMap((system) => checkFlags(to.flags, system, path));
+      return systemsSelectedBy(selector, nodes).flatMap(
+        (system) => serviceSupport?.checkFlags(to.flags, system, path) ?? [],
+      );
     return Object.keys(to)
       .filter((key) => !known.includes(key))
       .map((key) => ({
@@ -422,34 +338,6 @@ function checkReconfigure(
         accepted: [...new Set(known)],
       }));
   });
-}
-
-/** Requires new `flags` to have the names of the old ones, because they replace them as a whole. */
-function checkFlags(
-  flags: object | undefined,
-  { name, program, settings }: System,
-  path: Path,
-): Diagnostic[] {
-  if (flags === undefined || program.config?.reconfigurable?.includes("flags") !== true) return [];
-  const versions = Object.values(settings.replicaSet?.versions ?? {});
-  const sources = [settings.options, ...versions, ...Object.values(settings.nodeOptions)] as {
-    flags?: object;
-  }[];
-  const names = new Set(sources.flatMap((options) => Object.keys(options.flags ?? {})));
-  const at = [...path, "to", "flags"];
-  const unknown = Object.keys(flags).find((flag) => !names.has(flag));
-  if (unknown !== undefined)
-    return [{ ...unknownAt([...at, unknown], "flag", unknown, [...names]), atKey: true }];
-  const missing = [...names].find((flag) => !Object.hasOwn(flags, flag));
-  return missing === undefined
-    ? []
-    : [
-        {
-          path: at,
-          problem: `\`flags\` replaces all flags of "${name ?? "cluster"}", so it must also list "${missing}"`,
-          accepted: [`${missing}: 0%`],
-        },
-      ];
 }
 
 /** Rejects a `target` that names more nodes than the command accepts. */

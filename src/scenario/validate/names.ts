@@ -7,10 +7,8 @@ import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkPair } from "./pair.ts";
 import { checkProgram } from "./program.ts";
-import { checkDiscovery } from "./discovery.ts";
 import { checkSharedClients, explainSharedName } from "./shared-clients.ts";
 import { parseStateCondition } from "./state-condition.ts";
-import { checkRoutes } from "./routes.ts";
 import { checkSystems, supportedWorkloads } from "./systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
@@ -22,7 +20,6 @@ import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
-import { linkControllers } from "../compile/rules.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath } from "../settings/settings.ts";
 import {
@@ -35,7 +32,7 @@ import {
 } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
-import { programs } from "../programs.ts";
+import { programs, serviceSupport } from "../programs.ts";
 
 export interface CheckedNames {
   readonly problems: readonly Diagnostic[];
@@ -97,16 +94,16 @@ export function checkNames(
     ...(lesson.text === undefined ? {} : { lesson: lesson.text }),
     problems: [
       ...checkSystems(sections, nodes, yaml),
-      ...checkRoutes(nodes),
+      ...(serviceSupport?.checkRoutes(nodes) ?? []),
       ...checkNodeNames(nodes),
       ...options.problems,
       ...checkNodeLists(sections, nodes),
       ...checkNetwork(sections, nodes),
       ...checkWorkloads(sections, nodes),
-      ...checkDiscovery(sections, nodes),
+      ...(serviceSupport?.checkDiscovery(sections, nodes) ?? []),
       ...checkSharedClients(sections, nodes),
       ...checkFaults(sections, nodes),
-      ...linkControllers(sections, nodes, names, options.replicaOptions),
+      ...(serviceSupport?.linkControllers(sections, nodes, names, options.replicaOptions) ?? []),
       ...validateModelCheck(sections, nodes),
       ...checkProgram(sections, nodes),
       ...checkTokens(nodes, options.replicaOptions),

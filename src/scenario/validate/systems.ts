@@ -1,14 +1,9 @@
-import { reachable } from "../../base/index.ts";
 import type { Program, SystemCall } from "../../runtime/index.ts";
-import { optionProblem } from "./nodes.ts";
-import { programServesClients } from "./program.ts";
-import { workloadChecksOf } from "../evaluate/checks.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
-import { missing, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
-import { isRegistry, recordsOf } from "../topology/discovery.ts";
-import { programs } from "../programs.ts";
+import { missing, type Diagnostic } from "../parse/diagnostic.ts";
+import { programs, serviceSupport } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
-import { systemsBehind, callersOf, type ClientGroup, type System } from "../topology/systems.ts";
+import type { System } from "../topology/systems.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
 
 /**
@@ -23,7 +18,9 @@ export function checkSystems(sections: Sections, nodes: Nodes, yaml: ScenarioDat
   // are in the other section, report only that, because their calls cannot be validated.
   if (has("services") && has("workload")) return [conflictingSections("workload", "services", "clients")];
   if (has("cluster") && has("clients")) return [conflictingSections("clients", "cluster", "workload")];
-  return sections.services === undefined ? checkSingleSystem(nodes) : checkCalls(nodes, sections);
+  return sections.services === undefined
+    ? checkSingleSystem(nodes)
+    : (serviceSupport?.checkCalls(nodes, sections) ?? []);
 }
 
 function conflictingSections(found: string, otherSection: string, instead?: string): Diagnostic {
@@ -54,156 +51,12 @@ function checkSingleSystem({ systems }: Nodes): Diagnostic[] {
     }));
 }
 
-/** Checks that each call targets an existing system that can serve it, and that no system is unused. */
-function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections: Sections): Diagnostic[] {
-  const names = systems.flatMap(({ name }) => name ?? []);
-  const calls = systems.flatMap((system) => callsOf(system));
-  const problems = [
-    ...groups.flatMap((group) => checkCall(group, systems, names)),
-    ...calls.flatMap((call) => checkProgramsCall(call, systems)),
-  ];
-  if (!areClientsKnown || problems.length > 0) return problems;
-  problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
-  if (problems.length === 0)
-    for (const store of systems.filter(({ program }) => program.store?.contents !== undefined))
-      problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
-  const used = new Set([
-    ...groups.map((group) => group.calls),
-    ...calls.flatMap(({ from, to }) => [from, to]),
-    ...systems
-      .filter(isRegistry)
-      .flatMap((registry) =>
-        recordsOf(registry, sections).flatMap(({ records }) =>
-          Object.entries(records).flatMap(([name, record]) => (record === name ? [] : record)),
-        ),
-      ),
-  ]);
-  const unused = systems.filter(({ name, program }) => !used.has(name) && programServesClients(program));
-  return [
-    ...problems,
-    ...unused.map(({ name, path }) => ({
-      path,
-      atKey: true,
-      problem: `the system "${name}" is unused; it must be called by a client or by another system`,
-      found: name!,
-      accepted: [`clients with calls: ${name}`],
-    })),
-  ];
-}
-
-/** Checks that a program calls a system whose program supports its requests. */
-function checkProgramsCall(
-  { to, path, callerProgram, accepts, problems, optionsAt }: CallEdge,
-  systems: readonly System[],
-): Diagnostic[] {
-  const isCompatible = ({ program }: { readonly program: Program }): boolean =>
-    (accepts ?? programServesClients)(program);
-  const known = systems.filter(isCompatible).flatMap(({ name }) => name ?? []);
-  const found = systems.find(({ name }) => name === to);
-  if (found !== undefined && known.includes(to))
-    return (problems?.(found.replicas) ?? []).map((problem) => optionProblem(problem, optionsAt));
-  if (found === undefined && known.length > 0) return [unknownAt(path, "system", to, known)];
-  const problem =
-    found === undefined
-      ? `unknown system "${to}"`
-      : `the program "${callerProgram}" cannot call "${to}", whose program is "${found.program.name}"`;
-  const compatible = Object.keys(programs).filter((name) => accepts?.(programs[name]!.program));
-  return [{ path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(compatible) }];
-}
-
-function withPrograms(names: readonly string[]): string[] {
-  return names.map((name) => `a system with program: ${name}`);
-}
-
-function checkCall(
-  { calls, discovery, resolver, path, kind }: ClientGroup,
-  systems: readonly System[],
-  names: readonly string[],
-): Diagnostic[] {
-  if (calls === undefined) return [];
-  const system = systems.find(({ name }) => name === calls);
-  if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
-  if (
-    discovery !== undefined &&
-    resolver === undefined &&
-    !systems.some((one) => one.name === discovery && providesDiscovery(one.program))
-  )
-    return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
-  return operationReceivers(system, systems).flatMap(({ name, program, settings }) => {
-    const supportedKinds = supportedWorkloads(program, settings.options);
-    if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
-    const where = name === calls ? "" : `, which is behind "${calls}",`;
-    const problem = `the program "${program.name}" of "${name}"${where} does not support the workload "${kind}"`;
-    return [
-      { path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds },
-    ];
-  });
-}
-
-/** Returns the systems that interpret the operations sent to `system`. If there are none, returns `system` itself. */
-function operationReceivers(system: System, systems: readonly System[]): readonly System[] {
-  const interprets = ({ program, settings }: System): boolean =>
-    program.forwarding?.relaysOperations?.(settings.options) !== true;
-  const receivers = [system, ...systemsBehind(system, systems, interprets)].filter(interprets);
-  return receivers.length > 0 ? receivers : [system];
-}
-
-function providesDiscovery({ messages }: Program): boolean {
-  return Object.hasOwn(messages, "Named") || Object.hasOwn(messages, "Answer");
-}
-
-function invalidDiscovery(directory: string, path: Path, systems: readonly System[]): Diagnostic {
-  const known = systems.filter(({ program }) => providesDiscovery(program)).flatMap(({ name }) => name ?? []);
-  const found = systems.find(({ name }) => name === directory);
-  if (found === undefined && known.length > 0) return unknownAt(path, "discovery system", directory, known);
-  const problem =
-    found === undefined
-      ? `unknown discovery system "${directory}"`
-      : `"${directory}" cannot be used for discovery: its program "${found.program.name}" does not direct clients to a node`;
-  const compatiblePrograms = Object.keys(programs).filter((name) =>
-    providesDiscovery(programs[name]!.program),
-  );
-  return {
-    path,
-    problem,
-    found: directory,
-    accepted: known.length > 0 ? known : withPrograms(compatiblePrograms),
-  };
-}
-
-/** Returns the client groups whose requests reach a store, directly or through other systems. */
-function groupsReaching(
-  store: System,
-  groups: readonly ClientGroup[],
-  calls: readonly CallEdge[],
-): ClientGroup[] {
-  const reaching = reachable([store.name], (name) =>
-    calls.filter(({ to }) => to === name).map(({ from }) => from),
-  );
-  return groups.filter((group) => reaching.has(group.calls));
-}
-
-/** Checks that all clients of a system use the same data model, because its history is checked as a whole. */
-function checkKinds({ name }: System, callers: readonly ClientGroup[]): Diagnostic[] {
-  const [first, ...others] = callers;
-  const mismatched = others.filter(({ kind }) => {
-    const [own, expected] = [workloadChecksOf(kind), workloadChecksOf(first!.kind)];
-    return own.model !== expected.model || own.family !== expected.family;
-  });
-  return mismatched.map(({ path, kind }) => ({
-    path: [...path, "kind"],
-    problem: `"${name}" is already called by clients of the kind "${first!.kind}"; all clients of a system must use the same data model`,
-    found: kind,
-    accepted: [first!.kind],
-  }));
-}
-
 /** Returns the kinds of workload that a program supports with these options. */
 export function supportedWorkloads({ server }: Program, options: unknown): readonly string[] {
   return server?.workloads?.(options) ?? ["key-value", "write-then-read"];
 }
 
-interface CallEdge {
+export interface CallEdge {
   readonly from: string | undefined;
   /** The name of the calling program. */
   readonly callerProgram: string;
@@ -215,7 +68,7 @@ interface CallEdge {
 }
 
 /** Returns the calls that a system's program makes, according to its options. */
-function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
+export function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
   const { program, options } = settings;
   const calls = programs[program]!.calls(options);
   return calls.map(({ at, system, accepts, problems }) => ({

@@ -9,7 +9,7 @@ import { formatPath, type Path } from "../parse/source-location.ts";
 import { registryUsersOf } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { ruleActionsOf } from "../compile/rules.ts";
+import { ruleActionsOf } from "../compile/fault-plan.ts";
 import {
   clientGroupsOf,
   controllerOf,

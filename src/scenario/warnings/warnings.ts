@@ -8,7 +8,7 @@ import { cyclesOf } from "../topology/cycles.ts";
 import { EndpointGraph } from "../topology/endpoints.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import { ruleActionsOf } from "../compile/rules.ts";
+import { ruleActionsOf } from "../compile/fault-plan.ts";
 import type { Scenario } from "../scenario.ts";
 import { sparesOf, systemsOf, unsupportedBy, type ClientGroup, type System } from "../topology/systems.ts";
 import { historySizeWarnings } from "./history-size.ts";

@@ -1,0 +1,33 @@
+/** The parsing and validation that only services need. `loadPrograms` imports it on demand, with their programs. */
+import { linkSections } from "./compile/link.ts";
+import { expandReplicaSets } from "./compile/replica-sets.ts";
+import { expandRules } from "./compile/rules.ts";
+import { expandShards } from "./compile/shards.ts";
+import type { Diagnostic } from "./parse/diagnostic.ts";
+import type { Sections } from "./parse/parsed-sections.ts";
+
+export { linkControllers } from "./compile/rules.ts";
+export { EndpointFeatures } from "./topology/endpoint-features.ts";
+export { findHistoryMismatches } from "./topology/history-mismatch.ts";
+export { checkCalls } from "./validate/calls.ts";
+export { checkDiscovery } from "./validate/discovery.ts";
+export { checkNewRoutes, checkRoutes } from "./validate/routes.ts";
+export { checkAction, checkFlags, checkReshard } from "./validate/service-faults.ts";
+
+/** Adds the implicit systems: shards, and the controllers of replica sets and rules. Then links all calls. */
+export function expandAndLink(
+  sections: Sections,
+  data: unknown,
+): {
+  readonly values: Sections;
+  readonly problems: readonly Diagnostic[];
+} {
+  const sharded = expandShards(sections);
+  const managed = expandReplicaSets(sharded.values);
+  const ruled = expandRules(managed.values);
+  const linked = linkSections(ruled.values, data);
+  return {
+    values: linked.values,
+    problems: [sharded, managed, ruled, linked].flatMap(({ problems }) => problems),
+  };
+}
