@@ -24,6 +24,8 @@ import {
 interface Reading {
   /** The requests that ended in the interval. */
   readonly counts?: CallCounts;
+  /** Whether `counts` lacks the requests of an unreachable node. */
+  readonly isPartial?: boolean;
   /** A gauge at the end of the interval, or the numerator of a fraction. Undefined if no node could be read. */
   readonly value?: number | undefined;
   readonly total?: number;
@@ -67,14 +69,18 @@ const countsIn = ({ readings }: Window): CallCounts => sumCallCounts(readings.ma
 const valuesIn = ({ readings }: Window): number[] => readings.flatMap(({ value }) => value ?? []);
 const percent = (value: number): string => formatPercent(value, 1);
 
-/** Until the window is full, a count is only a lower bound. */
+const isComplete = ({ readings }: Window): boolean => readings.every(({ isPartial }) => isPartial !== true);
+const atLeast = (value: number, isExact: boolean): ExpressionValue =>
+  isExact ? value : { low: value, high: Infinity };
+
+/** Until the window is full, a count is only a lower bound. So are counts and rates that lack some nodes. */
 const count = (of: (counts: CallCounts) => number): SignalKind => ({
-  valueOf: (window) => (window.isFull ? of(countsIn(window)) : { low: of(countsIn(window)), high: Infinity }),
+  valueOf: (window) => atLeast(of(countsIn(window)), window.isFull && isComplete(window)),
   format: formatNumber,
 });
 
 const rate = (of: (counts: CallCounts) => number): SignalKind => ({
-  valueOf: (window) => of(countsIn(window)) / window.spanUs,
+  valueOf: (window) => atLeast(of(countsIn(window)) / window.spanUs, isComplete(window)),
   format: (perUs) => `${formatNumber(perUs * 1e6)}/s`,
 });
 
@@ -177,10 +183,10 @@ export function createObserver(condition: Condition, size: number, ctx: Context)
 }
 
 function readAll({ condition, counters }: Observer, ctx: Context): Reading[] {
-  const received = ctx.control.takeCounts();
+  const received = [...ctx.control.takeCounts()];
   return referencesIn(condition).map(({ name, of }, index) => {
     const { read } = SIGNALS.get(name)!;
-    return read?.(ctx.control.respondingAmong(of!), ctx, counters[index]!) ?? { counts: received.shift()! };
+    return read?.(ctx.control.respondingAmong(of!), ctx, counters[index]!) ?? received.shift()!;
   });
 }
 
@@ -198,7 +204,8 @@ export function observeCondition(observer: Observer, ctx: Context): Observation 
     const readings = intervals.map((one) => one.readings[inputs.length]!);
     const value = valueOf({ readings, spanUs, isFull: intervals.length === size || size === Infinity });
     const known = isInterval(value) ? value.low : value;
-    inputs.push(`${text} is ${typeof known === "number" ? format(known) : "unknown"}`);
+    const prefix = isInterval(value) ? "at least " : "";
+    inputs.push(`${text} is ${typeof known === "number" ? prefix + format(known) : "unknown"}`);
     return value;
   };
   const holds = evaluate(condition, { read }) as boolean | undefined;

@@ -94,6 +94,35 @@ describe("a rule", () => {
     ]);
   });
 
+  it("does not take a count or rate that lacks some nodes for the whole", () => {
+    const rule = (condition: string): string => `when: ${condition}, do: { heal: links }`;
+    const faults = "{ at: 5s, cut: [shop1, guard] }";
+    expect(run(rule("metric(server-request-rate) < 8/s"), { faults }).triggers).toEqual([]);
+    expect(run(rule("metric(server-requests) > 20"), { faults }).triggers).toEqual([10]);
+  });
+
+  it("does not add up the requests of a pause", () => {
+    const faults = "{ at: 15s, pause: guard, for: 30s }";
+    const rule = (limit: number): string =>
+      `when: metric(calls) > ${limit}, repeatInterval: 1s, do: { heal: links }`;
+    expect(run(rule(110), { faults }).triggers).toEqual([]);
+    expect(run(rule(90), { faults, until: "60s" }).triggers).toEqual([10, 55]);
+  });
+
+  it("gets no warning about a fault that isolates it", () => {
+    const faults = "{ at: 5s, isolate: guard }";
+    expect(warningsOf(open(textOf(setupOf(`${IS_DOWN}, do: { restart: shop }`, { faults }))))).toEqual([]);
+  });
+
+  it("can fail over to a standby through a registry", () => {
+    const { metrics } = run(`${IS_DOWN}, do: { reconfigure: dns, to: { records: { shop: standby } } }`, {
+      others: "standby: { serviceTime: 1ms }, dns: { program: registry, ttl: 5s, records: { shop: shop } }",
+      users: `${USERS}, discovery: dns`,
+      metrics: ["availability from 20s to 30s", "availability from 36s"],
+    });
+    expect(metrics).toEqual([0, 1]);
+  });
+
   it("acts only on the nodes that it can reach", () => {
     const { faults } = run("at: 10s, do: { crash: shop }", { faults: "{ at: 5s, cut: [guard, shop1] }" });
     expect(faults.at(-1)).toBe("10 crash shop2");
@@ -181,6 +210,7 @@ describe("a rule", () => {
     [`${IS_DOWN}, do: { scale: shop, to: 3 }`, "requires `maxReplicas`"],
     [`when: metric(recovered) == 0, do: ${REPAIR}`, "cannot observe recovered"],
     [`when: metric(availability from 1s) < 1, do: ${REPAIR}`, "covers the latest window"],
+    [`when: metric(utilization of guard) > 50%, do: ${REPAIR}`, "none of these nodes runs one"],
     [`when: up(shpo) == 0, do: ${REPAIR}`, "up requires a system"],
     [`when: metric(goodput) < 5, do: ${REPAIR}`, "rate"],
   ])("rejects %s", (rule, problem) => {
@@ -247,6 +277,23 @@ describe("a canary", () => {
       "15 sends 5% of the traffic to v2",
       "35 keeps v2 at its current step, because the analysis is inconclusive",
     ]);
+  });
+
+  it("does not pass an analysis that lacks the canary's errors", () => {
+    const canary = "canary: { steps: [50%], pause: 20s, rollbackIf: metric(server-errors of shop.v2) > 500 }";
+    const faults = `{ at: 10s, deploy: shop, version: v2, ${canary} }, { at: 16s, cut: [shop.v2, shop-controller], for: 20s }`;
+    expect(deploy("100%", "", { faults }).decisions.slice(1, 3)).toEqual([
+      "35 keeps v2 at its current step, because the analysis is inconclusive",
+      "55 rolls back v2",
+    ]);
+  });
+
+  it("is no longer in effect for the recovery verdict after its rollback", () => {
+    const shop = "replicas: 2, serviceTime: 1ms, versions: { v2: { errorRate: 100% } }";
+    const faults = `{ at: 10s, deploy: shop, version: v2, canary: { steps: [50%], pause: 10s, ${GATE} } }`;
+    const one = createRun(open(textOf({ shop, users: USERS, faults, until: "60s", metrics: ["recovered"] })));
+    one.advance();
+    expect(one.result().recovery).toMatchObject({ kind: "recovered", faultEndUs: 20e6 });
   });
 
   it("repeats a step that a crash of the controller has interrupted", () => {

@@ -44,13 +44,8 @@ export function analyze(controller: Controller): boolean {
   }
   const leftUs = trial.endUs - ctx.monotonicTime();
   if (leftUs > 0 || holds === undefined || state.isPaused) {
-    if (leftUs <= 0 && holds === undefined && !trial.isInconclusive)
-      explain(
-        controller,
-        `keeps ${version} at its current step, because the analysis is inconclusive: ${inputs}`,
-      );
-    trial.isInconclusive = leftUs <= 0 && holds === undefined;
-    ctx.setTimer("analysis", Math.min(leftUs > 0 ? leftUs : canary.pause, canary.interval ?? Infinity));
+    if (leftUs <= 0) repeatStep(controller, holds === undefined ? inputs : undefined);
+    ctx.setTimer("analysis", Math.min(trial.endUs - ctx.monotonicTime(), canary.interval ?? Infinity));
     return false;
   }
   if (inputs !== "") explain(controller, `passes the analysis of ${version}: ${inputs}`);
@@ -62,6 +57,20 @@ export function analyze(controller: Controller): boolean {
   });
   ctx.setTimer("reconcile", 0);
   return false;
+}
+
+/** Extends a step that cannot end, with new readings. `inputs` is set if the previous ones were inconclusive. */
+function repeatStep(controller: Controller, inputs: string | undefined): void {
+  const { state, ctx } = controller;
+  const { trial, version, strategy } = state;
+  if (inputs !== undefined && !trial.isInconclusive)
+    explain(
+      controller,
+      `keeps ${version} at its current step, because the analysis is inconclusive: ${inputs}`,
+    );
+  trial.isInconclusive = inputs !== undefined;
+  trial.endUs = ctx.monotonicTime() + strategy.canary!.pause;
+  trial.observer &&= createObserver(trial.observer.condition, Infinity, ctx);
 }
 
 /** Returns the part of the member list for the version on trial, if it gets any traffic. */

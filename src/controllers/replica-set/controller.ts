@@ -172,7 +172,6 @@ function onTimer(controller: Controller, name: string, key: number): void {
   else if (name === "publish") publish(controller);
   else if (name === "analysis") {
     if (analyze(controller)) abort(controller);
-    updateMembers(controller);
   } else if (name === "reconcile") {
     reconcile(controller);
     updateMembers(controller);

@@ -29,9 +29,12 @@ export function deploy(controller: Controller, version: string, strategy: Strate
 }
 
 /** Ends a canary, and returns all traffic to the newest version that serves the rest. */
-export function abort(controller: Controller): void {
-  const stable = controller.state.sets.findLast(({ isStandby, desired }) => !isStandby && desired > 0);
-  if (stable !== undefined) deploy(controller, stable.version, DEFAULT_STRATEGY);
+export function abort({ state: { sets, options }, ctx }: Controller): void {
+  const stable = sets.findLast(({ isStandby, desired }) => !isStandby && desired > 0);
+  if (stable === undefined) return;
+  // As an action, the rollback appears in the timeline, and ends the deployment for the recovery analysis.
+  const nodes = [ctx.nameOf(ctx.self)];
+  ctx.control.inject({ do: "deploy", nodes, system: options.system, version: stable.version, strategy: {} });
 }
 
 /** Changes the desired number of replicas. During a rolling update, each version keeps its share. */

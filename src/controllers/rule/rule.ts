@@ -16,7 +16,7 @@ import { intervalOf, ruleProblems, ruleSchema, type RuleOptions } from "./option
 interface RuleState {
   readonly options: RuleOptions;
   /** Undefined for a rule that begins at a fixed time. */
-  readonly observer: Observer | undefined;
+  observer: Observer | undefined;
   isEnabled: boolean;
   triggers: number;
   /** The first of the consecutive evaluations at which the condition held. */
@@ -28,6 +28,9 @@ interface RuleState {
   /** The latest readings, as text. */
   inputs: string;
 }
+
+/** The longest reading that a rule uses, in intervals. A busy node runs its timers a little late. */
+const MAX_LATENESS = 1.1;
 
 export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   name: "rule",
@@ -77,7 +80,7 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
     pendingChange({ options: { at }, isEnabled, triggers, step, heldSinceUs, mutedUntilUs }) {
       if (step !== undefined) return "a rule has yet to take all of its actions";
       const isDue = at === undefined ? heldSinceUs !== undefined && mutedUntilUs < Infinity : triggers === 0;
-      return isEnabled && isDue ? "a rule is about to trigger" : undefined;
+      return isEnabled && isDue ? "a rule has yet to trigger" : undefined;
     },
   },
   display: {
@@ -147,8 +150,15 @@ function start(
 function evaluateRule(state: RuleState, ctx: Context): void {
   const { options } = state;
   const nowUs = ctx.monotonicTime();
-  const { holds, inputs } = observeCondition(state.observer!, ctx);
+  const { condition, size, readUs } = state.observer!;
   ctx.setTimer("evaluate", intervalOf(options));
+  // After a pause, the next reading would cover much more than an interval, so the window starts again.
+  if (nowUs - readUs > MAX_LATENESS * intervalOf(options)) {
+    state.observer = createObserver(condition, size, ctx);
+    state.heldSinceUs = undefined;
+    return;
+  }
+  const { holds, inputs } = observeCondition(state.observer!, ctx);
   state.inputs = inputs;
   state.heldSinceUs = holds === true ? (state.heldSinceUs ?? nowUs) : undefined;
   if (holds === false) state.mutedUntilUs = 0;

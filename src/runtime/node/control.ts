@@ -7,7 +7,7 @@ import { isRandom, resolveNodes } from "../faults/select-nodes.ts";
 import { addOutage, endOutages } from "../faults/outages.ts";
 import { markUsed } from "../faults/unused-faults.ts";
 import type { NodeId } from "../program/program.ts";
-import { sumCallCounts, type CallCounts } from "../recording/calls.ts";
+import { sumCallCounts, type Subscription } from "../recording/calls.ts";
 import { gaugeReader, measureNode } from "../recording/samples.ts";
 import { execute } from "./lifecycle.ts";
 import { STOPPED, type Node } from "./node.ts";
@@ -167,19 +167,20 @@ export class Control {
       nodes: of && new Set(of.map((name) => this.#cluster.nodeNamed(name)!.id)),
       name: endpoint ?? edge,
       counts: sumCallCounts([]),
+      isPartial: false,
     }));
     this.#cluster.recorder.calls!.subscriptions.set(this.#self, own);
   }
 
   /** Returns the requests of each subscribed signal that have ended since the previous call, at reachable nodes. */
-  takeCounts(): CallCounts[] {
+  takeCounts(): readonly Pick<Subscription, "counts" | "isPartial">[] {
     const { subscriptions } = this.#cluster.recorder.calls!;
     const own = subscriptions.get(this.#self)!;
     subscriptions.set(
       this.#self,
-      own.map((one) => ({ ...one, counts: sumCallCounts([]) })),
+      own.map((one) => ({ ...one, counts: sumCallCounts([]), isPartial: false })),
     );
-    return own.map(({ counts }) => counts);
+    return own.map(({ counts, isPartial }) => ({ counts, isPartial }));
   }
 
   /**

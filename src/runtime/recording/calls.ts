@@ -41,6 +41,8 @@ export interface Subscription {
   /** The endpoint for servers, and the edge for callers, as in `shop->stock`. Undefined for all. */
   readonly name: string | undefined;
   readonly counts: CallCounts;
+  /** Whether `counts` lacks the requests of an unreachable node. */
+  isPartial: boolean;
 }
 
 type Subscriptions = Map<NodeId, readonly Subscription[]>;
@@ -122,13 +124,10 @@ export class CallRecorder {
   #report(isServer: boolean, node: NodeId, name: string, outcome: CallOutcome, durationUs: number): void {
     for (const [controller, own] of this.subscriptions)
       for (const one of own)
-        if (
-          one.isServer === isServer &&
-          one.nodes?.has(node) !== false &&
-          (one.name ?? name) === name &&
-          !this.network!.isBlocked(node, controller)
-        )
-          addCall(one.counts, outcome, durationUs, 0);
+        if (one.isServer === isServer && one.nodes?.has(node) !== false && (one.name ?? name) === name) {
+          if (this.network!.isBlocked(node, controller)) one.isPartial = true;
+          else addCall(one.counts, outcome, durationUs, 0);
+        }
   }
 
   #countsOf<Key>(table: Table<Key>, key: Key, name: string): readonly CallCounts[] {

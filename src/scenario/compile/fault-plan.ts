@@ -240,6 +240,16 @@ export function ruleActionsOf({
   );
 }
 
+/** Returns the valid entries of `faults`, followed by the actions of all rules. */
+export function allFaultsOf(
+  sections: Pick<Sections, "controllers" | "faults">,
+): { fault: FaultEntry; path: Path }[] {
+  const scheduled = (sections.faults ?? []).flatMap((fault, index) =>
+    fault ? { fault, path: ["faults", index] } : [],
+  );
+  return [...scheduled, ...ruleActionsOf(sections)];
+}
+
 /** Returns an edge from each rule to each system, client group or node that its actions name. */
 export function ruleTargetsOf(document: Pick<Sections, "controllers">): { from: string; to: string }[] {
   return ruleActionsOf(document).flatMap(({ fault, path }) => {

@@ -11,8 +11,8 @@ import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import type { Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
-import { ruleActionsOf, toFault } from "./fault-plan.ts";
+import { controllerOf, type ClusterSettings, type System } from "../topology/systems.ts";
+import { allFaultsOf, toFault } from "./fault-plan.ts";
 
 export function expandRules(sections: Sections): {
   readonly values: Sections;
@@ -43,7 +43,7 @@ export function linkControllers(
   names: MetricNames,
   options: unknown[],
 ): Diagnostic[] {
-  const { controllers = {}, faults = [] } = sections;
+  const { controllers = {} } = sections;
   const problems: Diagnostic[] = [];
   const extend = (system: string, keys: (before: { readonly conditions?: object }) => object): void => {
     const id = nodes.replicas.indexOf(`${system}1`);
@@ -51,7 +51,7 @@ export function linkControllers(
   };
   const link = (system: string, text: string | undefined, path: Path): void => {
     if (text === undefined || !nodes.areReplicasKnown || !nodes.areClientsKnown) return;
-    const parsed = parseExpression(text, conditionScope(names));
+    const parsed = parseExpression(text, conditionScope(names, nodes));
     if (!parsed.ok) problems.push(diagnosticInText(path, parsed.error));
     else
       extend(system, ({ conditions }) => ({
@@ -62,14 +62,13 @@ export function linkControllers(
     link(name, rule.when, ["controllers", name, "when"]);
     extend(name, () => ({ steps: rule.do.map((step) => ("wait" in step ? step.wait : toFault(step))) }));
   }
-  const scheduled = faults.map((fault, index) => ({ fault, path: ["faults", index] }));
-  for (const { fault, path } of [...scheduled, ...ruleActionsOf(sections)])
-    if (fault !== undefined && "deploy" in fault)
+  for (const { fault, path } of allFaultsOf(sections))
+    if ("deploy" in fault)
       link(controllerOf(fault.deploy), fault.canary?.rollbackIf, [...path, "canary", "rollbackIf"]);
   return problems;
 }
 
-function conditionScope(names: MetricNames): NameScope<Signal> {
+function conditionScope(names: MetricNames, { systems }: Nodes): NameScope<Signal> {
   const observable = Object.values(programs).find(({ observes }) => observes !== undefined)!.observes!;
   return {
     noun: "condition",
@@ -103,6 +102,11 @@ function conditionScope(names: MetricNames): NameScope<Signal> {
           at,
           [],
         );
+      const hasSlots = ({ program, replicas }: System): boolean =>
+        program.metrics?.measures["available-slot-time"] !== undefined &&
+        replicas.some((one) => of?.includes(one) !== false);
+      if (name.endsWith("utilization") && !systems.some(hasSlots))
+        throw parseError(`${name} is measured at services, but none of these nodes runs one`, at, []);
       const target = {
         name,
         text,

@@ -1,4 +1,5 @@
 /** Reachability in the call graph of a scenario, by the names of its systems and client groups. */
+import { allFaultsOf } from "../compile/fault-plan.ts";
 import { groupBy, reachable } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { programs } from "../programs.ts";
@@ -61,9 +62,13 @@ export function namesInUse(document: ScenarioDocument): ReadonlySet<string> {
   return new Set([...clientGroupsOf(document), ...systemsInUse(document)].map(({ name = "" }) => name));
 }
 
-function maySend({ workload }: ClientGroup, { faults }: ScenarioDocument): boolean {
+function maySend({ workload }: ClientGroup, document: ScenarioDocument): boolean {
   const { rate, script = [] } = workload as { rate?: unknown; script?: readonly unknown[] };
-  return rate !== 0 || script.length > 0 || faults.some((fault) => "load" in fault || "operation" in fault);
+  return (
+    rate !== 0 ||
+    script.length > 0 ||
+    allFaultsOf(document).some(({ fault }) => "load" in fault || "operation" in fault)
+  );
 }
 
 /**

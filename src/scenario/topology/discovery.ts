@@ -1,4 +1,5 @@
 /** Finds the callers that use a registry, and the systems to which its records can direct them. */
+import { allFaultsOf } from "../compile/fault-plan.ts";
 import { reachable } from "../../base/index.ts";
 import type { DiscoveryConfig } from "../../rpc/index.ts";
 import type { Records } from "../../runtime/index.ts";
@@ -28,19 +29,18 @@ export function isRegistry({ settings }: System): boolean {
 /** Returns the records that a registry starts with, followed by those of each `reconfigure` fault. */
 export function recordsOf(
   registry: System,
-  { faults = [] }: Sections,
+  sections: Sections,
 ): { readonly records: Records; readonly path: Path }[] {
   const { program, options } = registry.settings;
   const initial = programs[program]!.records!(options);
   const selectors = new Set(["all", registry.name, ...registry.replicas]);
   return [
     ...(initial === undefined ? [] : [{ records: initial, path: [...registry.optionsAt, "records"] }]),
-    ...faults.flatMap((fault, index) =>
-      fault !== undefined &&
+    ...allFaultsOf(sections).flatMap(({ fault, path }) =>
       "reconfigure" in fault &&
       fault.to.records !== undefined &&
       fault.reconfigure.some((selector) => selectors.has(selector))
-        ? { records: fault.to.records, path: ["faults", index, "to", "records"] }
+        ? { records: fault.to.records, path: [...path, "to", "records"] }
         : [],
     ),
   ];

@@ -1,4 +1,5 @@
 /** Validates registries, their records and the callers that use them. */
+import { allFaultsOf } from "../compile/fault-plan.ts";
 import { groupBy } from "../../base/index.ts";
 import type { Records, SystemCall } from "../../runtime/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
@@ -99,14 +100,13 @@ function checkRegistry(
   const { program, options } = registry.settings;
   const initial = programs[program]!.records!(options);
   if (initial === undefined)
-    return (sections.faults ?? []).flatMap((fault, index) =>
-      fault !== undefined &&
+    return allFaultsOf(sections).flatMap(({ fault, path }) =>
       "reconfigure" in fault &&
       fault.reconfigure.some((word) => word === registry.name || registry.replicas.includes(word))
         ? ["records", "ttl", "negativeTtl"]
             .filter((key) => key in fault.to)
             .map((key) => ({
-              path: ["faults", index, "to", key],
+              path: [...path, "to", key],
               atKey: true,
               problem: `"${registry.name!}" only caches answers; change "${key}" in the registry that has the records`,
             }))

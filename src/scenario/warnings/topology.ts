@@ -176,6 +176,10 @@ export class Topology {
       ...this.systems
         .filter(({ settings }) => settings.replicaSet !== undefined)
         .map((system) => [this.systemNamed(controllerOf(system.name!)), system] as const),
+      // A rule can observe or act on any node.
+      ...this.systems
+        .filter(({ path }) => path[0] === "controllers")
+        .flatMap((rule) => [...this.systems, ...this.groups].map((other) => [rule, other] as const)),
       ...this.edges.map(({ from, to }) => [from, to] as const),
       ...this.groups
         .filter(({ discovery }) => discovery !== undefined)

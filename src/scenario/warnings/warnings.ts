@@ -8,7 +8,7 @@ import { cyclesOf } from "../topology/cycles.ts";
 import { EndpointGraph } from "../topology/endpoints.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
-import { ruleActionsOf } from "../compile/fault-plan.ts";
+import { allFaultsOf } from "../compile/fault-plan.ts";
 import type { Scenario } from "../scenario.ts";
 import { sparesOf, systemsOf, unsupportedBy, type ClientGroup, type System } from "../topology/systems.ts";
 import { historySizeWarnings } from "./history-size.ts";
@@ -207,12 +207,15 @@ function listedSpares(system: System, topology: Topology): string[] {
 }
 
 /** Warns about the versions of a replica set that no fault deploys. A disabled fault or a parameter may be meant to. */
-function undeployedVersions({ name, path, settings }: System, { document, params }: Scenario): string[] {
-  if (params.some((param) => /^faults\b.*\bversion$/.test(param.path))) return [];
-  const deployed = [...document.faults, ...ruleActionsOf(document).map(({ fault }) => fault)].flatMap(
-    (fault) => ("deploy" in fault && fault.deploy === name ? fault.version : []),
+function undeployedVersions({ path, settings }: System, { document, params }: Scenario): string[] {
+  if (settings.replicaSet === undefined || params.some((param) => /^faults\b.*\bversion$/.test(param.path)))
+    return [];
+  // The shards of a system share their `versions`.
+  const names = systemsOf(document).flatMap((one) => (one.path[1] === path[1] ? [one.name] : []));
+  const deployed = allFaultsOf(document).flatMap(({ fault }) =>
+    "deploy" in fault && names.includes(fault.deploy) ? fault.version : [],
   );
-  return Object.keys(settings.replicaSet?.versions ?? {})
+  return Object.keys(settings.replicaSet.versions)
     .filter((version) => !deployed.includes(version))
     .map(
       (version) =>

@@ -253,7 +253,18 @@ function derive(cluster: Cluster): Derived {
   const faults = faultPeriods(cluster, notes, faultNotes, endsUs)
     .map((period) => fromPeriod(period, cluster))
     .sort((a, b) => a.fromUs - b.fromUs);
-  const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
+  const isStarted = new Set(started);
+  const isUndo = ({ fault }: Note): boolean =>
+    fault?.issuer !== undefined &&
+    fault.missed === undefined &&
+    ["deploy", "reconfigure"].includes(fault.fault.do);
+  const steps = [
+    ...loadSteps(cluster, started, endsUs),
+    ...changeSteps(
+      cluster,
+      notes.filter((note) => isStarted.has(note) || isUndo(note)),
+    ),
+  ];
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const hasBackgroundLoad = overBackground(cluster, steps);
@@ -536,6 +547,8 @@ type Value = number | string | undefined;
 
 /** A change to one setting of one node. */
 interface Step {
+  /** Whether a controller made the change. It can undo a scheduled change, but is no disturbance itself. */
+  readonly isAutomatic?: boolean;
   /**
    * Identifies the event that changed the setting: the start of a fault, the end of a fault, or one rise or fall in a
    * client group's `rate` curve.
@@ -556,7 +569,15 @@ interface Step {
 function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
   return notes.flatMap(({ fault: note, value: id, timeUs }) => {
     const { fault, nodes: targets } = note!;
-    const common = { cause: `${id}`, id, kind: "reconfigure", fromUs: timeUs, toUs: timeUs } as const;
+    const isAutomatic = note!.issuer !== undefined;
+    const common = {
+      cause: `${id}`,
+      id,
+      kind: "reconfigure",
+      fromUs: timeUs,
+      toUs: timeUs,
+      isAutomatic,
+    } as const;
     if (fault.do === "scale" || fault.do === "deploy") {
       const replicas = nodes.filter(({ spec }) => spec.group === fault.system);
       // A rollback undoes a deployment. No `scale` restores an earlier state, because an autoscaler can act in between.
@@ -668,7 +689,9 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
   const byCause = new Map<string, Excursion[]>();
   const firstStepUs = steps.reduce(
     (us, step) =>
-      step.fromUs < MIN_BASELINE_US || step.isUnapplied === true ? us : Math.min(us, step.fromUs),
+      step.fromUs < MIN_BASELINE_US || step.isUnapplied === true || step.isAutomatic === true
+        ? us
+        : Math.min(us, step.fromUs),
     Infinity,
   );
   for (const step of steps) {
@@ -681,7 +704,7 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     const undone = index >= 0 ? stack.splice(index) : [];
     for (const one of undone) one.undo = step;
     const before = stack.length === 0 ? step.initial : stack.at(-1)!.step.value;
-    if (step.value === before && index >= 0) continue;
+    if ((step.value === before && index >= 0) || step.isAutomatic === true) continue;
     // A change has no effect if it sets the value that the setting already has, or if the node did not apply it. Record
     // such a change as its own `undo`, which gives it a duration of zero.
     const excursion = {

@@ -271,7 +271,7 @@ function collectEvidence(
     ),
     ...effects,
     ...(action && {
-      ruleAction: `the last action of a rule was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
+      ruleAction: `the last automatic action was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
     }),
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
