@@ -32,6 +32,15 @@ function analyze(keys: string, setup: Partial<Setup>) {
   return { scenario, cluster: run.cluster, ...run.result({ diagnoses: true }) };
 }
 
+it("does not take the usual load of a service for a burst because it is down later", () => {
+  const { diagnosis } = analyze("zones: [a]", {
+    shop: "replicas: 2, concurrency: 30, serviceTime: 1s, zones: [a]",
+    users: users(30),
+    faults: "{ at: 10s, crash: shop }",
+  });
+  expect(diagnosis!.headline).toContain("shop is unavailable");
+});
+
 describe("the recovery verdict of a replica set", () => {
   it.each([
     [

@@ -30,6 +30,8 @@ function pendingChange(state: ControllerState): string | undefined {
   if (replicas.some(({ process }) => process === "failed"))
     return `a failed replica of "${system}" has yet to be replaced`;
   if (settling.some(({ phase }) => phase === "restarting")) return `a replica of "${system}" is restarting`;
+  if (state.trial.isInconclusive)
+    return `the canary of "${system}" is stuck, because its analysis gets no data`;
   const isShadowing = state.strategy.shadow !== undefined && state.trial.share > 0;
   if (state.isRollingOut && !state.isPaused && !isShadowing && !replicas.some(isLooping))
     return `the rollout of ${version} to "${system}" is in progress`;

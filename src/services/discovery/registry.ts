@@ -170,6 +170,7 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
   },
   safety: { invariants: [lookupsAccounted] },
   display: {
+    kind: "registry",
     describe,
     describeMessage: ({ name }) => name,
     assumptions: [

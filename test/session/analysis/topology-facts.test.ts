@@ -230,6 +230,25 @@ run: { until: 5s }`);
   });
 });
 
+test("shows the lookups at a registry, and the requests at the system that a record names", async () => {
+  const { info, data } = await runToEnd(`lightcone: 2
+title: Failover
+clients: { p: { calls: east, discovery: dns, count: 1, rate: 100/s, arrivals: constant } }
+services:
+  east: { concurrency: 10, serviceTime: 1ms }
+  west: { concurrency: 10, serviceTime: 1ms }
+  dns: { program: registry, ttl: 100ms, records: { east: east } }
+faults: [{ at: 5s, reconfigure: dns, to: { records: { east: west } } }]
+run: { until: 10s }`);
+  const ratesAt = (timeUs: number): number[] =>
+    ["east", "west", "dns"].map(
+      (to) => callRate(info, data, "p", to, loadOf(info, data).rowAt(timeUs))!.sent,
+    );
+  // Within 5/s. A TTL of 100 ms takes about 10 lookups per second.
+  const near = (rates: number[]): unknown[] => rates.map((rate) => expect.closeTo(rate, -1));
+  expect([ratesAt(4e6), ratesAt(9e6)]).toEqual([near([100, 0, 10]), near([0, 100, 10])]);
+});
+
 test("averages the retry loop's utilization over the same window as its rates", async () => {
   const { info, data } = await runToEnd(`lightcone: 2
 title: A step in the load

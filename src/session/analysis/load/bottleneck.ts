@@ -99,6 +99,7 @@ function isOverloaded(load: RunLoad, { name, kind }: CallGroup, [row, meanUs]: W
 /** Returns what rules out an estimate for these systems, whatever their measurements are. */
 function obstacleIn(load: RunLoad, reached: readonly CallGroup[]): string | undefined {
   const sources = reached
+    .filter(({ kind }) => kind !== "registry")
     .flatMap(({ name }) => load.callersOf(name))
     .filter((caller) => !reached.includes(caller));
   if (sources.length > 1) return "requests have several sources";

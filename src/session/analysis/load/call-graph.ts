@@ -73,7 +73,7 @@ const CLIENTS = "clients";
 
 /** Returns whether a group reports load metrics. Only such groups have charts and an incident timeline. */
 export function isMeasured({ kind }: CallGroup): boolean {
-  return !["clients", "load-balancer", "store", "controller", "router"].includes(kind);
+  return !["clients", "load-balancer", "store", "controller", "router", "registry"].includes(kind);
 }
 
 type Edge = RunInfo["calls"][number];

@@ -29,7 +29,11 @@ export function callRate(
   const load = loadOf(info, data);
   const [caller, callee] = [load.group(from), load.group(to)];
   if (caller === undefined || callee === undefined) return undefined;
-  if (caller.kind === "clients") {
+  if (callee.kind === "registry") return { sent: load.rate(from, "lookups", row, window) ?? 0, retries: 0 };
+  const isOnlyCallee = info.calls.every(
+    (call) => call.from !== from || call.to === to || load.group(call.to)?.kind === "registry",
+  );
+  if (caller.kind === "clients" && isOnlyCallee) {
     const { sent, repeated } = load.clients(from, row, window);
     return { sent, retries: repeated };
   }
@@ -40,8 +44,7 @@ export function callRate(
   if (offered !== undefined && info.calls.every((call) => call.to !== to || call.from === from))
     return { sent: offered, retries };
   const sent = load.rate(from, "sent", row, window);
-  if (sent !== undefined && info.calls.every((call) => call.from !== from || call.to === to))
-    return { sent, retries: 0 };
+  if (sent !== undefined && isOnlyCallee) return { sent, retries: 0 };
   if (info.isCounted) return undefined;
   const [fromUs, toUs] = load.rowsOf(row, window).map((at) => load.timeAt(at)) as [number, number];
   const count = countRequests(info, data, [caller.nodes, callee.nodes], [fromUs, toUs]);

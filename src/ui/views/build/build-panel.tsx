@@ -22,8 +22,6 @@ const COMPONENT_TYPES: readonly (readonly [kind: Kind, title: string, descriptio
   ["registry", "Registry", "tells clients which nodes to call, as DNS does"],
 ];
 
-const REGISTRY_ICON = "M-9 -10H9V10H-9ZM-5 -5H5M-5 0H5M-5 5H1";
-
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
 export function BuildPanel(): ReactNode {
   const [previewed, setPreviewed] = useState<Kind>();
@@ -48,7 +46,7 @@ export function BuildPanel(): ReactNode {
                 onBlur={() => setPreviewed(undefined)}
               >
                 <svg viewBox="-13 -13 26 26" aria-hidden="true">
-                  <path d={kind === "registry" ? REGISTRY_ICON : ICONS[kind]} />
+                  <path d={ICONS[kind]} />
                 </svg>
                 {title}
               </Button>

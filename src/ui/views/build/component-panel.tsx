@@ -11,6 +11,7 @@ import {
   componentsOf,
   endpointsOf,
   hasEditableCalls,
+  mapAt,
   STORES,
   withStoreProgram,
   type Change,
@@ -41,6 +42,7 @@ export function ComponentPanel(): ReactNode {
     all[0];
   if (usePendingAdditions() > 0) return <p>Adding the component…</p>;
   if (component === undefined) return null;
+  const isRule = Object.hasOwn(mapAt(data, "controllers"), selected ?? "");
   const caller = callerOf(component, all);
   return (
     <>
@@ -51,10 +53,11 @@ export function ComponentPanel(): ReactNode {
         options={all.map(({ name }) => name)}
         onChange={(name) => select({ kind: "group", name })}
       />
+      {isRule && <RulesTree data={data} isOpen />}
       <Wiring key={component.name} component={component} all={all} />
       <SettingsTree key={`settings of ${component.name}`} data={data} component={component} />
       {caller !== undefined && <PolicyPanel key={`policy of ${caller.name}`} caller={caller} />}
-      <RulesTree data={data} />
+      {!isRule && <RulesTree data={data} />}
     </>
   );
 }

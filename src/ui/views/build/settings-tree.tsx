@@ -96,7 +96,7 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
 }
 
 /** Form for the scenario's `controllers`. As in `SettingsTree`, a rejected change stays until it is completed. */
-export function RulesTree({ data }: { data: Data }): ReactNode {
+export function RulesTree({ data, isOpen = false }: { data: Data; isOpen?: boolean }): ReactNode {
   const root = useScenarioSchema();
   const [draft, setDraft] = useState<{ base: unknown; value: unknown }>();
   if (root === undefined) return null;
@@ -113,7 +113,7 @@ export function RulesTree({ data }: { data: Data }): ReactNode {
     );
   };
   return (
-    <details className="all-settings">
+    <details className="all-settings" open={isOpen}>
       <summary>Rules</summary>
       {shown === undefined ? (
         <TextButton onClick={() => change({ "on-call": NEW_RULE })}>Add a rule</TextButton>
@@ -262,7 +262,11 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
             label="add by name"
             value=""
             commit={(one) =>
-              one in value || update({ ...value, [one]: blankOf(schemasAt(root, [...path, one], data)) })
+              one in value ||
+              update({
+                ...value,
+                [one]: key === "controllers" ? NEW_RULE : blankOf(schemasAt(root, [...path, one], data)),
+              })
             }
           />
         )

@@ -32,7 +32,11 @@ export function findBurst(services: readonly Component[], run: LoadWindow): Burs
 
 function burstOf(service: Component, run: LoadWindow): Burst | undefined {
   const levels = run.levels(service.nodes, ["in-flight"]);
-  const sorted = levels.toSorted((a, b) => a - b);
+  // The time in which the service is down says nothing about its usual number of requests.
+  const available = run.levels(service.nodes, ["available-slot-time"]);
+  const wasUp = (index: number): boolean =>
+    available.at(-1) === 0 || available[index] !== available[index - 1];
+  const sorted = levels.filter((level, index) => level > 0 || wasUp(index)).sort((a, b) => a - b);
   const [peak, usual] = [sorted.at(-1)!, percentile(sorted, 0.75)];
   if (peak < Math.max(MIN_PEAK, MIN_FACTOR * usual)) return undefined;
   const at = levels.indexOf(peak);

@@ -52,7 +52,7 @@ export function withRestarts(
     `On average, ${formatNumber(ready)} of ${formatNumber(meanOf(own))} replicas ${isFinal ? "are" : "were"} ready.`,
     phase === "unready"
       ? `The controller marked replicas unready because ${reason!}.`
-      : `The controller restarted a replica ${pluralize(restarted.length, "time")}, mostly because ${reason!}.`,
+      : `The controller restarted a replica ${pluralize(restarted.length, "time")}, mostly because ${reason!.replace(/^OOM/, "it was OOM")}.`,
     ...(relieved === undefined
       ? []
       : [

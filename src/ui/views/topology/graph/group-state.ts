@@ -123,6 +123,7 @@ function captionsOf(
       leaders > 1 ? [`${leaders} leaders`, "tf tb"] : [status, leader === undefined ? "tf" : "tl"];
     return [...(status === "" ? [] : [lead]), [pluralize(nodes.length, "node"), "t2"]];
   }
+  if (kind === "registry") return [["Registry", "t2"]];
   if (kind === "router") return [["Shard router", "t2"]];
   if (kind === "controller") {
     const managed = load.groups.find(({ controller }) => controller === name)?.nodes;
