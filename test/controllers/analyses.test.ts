@@ -41,6 +41,38 @@ it("does not take the usual load of a service for a burst because it is down lat
   expect(diagnosis!.headline).toContain("shop is unavailable");
 });
 
+it("leaves the reads that a queue refuses out of its consumer's demand", () => {
+  const { diagnosis } = analyze("zones: [a]", {
+    shop: "serviceTime: 100ms",
+    others: "jobs: { program: queue, consumer: shop }",
+    users: "calls: jobs, rate: 100/s, arrivals: constant, mix: { read: 1, write: 1 }",
+    until: "20s",
+  });
+  expect(Number(/an estimated ([\d.]+) req/.exec(diagnosis!.detail)![1])).toBeCloseTo(50, -1);
+});
+
+it("does not take reserved nodes for idle consumers of a stream", () => {
+  const others = "log: { program: stream, partitions: 4, consumerGroups: { g: { consumer: shop } } }";
+  const setup = { others, users: "calls: log, rate: 1/s, keys: 100, mix: { write: 1 }" };
+  expect(warningsOf(scenarioOf("maxReplicas: 4", setup)).join()).not.toContain("idle");
+});
+
+it.each([
+  [
+    "front: { program: cache, calls: shop, warm: true, shards: { count: 2 } }",
+    undefined,
+    "cannot start `warm`",
+  ],
+  [
+    "front: { calls: shop, shards: { count: 2 } }",
+    "r: { when: up(front) < 2, do: { heal: all } }",
+    "only the router",
+  ],
+])("refuses %s with the rule %s", (others, rules, problem) => {
+  const setup = { others, users: "calls: front, rate: 1/s", ...(rules && { rules }) };
+  expect(() => scenarioOf("zones: [a]", setup)).toThrow(problem);
+});
+
 describe("the recovery verdict of a replica set", () => {
   it.each([
     [

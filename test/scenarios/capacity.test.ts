@@ -15,6 +15,7 @@ interface Data {
   readonly services?: object;
   readonly cluster?: { readonly cpuPerEvent?: string };
   readonly network?: object;
+  readonly faults?: readonly { readonly to?: { readonly records?: object } }[];
   readonly workload?: Group;
   readonly clients?: Readonly<Record<string, Group>>;
 }
@@ -50,8 +51,10 @@ it.each(scenarios)("%s: the estimate agrees with a run, or states what it omits"
   const load = workload
     ? { workload: atPeak(workload) }
     : { clients: Object.fromEntries(steady.map(([name, group]) => [name, atPeak(group)])) };
+  // A standby is valid only with the fault that fails over to it.
+  const faults = (data.faults ?? []).flatMap((one) => (one.to?.records ? { ...one, disabled: true } : []));
   const scenario = open(
-    stringify({ lightcone: 2, title: "T", services, cluster, network, ...load, checks: [], run: { until: "3600s" } }),
+    stringify({ lightcone: 2, title: "T", services, cluster, network, faults, ...load, checks: [], run: { until: "3600s" } }),
   );
   const estimate = estimateCapacity(scenario);
   // An overloaded resource holds back the load of everything behind it.

@@ -25,14 +25,20 @@ export function expandShards(sections: Sections): {
     const plan = programs[ROUTER_PROGRAM]!.repeats!.plan(shards, name, programs[program]!.program);
     const taken = plan.systems.find((system) => system in written);
     total += plan.systems.length * (typeof nodes === "number" ? nodes : 0);
+    const entry = programs[program]!;
+    const isWarm = (entry.program.forwarding?.initialEntries?.(settings.options) ?? 0) > 0;
     const problem =
-      typeof nodes !== "number" || typeof initiallyDown !== "number"
-        ? "`shards` requires a number of nodes and of spares, not a list of names"
-        : taken !== undefined
-          ? `"${taken}" is the name of a shard and of another system`
-          : total > MAX_NODES
-            ? `the shards have ${total} nodes, but the limit is ${MAX_NODES}`
-            : undefined;
+      entry.records !== undefined
+        ? "a registry cannot have `shards`; give it more `replicas`"
+        : isWarm
+          ? "a cache with `shards` cannot start `warm`; let the clients fill it before the first fault"
+          : typeof nodes !== "number" || typeof initiallyDown !== "number"
+            ? "`shards` requires a number of nodes and of spares, not a list of names"
+            : taken !== undefined
+              ? `"${taken}" is the name of a shard and of another system`
+              : total > MAX_NODES
+                ? `the shards have ${total} nodes, but the limit is ${MAX_NODES}`
+                : undefined;
     problems.push(...plan.problems.map((one) => optionProblem(one, path)));
     if (problem !== undefined) {
       problems.push({ path, atKey: true, problem });

@@ -10,7 +10,14 @@ import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts"
 import { programs } from "../programs.ts";
 import { allFaultsOf } from "../compile/fault-plan.ts";
 import type { Scenario } from "../scenario.ts";
-import { sparesOf, systemsOf, unsupportedBy, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  sparesOf,
+  initialReplicasOf,
+  systemsOf,
+  unsupportedBy,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
 import { historySizeWarnings } from "./history-size.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
@@ -147,7 +154,7 @@ function programCallWarnings(
 ): string[] {
   return programs[program]!.calls(options).flatMap(({ system, warnings, only = "writes" }) => {
     const callee = topology.systemNamed(system);
-    return warnings?.(callee.replicas, minLatency(callee, only)) ?? [];
+    return warnings?.(initialReplicasOf(callee), minLatency(callee, only)) ?? [];
   });
 }
 

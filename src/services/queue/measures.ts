@@ -22,6 +22,7 @@ export const queueMeasures = {
     ...counter("arrivals that were retries", ({ counts }) => counts.repeated),
     whilePaused: "retries",
   },
+  unsupported: counter("reads, which a queue refuses", ({ counts }) => counts.unsupported),
   acknowledged: counter("messages that a consumer has acknowledged", ({ counts }) => counts.acknowledged),
   processed: counter(
     "deliveries that a consumer completed, including late ones",

@@ -344,6 +344,7 @@ function onSend(state: QueueState, sender: Sender, ctx: Context): void {
   const { client, request } = sender;
   if (isLoad(request)) state.counts.arrived++;
   if (isRetry(request)) state.counts.repeated++;
+  if (request.f === "read") state.counts.unsupported++;
   if (isProbe(request)) respond(client, request, { outcome: "ok" }, ctx);
   else if (request.f === "read") respond(client, request, { outcome: "fail", error: "unsupported" }, ctx);
   else if (isDuplicate(state, sender, ctx)) acknowledgeDuplicate(state, sender, ctx);

@@ -120,6 +120,7 @@ export interface QueueState extends SyncedSteps<Sender> {
 /** Message counts by outcome. */
 export interface QueueCounts {
   arrived: number;
+  unsupported: number;
   repeated: number;
   refused: number;
   dropped: number;
@@ -329,6 +330,7 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
     triggered: {},
     counts: {
       arrived: 0,
+      unsupported: 0,
       repeated: 0,
       refused: 0,
       dropped: 0,

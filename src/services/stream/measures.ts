@@ -39,6 +39,11 @@ export const streamMeasures = {
     whilePaused: "retries",
     of: ({ repeated }) => repeated,
   },
+  unsupported: {
+    kind: "counter",
+    description: "reads, which a stream refuses",
+    of: ({ unsupported }) => unsupported,
+  },
   delivered: edgeCounter("messages sent to consumers, including redeliveries", "delivered"),
   redelivered: edgeCounter("messages redelivered", "redelivered"),
   processed: groupCounter("messages that a consumer has processed", ({ processed }) => processed),

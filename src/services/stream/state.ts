@@ -29,6 +29,7 @@ export interface StreamState extends SyncedSteps<Waiting> {
   appended: number;
   /** Requests that this process has received, and the retries among them. */
   arrived: number;
+  unsupported: number;
   repeated: number;
   /** The ID of the last call to a consumer of any group. */
   lastRequestId: number;
@@ -111,6 +112,7 @@ export function createStream(
     }),
     appended: restored,
     arrived: 0,
+    unsupported: 0,
     repeated: 0,
     // Start from the current time, so that IDs keep increasing across restarts. See `createRpcClient`.
     lastRequestId: ctx.monotonicTime(),

@@ -70,6 +70,7 @@ export function onRequest(state: StreamState, client: NodeId, request: ClientReq
   const { f, session, id } = request;
   if (isLoad(request)) state.arrived++;
   if (isRetry(request)) state.repeated++;
+  if (f === "read") state.unsupported++;
   if (isProbe(request) || f === "read") {
     respond(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
     return;

@@ -236,7 +236,7 @@ function differsFromFleet(
 
 /** Returns the requests per second that arrive at a system, and those that leave its queue without being rejected. */
 export function flowThrough({ nodes }: Component, window: LoadWindow): { offered: number; admitted: number } {
-  const offered = window.rate(nodes, "offered");
+  const offered = window.rate(nodes, "offered") - window.rate(nodes, "unsupported");
   const backlog = window.backlog(nodes);
   const growth = window.perSecond(backlog.at(-1)! - backlog[0]!);
   // A load balancer can retry a request that timed out in its queue, so several timeouts can concern one request.

@@ -305,7 +305,7 @@ class Routes {
     const isCyclic = reachable([consumer], ({ callees }) => callees).has(queue);
     const scale = isCyclic || delivered === 0 ? undefined : this.scaleInto(queue, retriedAt(queue, window));
     if (scale === undefined) return undefined;
-    const arrived = window.rate(queue.nodes, "offered") / delivered;
+    const arrived = flowThrough(queue, window).offered / delivered;
     const repeated = window.rate(queue.nodes, "redelivered") / delivered;
     return {
       offered: arrived * scale.offered + repeated,
