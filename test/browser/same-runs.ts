@@ -34,6 +34,9 @@ export const sample = [
   "transactions/two-phase-commit-blocking.yaml",
   "validation/backoff-and-jitter.yaml",
   "validation/sentinel-failover.yaml",
+  "services/dns-failover.yaml",
+  "services/deployment-strategies.yaml",
+  "known-bad/reshard-skip-freeze.yaml",
 ];
 
 /**
