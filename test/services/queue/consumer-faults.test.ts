@@ -61,6 +61,7 @@ it("covers every program that can be a consumer", () => {
   expect(PROGRAM_NAMES.filter((program) => !consumers.includes(program))).toEqual([
     "clocks",
     "ping",
+    "registry",
     "sentinel",
     "two-phase-commit",
   ]);
