@@ -57,7 +57,19 @@ const defaults = components.map((component) => {
     faults: [{ at: "700ms", crash: "s01", for: "300ms" }],
     run: { until: "2s" },
   };
-  return { name: component.name, component, data };
+  // A registry is used through `discovery`, not through `calls`.
+  const discovered = {
+    services: {
+      s0: { program: "registry", records: { s1: "s1" }, ttl: "100ms" },
+      s1: { program: "service" },
+    },
+    clients: { app: { calls: "s1", discovery: "s0", rate: "60/s", keys: 5 } },
+  };
+  return {
+    name: component.name,
+    component,
+    data: component.name === "registry" ? { ...data, ...discovered } : data,
+  };
 });
 
 describe("reordering the systems", () => {

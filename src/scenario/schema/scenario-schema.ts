@@ -314,11 +314,10 @@ const MAX_RULES = 100;
 function rulesSchemaFor({ programs: known, ruleStep }: Registries) {
   const rule = known[RULE_PROGRAM]?.options as typeof ruleSchema | undefined;
   const rules = (own: typeof ruleSchema) => {
+    const step = ruleStep();
     const steps = z
-      .preprocess(
-        (value) => (Array.isArray(value) || value === undefined ? value : [value]),
-        z.array(ruleStep()).min(1),
-      )
+      .union([step, z.array(step).min(1)])
+      .transform((value) => [value].flat())
       .describe(
         "An action or a list of actions. Each is written like a fault without a time, or is `{ wait: 1min }`.",
       );

@@ -68,6 +68,7 @@ export function warningsOf(
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
       ...undeployedVersions(system, scenario),
+      ...unusedShards(system, scenario),
     ]),
     ...batchWarnings(topology),
     ...coldKeyWarnings(topology),
@@ -211,6 +212,15 @@ function listedSpares(system: System, topology: Topology): string[] {
     );
     return mayDrain ? [] : warning(from.name, isStatic, "To avoid this, add `healthCheck` to the balancer.");
   });
+}
+
+function unusedShards({ name, path, program }: System, { document, written }: Scenario): string[] {
+  const setting = [...path, "shards", "maxCount"];
+  const isUnused =
+    program.sharding !== undefined &&
+    valueAtPath(written, setting) !== undefined &&
+    !allFaultsOf(document).some(({ fault }) => "reshard" in fault && fault.reshard === name);
+  return isUnused ? [`\`${formatPath(setting)}\` has no effect: no \`reshard\` fault adds shards.`] : [];
 }
 
 /** Warns about the versions of a replica set that no fault deploys. A disabled fault or a parameter may be meant to. */

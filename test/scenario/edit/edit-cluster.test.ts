@@ -141,9 +141,13 @@ it("every gallery scenario stays valid after a node is added or positioned", () 
     const { positions } = open(place(text, first, 0.5, 0.5)).document.view!;
     expect(positions).toEqual({ ...document.view?.positions, [first]: [0.5, 0.5] });
     const isStream = Object.values(document.services ?? {})[0]?.program === "stream";
+    const [name] = Object.keys(document.services ?? {});
+    const shards = Object.values<{ program: string; shardOf?: string }>(document.services ?? {}).filter(
+      ({ shardOf }) => shardOf === name,
+    );
     const more = (): number => open(add(text)).replicas.length;
     if (isStream) expect(more).toThrow("a stream must have exactly one node");
-    else expect(more()).toBe(replicas.length + 1);
+    else expect(more()).toBe(replicas.length + Math.max(1, shards.length));
   }
 });
 
@@ -169,7 +173,14 @@ describe("one of several systems", () => {
     }));
 });
 
-const flat = Object.keys(services).filter((name) => name !== "stream");
+it("adds a replica to a registry", () => {
+  const text = doc(
+    "services:\n  s: { program: registry, records: { t: t } }\n  t: {}\nclients:\n  people: { calls: t, discovery: s, rate: 1/s }\n",
+  );
+  expect(open(done(addNodeIn(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
+});
+
+const flat = Object.keys(services).filter((name) => !["stream", "registry", "shard-router"].includes(name));
 
 it.each(flat)("adds a replica to a %s", (program) => {
   const text = doc(

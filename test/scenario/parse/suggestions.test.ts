@@ -88,7 +88,7 @@ it.each([
 );
 
 it.each([
-  ["lb", ["serviceTime", "rateLimit"]],
+  ["lb", ["serviceTime", "rateLimit", "routes"]],
   ["[lb1, c]", ["serviceTime"]],
   ["p", ["policy"]],
 ])("lists the settings that a reconfiguration of %s accepts", (target, accepted) => {

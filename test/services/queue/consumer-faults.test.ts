@@ -61,9 +61,9 @@ it("covers every program that can be a consumer", () => {
   expect(PROGRAM_NAMES.filter((program) => !consumers.includes(program))).toEqual([
     "clocks",
     "ping",
-    "registry",
     "sentinel",
     "two-phase-commit",
+    "registry",
   ]);
   // Restarts of a stream's consumer are tested in outages.test.ts.
   expect(consumersOf("{ program: stream, consumerGroups: { g: { consumer: w } } }")).toEqual(["service"]);
