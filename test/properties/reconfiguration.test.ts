@@ -68,7 +68,8 @@ const settings = components.flatMap((component) =>
   })),
 );
 
-it.each(settings.filter(({ component }) => component.records === undefined))(
+// Random records and routes name no existing system. discovery.test.ts and routes.test.ts generate valid ones.
+it.each(settings.filter(({ component, key }) => component.records === undefined && key !== "routes"))(
   "every request completes after changing $name from any value to any other",
   ({ component, key }) => {
     const before = [{}, ...valuesOf(component.fields[key]!, 6, "before").map((value) => ({ [key]: value }))];

@@ -31,7 +31,7 @@ const SETTINGS: Readonly<Record<string, string>> = {
   quorum: "nodes: 1, options: { n: 1, r: 1, w: 1 }",
   chain: "nodes: 2",
 };
-const WITHOUT_CLIENTS = new Set(["clocks", "ping", "sentinel", "two-phase-commit"]);
+const WITHOUT_CLIENTS = new Set(["clocks", "ping", "registry", "sentinel", "two-phase-commit"]);
 const SERVERS = PROGRAM_NAMES.filter((program) => !WITHOUT_CLIENTS.has(program));
 
 describe.each(SERVERS)("requests that wait at a node of %s", (program) => {

@@ -45,6 +45,7 @@ test("formats each kind of key event", () => {
     "n2 leads",
     "n3 becomes a candidate",
     "n2: holds x 7 back",
+    undefined,
     "crash n1",
     "two leaders",
     "n1 commits 7",
