@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { controllers } from "../../src/controllers/index.ts";
 import { protocols } from "../../src/protocols/index.ts";
 import type { ProgramLoader } from "../../src/runtime/index.ts";
 import { isFractionMetric, metricNames, setRegistry, unitOfMetric } from "../../src/scenario/index.ts";
 import { services } from "../../src/services/index.ts";
 import { createSession } from "../../src/session/index.ts";
 
-const builtIn = { ...protocols, ...services };
+const builtIn = { ...protocols, ...services, ...controllers };
 
 // A program counts as loaded by the identity of its loader, so new loaders give a registry in which none is loaded.
 beforeEach(() =>
