@@ -93,9 +93,13 @@ export function toStart(): void {
   pauseAt(0);
 }
 
-/** Seeks to the end of the computed part of the run, but not past an unanswered lesson question. */
+/**
+ * Seeks to the next unanswered lesson question, even if the simulation has not reached it yet. Without one, seeks to the
+ * end of the computed part of the run.
+ */
 export function toEnd(): void {
-  pauseAt(limitUs());
+  const { timeUs, gateUs } = playheadNow();
+  pauseAt(timeUs <= gateUs && gateUs < Infinity ? gateUs : runNow().computedUs);
 }
 
 /** Marks the whole run as played, so that figures show all of it. The playhead does not move. */

@@ -161,3 +161,13 @@ test("stops at a question when seeking to the end, until it is answered", () => 
   toEnd();
   expect(playheadNow().timeUs).toBe(useRun.getState().computedUs);
 });
+
+test("seeks to a question that the simulation has not reached yet", () => {
+  useRun.setState({ computedUs: 100_000, done: false });
+  setGate(500_000);
+  toEnd();
+  expect(playheadNow()).toMatchObject({ timeUs: 500_000, isProvisional: true });
+  useRun.setState({ computedUs: 1_000_000, done: true });
+  settle();
+  expect(playheadNow()).toMatchObject({ timeUs: 500_000, event: 50, isProvisional: false });
+});
