@@ -1,7 +1,7 @@
 /** The points of a consistent hash ring (Karger et al. 1997), for load balancers and shard routers. */
 import { countLeading, hashText } from "../base/index.ts";
 
-/** The number of points per member. */
+/** The default number of points per member. */
 export const RING_POINTS = 160;
 
 /** Packs a 32-bit point and a member's index into one number that sorts by both. */
@@ -12,11 +12,10 @@ export function pointOf(name: string, number: number): number {
 }
 
 /** Returns the points of all members, packed with their indexes, in ascending order. */
-export function createRing(names: readonly string[]): Float64Array {
-  const ring = new Float64Array(names.length * RING_POINTS);
+export function createRing(names: readonly string[], points = RING_POINTS): Float64Array {
+  const ring = new Float64Array(names.length * points);
   names.forEach((name, member) => {
-    for (let at = 0; at < RING_POINTS; at++)
-      ring[member * RING_POINTS + at] = pointOf(name, at) * INDEX_RANGE + member;
+    for (let at = 0; at < points; at++) ring[member * points + at] = pointOf(name, at) * INDEX_RANGE + member;
   });
   return ring.sort();
 }

@@ -103,7 +103,7 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
       if (status !== "up" || router.migration !== undefined || program === "raft") continue;
       for (const node of run.cluster.nodes.filter((one) => one.status === "up"))
         for (const key of node.program.store?.contents?.(node.state)?.keys() ?? [])
-          expect(node.spec.group).toBe(`db-${shardLabel(shardOf(router.options.by, router.layout, key))}`);
+          expect(node.spec.group).toBe(`db-${shardLabel(shardOf(router.options, router.layout, key))}`);
     }
     expect(moved).toBeGreaterThan(5 * scaledRuns(150));
   }, 600_000);

@@ -33,16 +33,28 @@ describe("placement", () => {
 
   it("includes the start of a range, and sorts numbers numerically", () => {
     const ranges = [{ to: "k2" }, { from: "k2", to: "k10" }, { from: "k10", shard: "a" }];
-    const shards = ["k1", "k2", "k9", "k10", "x"].map((key) => shardOf("range", { count: 2, ranges }, key));
+    const shards = ["k1", "k2", "k9", "k10", "x"].map((key) =>
+      shardOf({ by: "range" }, { count: 2, ranges }, key),
+    );
     expect(shards).toEqual([0, 1, 1, 0, 0]);
   });
 
   it("moves keys on a ring only to the new shard", () => {
     const keys = Array.from({ length: 10_000 }, (_, index) => `k${index}`);
-    const place = (count: number): number[] => keys.map((key) => shardOf("consistent-hash", { count }, key));
+    const place = (count: number): number[] =>
+      keys.map((key) => shardOf({ by: "consistent-hash" }, { count }, key));
     const before = place(10);
     expect(new Set(place(11).filter((shard, at) => shard !== before[at]))).toEqual(new Set([10]));
     expect(place(10)).toEqual(before);
+  });
+
+  // A shard's share of a ring has a relative standard deviation of about 1 / √virtualNodes.
+  it.each([1, 16, 256])("spreads keys more evenly with more virtual nodes: %i", (virtualNodes) => {
+    const keys = Array.from({ length: 100 }, () => 0);
+    for (let key = 0; key < 400_000; key++)
+      keys[shardOf({ by: "consistent-hash", virtualNodes }, { count: 100 }, `k${key}`)]!++;
+    const variance = keys.reduce((sum, count) => sum + (count / 4_000 - 1) ** 2, 0) / 100;
+    expect(Math.abs(Math.sqrt(variance * virtualNodes) - 1)).toBeLessThan(0.3);
   });
 });
 

@@ -92,18 +92,18 @@ const rows: readonly Row[] = [
   },
   // The upper tail of the binomial distribution. Each second is one analysis.
   ...[
-    { errorRate: "1%", seconds: 200, expected: 3.11, within: "10%" as const },
-    { errorRate: "3%", seconds: 10, expected: 93.31, within: "3%" as const },
-  ].map(({ errorRate, seconds, ...figure }) => ({
+    { errorRate: "1%", runs: 28_000, expected: 3.11 },
+    { errorRate: "3%", runs: 160, expected: 93.31 },
+  ].map(({ errorRate, runs, expected }) => ({
     what: `a gate of 10 errors in 500, error rate ${errorRate}`,
     source: "binomial",
     services: `s: { concurrency: 100, serviceTime: 0, errorRate: ${errorRate} }`,
     clients: openLoopClients("500/s", "arrivals: constant, policy: {}"),
     controllers:
       "gate: { when: metric(server-errors) >= 10, interval: 1s, repeatInterval: 1ms, do: { heal: all } }",
-    runs: 80,
-    until: `${seconds}s`,
-    figures: [{ metric: "rule-triggers", scale: 100 / seconds, ...figure }],
+    runs,
+    until: "5s",
+    figures: [{ metric: "rule-triggers", expected, within: "3%" as const, scale: 100 / 5 }],
   })),
   {
     what: "bounds of a default rolling update of 10",
@@ -177,9 +177,9 @@ const rows: readonly Row[] = [
     source: "k of n",
     services: `s: { replicas: 2, serviceTime: 0, ${FAILURES} }`,
     clients: openLoopClients("30/h", FAILOVER),
-    runs: 20,
-    until: "2500h",
-    figures: [{ metric: "error-rate", expected: 0.01, within: "0.003", scale: 100 }],
+    runs: 160,
+    until: "2000h",
+    figures: [{ metric: "error-rate", expected: 0.01, within: "0.001", scale: 100 }],
   },
   {
     what: "2 of 3 nodes, each down 1% of the time",
@@ -187,9 +187,9 @@ const rows: readonly Row[] = [
     services: `s: { program: abd, nodes: 3, ${FAILURES} }`,
     clients: openLoopClients("12/h", FAILOVER),
     checks: "",
-    runs: 20,
+    runs: 120,
     until: "1800h",
-    figures: [{ metric: "error-rate", expected: 0.0298, within: "0.009", scale: 100 }],
+    figures: [{ metric: "error-rate", expected: 0.0298, within: "0.00298", scale: 100 }],
   },
   {
     // Each replica is up for 99 s, and then needs 1 s for its repair and 10 s for its startup. The next failure can

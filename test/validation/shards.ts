@@ -4,19 +4,23 @@ import { openLoopClients, percentageOf, toPublished, type Row } from "./queues.t
 
 const KEYS = 10_000;
 
-/** Writes almost all keys, and then adds an eleventh shard under load. A key is missed with a probability of e^-7.
- * test/services/shard-router.test.ts checks that such a history is linearizable. */
-function growth(by: string, percent: number, points: number): Row {
+/**
+ * Writes almost all keys, and then adds an eleventh shard under load. A key is missed with a probability of e^-7.
+ * test/services/shard-router.test.ts checks that such a history is linearizable.
+ */
+function growth(by: string, percent: number, keys: number, ring = ""): Row {
   return {
     what: `keys moved from 10 to 11 shards, ${by}`,
     source: "Karger et al. 1997",
-    services: `s: { program: single-node, nodes: 1, shards: { count: 10, maxCount: 11, by: ${by} } }`,
-    clients: `people: { calls: s, rate: 1000/s, keys: ${KEYS}, mix: { write: 100 }, policy: {} }`,
-    faults: "{ at: 70s, reshard: s, to: 11, rate: 10000/s }",
+    services: `s: { program: single-node, nodes: 1, shards: { count: 10, maxCount: 11, by: ${by}, ${ring} } }`,
+    clients: `people: { calls: s, rate: ${keys / 10}/s, keys: ${keys}, mix: { write: 100 }, policy: {} }`,
+    faults: `{ at: 70s, reshard: s, to: 11, rate: ${keys}/s }`,
     checks: "",
     runs: 2,
     until: "72s",
-    figures: [{ metric: "keys-moved", expected: percent, within: `${points}`, scale: 100 / KEYS }],
+    figures: [
+      { metric: "keys-moved", expected: percent, within: by === "hash" ? "1%" : "3%", scale: 100 / keys },
+    ],
   };
 }
 
@@ -26,9 +30,9 @@ function skew(what: string, shards: string, shard: string, percent: number): Row
     source: "Zipf 0.99",
     services: `s: { concurrency: 100, serviceTime: 0, shards: { ${shards} } }`,
     clients: openLoopClients("1000/s", `keys: ${KEYS}, keyDistribution: zipf(0.99), policy: {}`),
-    runs: 10,
+    runs: 40,
     until: "5s",
-    figures: [percentageOf(`requests of s-${shard}`, "operations-ok", percent, 0.8)],
+    figures: [percentageOf(`requests of s-${shard}`, "operations-ok", percent, 0.29)],
   };
 }
 
@@ -38,10 +42,9 @@ const equalRanges = Array.from({ length: 10 }, (_, index) => ({
 }));
 
 const rows: readonly Row[] = [
-  // The tolerances are three standard deviations: 0.29 points from sampling the keys, and on a ring another 0.68 from
-  // the 160 points of the new shard.
-  growth("hash", 90.91, 0.9),
-  growth("consistent-hash", 9.09, 2.2),
+  growth("hash", 90.91, KEYS),
+  // The share of the new shard has a relative standard deviation of 1 / √virtualNodes, and sampling the keys adds 1.4%.
+  growth("consistent-hash", 9.09, 5 * KEYS, "virtualNodes: 90000"),
   skew(
     "load of the first of 10 ranges",
     `count: 10, by: range, ranges: ${JSON.stringify(equalRanges)}`,

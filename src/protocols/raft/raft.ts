@@ -279,8 +279,9 @@ export function canonical(state: RaftState): void {
   state.heardTerm = 0;
   const needsRounds = options.reads === "read-index" || options.reads === "lease";
   if (!needsRounds) readState.round = 0;
-  for (const peerProgress of progress) {
+  // `forEach` skips the holes for the nodes of other systems.
+  progress.forEach((peerProgress) => {
     if (!needsRounds) peerProgress.ackedRound = 0;
     if (!options.checkQuorum) peerProgress.isActive = false;
-  }
+  });
 }

@@ -131,10 +131,10 @@ export function onCommandResult(router: Router, { type, value }: CallResult): vo
   }
 }
 
-function addLeavingKeys({ options: { by }, layout }: RouterState, migration: Migration, listed: Value): void {
+function addLeavingKeys({ options, layout }: RouterState, migration: Migration, listed: Value): void {
   const leaving = (listed as readonly string[])
-    .filter((key) => shardOf(by, layout, key) === migration.source)
-    .map((key) => [key, shardOf(by, migration.layout, key)] as const)
+    .filter((key) => shardOf(options, layout, key) === migration.source)
+    .map((key) => [key, shardOf(options, migration.layout, key)] as const)
     .filter(([, shard]) => shard !== migration.source)
     .sort(([, one], [, other]) => one - other);
   for (const [key, shard] of leaving) migration.remaining.set(key, shard);

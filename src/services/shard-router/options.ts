@@ -10,9 +10,11 @@ import {
   type Program,
   type ShardPlan,
 } from "../../runtime/index.ts";
+import { RING_POINTS } from "../ring-points.ts";
 import { shardIndex, shardLabel, sortKey } from "./placement.ts";
 
 const MAX_SHARDS = 1_000;
+const MAX_RING_POINTS = 1_000_000;
 
 const label = z.string().regex(/^[a-z]{1,3}$/, "expected the letters of a shard, such as a or b");
 
@@ -51,6 +53,11 @@ export const shardsSchema = z.strictObject({
     .enum(["hash", "consistent-hash", "range", "directory"])
     .default("hash")
     .describe("Placement of keys. `hash` takes the key's hash modulo `count`."),
+  virtualNodes: wholeNumber(1, 100_000)
+    .optional()
+    .describe(
+      `With \`by: consistent-hash\` or \`directory\`, the number of points of each shard on the hash ring. Default: ${RING_POINTS}.`,
+    ),
   shardKey: z
     .enum(["key", "tenant"])
     .default("key")
@@ -85,7 +92,8 @@ export const RESHARD = {
 };
 
 type Shards = z.output<typeof shardsSchema>;
-export type Scheme = Shards["by"];
+type Scheme = Shards["by"];
+export type Placement = Pick<Shards, "by" | "virtualNodes">;
 export type Layout = Pick<Shards, "count" | "ranges" | "directory">;
 export type Reshard = Omit<z.output<z.ZodObject<typeof RESHARD>>, "reshard">;
 
@@ -99,12 +107,27 @@ export interface RouterOptions extends Shards {
 
 export function planShards(written: unknown, system: string, program: Program): ShardPlan {
   const shards = written as Shards;
-  const { count, maxCount = count, by, shardKey, bug, scatterGather } = shards;
+  const { count, maxCount = count, by, shardKey, bug, scatterGather, virtualNodes } = shards;
   const isStore = program.store !== undefined;
   const problems = layoutProblems(by, shards);
   const report = (option: string, problem: string, found: unknown, ...accepted: string[]): void =>
     void problems.push({ option, problem, found: String(found), accepted });
   if (maxCount < count) report("maxCount", "`maxCount` is less than `count`", maxCount, `at least ${count}`);
+  if (virtualNodes !== undefined && (by === "hash" || by === "range"))
+    report(
+      "virtualNodes",
+      "`virtualNodes` requires a hash ring",
+      `by: ${by}`,
+      "by: consistent-hash",
+      "by: directory",
+    );
+  else if ((virtualNodes ?? 0) * maxCount > MAX_RING_POINTS)
+    report(
+      "virtualNodes",
+      `the ring of ${maxCount} shards would be too large`,
+      virtualNodes,
+      `1 to ${Math.floor(MAX_RING_POINTS / maxCount)}`,
+    );
   if (isStore && shardKey === "tenant")
     report("shardKey", "tenants share the keys of a store, so it must be sharded by key", shardKey, "key");
   if (!isStore && bug !== "none")

@@ -1,7 +1,7 @@
 /** Maps keys to shards. */
 import { countLeading, hashText } from "../../base/index.ts";
-import { createRing, walkRing } from "../ring-points.ts";
-import type { Layout, Scheme } from "./options.ts";
+import { createRing, RING_POINTS, walkRing } from "../ring-points.ts";
+import type { Layout, Placement } from "./options.ts";
 
 /** Returns the letters that name a shard: a to z, then aa, ab and so on. Node names can then end in a number. */
 export function shardLabel(index: number): string {
@@ -18,11 +18,18 @@ export function sortKey(key: string): string {
   return key.replaceAll(/\d+/g, (digits) => digits.padStart(16, "0"));
 }
 
-/** The largest ring so far. A smaller ring is a part of it, so checkpoints need not store any. */
-let ring = { count: 0, points: createRing([]) };
+/**
+ * The largest ring so far, by the number of virtual nodes. A ring of fewer shards is a part of it, so checkpoints need
+ * not store any.
+ */
+const rings = new Map<number, Float64Array>();
 
 /** Returns the index of the shard that a layout assigns to a key. */
-export function shardOf(by: Scheme, { count, ranges, directory }: Layout, key: string): number {
+export function shardOf(
+  { by, virtualNodes = RING_POINTS }: Placement,
+  { count, ranges, directory }: Layout,
+  key: string,
+): number {
   if (ranges !== undefined) {
     const sorted = sortKey(key);
     const at = countLeading(ranges.length - 1, (index) => sortKey(ranges[index]!.to!) <= sorted);
@@ -31,7 +38,13 @@ export function shardOf(by: Scheme, { count, ranges, directory }: Layout, key: s
   }
   if (directory !== undefined && Object.hasOwn(directory, key)) return shardIndex(directory[key]!);
   if (by === "hash") return hashText(key) % count;
-  if (ring.count < count)
-    ring = { count, points: createRing(Array.from({ length: count }, (_, index) => shardLabel(index))) };
-  return walkRing(ring.points, hashText(key), (shard) => shard < count);
+  let ring = rings.get(virtualNodes);
+  if (ring === undefined || ring.length < count * virtualNodes) {
+    ring = createRing(
+      Array.from({ length: count }, (_, index) => shardLabel(index)),
+      virtualNodes,
+    );
+    rings.set(virtualNodes, ring);
+  }
+  return walkRing(ring, hashText(key), (shard) => shard < count);
 }

@@ -194,22 +194,16 @@ function describe(state: RouterState): NodeDescription {
 }
 
 function shardViews(state: RouterState): ShardView[] {
-  const {
-    options: { by, systems },
-    layout,
-    migration,
-    routed,
-    sample,
-  } = state;
-  const order = by === "range" ? sortKey : hashText;
+  const { options, layout, migration, routed, sample } = state;
+  const order = options.by === "range" ? sortKey : hashText;
   const keys = Array.from(sample)
     .sort((one, other) => (order(one) < order(other) ? -1 : 1))
     .map((key, rank) => {
-      const shard = locate(state, key) ?? shardOf(by, layout, key);
-      const target = shardOf(by, migration?.layout ?? layout, key);
+      const shard = locate(state, key) ?? shardOf(options, layout, key);
+      const target = shardOf(options, migration?.layout ?? layout, key);
       return { key, rank, shard, ...(target !== shard && { target }) };
     });
-  return systems.map((name, index) => ({
+  return options.systems.map((name, index) => ({
     name,
     requests: routed[index]!,
     keys: keys.filter(({ shard }) => shard === index),

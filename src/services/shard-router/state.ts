@@ -103,15 +103,13 @@ export function createRouter(options: RouterOptions, ctx: Context): RouterState 
 }
 
 /** Returns the shard that has a key now, or undefined while the key is frozen. */
-export function locate(
-  { options: { by, bug }, layout, migration }: RouterState,
-  key: string,
-): number | undefined {
-  const from = shardOf(by, layout, key);
+export function locate({ options, layout, migration }: RouterState, key: string): number | undefined {
+  const from = shardOf(options, layout, key);
   if (migration === undefined || from > migration.source) return from;
-  const to = shardOf(by, migration.layout, key);
+  const to = shardOf(options, migration.layout, key);
   if (from === to || from < migration.source) return to;
   if (migration.step === "save") return from;
-  if (migration.step === "list" || (migration.batch.has(key) && bug !== "skip-freeze")) return undefined;
+  if (migration.step === "list" || (migration.batch.has(key) && options.bug !== "skip-freeze"))
+    return undefined;
   return migration.remaining.has(key) ? from : to;
 }

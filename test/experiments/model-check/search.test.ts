@@ -44,3 +44,18 @@ modelCheck: { operations: [{ write: [x, 1] }, { write: [y, 2] }, { write: [z, 3]
   // The ordered subsets of three writes: 1 + 3 + 6 + 6.
   expect(exploration.finish("complete").states).toBe(16);
 });
+
+it.each(["raft", "multi-paxos", "primary-backup", "chain", "abd"])(
+  "explores as many states of %s if its node IDs do not start at 0",
+  (program) => {
+    const systems = [`db: { program: ${program}, nodes: 2 }`, "proxy: { program: load-balancer, calls: db }"];
+    const [first, last] = [systems, systems.toReversed()].map((services) => {
+      const text = `services: { ${services.join(", ")} }\nmodelCheck: { maxTimeouts: 2, maxCrashes: 1 }`;
+      const exploration = new ModelChecker(openText(text));
+      exploration.advance(Infinity);
+      return exploration.finish("complete").states;
+    });
+    expect(first).toBeGreaterThan(1);
+    expect(last).toBe(first);
+  },
+);
