@@ -43,6 +43,8 @@ steps:
     because: Even an autoscaler that sees the load correctly needs time to add capacity.
   - lesson: services/dns-failover
     because: A controller can replace a server in seconds. Its callers learn of the change only when their cached answers expire.
+  - lesson: services/staged-configuration
+    because: Caches slow down a good change. Nothing slows down a bad setting, unless it is pushed in stages.
   - lesson: services/hot-shard
     because: Any replica can serve any request. A shard serves only its own keys, so its load depends on them.
   - lesson: services/resharding

@@ -88,9 +88,17 @@ describe("a rule", () => {
   it("learns nothing from nodes that it cannot reach, and takes them for down", () => {
     const faults = `{ at: 15s, isolate: guard }, ${BREAK}`;
     expect(run(`when: metric(server-error-rate) > 10%, do: ${REPAIR}`, { faults }).triggers).toEqual([]);
-    expect(run(`when: up(shop) == 0, do: ${REPAIR}`, { faults }).decisions.map(({ text }) => text)).toEqual([
-      "triggers: up(shop) is 0",
-      'skips "reconfigure shop: errorRate 0": it cannot reach those nodes',
+    const text = textOf(setupOf(`when: up(shop) == 0, do: ${REPAIR}`, { faults }));
+    const one = createRun(open(text));
+    one.advance();
+    expect(one.result().skippedFaults).toEqual([
+      {
+        line: text.split("\n").findIndex((line) => line.includes("when:")) + 1,
+        timeUs: 20_000_000,
+        text: "reconfigure shop: errorRate 0",
+        why: "guard1 cannot reach those nodes",
+        count: 1,
+      },
     ]);
   });
 

@@ -3,13 +3,7 @@
  * Prometheus alerting rules and Alertmanager.
  */
 import { formatDuration } from "../../base/index.ts";
-import {
-  createProgramEntry,
-  describeFault,
-  type Context,
-  type Message,
-  type Program,
-} from "../../runtime/index.ts";
+import { createProgramEntry, type Context, type Message, type Program } from "../../runtime/index.ts";
 import { createObserver, OBSERVABLE_METRICS, observeCondition, type Observer } from "../observer.ts";
 import { intervalOf, ruleProblems, ruleSchema, type RuleOptions } from "./options.ts";
 
@@ -188,8 +182,7 @@ function act(state: RuleState, ctx: Context): void {
     if (state.mutedUntilUs > 0) state.mutedUntilUs = ctx.monotonicTime() + repeatInterval;
     return;
   }
-  if (typeof step !== "number" && !ctx.control.inject(step))
-    ctx.annotate("decision", `skips "${describeFault(step)}": it cannot reach those nodes`);
+  if (typeof step !== "number") ctx.control.inject(step);
   ctx.setTimer("act", typeof step === "number" ? step : 0);
 }
 

@@ -37,7 +37,9 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   const id = ++cluster.conditionCount;
   const reason = UNUSED_REASONS[fault.do];
   if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
-  const { undoEffects = [], affectedLabel, ...details } = startFault(cluster, fault, id);
+  const { missed } = payload;
+  const impact: Impact = missed === undefined ? startFault(cluster, fault, id) : { nodes: [], missed };
+  const { undoEffects = [], affectedLabel, ...details } = impact;
   const found = details.missed ?? affectedLabel;
   const text = found === undefined ? payload.text : `${payload.text} [${found}]`;
   const { issuer } = payload;

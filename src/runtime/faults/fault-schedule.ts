@@ -13,6 +13,8 @@ export interface FaultPayload {
   readonly id: number;
   /** See `FaultNote.issuer`. */
   readonly issuer?: number;
+  /** The reason why the fault is skipped, if that is known before it starts. */
+  readonly missed?: string;
 }
 
 /**

@@ -184,10 +184,10 @@ export class Control {
   }
 
   /**
-   * Applies a fault after the current event, to those of its nodes that are reachable. Returns false if none is. A
+   * Applies a fault after the current event, to those of its nodes that are reachable. It is skipped if none is. A
    * fault of the network always applies.
    */
-  inject(fault: Fault): boolean {
+  inject(fault: Fault): void {
     const cluster = this.#cluster;
     const selector = "nodes" in fault ? fault.nodes : [];
     // A random term stands for its whole system, so that this check draws no number.
@@ -196,12 +196,17 @@ export class Control {
       selector.map((term) => (isRandom(term) ? term.slice(0, -".random".length) || "all" : term)),
     );
     const reachable = all.filter(({ id }) => this.canReach(id));
-    if (all.length > 0 && reachable.length === 0) return false;
-    const isWhole = reachable.length === all.length || selector.some(isRandom);
+    const isSkipped = all.length > 0 && reachable.length === 0;
+    const isWhole = isSkipped || reachable.length === all.length || selector.some(isRandom);
     const own = isWhole ? fault : { ...fault, nodes: reachable.map(({ name }) => name) };
     const planned = { atUs: cluster.nowUs, fault: own };
-    scheduleCausedFault(cluster, 0, { text: describeFault(own), planned, id: -1, issuer: this.#self });
-    return true;
+    scheduleCausedFault(cluster, 0, {
+      text: describeFault(own),
+      planned,
+      id: -1,
+      issuer: this.#self,
+      ...(isSkipped && { missed: `${cluster.nodes[this.#self]!.name} cannot reach those nodes` }),
+    });
   }
 
   /** Returns a node that is about to change outside of its own events. */

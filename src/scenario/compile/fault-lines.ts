@@ -1,5 +1,5 @@
-/** Maps the entries of `faults` to their lines in the scenario. */
-import { locatePath } from "../parse/source-location.ts";
+/** Maps the entries of `faults`, followed by those of `controllers`, to their lines in the scenario. */
+import { locatePath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
@@ -10,7 +10,7 @@ const lines = new WeakMap<Scenario["document"], readonly number[]>();
 export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
   lines.set(
     document,
-    document.faults.map((_, index) => locatePath(yaml, ["faults", index])?.line ?? 0),
+    pathsOf(document).map((path) => locatePath(yaml, path)?.line ?? 0),
   );
 }
 
@@ -21,16 +21,23 @@ export function recordFaultLines({ document }: Scenario, yaml: YamlText): void {
 export function copyFaultLines(from: Scenario | undefined, { document }: Scenario): void {
   lines.set(
     document,
-    document.faults.map((_, entry) => (from === undefined ? 0 : lineOf(from, entry))),
+    pathsOf(document).map((_, entry) => (from === undefined ? 0 : lineOf(from, entry))),
   );
 }
 
-/** Returns the line of an entry of `faults`, or 0 if it is unknown. */
+/** Returns the line of an entry, or 0 if it is unknown. */
 export function lineOf(scenario: Scenario, entry: number): number {
   if (!lines.has(scenario.document)) {
     const yaml = readYaml(scenario.text, scenario.file);
     if (!yaml.ok) return 0;
     recordFaultLines(scenario, yaml.value);
   }
-  return lines.get(scenario.document)![entry]!;
+  return lines.get(scenario.document)![entry] ?? 0;
+}
+
+function pathsOf({ faults, controllers = {} }: Scenario["document"]): Path[] {
+  return [
+    ...faults.map((_, index) => ["faults", index]),
+    ...Object.keys(controllers).map((name) => ["controllers", name]),
+  ];
 }

@@ -40,12 +40,12 @@ export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
 
 /**
  * Returns the entries of the scenario's `faults` list that had no effect when they were injected. They are ordered by
- * the time of each entry's first ineffective injection. Excludes nemesis faults, which are generated without knowing
- * the cluster's state.
+ * the time of each entry's first ineffective injection, and followed by the ineffective actions of rules. Excludes
+ * nemesis faults, which are generated without knowing the cluster's state.
  */
 export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Cluster): SkippedFault[] {
-  const { faults } = scenario.document;
-  if (faults.length === 0) return [];
+  const { faults, controllers } = scenario.document;
+  if (faults.length === 0 && controllers === undefined) return [];
   const reasons = skippedFaultReasons(cluster);
   if (reasons.size === 0 && cluster.spec.lateFaults === 0) return [];
   const { initial, entries } = planOf(scenario, seed);
@@ -62,7 +62,7 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
   };
   // A run with spare nodes starts with an implicit crash fault that keeps the spares down. Skip that fault.
   for (const note of valuesOf(cluster.notes)
-    .filter(({ fault }) => fault !== undefined)
+    .filter(({ fault }) => fault !== undefined && fault.issuer === undefined)
     .slice(initial.length)) {
     const text = describeFault(note.fault!.fault);
     const entry = pending.get(`${note.timeUs} ${text}`)?.pop()?.entry;
@@ -88,9 +88,36 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
         "the sampled time is not before `until`",
       );
   });
-  return Array.from(skipped, ([entry, fault]) =>
+  const scheduled = Array.from(skipped, ([entry, fault]): SkippedFault =>
     fault.count < (planned.get(entry) ?? 0) ? { ...fault, isPartial: true } : fault,
   );
+  return [...scheduled, ...findSkippedActions(scenario, cluster, reasons)];
+}
+
+function findSkippedActions(
+  scenario: Scenario,
+  cluster: Cluster,
+  reasons: ReadonlyMap<number, string>,
+): SkippedFault[] {
+  const { faults, controllers = {} } = scenario.document;
+  const actions = groupBy(
+    valuesOf(cluster.notes).filter(({ fault }) => fault?.issuer !== undefined),
+    ({ fault }) => `${fault!.issuer!} ${describeFault(fault!.fault)}`,
+  );
+  return Array.from(actions.values()).flatMap((notes) => {
+    const missed = notes.filter(({ value }) => reasons.has(value));
+    if (missed.length === 0) return [];
+    const { fault, timeUs, value } = missed[0]!;
+    const rule = Object.keys(controllers).indexOf(cluster.nodes[fault!.issuer!]!.spec.group!);
+    return {
+      line: rule < 0 ? 0 : lineOf(scenario, faults.length + rule),
+      timeUs,
+      text: describeFault(fault!.fault),
+      why: reasons.get(value)!,
+      count: missed.length,
+      ...(missed.length < notes.length && { isPartial: true as const }),
+    };
+  });
 }
 
 /**
