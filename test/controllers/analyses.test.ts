@@ -152,6 +152,17 @@ describe("the diagnosis of a replica set", () => {
     const { diagnosis } = analyze(`${probe}: { timeout: 100ms, interval: 2s }`, { until: "100s" });
     expect(diagnosis).toMatchObject({ headline, loop: "probes", path: ["shop"] });
   });
+
+  it("does not blame a probe that restarts a hung replica", () => {
+    const { diagnosis } = analyze("startupTime: 5s, livenessProbe: { interval: 5s }", {
+      faults: "{ at: 20s, pause: shop1 }",
+      until: "120s",
+    });
+    expect(diagnosis!.headline).toBe(
+      "Replicas of shop failed their probes, but the probes are not the main cause of the failed requests",
+    );
+    expect(diagnosis!.detail).toContain("Faults in effect: pause shop1");
+  });
 });
 
 describe("the static analyses of a replica set", () => {

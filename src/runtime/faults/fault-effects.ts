@@ -435,7 +435,10 @@ function affectNodes(
     return result === false ? `${node.name} is ${node.status}` : typeof result === "string" ? result : [];
   });
   const nodes = idsOf(found);
-  if (reasons.length === found.length) return { nodes, missed: [...new Set(reasons)].join(", ") };
+  if (reasons.length === found.length) {
+    const ofReplicas = reasons.filter((_, index) => found[index]!.phase !== "gone");
+    return { nodes, missed: [...new Set(ofReplicas.length > 0 ? ofReplicas : reasons)].join(", ") };
+  }
   const names = found.map(({ name }) => name).join(" ");
   return { nodes, affectedLabel: names === selector.join(" ") ? undefined : names };
 }

@@ -94,6 +94,9 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
   return [...scheduled, ...findSkippedActions(scenario, cluster, reasons)];
 }
 
+const RESTART_HINT =
+  "; `restart` only ends a crash, and `crash` with `for` restarts a node that is running or paused";
+
 function findSkippedActions(
   scenario: Scenario,
   cluster: Cluster,
@@ -113,7 +116,7 @@ function findSkippedActions(
       line: rule < 0 ? 0 : lineOf(scenario, faults.length + rule),
       timeUs,
       text: describeFault(fault!.fault),
-      why: reasons.get(value)!,
+      why: reasons.get(value)! + (fault!.fault.do === "restart" ? RESTART_HINT : ""),
       count: missed.length,
       ...(missed.length < notes.length && { isPartial: true as const }),
     };

@@ -1,7 +1,6 @@
 /** Explains an overload: where requests queue, which resource is the bottleneck, and what keeps it saturated. */
 import {
   capitalize,
-  formatFaultLabel,
   formatInstant,
   formatList,
   formatNumber,
@@ -14,7 +13,7 @@ import {
   sum,
 } from "../../../../base/index.ts";
 import { sumBins, type Recovery, type RequestSeries } from "../../../../metrics/index.ts";
-import { describeFault, hasServices, UNNAMED, type Cluster, type NodeId } from "../../../../runtime/index.ts";
+import { hasServices, UNNAMED, type Cluster, type NodeId } from "../../../../runtime/index.ts";
 import { MAX_SAMPLED_REPLICAS } from "../../../compile/recording.ts";
 import { requestLog } from "../../request-log.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
@@ -71,6 +70,7 @@ import {
   type Component,
   type LoadWindow,
 } from "./load-window.ts";
+import { describeFaults, labelsOf } from "./fault-labels.ts";
 import type { Resource } from "./relief.ts";
 import { phaseSpansOf, startedIn } from "./replica-history.ts";
 import { withRestarts } from "./restarts.ts";
@@ -1437,18 +1437,6 @@ function explainQueue(
     detail: `${backlog} The measurements do not show which resource is responsible.${faults}`,
     loop: "unknown",
   };
-}
-
-/** Returns a sentence with a leading space, or nothing if there are no faults. */
-function describeFaults(faults: readonly Disturbance[]): string {
-  const labels = labelsOf(faults);
-  return labels.length === 0 ? "" : ` Faults in effect: ${formatList(labels, "; ")}.`;
-}
-
-function labelsOf(faults: readonly Disturbance[]): string[] {
-  return Array.from(
-    new Set(faults.flatMap(({ fault }) => (fault ? formatFaultLabel(describeFault(fault)) : []))),
-  );
 }
 
 function describeBacklog(queue: Component, window: LoadWindow, tense: Tense): string {

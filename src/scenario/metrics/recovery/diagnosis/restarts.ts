@@ -4,6 +4,7 @@ import { admittedWhenBusy, requiredByFailingClients, type Evidence } from "./bot
 import { idsOf, successRatio, weightedSuccessRatio, type ControlRuns } from "./counterfactual.ts";
 import { MARGIN } from "./demand.ts";
 import type { Diagnosis } from "./diagnosis.ts";
+import { describeFaults } from "./fault-labels.ts";
 import type { MeasuredSystem } from "./load-window.ts";
 import { shareOf, type PhaseSpan } from "./replica-history.ts";
 
@@ -16,7 +17,7 @@ import { shareOf, type PhaseSpan } from "./replica-history.ts";
 export function withRestarts(
   found: Diagnosis | undefined,
   { components, phases }: MeasuredSystem,
-  { window, isFinal }: Evidence,
+  { window, isFinal, active }: Evidence,
   controls: ControlRuns,
 ): Diagnosis | undefined {
   if (phases.length === 0) return found;
@@ -65,9 +66,13 @@ export function withRestarts(
       headline: `${found.headline}; in addition, ${clause}`,
       detail: `${found.detail} ${detail}`,
     };
+  // Probes that remove a broken replica respond to a failure, and do not cause it.
+  const isResponse = relieved !== undefined && !isCause;
   return {
-    headline: capitalize(clause),
-    detail,
+    headline: isResponse
+      ? `Replicas of ${service.name} ${isFinal ? "fail" : "failed"} their probes, but the probes are not the main cause of the failed requests`
+      : capitalize(clause),
+    detail: isCause ? detail : detail + describeFaults(active),
     fromUs: window.fromUs,
     toUs: window.toUs,
     isOngoing: isFinal,
