@@ -158,6 +158,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       },
       unrouted: counter("requests that matched no route"),
       mirrored: counter("copies of requests whose responses are discarded"),
+      ejected: { kind: "gauge", description: "unhealthy backends that are out of rotation" },
     },
     measure: (state, nowUs) => [
       state.arrived,
@@ -176,6 +177,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       burstInUse(state.limiter, state.options.rateLimit, nowUs),
       state.unrouted,
       state.mirrored,
+      totalOf(state, ({ servers }) => (servers.isPanicking ? 0 : servers.counts.unhealthy)),
     ],
     isSteady: ({ limiter, options }, nowUs) => burstInUse(limiter, options.rateLimit, nowUs) === 0,
   },

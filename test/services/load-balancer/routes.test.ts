@@ -381,3 +381,29 @@ describe("invalid routes", () => {
     expect(text).toMatch(/test\.yaml:\d+:\d+/);
   });
 });
+
+describe("the diagnosis", () => {
+  const diagnose = (balancer: string, services: string, clients = group("p")) => {
+    const run = createRun(
+      open(scenario(balancer, { services, clients, metrics: "" }).replace("until: 12s", "until: 10s")),
+    );
+    run.advance();
+    return run.result().diagnosis!;
+  };
+  const FAILING = "a: { replicas: 6, zones: [x, y, z], concurrency: 9, serviceTime: 1ms, errorRate: 100% }";
+
+  it.each(["routes: [{ to: a.zone.x }]", "calls: a, passiveHealthCheck: {}, panicThreshold: 100%"])(
+    "does not blame ejections with %s",
+    (balancer) => {
+      expect(diagnose(balancer, FAILING).headline).toBe("No bottleneck, but the error rate of a is 100%");
+    },
+  );
+
+  it("names the requests that match no route", () => {
+    const clients = `${group("p")}, ${group("q", "mix: { write: 1 }")}`;
+    expect(
+      diagnose("routes: [{ match: { endpoint: write }, to: a }]", "a: { serviceTime: 1ms }", clients)
+        .headline,
+    ).toBe("No bottleneck, but 50% of the requests to lb match no route");
+  });
+});

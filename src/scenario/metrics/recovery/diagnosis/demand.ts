@@ -371,9 +371,11 @@ class Routes {
     const { offered, admitted } = flowThrough(system, window);
     // A load balancer fails requests while it has ejected every backend. Only the backends count the others.
     if (system.kind === "load-balancer" && window.levels(nodes, ["healthy"]).includes(0)) {
-      const backend = system.callees[0]!;
-      const forwarded = window.rate(backend.nodes, "offered") - window.rate(nodes, "retried");
-      return backend.callers.length === 1 && forwarded > 0 ? offered / forwarded : undefined;
+      const backends = system.callees.flatMap((callee) => callee.nodes);
+      const forwarded = window.rate(backends, "offered") - window.rate(nodes, "retried", "mirrored");
+      return system.callees.every(({ callers }) => callers.length === 1) && forwarded > 0
+        ? offered / forwarded
+        : undefined;
     }
     // Messages that wait for a redelivery return to the backlog, so its growth does not show what was let through.
     if (redelivers(system, window) && Math.abs(offered - admitted) > 2 * MARGIN * offered) return undefined;

@@ -413,7 +413,8 @@ function diagnosePart(
     describeLocalRejections(system.components, final) ??
     (failed < MARGIN
       ? undefined
-      : (ejected ??
+      : (describeUnrouted(system.components, final) ??
+        ejected ??
         describeLateResponses(system.components, final) ??
         describeInjected(system.components, final) ??
         describeBlocking(groups, lasting) ??
@@ -593,12 +594,20 @@ function describeLocalRejections(components: readonly Component[], window: LoadW
   return group && `the policy of ${group.name} rejects requests`;
 }
 
+function describeUnrouted(components: readonly Component[], window: LoadWindow): string | undefined {
+  const shareAt = ({ nodes }: Component): number =>
+    ratio(window.rate(nodes, "unrouted"), window.rate(nodes, "arrived"));
+  const balancer = components.find((one) => shareAt(one) >= MARGIN);
+  return (
+    balancer && `${formatPercent(shareAt(balancer), 0)} of the requests to ${balancer.name} match no route`
+  );
+}
+
 /** Names a load balancer that keeps most of its running backends out of rotation. */
 function describeEjected(components: readonly Component[], evidence: Evidence): string | undefined {
   const balancer = components.find((one) => keepsEjected(one, evidence));
   return (
-    balancer &&
-    `the health checks of ${balancer.name} eject the running replicas of ${balancer.callees[0]!.name}`
+    balancer && `the health checks of ${balancer.name} eject the running replicas of ${backendsOf(balancer)}`
   );
 }
 
@@ -731,9 +740,11 @@ function explainFlapping(
   { window, active, isFinal }: Evidence,
 ): Diagnosis | undefined {
   const tense = tenseOf(true);
-  for (const { name, nodes: own, callees } of components) {
-    const service = callees[0];
-    if (!isFinal || window.rate(own, "ejections") === 0 || service?.kind !== "service") continue;
+  const edges = components
+    .filter(({ nodes }) => isFinal && window.rate(nodes, "ejections") > 0)
+    .flatMap(({ name, callees }) => callees.map((service) => ({ name, service })));
+  for (const { name, service } of edges) {
+    if (service.kind !== "service") continue;
     const nodes = service.nodes.filter(({ status }) => status === "up");
     // If the slots mostly wait for calls, the limit can be a dependency.
     const utilization = ownUtilization(nodes, window);
@@ -770,22 +781,24 @@ function explainRecurringEjections(
 ): Diagnosis | undefined {
   const succeeded = successRatio(components, window) ?? 1;
   const balancer = components.find(({ nodes }) => window.rate(nodes, "ejections") > 0);
-  const service = balancer?.callees[0];
-  if (service === undefined || succeeded > 1 - MARGIN || blockingFaults(service, active).length > 0)
+  const { callees = [] } = balancer ?? {};
+  const service = highest(callees, ({ nodes }) => utilizationOf(nodes, window));
+  if (
+    service === undefined ||
+    succeeded > 1 - MARGIN ||
+    callees.some((one) => blockingFaults(one, active).length > 0)
+  )
     return undefined;
   // A balancer that ejects its backends permanently is described as such.
   if (keepsEjected(balancer!, { window, active })) return undefined;
-  const control = controls.measure(
-    { mechanisms: ["ejections"], callees: idsOf([service]), fromUs: 0 },
-    window,
-  );
+  const control = controls.measure({ mechanisms: ["ejections"], callees: idsOf(callees), fromUs: 0 }, window);
   if ("reason" in control) return undefined;
   const relieved = weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
   if (1 - relieved > (1 - succeeded) / 2) return undefined;
   const tense = tenseOf(isFinal);
   const ejections = Math.round(window.rate(balancer!.nodes, "ejections") / window.perSecond(1));
   return {
-    headline: `Health check ejections intermittently ${tense("overload", "overloaded")} ${service.name}`,
+    headline: `Health check ejections intermittently ${tense("overload", "overloaded")} ${backendsOf(balancer!)}`,
     detail: `${balancer!.name} ejected a running replica ${pluralize(ejections, "time")}. In a control run without ejections, ${formatPercent(relieved, 0)} of the requests succeed instead of ${formatPercent(succeeded, 0)}.${describeFaults(active)}`,
     fromUs: window.fromUs,
     toUs: window.toUs,
@@ -800,7 +813,7 @@ function explainRecurringEjections(
 /** Describes the backends of a load balancer if most of their slots are busy with health checks. */
 function explainHealthCheckLoad(balancer: Component, evidence: Evidence): Diagnosis | undefined {
   const { window, isFinal } = evidence;
-  const { name, nodes } = balancer.callees[0]!;
+  const { name, nodes } = highest(balancer.callees, (one) => healthCheckShare(one.nodes, window))!;
   const share = healthCheckShare(nodes, window);
   if (share < 0.5) return undefined;
   const ejects = keepsEjected(balancer, evidence) || window.rate(balancer.nodes, "ejections") > 0;
@@ -1110,9 +1123,10 @@ function explain(
   const withoutEjections = balancer && controls.without("ejections", pool, evidence);
   if (balancer !== undefined && "outcome" in withoutEjections! && withoutEjections.outcome === "fits") {
     const healthy = window.mean(balancer.nodes, "healthy") / balancer.nodes.length;
+    const all = Math.round(healthy + window.mean(balancer.nodes, "ejected") / balancer.nodes.length);
     return {
       headline: `Health check ejections ${tense("keep", "kept")} ${target.name} overloaded`,
-      detail: `${balancer.name} ${tense("uses", "used")} ${healthy.toFixed(1)} of ${target.nodes.length} replicas on average, although none ${tense("has", "had")} a fault. ${describeControl("ejections", pool, withoutEjections)}`,
+      detail: `${balancer.name} ${tense("uses", "used")} ${healthy.toFixed(1)} of ${all} replicas on average, although none ${tense("has", "had")} a fault. ${describeControl("ejections", pool, withoutEjections)}`,
       ...common,
       loop: "ejections",
     };
@@ -1171,11 +1185,24 @@ function keepsEjected(
   { window, active }: Pick<Evidence, "window" | "active">,
 ): boolean {
   if (kind !== "load-balancer" || nodes.some(({ status }) => status !== "up")) return false;
-  const running = callees[0]!.nodes.filter(
-    ({ id, status, phase = "ready" }) =>
-      status === "up" && phase === "ready" && !active.some((one) => one.nodes.includes(id)),
-  );
-  return window.mean(nodes, "healthy") < 0.5 * running.length * nodes.length;
+  const faulty = callees
+    .flatMap((callee) => callee.nodes)
+    .filter(
+      ({ id, status, phase = "ready" }) =>
+        phase === "ready" && (status !== "up" || active.some((one) => one.nodes.includes(id))),
+    );
+  return window.mean(nodes, "ejected") - faulty.length * nodes.length > window.mean(nodes, "healthy");
+}
+
+function highest(
+  components: readonly Component[],
+  valueOf: (one: Component) => number,
+): Component | undefined {
+  return components.toSorted((a, b) => valueOf(b) - valueOf(a))[0];
+}
+
+function backendsOf({ name, callees }: Component): string {
+  return callees.length === 1 ? callees[0]!.name : `the destinations of ${name}`;
 }
 
 /** The bottlenecks that complete nothing, however low their load is. */

@@ -241,6 +241,6 @@ export function findEjections(service: Component, { window, active }: Evidence):
   return service.callers.find(
     (caller) =>
       window.rate(caller.nodes, "ejections") > 0 &&
-      window.mean(caller.nodes, "healthy") / caller.nodes.length < (1 - 2 * MARGIN) * nodes.length,
+      window.mean(caller.nodes, "ejected") / caller.nodes.length > 2 * MARGIN * nodes.length,
   );
 }
