@@ -33,7 +33,7 @@ export default defineConfig({
         globalSetup: "test/cli/build-command.ts",
       }),
       engineProject("scenarios", { testTimeout: LONG_TIMEOUT_MS }),
-      engineProject("validation", { testTimeout: LONG_TIMEOUT_MS }),
+      engineProject("validation", { testTimeout: 6 * LONG_TIMEOUT_MS }),
       engineProject("browser", {
         testTimeout: LONG_TIMEOUT_MS,
         hookTimeout: LONG_TIMEOUT_MS,

@@ -4,7 +4,8 @@ import { openLoopClients, toPublished, type ExactFigure, type Row } from "./queu
 
 const NO_LOAD = openLoopClients("0.0001/s");
 const BAD_BUILD = "replicas: 10, concurrency: 100, serviceTime: 0, versions: { v2: { errorRate: 20% } }";
-const FAILOVER = "policy: { preset: failover }";
+// The deadline is short, so that no request outlasts an outage.
+const FAILOVER = "policy: { preset: failover, timeout: 1ms, deadline: 5ms, retry: { initialBackoff: 0 } }";
 const FAILURES = "failures: { mtbf: 99min, mttr: 1min }";
 
 /** An autoscaled service that rejects the excess load. */

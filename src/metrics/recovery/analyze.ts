@@ -566,7 +566,9 @@ function lastSymptom(findings: readonly Finding[], { systems }: RecoveryEvidence
 
 function describeOutage(outage: Outage | undefined): string[] {
   if (outage === undefined) return [];
-  return [`${outage.system === "" ? "every node" : `"${outage.system}"`} is down or paused`];
+  return [
+    `${outage.system === "" ? "every node" : `"${outage.system}"`} ${outage.isEmpty ? "has no replicas" : "is down or paused"}`,
+  ];
 }
 
 /**

@@ -211,6 +211,8 @@ export interface LastingEffects {
 /** A system whose replicas are all down or paused at the end, with no fault scheduled to change that. */
 export interface Outage {
   readonly system: string;
+  /** Set if the system is a replica set without any replica. */
+  readonly isEmpty?: true;
   /**
    * Whether every call path to `system`, the system that is down, leads through a cache, so that requests may succeed
    * without it.

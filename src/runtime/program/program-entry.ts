@@ -187,6 +187,8 @@ export interface SystemCall {
    * for an endpoint, `read` or `write` to the callee. The table can change during a run.
    */
   readonly routesEndpoint?: (endpoint: string) => boolean;
+  /** Set if no response depends on the callee under this route table: it has a share of 0, or is only a mirror. */
+  readonly isIdle?: boolean;
   /** The lease that the call maintains, if its `use` is `lease`. Its settings are next to the option at `at`. */
   readonly lease?: { readonly name: string; readonly perKey: boolean };
   /**

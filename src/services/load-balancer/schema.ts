@@ -232,6 +232,7 @@ function listCalls(config: BalancerConfig): readonly SystemCall[] {
   return Array.from(bySystem, ([system, uses]) => ({
     ...callTo(system, ["routes", ...uses[0]!.at]),
     isConditional: bySystem.size > 1,
+    isIdle: !uses.some(({ name, at: [index, key] }) => key === "to" && routes[index]!.to[name]! > 0),
     routesEndpoint: (endpoint) => {
       const last = routes.findIndex(({ match }) => hasEndpoint(match, endpoint) && !needsSender(match));
       return uses.some(

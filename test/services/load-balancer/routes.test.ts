@@ -388,7 +388,7 @@ describe("the diagnosis", () => {
       open(scenario(balancer, { services, clients, metrics: "" }).replace("until: 12s", "until: 10s")),
     );
     run.advance();
-    return run.result().diagnosis!;
+    return run.result({ diagnoses: true }).diagnosis!;
   };
   const FAILING = "a: { replicas: 6, zones: [x, y, z], concurrency: 9, serviceTime: 1ms, errorRate: 100% }";
 
@@ -405,5 +405,20 @@ describe("the diagnosis", () => {
       diagnose("routes: [{ match: { endpoint: write }, to: a }]", "a: { serviceTime: 1ms }", clients)
         .headline,
     ).toBe("No bottleneck, but 50% of the requests to lb match no route");
+  });
+});
+
+describe("the recovery verdict while a destination is down", () => {
+  it.each([
+    ["b", "recovered"],
+    ["{ a: 0%, b: 100% }", "recovered"],
+    ["{ a: 50%, b: 50% }", "not-recovered"],
+  ])("after a reroute to %s is %s", (to, kind) => {
+    const text = scenario("routes: [{ to: { a: 100%, b: 0% } }]", {
+      clients: "p: { calls: lb, rate: 20/s, arrivals: constant, policy: { timeout: 200ms } }",
+      faults: `{ at: 4s, crash: a }, ${reroute("5s", `[{ to: ${to} }]`)}`,
+      metrics: "recovered",
+    });
+    expect(resultOf(open(text.replace("until: 12s", "until: 20s"))).recovery?.kind).toBe(kind);
   });
 });

@@ -2,6 +2,7 @@
 import { isAlwaysCalled, type Node, type SystemCall } from "../../../runtime/index.ts";
 import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
+import { programs } from "../../programs.ts";
 import { callsOf } from "../../topology/stores.ts";
 
 /**
@@ -29,6 +30,7 @@ export function findOutages(
   const down = replicas.map(nameOf).filter((system) => !running.has(system));
   if (down.length === 0) return new Map();
 
+  const populated = new Set(replicas.filter(({ phase }) => phase !== "gone").map(nameOf));
   const caches = new Set(
     replicas.filter(({ program }) => program.recovery?.storedData !== undefined).map(nameOf),
   );
@@ -84,6 +86,7 @@ export function findOutages(
     if (system !== undefined)
       outages.set(name, {
         system,
+        ...(!populated.has(system) && { isEmpty: true }),
         isBehindCache: uncached === undefined,
         isRequired: required !== undefined,
         isOptional: nearest("requiredOnMiss", possible) === undefined,
@@ -156,15 +159,36 @@ function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
   const { registry, standbys } = node.spec.discovery;
   const targets = calls.flatMap((call) => {
     const others = standbys.filter(({ name }) => name === call.system);
-    return others.length === 0
-      ? call
-      : [call, ...others].map(({ system }) => ({ ...call, system, isConditional: true }));
+    if (others.length === 0) return call;
+    const current = currentTargets(call.system, registry, nodes);
+    return [call, ...others].flatMap(({ system }) =>
+      current.includes(system) ? { ...call, system, isConditional: true } : [],
+    );
   });
   return [...targets, { system: registry, isConditional: true }];
 }
 
+/** Returns the systems that the current records of a registry, or of the registry that it caches, give for a name. */
+function currentTargets(name: string, registry: string, nodes: readonly Node[]): string[] {
+  const replicas = nodes.filter((node) => nameOf(node) === registry);
+  const upstream = replicas[0]!.spec.discovery?.registry;
+  if (upstream !== undefined) return currentTargets(name, upstream, nodes);
+  return replicas.map((node) => {
+    const record = programs[node.program.name]!.records!(currentOptions(node))?.[name];
+    return typeof record === "string" ? record : name;
+  });
+}
+
+function currentOptions({ spec, changed }: Node): object {
+  return { ...(spec.options as object), ...changed };
+}
+
 function configuredCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
-  if (node.isReplica) return callsOf(node).filter(({ probability }) => probability !== 0);
+  if (node.isReplica) {
+    const isRerouted = node.changed?.["routes"] !== undefined;
+    const calls = isRerouted ? programs[node.program.name]!.calls(currentOptions(node)) : callsOf(node);
+    return calls.filter(({ probability, isIdle }) => probability !== 0 && isIdle !== true);
+  }
   const directory = (node.spec.options as ClientOptions | undefined)?.directory?.[0];
   const call = { system: node.spec.calls ?? "" };
   return directory === undefined ? [call] : [call, { system: nameOf(nodes[directory]!) }];

@@ -1546,7 +1546,7 @@ function maskOf(
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));
   const outage = reached.find(({ isBehindCache }) => !isBehindCache) ?? reached[0];
   if (outage === undefined) return undefined;
-  const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} is still down or paused`;
+  const down = `${outage.system === "" ? "every node" : `"${outage.system}"`} ${outage.isEmpty ? "still has no replicas" : "is still down or paused"}`;
   if (reached.every(({ isOptional }) => isOptional)) {
     const group = groups.find(({ name }) => outages.get(name) === outage);
     const totals = Array.from(group?.operations.values() ?? [], ({ byStart }) =>
