@@ -100,3 +100,42 @@ browserTest("offers the keys of a replica set in the editor, but not its control
   await screenshot(page, "replica-sets-editor");
   expect(problems).toEqual([]);
 });
+
+browserTest("sets up a rule, routes and a deployment in the editor", async ({ visit }) => {
+  const { page, problems } = await openAt(visit, 0);
+  const applied = (part: string): Promise<void> =>
+    waitForUrlState(page, part, (packed) => shownBranchIncludes(packed, part));
+  const enter = async (label: string, value: string): Promise<void> => {
+    await page.getByLabel(label, { exact: true }).last().fill(value);
+    await page.keyboard.press("Enter");
+  };
+  await openTab(page, "Edit");
+  await page.getByText("Nested settings").click();
+  await page.getByLabel("Add a setting to v2").selectOption("errorRate");
+  await enter("errorRate", "20%");
+  await applied("errorRate: 20%");
+
+  await page.getByText("Rules", { exact: true }).click();
+  await page.getByRole("button", { name: "Add a rule" }).click();
+  await applied("restart: shop");
+  await enter("when", "metric(server-error-rate of shop.v2) > 5% and metric(availability) < 100%");
+  await page.getByLabel("Add an action to do").selectOption("deploy");
+  await enter("deploy", "shop");
+  await enter("version", "v1");
+  await applied("deploy: shop, version: v1");
+  const condition = page.getByLabel("when", { exact: true });
+  expect(await condition.evaluate((one) => one.scrollHeight - one.clientHeight)).toBe(0);
+  expect(await axeFindings(page.getByRole("complementary", { name: "Settings" }))).toEqual([]);
+
+  await page.getByRole("button", { name: "Schedule an action or fault" }).click();
+  await page.getByRole("menuitem", { name: "Deploy…" }).click();
+  await page.getByRole("combobox", { name: "strategy" }).selectOption("shadow");
+  await page.getByRole("button", { name: "Inject", exact: true }).click();
+  await applied("shadow: {");
+
+  await page.getByRole("combobox", { name: "Component" }).selectOption("lb");
+  await page.getByText("Nested settings").click();
+  await page.getByLabel("Add a setting to lb").selectOption("routes");
+  await applied("routes: [{ to: shop }]");
+  expect(problems).toEqual([]);
+});

@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { inspector, openInspector, waitForFingerprint } from "./run-page-steps.ts";
+import {
+  inspector,
+  openFaults,
+  openInspector,
+  openTab,
+  scrubTo,
+  waitForFingerprint,
+} from "./run-page-steps.ts";
 import { scenarioUrl } from "./scenario-url.ts";
 
 const text = readFileSync("scenarios/services/resharding.yaml", "utf8").replace(
@@ -20,3 +27,25 @@ browserTest("shows the keys that have yet to move during a resharding", async ({
   await screenshot(page, "shards");
   expect(problems).toEqual([]);
 });
+
+browserTest(
+  "exposes a resharding bug from the fault menu, and hides its name until then",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/exercise/resharding-1");
+    await waitForFingerprint(page);
+    await openTab(page, "Edit");
+    await page.getByRole("combobox", { name: "Component" }).selectOption("db");
+    await page.getByText("Nested settings").click();
+    await page.getByRole("group", { name: "directory" }).waitFor();
+    expect(await page.getByLabel("bug", { exact: true }).count()).toBe(0);
+    await openTab(page, "Run");
+    await scrubTo(page, 0.67);
+    await openFaults(page.locator(".call-drawing").getByRole("button", { name: /^db,/ }));
+    await page.getByRole("menuitem", { name: "Reshard…" }).click();
+    expect(await page.getByRole("textbox", { name: "directory" }).inputValue()).toBe("{ x: a }");
+    await page.getByRole("textbox", { name: "directory" }).fill("{ x: b }");
+    await page.getByRole("button", { name: "Inject", exact: true }).click();
+    await page.getByRole("button", { name: "Identify the bug" }).waitFor();
+    expect(problems).toEqual([]);
+  },
+);

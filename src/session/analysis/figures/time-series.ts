@@ -1,5 +1,5 @@
 /** Builds the time series of a run: those that a scenario declares as its key figure, and the standard charts. */
-import { countLeading, formatFaultName, formatTime, sum } from "../../../base/index.ts";
+import { countLeading, formatFaultName, formatTime, isDeepEqual, sum } from "../../../base/index.ts";
 import {
   LIMIT_SERIES,
   parseSeries,
@@ -150,7 +150,9 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
   const lines = requests.filter(({ name }) => !LIMIT_SERIES.includes(name));
   const isOneName = lines.every(({ name }) => name === lines[0]!.name);
   const hasLooks = new Set(lines.map(({ name }) => name)).size === lines.length;
-  const series = requests.map(({ name, of, label, nodes }): Series => {
+  const series = requests.map(({ name, of, label, nodes }, at): Series => {
+    // Of two series with the same look, the first is styled by its position.
+    const isDistinct = !requests.slice(at + 1).some((other) => isDeepEqual(LOOKS[other.name], LOOKS[name]));
     const isLimit = LIMIT_SERIES.includes(name);
     const isAmbiguous = of !== undefined && requests.some((other) => other.name === name && other.of !== of);
     const own = isAmbiguous
@@ -161,7 +163,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     return {
       label: label ?? own,
       values: valuesOf(name, nodes),
-      ...(isLimit ? { isLimit } : hasLooks && LOOKS[name]),
+      ...(isLimit ? { isLimit } : hasLooks && isDistinct && LOOKS[name]),
       ...(name === "latency-p99" &&
         hasLooks && { substitute: { label: "Oldest request", values: oldestInOutages(nodes) } }),
     };

@@ -3,6 +3,7 @@ import { useMemo, type ReactNode } from "react";
 import { dataOf } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
+import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { ParameterSettings } from "../inspector/parameters/parameter-settings.tsx";
 import { applyBuilderEdit, EditError, usePendingAdditions } from "./edits.tsx";
 import { PolicyPanel } from "./policy-panel.tsx";
@@ -19,7 +20,7 @@ import {
 } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { addEndpoint, connect, disconnect, removeComponent, renameComponent } from "./wiring.ts";
-import { Select, ToolButton } from "../../shared/components/controls.tsx";
+import { Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
 import "./build.css";
 
 /** Edits the selected component's settings, name, dependencies, and call policy. */
@@ -37,7 +38,8 @@ export function ComponentPanel(): ReactNode {
   const all = useMemo(() => componentsOf(data), [data]);
   const component =
     all.find(({ name }) => name === selected) ??
-    all.find(({ name }) => `${name}-controller` === selected) ??
+    // A controller or a shard is edited with its system.
+    all.findLast(({ name }) => selected?.startsWith(`${name}-`)) ??
     all.find(({ kind }) => kind === "service") ??
     all[0];
   if (usePendingAdditions() > 0) return <p>Adding the component…</p>;
@@ -138,6 +140,14 @@ function Wiring({ component, all }: { component: Component; all: readonly Compon
           defaultValue="name"
           commit={(next) => void apply((data, warn) => addEndpoint(data, name, next, warn), `${next} added`)}
         />
+      )}
+      {kind !== "clients" && (
+        <TextButton
+          aria-haspopup="menu"
+          onClick={({ currentTarget }) => openFaultMenu({ kind: "system", name }, currentTarget)}
+        >
+          Schedule an action or fault
+        </TextButton>
       )}
       <EditError at="component" />
     </section>

@@ -1,10 +1,13 @@
 import { ArrowUpIcon } from "lucide-react";
 import { useState, type ReactNode } from "react";
-import { isDeepEqual, isRecord } from "../../../base/index.ts";
+import { asRecord, isDeepEqual, isRecord } from "../../../base/index.ts";
 import { declaredAt, keysAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../common/exercise-state.ts";
+import { namesFor } from "../editor/names.ts";
 import { literalsOf, useScenarioSchema } from "../editor/scenario-schema.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import {
+  mapAt,
   sectionOf,
   targetsOf,
   withChanges,
@@ -14,7 +17,7 @@ import {
   type Component,
   type Data,
 } from "./systems.ts";
-import { ValueField } from "./value-field.tsx";
+import { ConditionField, ValueField } from "./value-field.tsx";
 import { CloseButton, Select, TextButton, ToolButton } from "../../shared/components/controls.tsx";
 
 type Path = readonly (string | number)[];
@@ -23,6 +26,8 @@ type Path = readonly (string | number)[];
 const MAIN_KEYS = ["endpoints", "consumerGroups", "mix"];
 /** The panel has other fields for these settings, until they are a map or a list. */
 const ELSEWHERE = ["endpoints", "replicas", "nodes", "count"];
+/** The options in which versions usually differ. The schema does not list them, because a version accepts any. */
+const VERSION_KEYS = ["errorRate", "serviceTime", "concurrency", "maxInFlight"];
 
 /**
  * Form for the maps and lists in a component's settings, generated from the schema. Some changes are valid only
@@ -42,10 +47,13 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
   if (edited.length < Object.keys(drafts).length || edited.some((key) => drafts[key]!.base !== settings[key]))
     setDrafts(Object.fromEntries(edited.map((key) => [key, { ...drafts[key]!, base: settings[key] }])));
   const shown = edited.reduce((all, key) => withKey(all, key, drafts[key]!.value), settings);
-  const change = (key: string, value: unknown): void => {
-    setDrafts({ ...drafts, [key]: { base: settings[key], value } });
-    const complete = [...edited, key].map(
-      (one) => [one, withoutBlanks(one === key ? value : shown[one])] as const,
+  const change = (changes: Data): void => {
+    const added = Object.entries(changes).map(
+      ([key, value]) => [key, { base: settings[key], value }] as const,
+    );
+    setDrafts({ ...drafts, ...Object.fromEntries(added) });
+    const complete = [...edited, ...Object.keys(changes)].map(
+      (one) => [one, withoutBlanks(one in changes ? changes[one] : shown[one])] as const,
     );
     void applyBuilderEdit(
       "settings",
@@ -63,6 +71,13 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
       (!ELSEWHERE.includes(key) || typeof shown[key] === "object") &&
       (/^(calls|consumer)$/.test(key) || schemasAt(root, [...path, key], data).some(isNested)),
   );
+  const add = (key: string): void =>
+    change(
+      // A load balancer has either `calls` or `routes`.
+      key === "routes" && "calls" in shown
+        ? { calls: undefined, routes: [{ to: shown["calls"] }] }
+        : { [key]: blankOf(schemasAt(root, [...path, key], data)) },
+    );
   const present = keys.filter((key) => key in shown);
   const form = { root, data: withSettings(data, component, shown) };
   const nodes = (isMain: boolean): ReactNode[] =>
@@ -74,7 +89,7 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
           key={key}
           path={[...path, key]}
           value={shown[key]}
-          onChange={(value) => change(key, value)}
+          onChange={(value) => change({ [key]: value })}
         />
       ));
   return (
@@ -86,7 +101,7 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
         <AddSelect
           label={`Add a setting to ${name}`}
           keys={keys.filter((key) => !present.includes(key))}
-          onAdd={(key) => change(key, blankOf(schemasAt(root, [...path, key], data)))}
+          onAdd={add}
         />
       </details>
       <EditError at="settings" />
@@ -112,34 +127,44 @@ export function RulesTree({ data, isOpen = false }: { data: Data; isOpen?: boole
       "Rules changed",
     );
   };
+  const rules = asRecord(shown);
+  const setRule = (name: string, rule: unknown): void => {
+    const next = withKey(rules, name, rule);
+    change(Object.keys(next).length === 0 ? undefined : next);
+  };
+  const addRule = (): void => {
+    let name = "on-call";
+    for (let number = 2; name in rules; number++) name = `on-call-${number}`;
+    const system = Object.keys(mapAt(data, "services")).at(-1) ?? "all";
+    setRule(name, { when: "metric(availability) < 50%", delay: "5s", do: [{ restart: system }] });
+  };
   return (
     <details className="all-settings" open={isOpen}>
       <summary>Rules</summary>
-      {shown === undefined ? (
-        <TextButton onClick={() => change({ "on-call": NEW_RULE })}>Add a rule</TextButton>
-      ) : (
+      {Object.entries(rules).map(([name, rule]) => (
         <Setting
+          key={name}
           root={root}
           data={{ ...data, controllers: shown }}
-          path={["controllers"]}
-          value={shown}
-          onChange={change}
+          path={["controllers", name]}
+          value={rule}
+          onChange={(next) => setRule(name, next)}
         />
-      )}
+      ))}
       <EditError at="rules" />
+      <TextButton onClick={addRule}>Add a rule</TextButton>
     </details>
   );
 }
 
-const NEW_RULE = { when: "metric(availability) < 50%", delay: "5s", do: [{ restart: "all" }] };
-
 const isNested = ({ type }: JsonSchema): boolean => type === "object" || type === "array";
 const isStep = ({ properties }: JsonSchema): boolean => properties?.["parallel"] !== undefined;
+const isWait = ({ properties }: JsonSchema): boolean => properties?.["wait"] !== undefined;
 
 /** Returns the value that a new setting starts with. Blank fields and empty lists are not applied. */
 function blankOf(forms: readonly JsonSchema[]): unknown {
   const map = forms.find(({ type }) => type === "object");
-  if (forms.some(isStep) || forms.every(({ type }) => type === "array")) return [];
+  if (forms.some(isStep) || forms.some(isWait) || forms.every(({ type }) => type === "array")) return [];
   if (map === undefined || forms.some(({ title }) => title === TARGET)) return "";
   return Object.fromEntries((map.required ?? []).map((key) => [key, ""]));
 }
@@ -157,6 +182,11 @@ const NEW_STEPS: Data = {
   saga: { saga: "", steps: [] },
 };
 
+/** Returns a new action of each kind that a rule can take. The first key of an action is its kind. */
+function newActions(forms: readonly JsonSchema[]): Data {
+  return Object.fromEntries(forms.map((form) => [Object.keys(form.properties!)[0]!, blankOf([form])]));
+}
+
 interface SettingProps {
   readonly root: JsonSchema;
   /** The scenario, with the draft of the form. */
@@ -173,7 +203,11 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
   const { root, data } = form;
   const forms = schemasAt(root, path, data);
   const key = path.at(-1)!;
-  const label = typeof key === "string" ? key : `${forms.some(isStep) ? "step" : "item"} ${key + 1}`;
+  const isHidden = useIsUnsolvedExercise() && REVEALING_SETTINGS.includes(path.join("."));
+  if (isHidden) return null;
+  const isAction = (at: Path): boolean => at[0] === "controllers" && at.length === 4 && at[2] === "do";
+  const noun = isAction(path) ? "action" : forms.some(isStep) ? "step" : "item";
+  const label = typeof key === "string" ? key : `${noun} ${key + 1}`;
   // A name is short for a step that calls it.
   const value = forms.some(isStep) && typeof written === "string" ? { call: written } : written;
   const tools = (
@@ -188,7 +222,17 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
   );
   const description = declaredAt(root, path, data)[0]?.description;
   if (typeof value !== "object" || value === null) {
-    const choices = forms.flatMap((one) => (one.title === TARGET ? targetsOf(data) : literalsOf(one)));
+    if (key === "when" || key === "rollbackIf")
+      return (
+        <ConditionField label={label} value={String(value)} commit={(text) => onChange(text || undefined)}>
+          {tools}
+        </ConditionField>
+      );
+    const choices = forms.flatMap((one) =>
+      one.title === TARGET
+        ? targetsOf(data)
+        : [...literalsOf(one), ...namesFor(root, { path, data }, one).map(({ name }) => name)],
+    );
     return (
       <ValueField
         {...{ label, description }}
@@ -206,6 +250,8 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
   const takesSteps = forms.some(
     ({ type }) => type === "array" && schemasAt(root, [...path, 0], data).some(isStep),
   );
+  const takesActions = isAction([...path, 0]);
+  const newItems = takesActions ? newActions(schemasAt(root, [...path, 0], {})) : takesSteps && NEW_STEPS;
   const append = (item: unknown): void => update([...(list ?? [written]), item]);
   return (
     <fieldset className="settings-tree" aria-label={label}>
@@ -214,7 +260,9 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
         {isRecord(value) && (
           <AddSelect
             label={`Add a setting to ${label}`}
-            keys={keysAt(root, path, data).filter((one) => !(one in value))}
+            keys={[...keysAt(root, path, data), ...(path.at(-2) === "versions" ? VERSION_KEYS : [])].filter(
+              (one) => !(one in value),
+            )}
             onAdd={(one) => update({ ...value, [one]: blankOf(schemasAt(root, [...path, one], data)) })}
           />
         )}
@@ -242,12 +290,12 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
           onMoveUp={at === 0 ? undefined : () => update(list.toSpliced(at - 1, 2, item, list[at - 1]))}
         />
       ))}
-      {takesSteps ? (
+      {newItems ? (
         (list !== undefined || typeof key === "string") && (
           <AddSelect
-            label={`Add a step to ${label}`}
-            keys={Object.keys(NEW_STEPS)}
-            onAdd={(one) => append(NEW_STEPS[one])}
+            label={`Add ${takesActions ? "an action" : "a step"} to ${label}`}
+            keys={Object.keys(newItems)}
+            onAdd={(one) => append(newItems[one])}
           />
         )
       ) : list !== undefined ? (
@@ -265,7 +313,7 @@ function Setting({ path, value: written, onChange, onMoveUp, ...form }: SettingP
               one in value ||
               update({
                 ...value,
-                [one]: key === "controllers" ? NEW_RULE : blankOf(schemasAt(root, [...path, one], data)),
+                [one]: blankOf(schemasAt(root, [...path, one], data)),
               })
             }
           />

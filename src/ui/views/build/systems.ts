@@ -28,7 +28,7 @@ export const PALETTE: Readonly<Record<Kind, Data>> = {
   queue: { program: "queue", prefetch: 10 },
   stream: { program: "stream", partitions: 4 },
   store: { program: "raft", nodes: 5 },
-  registry: { program: "registry", ttl: "30s" },
+  registry: { program: "registry", ttl: "10s" },
 };
 
 /** The replication protocols that the editor offers for a store. */

@@ -30,3 +30,35 @@ export function ValueField(props: Props): ReactNode {
     </div>
   );
 }
+
+/** Field for a condition, which wraps onto as many lines as it needs. Commits on blur or Enter. */
+export function ConditionField({ label, value, commit, children }: Props): ReactNode {
+  const id = useId();
+  const { text, setText, flush } = useTextField(value, (next) => next !== value && commit(next));
+  return (
+    <div className="build-field build-condition">
+      <label htmlFor={id}>{label}</label>
+      {children}
+      <textarea
+        id={id}
+        value={text}
+        spellCheck={false}
+        aria-describedby={`${id}-hint`}
+        onChange={(event) => setText(event.currentTarget.value)}
+        onBlur={flush}
+        onKeyDown={(event) => {
+          if (event.key === "Escape") setText(value);
+          if (event.key !== "Enter") return;
+          event.preventDefault();
+          flush();
+        }}
+      />
+      <p id={`${id}-hint`} className="quiet">
+        A comparison, such as <code>metric(latency p99) &gt; 500ms</code> or <code>up(db) == 0</code>.{" "}
+        <a href="#/docs/controllers/conditions" target="_blank">
+          All conditions
+        </a>
+      </p>
+    </div>
+  );
+}

@@ -3,7 +3,11 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 
 /** Settings that would give away the bug in a find-the-bug exercise. Forms omit them until the exercise is solved. */
-export const REVEALING_SETTINGS = ["cluster.options.bug", "cluster.options.dependencies"];
+export const REVEALING_SETTINGS = [
+  "cluster.options.bug",
+  "cluster.options.dependencies",
+  "services.db.shards.bug",
+];
 
 /** Returns the file name of an exercise's run, which identifies the exercise in saved runs and links. */
 export const exerciseFile = (name: string): string => `mistakes/${name}.yaml`;

@@ -25,7 +25,7 @@ export interface Name {
 /** Returns the names that are valid values at a location whose schema expects a name. */
 export function namesFor(
   root: JsonSchema,
-  { path, data }: YamlLocation,
+  { path, data }: Pick<YamlLocation, "path" | "data">,
   schema: JsonSchema,
 ): readonly Name[] {
   const [section, second] = path;
@@ -37,16 +37,16 @@ export function namesFor(
   const { title, description = "", type, enum: values } = schema;
   const describesNode = type === "string" && values === undefined && /\b(replica|node)\b/i.test(description);
   if (title !== "a name") return describesNode ? replicasOf(root, data, path) : [];
-  if (section === "faults" && (key === "scale" || key === "deploy" || key === "reshard"))
-    return systemNames(data);
-  if (section === "faults" && key === "version") {
-    const service = mapIn(data, "services")[String(valueAtPath(data, ["faults", second!, "deploy"]))];
+  const isFault = section === "faults" || section === "controllers";
+  if (isFault && (key === "scale" || key === "deploy" || key === "reshard")) return systemNames(data);
+  if (isFault && key === "version") {
+    const service = mapIn(data, "services")[String(valueAtPath(data, [...path.slice(0, -1), "deploy"]))];
     return [
       { name: "v1", description: "the service as written" },
       ...keysOf(service, "versions", "a version"),
     ];
   }
-  if (section === "faults")
+  if (isFault)
     return [
       ...nodes,
       ...groupNames(data),
@@ -54,6 +54,8 @@ export function namesFor(
       ...rolesOf(data),
       ...(key === "partition" ? [{ name: "rest", description: "all remaining nodes" }] : []),
     ];
+  if (key === "registry")
+    return systemNames(data).filter(({ name }) => valueAtPath(data, ["services", name, "program"]) === key);
   if (section === "network" && second === "links")
     return [...nodes, ...groupNames(data), ...regionsOf(data), ...toNames(LINK_ENDS)];
   if (section === "services" && (key === "pool" || key === "lock"))

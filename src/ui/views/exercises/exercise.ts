@@ -2,6 +2,7 @@ import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { multiPaxos, raft } from "./consensus.ts";
 import type { ExerciseBug, ProtocolExercises } from "./exercise-bug.ts";
 import { abd, chain, primaryBackup, quorum } from "./replication.ts";
+import { resharding } from "./resharding.ts";
 import { spanner, transactional, twoPhase } from "./transactions.ts";
 import { causal, multiLeader } from "./weak-consistency.ts";
 
@@ -28,6 +29,7 @@ export const exercises: readonly (readonly [protocol: string, readonly Exercise[
   transactional,
   spanner,
   twoPhase,
+  resharding,
 ].map((all) => [all.title, all.bugs.map((bug, index) => toExercise(all, bug, index))]);
 
 const inOrder = exercises.flatMap(([, group]) => group);

@@ -13,12 +13,14 @@ import {
   systemFaults,
   type FaultChoice,
   replicaSetActions,
+  reshardAction,
 } from "./fault-entries.ts";
 import { openFaultForm, type FaultTarget } from "./fault-menu-store.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { flightsAt, type Flight, type NodeInfo } from "../../../session/index.ts";
+import { asRecord } from "../../../base/index.ts";
+import { dataOf, flightsAt, valueAtPath, type Flight, type NodeInfo } from "../../../session/index.ts";
 
 const MAX_TRANSFER_TARGETS = 6;
 
@@ -47,7 +49,6 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
     const hasRoles = nodes.some(
       ({ group }, id) => group === target.name && data?.nodes.at(id, playheadNow().event).role,
     );
-    const isCache = nodes.some(({ group, displayKind }) => group === target.name && displayKind === "cache");
     const faults = systemFaults(
       target.name,
       groups.map(({ name }) => name),
@@ -58,7 +59,14 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
       nodes.flatMap(({ group, slot }) => (group === target.name && slot ? slot.version : [])),
     );
     if (versions.size > 0) return [replicaSetActions(target.name, [...versions], atUs), ...faults];
-    return isCache ? [flushCommand(target.name), ...faults] : faults;
+    return [
+      ...systemCommands(
+        nodes.find(({ group }) => group === target.name),
+        target.name,
+        atUs,
+      ),
+      ...faults,
+    ];
   }
   if (target.kind !== "node") return [];
   if (info?.nodes[target.node]?.kind === "client") {
@@ -74,7 +82,8 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   const name = names[target.node] ?? "";
   const phase = data?.nodes.at(target.node, event);
   const groups = nodeFaults(name, phase?.status ?? "up", active, atUs);
-  if (info?.nodes[target.node]?.displayKind === "cache") return [flushCommand(name), ...groups];
+  const commands = systemCommands(info?.nodes[target.node], name, atUs);
+  if (commands.length > 0) return [...commands, ...groups];
   if (phase?.status !== "up" || styleOfRole(phase.role) !== "leader") return groups;
   const system = info?.nodes[target.node]?.group;
   const others =
@@ -82,6 +91,18 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
     [];
   const transferTargets = others.slice(0, MAX_TRANSFER_TARGETS).map((node) => node.name);
   return [...groups, leaderCommands(name, transferTargets)];
+}
+
+/** Returns the commands that only a cache or a shard router takes. `name` is that of the node or of its system. */
+function systemCommands(node: NodeInfo | undefined, name: string, atUs: number): FaultChoice[][] {
+  if (node?.displayKind === "cache") return [flushCommand(name)];
+  if (node?.displayKind !== "router") return [];
+  const { nodes, calls, text } = runNow().info!;
+  const system = node.group!;
+  const shard = calls.find(({ from }) => from === system)?.to;
+  const isStore = nodes.some(({ group, displayKind }) => group === shard && displayKind === "store");
+  const shards = asRecord(valueAtPath(dataOf(text), ["services", system, "shards"]));
+  return [reshardAction(system, shards, isStore, atUs)];
 }
 
 /** Leaves out the reserved nodes that have no replica at the playhead. */

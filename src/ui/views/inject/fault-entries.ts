@@ -11,6 +11,7 @@ import {
   messageYaml,
   operationForm,
   outageForm,
+  reshardForm,
   scaleForm,
   slowLinkForm,
   slowNodeForm,
@@ -115,6 +116,11 @@ export function replicaSetActions(name: string, versions: readonly string[], atU
     scale,
     { label: "Deploy…", fullLabel: `Deploy a version of ${name}…`, form: deployForm(name, versions, atUs) },
   ];
+}
+
+/** Returns the menu item that reshards a system. */
+export function reshardAction(...form: Parameters<typeof reshardForm>): FaultChoice[] {
+  return [{ label: "Reshard…", fullLabel: `Reshard ${form[0]}…`, form: reshardForm(...form) }];
 }
 
 /** Returns the menu item that empties a cache, or one of its nodes. */

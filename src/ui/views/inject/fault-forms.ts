@@ -1,3 +1,4 @@
+import { stringify } from "yaml";
 import { err, ok, parseDuration, type Result } from "../../../base/index.ts";
 import type { Change } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
@@ -142,6 +143,31 @@ export function deployForm(service: string, versions: readonly string[], atUs: n
     return entry(["deploy", service], ["version", values["version"]], [strategy, entry(...options)]);
   });
 }
+
+/** Creates the form for a `reshard` fault from the system's `shards` key. A table starts as the one in that key. */
+export function reshardForm(
+  system: string,
+  shards: Readonly<Record<string, unknown>>,
+  isStore: boolean,
+  atUs: number,
+): FaultForm {
+  const maxCount = JSON.stringify(shards["maxCount"] ?? shards["count"]);
+  const fields: FormField[] = [
+    { name: "to", label: "shards", value: maxCount, hint: `at most maxCount, ${maxCount}` },
+  ];
+  for (const [name, hint] of Object.entries(SHARD_TABLES)) {
+    if (shards[name] === undefined) continue;
+    const value = stringify(shards[name], { collectionStyle: "flow", lineWidth: 0 }).trim();
+    fields.push({ name, label: name, value, hint, isCode: true });
+  }
+  if (isStore) fields.push({ name: "rate", label: "keys moved", value: "1000/s" });
+  return plainForm(`Reshard ${system}`, atUs, fields, { what: "reshard", node: system });
+}
+
+const SHARD_TABLES = {
+  ranges: "at least one range for each shard",
+  directory: "the shard of each key: a, b, …",
+};
 
 /** Creates a field for choosing one direction of a link. */
 function directionField(from: string, to: string): FormField {

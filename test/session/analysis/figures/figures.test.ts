@@ -362,3 +362,8 @@ run: { until: 7s }`);
   expect(chart.fromUs).toBeLessThan(3.2e6);
   expect(figureUntil(whole, { kind, from: 4e6 }, 3.2e6)).toBeUndefined();
 });
+
+test("draws the errors of servers and of clients in different colors", async () => {
+  const { series } = timeSeriesOf(await run(PAUSED), { series: ["server-errors of s", "errors"] }, Infinity);
+  expect(series.map(({ tone }) => tone)).toEqual([undefined, "fault"]);
+});

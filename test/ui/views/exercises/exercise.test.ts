@@ -26,10 +26,7 @@ const instead: Readonly<Record<string, readonly object[]>> = {
 };
 
 test("has an exercise for every known bug", () => {
-  // A student could not expose the bugs of resharding, because the fault menu has no `reshard`.
-  const files = readdirSync(folder)
-    .map((file) => file.replace(".yaml", ""))
-    .filter((name) => !name.startsWith("reshard-"));
+  const files = readdirSync(folder).map((file) => file.replace(".yaml", ""));
   expect(all.map(({ bug }) => bug.scenario).toSorted()).toEqual(files);
   expect(findExercise("raft-2")?.bug.scenario).toBe("forget-vote-on-restart");
   expect(exerciseAfter("raft-7")?.name).toBe("paxos-1");

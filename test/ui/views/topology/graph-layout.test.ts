@@ -79,3 +79,8 @@ test("keeps the legend at full size when the graph shrinks to fit", () => {
   expect(width).toBeGreaterThan(2 * 980);
   expect((legendScale! * 980) / width).toBeCloseTo(1);
 });
+
+test("keeps siblings in the order in which they are defined", () => {
+  const shards = layout("users>db, db>a b c d").groups.filter(({ group }) => group.name.length === 1);
+  expect(shards.toSorted((a, b) => a.y - b.y).map(({ group }) => group.name)).toEqual(["a", "b", "c", "d"]);
+});

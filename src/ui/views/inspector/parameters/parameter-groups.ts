@@ -95,7 +95,7 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
     description: declared.description,
     range: rangeOf(scalar, value),
     choices: choicesOf(scalar, () => replicasOf(root, data, path).map(({ name }) => name)),
-    example: formatPlainValue(scalar.examples?.[0]),
+    example: formatPlainValue(scalar.title === "a name" ? undefined : scalar.examples?.[0]),
   };
 }
 

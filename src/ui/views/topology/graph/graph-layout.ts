@@ -174,6 +174,12 @@ function rankWithDagre(
     graph.setEdge(idOf(from), idOf(to), { weight: isOnlyCaller ? 3 : 1 });
   }
   layout(graph);
+  // Dagre often puts siblings in reverse order, such as shards d to a. The mirror image has as few crossings.
+  const points = groups.map(({ name }) => graph.node(idOf(name)) as Point);
+  const turns = Array.from(groupBy(points, ({ x }) => Math.round(x)).values()).flatMap((rank) =>
+    rank.slice(1).map(({ y }, index) => Math.sign(y - rank[index]!.y)),
+  );
+  const direction = sum(turns) < 0 ? -1 : 1;
   const slots = [
     ...groups.map((content) => ({ content, at: graph.node(idOf(content.name)) as Point })),
     // Between its ends, the points of an edge alternate between the gaps and the ranks.
@@ -182,11 +188,11 @@ function rankWithDagre(
         .slice(1, -1)
         .flatMap((at, index) => (index % 2 === 1 ? { content, at } : [])),
     ),
-  ].sort((a, b) => Math.round(a.at.x) - Math.round(b.at.x) || a.at.y - b.at.y);
+  ].sort((a, b) => Math.round(a.at.x) - Math.round(b.at.x) || direction * (a.at.y - b.at.y));
   return Array.from(groupBy(slots, ({ at }) => Math.round(at.x)).values(), (rank) =>
     rank.map(({ content, at }) => ({
       content,
-      wanted: at.y,
+      wanted: direction * at.y,
       hasLoop: "name" in content && loops.some(({ from }) => from === content.name),
     })),
   );

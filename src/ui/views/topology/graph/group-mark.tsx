@@ -195,7 +195,7 @@ function Shape({
           <circle className="ring-idle" r={ring} strokeWidth={thickness} />
           <path className="ring-working" d={arc(ring, 0, working)} strokeWidth={thickness} />
           <path className="ring-blocked" d={arc(ring, working, working + blocked)} strokeWidth={thickness} />
-          <text className="mid tb ring-text" y="4">
+          <text className="mid tb ring-text" y="4" letterSpacing={r < 20 && working > 0.99 ? -1 : undefined}>
             {state.sampledUs !== 0 && `${Math.round(working * 100)}%`}
           </text>
         </>
