@@ -26,7 +26,7 @@ predict:
   at: 4s
   choices: ["About a quarter", "About three quarters", "All"]
   answer: 2
-  revealAt: 14s
+  revealAt: 11s
   explanation: "The flood reaches one cell. The tenants of the other three share nothing with it except the router."
 claims:
   - { description: "With each tenant in one cell, about 75% of the other tenants' requests succeed during the flood.", expect: "metric(availability of tenants from 6s to 14s) > 0.7 and metric(availability of tenants from 6s to 14s) < 0.85" }

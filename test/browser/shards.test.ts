@@ -36,8 +36,9 @@ browserTest(
     await openTab(page, "Edit");
     await page.getByRole("combobox", { name: "Component" }).selectOption("db");
     await page.getByText("Nested settings").click();
-    await page.getByRole("group", { name: "directory" }).waitFor();
-    expect(await page.getByLabel("bug", { exact: true }).count()).toBe(0);
+    const shards = page.getByRole("group", { name: "shards", exact: true });
+    await shards.getByRole("group", { name: "directory" }).waitFor();
+    expect(await shards.getByLabel("bug", { exact: true }).count()).toBe(0);
     await openTab(page, "Run");
     await scrubTo(page, 0.67);
     await openFaults(page.locator(".call-drawing").getByRole("button", { name: /^db,/ }));
