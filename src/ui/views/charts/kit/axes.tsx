@@ -178,7 +178,8 @@ export function Faults({
     }));
   const labels: { label: string; at: number }[] = []; // Faults with the same span share one.
   for (const { label, from, width } of marks) {
-    const [at, last] = [from + width / 2, labels.at(-1)];
+    // The middle of a fault that never ends is not a meaningful time, so its label is at its start.
+    const [at, last] = [from + width > right - 1 ? from : from + width / 2, labels.at(-1)];
     const isSame = last !== undefined && Math.abs(last.at - at) < textSize && last.label !== label;
     if (isSame && textWidth(last.label + label, textSize) < 0.8 * (right - left)) last.label += `; ${label}`;
     else labels.push({ label, at });
