@@ -14,6 +14,7 @@ export {
 export * from "./assert.ts";
 export * from "./clamp.ts";
 export * from "./math.ts";
+export * from "./memoize.ts";
 export * from "./clone.ts";
 export * from "./collections/count-leading.ts";
 export * from "./text/format-text.ts";

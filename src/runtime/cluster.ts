@@ -180,12 +180,7 @@ export class Cluster {
    * memory.
    */
   #createNodes(streamSource: Cluster | undefined): Node[] {
-    const { streams } = this.kernel;
-    return this.spec.nodes.map((spec, id) => {
-      const before = streamSource?.nodes[id];
-      const stream = before?.stream ?? streams.get(`${spec.program.timing?.stream ?? "timer"}:${spec.name}`);
-      return new Node(this, id, spec, stream, this.#groups, before?.diskStream);
-    });
+    return this.spec.nodes.map((spec, id) => new Node(this, id, spec, this.#groups, streamSource?.nodes[id]));
   }
 
   /** Creates a cluster at time 0, with its faults scheduled and its nodes about to start. */

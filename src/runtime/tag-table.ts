@@ -22,12 +22,12 @@ export class TagTable {
     const firstTimer = new Map<unknown, number>();
     const timerTags: number[] = [];
     for (const { program } of nodes) {
-      for (const kind of Object.keys(program.messages)) {
-        if (this.#kinds.includes(kind)) continue;
-        this.#kinds.push(kind);
-        this.#kindTags.push(names.push(kind) - 1);
-      }
       if (!firstTimer.has(program)) {
+        for (const kind of Object.keys(program.messages)) {
+          if (this.#kinds.includes(kind)) continue;
+          this.#kinds.push(kind);
+          this.#kindTags.push(names.push(kind) - 1);
+        }
         firstTimer.set(program, names.length);
         names.push(...program.timers);
       }

@@ -217,7 +217,7 @@ async function advance(
   let done = false;
   let exceeded: string | undefined;
   const { samples } = timeline.frontier;
-  const maxSamples = samples.taken.length + MAX_SAMPLED_VALUES / samples.columns.length;
+  const maxSamples = samples.taken.length + MAX_SAMPLED_VALUES / samples.width;
   while (
     !done &&
     exceeded === undefined &&
@@ -231,7 +231,7 @@ async function advance(
       nextWorkCheck(timeline.frontier),
     );
     // The page keeps its own copy of the samples, which takes about a byte per value.
-    const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.columns.length;
+    const otherBytes = timeline.checkpointBytes + samples.taken.length * samples.width;
     if (!done) exceeded = findExceededLimit(scenario, timeline.frontier, otherBytes);
     if (timeline.frontier.nowUs > awaitedUs) break;
   }

@@ -1,6 +1,6 @@
 /** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
-import { formatDuration, withoutKeys } from "../../base/index.ts";
-import { SELECTOR_KEYWORDS, type OptionProblem, type ReplicaSetPlan } from "../../runtime/index.ts";
+import { formatDuration, memoize, withoutKeys } from "../../base/index.ts";
+import { SELECTOR_KEYWORDS, type OptionProblem, type ReplicaSetPlan, type ReplicaSlot } from "../../runtime/index.ts";
 import {
   DEFAULTS,
   FIRST_VERSION,
@@ -23,14 +23,17 @@ export function planReplicaSet(
   const { versions = {} } = config;
   const maxReplicas = Math.max(replicas, config.maxReplicas ?? replicas);
   const count = maxReplicas + Math.min(maxReplicas, MAX_SPARE_NODES);
-  const slots = versionNames(config).flatMap((version) =>
-    Array.from({ length: count }, (_, index) => ({
-      name: version === FIRST_VERSION ? `${system}${index + 1}` : `${system}-${version}-${index + 1}`,
-      version,
-      zone: zoneAt(config, index),
-      isInitial: version === FIRST_VERSION && index < replicas,
-    })),
-  );
+  const names: string[] = [];
+  const slots: ReplicaSlot[] = [];
+  for (const version of versionNames(config)) {
+    const prefix = version === FIRST_VERSION ? system : `${system}-${version}-`;
+    const slotIn = (isInitial: boolean) => memoize((zone: string | undefined) => ({ version, zone, isInitial }));
+    const [initial, later] = [slotIn(version === FIRST_VERSION), slotIn(false)];
+    for (let index = 0; index < count; index++) {
+      names.push(`${prefix}${index + 1}`);
+      slots.push((index < replicas ? initial : later)(zoneAt(config, index)));
+    }
+  }
   const options = {
     ...DEFAULTS,
     ...config,
@@ -43,6 +46,7 @@ export function planReplicaSet(
     ([version, own]) => [version, withoutKeys(own, ["startupTime"])] as const,
   );
   return {
+    names,
     slots,
     versions: Object.fromEntries(overrides),
     maxReplicas,

@@ -77,7 +77,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
     case "clock-step":
       return onNodes(cluster, fault.nodes, (node) => {
         stepClock(node.clock, cluster.nowUs, fault.byUs);
-        if (fault.byUs !== 0) node.unreadClockFaults.push(id);
+        if (fault.byUs !== 0) node.unreadClockFaults = [...node.unreadClockFaults, id];
       });
     case "clock-drift":
       return startOutage(cluster, fault.nodes, { id, kind: "drift", ppm: fault.ppm });

@@ -84,6 +84,7 @@ function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
 
 export function restart(cluster: Cluster, node: Node): void {
   if (node.status !== "down") return;
+  node.allocate();
   node.status = "up";
   node.startedUs = cluster.nowUs;
   cluster.recorder.note(node.id, "status", "up", 0);

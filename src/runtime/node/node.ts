@@ -85,6 +85,11 @@ export function countClients(nodes: readonly { readonly spec: NodeSpec }[]): num
 /** The outage of a replica whose process the controller has not started. */
 export const STOPPED = { id: 0, kind: "stopped" } as const;
 
+const ONLY_STOPPED = [STOPPED];
+/** Stands in for the lists of a node that has never run. It is frozen, so a write to it throws. */
+const NONE = Object.freeze([]) as never[];
+const NO_TIMERS = new Int32Array(0);
+
 export type NodeStatus = "up" | "down" | "paused";
 
 /** The mutable state of a node, which a checkpoint saves. Plain data. */
@@ -96,7 +101,8 @@ export interface NodeState {
   startedUs: number;
   clock: Clock;
   workClock: WorkClock;
-  disk: DiskState;
+  /** Undefined until the disk is first used. */
+  usedDisk: DiskState | undefined;
   /**
    * The CPU time per event is `costUs * costFactor`, in microseconds. `busyUntilUs` is the time by which the running
    * node will have handled all events that have reached it.
@@ -107,12 +113,12 @@ export interface NodeState {
   /** The total CPU time of the events that the node has handled, in microseconds. */
   cpuUsedUs: number;
   /** The outages caused by active faults. */
-  outages: Outage[];
+  outages: readonly Outage[];
   /**
    * The IDs of the clock faults that were injected after the program last read its wall clock. The next call to
    * `localTime` marks them as having affected the run.
    */
-  unreadClockFaults: number[];
+  unreadClockFaults: readonly number[];
   /** Events that wait for a paused node, in order. */
   backlog: WaitingEvent[];
   /** The number of requests in `backlog` and their total wait. Undefined if `backlog` has no requests. */
@@ -173,7 +179,8 @@ export class Node implements NodeState {
   readonly name: string;
   readonly isReplica: boolean;
   readonly program: Program;
-  readonly stream: RandomStream;
+  /** The random stream of the node's program, created on first use. */
+  stream: RandomStream | undefined;
   /** The random stream for disk latencies, created on first use. */
   diskStream: RandomStream | undefined;
   /**
@@ -182,30 +189,30 @@ export class Node implements NodeState {
    */
   readonly context: NodeContext;
   /** Event queue slots of the timers with key 0, by timer index. The slot is -1 if the timer is not armed. */
-  readonly timerSlots: Int32Array;
+  timerSlots = NO_TIMERS;
   /** Event queue slots of armed timers with a nonzero key, by timer index and key. */
-  readonly keyedTimers: (DenseMap<number> | undefined)[] = [];
+  keyedTimers: (DenseMap<number> | undefined)[] = NONE;
   /** Event queue slots of the disk's pending syncs. */
-  readonly syncSlots: number[] = [];
+  syncSlots: number[] = NONE;
   /** Bit i is set if `Program.timers[i]` is a work timer. */
   readonly workTimerMask: number;
   clock: Clock;
   workClock = INITIAL_WORK_CLOCK;
-  disk: DiskState = createDisk();
+  usedDisk: DiskState | undefined;
   startedUs = 0;
   costFactor = 1;
   busyUntilUs = 0;
   cpuUsedUs = 0;
-  outages: Outage[] = [];
-  unreadClockFaults: number[] = [];
-  backlog: WaitingEvent[] = [];
+  outages: readonly Outage[] = [];
+  unreadClockFaults: readonly number[] = NONE;
+  backlog: WaitingEvent[] = NONE;
   held: HeldRequests | undefined;
   cpuRequests = 0;
   delayed = 0;
   offered = 0;
   offeredRetries = 0;
-  deferred: readonly Command[] = [];
-  unapplied: readonly UnappliedFault[] = [];
+  deferred: readonly Command[] = NONE;
+  unapplied: readonly UnappliedFault[] = NONE;
   pastTotals: readonly number[] | undefined;
   accounting: unknown;
   untriggered: Ineffective | undefined;
@@ -214,30 +221,37 @@ export class Node implements NodeState {
   changed: Readonly<Record<string, unknown>> | undefined;
   phase: ReplicaPhase | undefined;
 
-  constructor(
-    cluster: Cluster,
-    id: number,
-    spec: NodeSpec,
-    stream: RandomStream,
-    groups: Groups,
-    diskStream: RandomStream | undefined,
-  ) {
+  /** @param before - The same node in an earlier run whose random streams this run has taken over. */
+  constructor(cluster: Cluster, id: number, spec: NodeSpec, groups: Groups, before: Node | undefined) {
     this.id = id;
     this.spec = spec;
     this.name = spec.name;
     this.isReplica = spec.kind === "replica";
     this.program = spec.program;
-    this.stream = stream;
-    this.diskStream = diskStream;
-    this.timerSlots = new Int32Array(spec.program.timers.length).fill(-1);
+    this.stream = before?.stream;
+    this.diskStream = before?.diskStream;
     const { timers, timing: { workTimers = [] } = {} } = spec.program;
     this.workTimerMask = workTimers.reduce((mask, name) => mask | (1 << timers.indexOf(name)), 0);
     this.clock = createClock(spec.clockOffsetUs, spec.driftPpm);
     this.context = new NodeContext(cluster, this, groups);
     if (spec.slot !== undefined) this.phase = spec.slot.isInitial ? "ready" : "gone";
-    if (this.phase !== "gone") return;
-    this.status = "down";
-    this.outages = [STOPPED];
+    if (this.phase === "gone") {
+      this.status = "down";
+      this.outages = ONLY_STOPPED;
+    } else this.allocate();
+  }
+
+  /** Creates the tables that a running process needs. A reserved node has none until its first replica starts. */
+  allocate(): void {
+    if (this.timerSlots !== NO_TIMERS) return;
+    this.timerSlots = new Int32Array(this.program.timers.length).fill(-1);
+    this.keyedTimers = [];
+    this.syncSlots = [];
+    this.backlog = [];
+  }
+
+  get disk(): DiskState {
+    return (this.usedDisk ??= createDisk());
   }
 
   get status(): NodeStatus {
@@ -270,13 +284,13 @@ export function saveNode(node: Node): NodeState {
     startedUs: node.startedUs,
     clock: { ...node.clock },
     workClock: node.workClock,
-    disk: clone(node.disk),
+    usedDisk: clone(node.usedDisk),
     costUs: node.costUs,
     costFactor: node.costFactor,
     busyUntilUs: node.busyUntilUs,
     cpuUsedUs: node.cpuUsedUs,
-    outages: node.outages.slice(),
-    unreadClockFaults: node.unreadClockFaults.slice(),
+    outages: node.outages,
+    unreadClockFaults: node.unreadClockFaults,
     backlog: node.backlog.map((event) => ({ ...event })),
     held: node.held,
     cpuRequests: node.cpuRequests,
@@ -297,17 +311,18 @@ export function saveNode(node: Node): NodeState {
 
 /** Copies `saved` into the node. Its timers are registered again separately, from the event queue. */
 export function loadNode(node: Node, saved: NodeState): void {
+  if (saved.status !== "down") node.allocate();
   node.status = saved.status;
   node.state = clone(saved.state);
   node.startedUs = saved.startedUs;
   node.clock = { ...saved.clock };
-  node.disk = clone(saved.disk);
+  node.usedDisk = clone(saved.usedDisk);
   node.costUs = saved.costUs;
   node.costFactor = saved.costFactor;
   node.busyUntilUs = saved.busyUntilUs;
   node.cpuUsedUs = saved.cpuUsedUs;
-  node.outages = saved.outages.slice();
-  node.unreadClockFaults = saved.unreadClockFaults.slice();
+  node.outages = saved.outages;
+  node.unreadClockFaults = saved.unreadClockFaults;
   node.backlog = saved.backlog.map((event) => ({ ...event }));
   node.workClock = saved.workClock;
   node.held = saved.held;

@@ -1,7 +1,7 @@
 import { UNNAMED, type CallOutcome } from "../recording/calls.ts";
 import { NO_SPAN, type SpanStart } from "../recording/spans.ts";
 import { BugError, foldList, hashText } from "../../base/index.ts";
-import { sampleUs, type Distribution } from "../../kernel/index.ts";
+import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Control, Members } from "../node/control.ts";
@@ -47,7 +47,7 @@ export class NodeContext implements Context {
   readonly seedHash: number;
   readonly replicas: readonly NodeId[];
   readonly index: number;
-  readonly disk: Disk;
+  #disk: Disk | undefined;
   #peers: readonly NodeId[] | undefined;
   readonly #groups: Groups;
   /** The last result of `resolve`, which an RPC needs several times. */
@@ -69,7 +69,10 @@ export class NodeContext implements Context {
     this.recordsCalls = cluster.recorder.calls !== undefined;
     this.nodeCount = cluster.spec.nodes.length;
     this.seedHash = hashText(cluster.kernel.seed);
-    this.disk = new NodeDisk(cluster, node);
+  }
+
+  get disk(): Disk {
+    return (this.#disk ??= new NodeDisk(this.#cluster, this.#node));
   }
 
   /** Computed lazily, because the lists of all nodes together are quadratic in the cluster size. */
@@ -165,16 +168,24 @@ export class NodeContext implements Context {
   }
 
   random(): number {
-    return this.#node.stream();
+    return this.#stream()();
   }
 
   sampleUs(distribution: Distribution): number {
-    return sampleUs(distribution, this.#node.stream);
+    return sampleUs(distribution, this.#stream());
+  }
+
+  #stream(): RandomStream {
+    const node = this.#node;
+    return (node.stream ??= this.#cluster.kernel.streams.get(`${node.program.timing?.stream ?? "timer"}:${node.name}`));
   }
 
   localTime(): number {
-    const { unreadClockFaults } = this.#node;
-    while (unreadClockFaults.length > 0) this.#cluster.recorder.unusedFaults.delete(unreadClockFaults.pop()!);
+    const node = this.#node;
+    if (node.unreadClockFaults.length > 0) {
+      for (const id of node.unreadClockFaults) this.#cluster.recorder.unusedFaults.delete(id);
+      node.unreadClockFaults = [];
+    }
     return this.intervalStart();
   }
 

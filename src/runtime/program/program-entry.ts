@@ -89,7 +89,10 @@ export type Records = Readonly<Record<string, string | readonly string[]>>;
 
 /** The nodes that a service with a replica set reserves. */
 export interface ReplicaSetPlan {
-  readonly slots: readonly (ReplicaSlot & { readonly name: string })[];
+  /** The names of the reserved nodes. */
+  readonly names: readonly string[];
+  /** The slot of each of `names`. Equal slots are the same object. */
+  readonly slots: readonly ReplicaSlot[];
   /** The options in which each later version differs from the first, as written. */
   readonly versions: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   readonly maxReplicas: number;

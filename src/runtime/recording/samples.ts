@@ -121,8 +121,6 @@ export interface SampleColumn {
  * polled again until its next event, and only changes are stored.
  */
 export class Samples {
-  /** The columns of each node are consecutive. */
-  readonly columns: readonly SampleColumn[];
   /** The node IDs of the replicas of each replicated store, in the same order as the stores in `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
   /** Undefined if no gauge is tracked. */
@@ -150,6 +148,8 @@ export class Samples {
   readonly #plans: readonly SamplingPlan[];
   /** The index of each node's fleet, or -1 if the node is sampled individually. */
   readonly #fleetOf: Int32Array;
+  readonly #fleets: readonly NodeRange[];
+  #columns: readonly SampleColumn[] | undefined;
   readonly #series: SeriesTable;
   /** The off-grid readings, stored under the time of the regular sample that follows them. */
   readonly #offGridSeries: SeriesTable;
@@ -177,16 +177,9 @@ export class Samples {
       const isSame = previous?.program === program && previous.options === options && previous.kind === kind;
       return isSame ? plan : (plan = planSampling(node, isMeasured, isService));
     });
-    const columns: SampleColumn[] = [];
-    this.#plans.forEach(({ names }, node) => {
-      for (const name of names) columns.push({ node, name });
-    });
+    this.#fleets = fleets;
     this.#fleetOf = new Int32Array(nodes.length).fill(-1);
-    fleets.forEach(({ first, count }, fleet) => {
-      this.#fleetOf.fill(fleet, first, first + count);
-      for (const name of this.#plans[first]!.names) columns.push({ node: first, name, fleet });
-    });
-    this.columns = columns;
+    fleets.forEach(({ first, count }, fleet) => this.#fleetOf.fill(fleet, first, first + count));
     this.#series = new SeriesTable(
       this.#plans.map(({ names }) => names.length),
       fleets,
@@ -214,6 +207,29 @@ export class Samples {
     this.#offGridUs = offGridTimeUs(this.nextUs);
   }
 
+  /** The number of columns. */
+  get width(): number {
+    return this.#series.width;
+  }
+
+  /** The columns of each node are consecutive. The list is large in a large fleet, so it is created on first use. */
+  get columns(): readonly SampleColumn[] {
+    return (this.#columns ??= Array.from({ length: this.width }, (_, column) => this.#columnAt(column)));
+  }
+
+  /** Like `columns.forEach`, but without keeping the list. */
+  forEachColumn(visit: (column: SampleColumn, index: number) => void): void {
+    for (let column = 0; column < this.width; column++) visit(this.#columnAt(column), column);
+  }
+
+  #columnAt(column: number): SampleColumn {
+    const row = this.#series.rowOf(column);
+    const fleet = row - this.#plans.length;
+    const node = fleet < 0 ? row : this.#fleets[fleet]!.first;
+    const name = this.#plans[node]!.names[column - this.#series.firstColumn(row)]!;
+    return fleet < 0 ? { node, name } : { node, name, fleet };
+  }
+
   /** The samples so far, in time order. */
   get taken(): AppendList<Sample> {
     return this.#taken;
@@ -238,7 +254,7 @@ export class Samples {
   /** Like `sumOf`, but for the off-grid readings. The columns must have the role `backlog` or `in-flight`. */
   offGridSumOf(columns: readonly number[], samples: readonly Sample[]): number[] {
     const own = columns.map((column) => {
-      const { node, name, fleet } = this.columns[column]!;
+      const { node, name, fleet } = this.#columnAt(column);
       const at = this.#plans[node]!.offGrid.findIndex((gauge) => gauge.name === name);
       return this.#offGridSeries.firstColumn(node, fleet) + at;
     });
@@ -520,7 +536,7 @@ function slopeOf({ state, status, held }: Node, measure: Measure): number {
 /** Whether a node has no work for its CPU or disk, and its measures only follow their slopes until its next event. */
 function isSteady(node: Node, nowUs: number): boolean {
   const { program, state } = node;
-  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || node.disk.busyUntilUs > nowUs) return false;
+  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || (node.usedDisk?.busyUntilUs ?? 0) > nowUs) return false;
   if (state === undefined) return node.accounting === undefined;
   return program.metrics === undefined || program.metrics.isSteady?.(state, nowUs) === true;
 }
@@ -555,7 +571,7 @@ function measureWaits(
   for (const id of active) {
     const node = nodes[id]!;
     if (node.busyUntilUs >= minUs) waits.push(waitOf(node, "CPU", node.busyUntilUs - nowUs));
-    if (node.disk.busyUntilUs >= minUs) waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
+    if ((node.usedDisk?.busyUntilUs ?? 0) >= minUs) waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
   }
   waits.sort((a, b) => a.node - b.node);
   for (const [id, untilUs] of network.sendersBusyAt(minUs))

@@ -90,6 +90,11 @@ export class SeriesTable {
     return this.#starts[fleet === undefined ? node : this.#fleets[fleet]!.row]!;
   }
 
+  /** Returns the node that owns a column. The fleets follow the last node. */
+  rowOf(column: number): number {
+    return countLeading(this.#starts.length, (at) => this.#starts[at]! <= column) - 1;
+  }
+
   /**
    * Like `record`, but for a member of a fleet. Call `recordFleets` after the last member.
    *
@@ -164,7 +169,7 @@ export class SeriesTable {
    *   would leave a rounding error behind. Empty until it is first needed.
    */
   #addColumn(sums: number[], steps: number[], column: number, samples: Timed): void {
-    const node = countLeading(this.#starts.length, (at) => this.#starts[at]! <= column) - 1;
+    const node = this.rowOf(column);
     const [readings, width] = [this.#readings[node], this.#widthOf(node)];
     const { positions } = this.#layouts.get(width)!;
     const field = column - this.#starts[node]!;

@@ -127,7 +127,7 @@ export function pendingBytes({
   );
 }
 
-function nodeBytes({ program, state, disk, backlog }: Node, walk: Walk): number {
+function nodeBytes({ program, state, usedDisk: disk, backlog }: Node, walk: Walk): number {
   // A log in memory refers to the same entries as its file, so count them only on the disk.
   walk.ownsEntries = false;
   const inMemory = estimateBytes(state, walk);

@@ -1,5 +1,6 @@
+import { memoize } from "../../base/index.ts";
 import { toResolverOptions, type CallPolicy } from "../../rpc/index.ts";
-import type { ClusterSpec, DiskSpec, NodeSpec } from "../../runtime/index.ts";
+import type { ClusterSpec, DiskSpec, NodeSpec, ReplicaSlot } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import { callWindowsOf, samplingOf, trackedGaugesOf } from "./recording.ts";
@@ -67,24 +68,28 @@ function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): Clust
 
 function replicaSpecs(
   systems: readonly System[],
-  { document, replicaOptions, replicas: all }: Scenario,
+  { document, replicaOptions }: Scenario,
 ): NodeSpec[] {
   const users = registryUsersByName(document);
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
-  const controllerId = (service: string): number => all.indexOf(`${controllerOf(service)}1`);
+  let count = 0;
+  const firstIds = new Map(systems.map(({ name, replicas }) => [name, (count += replicas.length) - replicas.length]));
   return systems.flatMap(({ name: group, program, settings, replicas }) => {
     const { replicaSet } = settings;
-    const controller = replicaSet && controllerId(group!);
+    const slotOf = memoize((slot: ReplicaSlot) => ({ ...slot, controller: firstIds.get(controllerOf(group!))! }));
+    const shared = {
+      ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
+      ...discoveredBy(users.get(group)),
+    };
     return replicas.map((name, index): NodeSpec => ({
       name,
       kind: "replica",
       program,
       options: replicaOptions[id++],
-      ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
-      ...discoveredBy(users.get(group)),
+      ...shared,
       ...(spares.has(name) && { isSpare: true }),
-      ...(replicaSet && { slot: { ...replicaSet.slots[index]!, controller: controller! } }),
+      ...(replicaSet && { slot: slotOf(replicaSet.slots[index]!) }),
       ...clockOf(settings, name),
       ...cpuOf(settings, name),
     }));

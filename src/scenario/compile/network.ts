@@ -1,7 +1,7 @@
 import { NO_NODE, type LinkSpec, type NetworkSpec, type NodeId } from "../../runtime/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, replicaGroupsOf, systemsOf, type TopologySections } from "../topology/systems.ts";
+import { clientGroupsOf, findSystem, replicaGroupsOf, systemsOf, type TopologySections } from "../topology/systems.ts";
 
 type LinkSettings = ScenarioDocument["network"]["clients"] & object;
 
@@ -33,6 +33,7 @@ export function linkOverrides({
   readonly document: TopologySections & Pick<ScenarioDocument, "network">;
 }): LinkOverride[] {
   const { network } = document;
+  if (network.clients === undefined && network.links.length === 0) return [];
   const systems = systemsOf(document);
   const groups = clientGroupsOf(document);
   const replicaIds = replicas.map((_, id) => id);
@@ -46,7 +47,7 @@ export function linkOverrides({
       if (end === "all") return [...replicaIds, ...clientIds];
       if (Object.hasOwn(network.regions, end)) return idsOf(network.regions[end]!);
       if (replicaGroups?.has(end) === true) return replicaGroups.get(end)!.map((name) => nodeIds.get(name)!);
-      const system = systems.find(({ name }) => name === end);
+      const system = findSystem(systems, end);
       const group = groups.find(({ name }) => name === end);
       if (system !== undefined || group !== undefined) return idsOf(system?.replicas ?? group!.clients);
       return [nodeIds.get(end) ?? NO_NODE];

@@ -1,6 +1,6 @@
-import { groupBy, reachable } from "../../base/index.ts";
+import { addToGroup, groupBy, memoize, reachable } from "../../base/index.ts";
 import { RULE_PROGRAM } from "../../controllers/index.ts";
-import { selectorsOfSlot, type NodeId, type Program, type ReplicaSetPlan } from "../../runtime/index.ts";
+import { selectorsOfSlot, type NodeId, type Program, type ReplicaSetPlan, type ReplicaSlot } from "../../runtime/index.ts";
 import type { DiscoveryConfig, ResolverOptions } from "../../rpc/index.ts";
 import { clientCountOf } from "../../workloads/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
@@ -62,17 +62,14 @@ export function initialReplicasOf({ replicas, settings: { replicaSet } }: System
 
 /** Returns the nodes of each version and zone, by selectors such as `shop.v2` and `zone.a`. */
 export function replicaGroupsOf(systems: readonly System[]): ReadonlyMap<string, readonly string[]> {
-  const entries = systems.flatMap(({ name, settings }) =>
-    (settings.replicaSet?.slots ?? []).flatMap((slot) =>
-      selectorsOfSlot(name!, slot).map((key) => [key, slot.name] as const),
-    ),
-  );
-  return new Map(
-    Array.from(
-      groupBy(entries, ([key]) => key),
-      ([key, nodes]) => [key, nodes.map(([, node]) => node)],
-    ),
-  );
+  const groups = new Map<string, string[]>();
+  for (const { name, replicas, settings } of systems) {
+    const selectorsOf = memoize((slot: ReplicaSlot) => selectorsOfSlot(name!, slot));
+    settings.replicaSet?.slots.forEach((slot, at) => {
+      for (const selector of selectorsOf(slot)) addToGroup(groups, selector, replicas[at]!);
+    });
+  }
+  return groups;
 }
 
 /**
@@ -223,18 +220,22 @@ export function numberedNames(name: string, count: number): string[] {
 
 const systemsByName = new WeakMap<readonly System[], ReadonlyMap<string | undefined, System>>();
 
+/** Returns the system with a name, in constant time. */
+export function findSystem(systems: readonly System[], name: string | undefined): System | undefined {
+  if (!systemsByName.has(systems)) systemsByName.set(systems, new Map(systems.map((one) => [one.name, one])));
+  return systemsByName.get(systems)!.get(name);
+}
+
 /** Returns each system that `system` calls, directly or indirectly. The search does not continue past a system that matches `isLast`. */
 export function systemsBehind(
   system: System,
   systems: readonly System[],
   isLast: (system: System) => boolean = () => false,
 ): readonly System[] {
-  if (!systemsByName.has(systems)) systemsByName.set(systems, new Map(systems.map((one) => [one.name, one])));
-  const byName = systemsByName.get(systems)!;
   const found = reachable([system], (caller) => {
     if (isLast(caller)) return [];
     const calls = programs[caller.settings.program]!.calls(caller.settings.options);
-    return calls.flatMap((call) => byName.get(call.system) ?? []);
+    return calls.flatMap((call) => findSystem(systems, call.system) ?? []);
   });
   found.delete(system);
   return Array.from(found);

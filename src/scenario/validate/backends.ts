@@ -1,7 +1,7 @@
 import { sum } from "../../base/index.ts";
 import { programs } from "../programs.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
-import { systemsOf } from "../topology/systems.ts";
+import { findSystem, systemsOf } from "../topology/systems.ts";
 
 /** A health check has a message and a timeout, and the next check has a timer. */
 const EVENTS_PER_CHECK = 3;
@@ -12,7 +12,7 @@ export function countPendingChecks(document: ScenarioDocument): number {
   const pairs = systems.flatMap(({ settings, replicas }) =>
     programs[settings.program]!.calls(settings.options)
       .filter(({ membership }) => membership === "checked")
-      .map(({ system }) => replicas.length * systems.find(({ name }) => name === system)!.replicas.length),
+      .map(({ system }) => replicas.length * findSystem(systems, system)!.replicas.length),
   );
   return EVENTS_PER_CHECK * sum(pairs);
 }

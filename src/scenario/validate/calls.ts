@@ -1,5 +1,5 @@
 /** Validates the calls between systems and client groups. */
-import { reachable } from "../../base/index.ts";
+import { groupBy, reachable } from "../../base/index.ts";
 import type { Program } from "../../runtime/index.ts";
 import { optionProblem } from "./nodes.ts";
 import { programServesClients } from "./program.ts";
@@ -9,7 +9,7 @@ import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { isRegistry, recordsOf } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
-import { systemsBehind, callersOf, type ClientGroup, type System } from "../topology/systems.ts";
+import { systemsBehind, callersOf, findSystem, type ClientGroup, type System } from "../topology/systems.ts";
 import { callsOf, supportedWorkloads, type CallEdge } from "./systems.ts";
 
 /** Checks that each call targets an existing system that can serve it, and that no system is unused. */
@@ -22,9 +22,10 @@ export function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
+  const callsTo = groupBy(calls, ({ to }): string | undefined => to);
   if (problems.length === 0)
     for (const store of systems.filter(({ program }) => program.store?.contents !== undefined))
-      problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
+      problems.push(...checkKinds(store, groupsReaching(store, groups, callsTo)));
   const used = new Set([
     ...groups.map((group) => group.calls),
     ...calls.flatMap(({ from, to }) => [from, to]),
@@ -56,10 +57,10 @@ function checkProgramsCall(
 ): Diagnostic[] {
   const isCompatible = ({ program }: { readonly program: Program }): boolean =>
     (accepts ?? programServesClients)(program);
-  const known = systems.filter(isCompatible).flatMap(({ name }) => name ?? []);
-  const found = systems.find(({ name }) => name === to);
-  if (found !== undefined && known.includes(to))
+  const found = findSystem(systems, to);
+  if (found !== undefined && isCompatible(found))
     return (problems?.(found.replicas) ?? []).map((problem) => optionProblem(problem, optionsAt));
+  const known = systems.filter(isCompatible).flatMap(({ name }) => name ?? []);
   if (found === undefined && known.length > 0) return [unknownAt(path, "system", to, known)];
   const problem =
     found === undefined
@@ -79,7 +80,7 @@ function checkCall(
   names: readonly string[],
 ): Diagnostic[] {
   if (calls === undefined) return [];
-  const system = systems.find(({ name }) => name === calls);
+  const system = findSystem(systems, calls);
   if (system === undefined) return [unknownAt([...path, "calls"], "system", calls, names)];
   if (
     discovery !== undefined &&
@@ -133,10 +134,10 @@ function invalidDiscovery(directory: string, path: Path, systems: readonly Syste
 function groupsReaching(
   store: System,
   groups: readonly ClientGroup[],
-  calls: readonly CallEdge[],
+  callsTo: ReadonlyMap<string | undefined, readonly CallEdge[]>,
 ): ClientGroup[] {
   const reaching = reachable([store.name], (name) =>
-    calls.filter(({ to }) => to === name).map(({ from }) => from),
+    (callsTo.get(name) ?? []).map(({ from }) => from),
   );
   return groups.filter((group) => reaching.has(group.calls));
 }

@@ -22,14 +22,7 @@ import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts"
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath } from "../settings/settings.ts";
-import {
-  callersOf,
-  idLookup,
-  replicaGroupsOf,
-  tokenReceivers,
-  type ClientGroup,
-  type System,
-} from "../topology/systems.ts";
+import { findSystem, callersOf, idLookup, replicaGroupsOf, tokenReceivers, type ClientGroup, type System } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
 import { programs, serviceSupport } from "../programs.ts";
@@ -195,7 +188,7 @@ function checkWorkloads(
   if (!areReplicasKnown) return [];
   const idsOf = idLookup(replicas);
   return groups.flatMap(({ workload, path, calls }) => {
-    const called = systems.find(({ name }) => name === calls);
+    const called = findSystem(systems, calls);
     const context: WorkloadContext = {
       nodeIds: idsOf(called?.replicas ?? replicas),
       untilUs: run?.until ?? Infinity,

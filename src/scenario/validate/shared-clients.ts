@@ -5,7 +5,7 @@ import { linkOverrides } from "../compile/network.ts";
 import type { Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import type { Path } from "../parse/source-location.ts";
-import type { ClientGroup } from "../topology/systems.ts";
+import { findSystem, type ClientGroup } from "../topology/systems.ts";
 
 /** The link settings that make the messages of one sender affect each other. */
 const STATEFUL_LINK_KEYS = ["fifo", "bandwidth", "connections"] as const;
@@ -71,7 +71,7 @@ function cpuSettings({ name, clients }: ClientGroup, { faults = [] }: Sections, 
 /** Returns the paths of the stateful link settings that apply between a group and any replica that it calls. */
 function statefulLinks({ clients, calls }: ClientGroup, sections: Sections, nodes: Nodes): Path[] {
   const { network } = sections;
-  const called = new Set(nodes.systems.find(({ name }) => name === calls)?.replicas);
+  const called = new Set(findSystem(nodes.systems, calls)?.replicas);
   if (network === undefined || !nodes.areClientsKnown) return [];
   const node = nodes.replicas.length + nodes.clients.indexOf(clients[0]!);
   const replicas = nodes.replicas.flatMap((name, id) => (called.has(name) ? id : []));

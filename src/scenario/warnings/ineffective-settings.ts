@@ -282,7 +282,7 @@ function reconfigureFindings(
     if (isSystem(owner)) return checks.get(owner)!.map((check) => check(to));
     const { policy } = to;
     if (policy === undefined) return [];
-    const edge = topology.edges.find(({ from }) => from === owner)!;
+    const edge = topology.edgesFrom(owner)[0]!;
     const reasons = Object.entries({
       ...layerFindings(policy),
       ...conflictRetryFindings(owner, policy, topology),
@@ -368,12 +368,13 @@ function createChangeCheck(
 }
 
 function usageOf(system: System, flows: readonly Flow[], topology: Topology, addsFaults: boolean): Usage {
-  const { faults, edges, scenario } = topology;
+  const { faults, scenario } = topology;
   const isTarget = (selector: readonly string[]): boolean => topology.ownersOf(selector).includes(system);
-  const callees = new Set(edges.filter(({ from }) => from === system).map(({ to }) => to));
+  const callees = new Set(topology.edgesFrom(system).map(({ to }) => to));
   // The model checker issues its own operations, so assume below that a scenario with `modelCheck` has reads, writes
   // and deletes, whatever its clients send.
   const isModelChecked = valueAtPath(scenario.written, ["modelCheck"]) !== undefined;
+  let tenants: ReadonlySet<string> | undefined;
   return {
     replicas: system.replicas.length,
     calleeReplicas: callees.size === 1 ? Array.from(callees)[0]!.replicas.length : 0,
@@ -417,7 +418,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       );
     }),
     hasTenant: (tenant) =>
-      flows.some((flow) => flow.contextFields.has("tenant") && tenantsOf(flow).includes(tenant)),
+      (tenants ??= new Set(flows.flatMap((flow) => (flow.contextFields.has("tenant") ? tenantsOf(flow) : [])))).has(tenant),
     tenantProblem: tenantProblem(flows),
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:
@@ -481,7 +482,7 @@ function unusableConcurrencyWarnings(
   topology: Topology,
   warnings: readonly string[],
 ): string[] {
-  const [edge, ...others] = topology.edges.filter(({ to }) => to === system);
+  const [edge, ...others] = topology.edgesTo(system);
   if (edge?.concurrency?.bound === undefined || others.length > 0 || !isSystem(edge.from)) return [];
   const { from } = edge;
   const { bound, option } = edge.concurrency;
@@ -816,7 +817,7 @@ function contextFindings(
     inheritsDeadline ||
     inherits("cancellation") ||
     policy.hedging !== undefined ||
-    topology.edges.some((one) => one.from === from && one.to === to && one.isCanceledBySibling === true);
+    topology.edgesTo(to).some((one) => one.from === from && one.isCanceledBySibling === true);
   return {
     ...(hasRetries(policy) &&
       !reachesRateLimit(to, topology) &&
@@ -846,7 +847,7 @@ function reachesRateLimit(first: System, topology: Topology): boolean {
     const isSelectable =
       topology.isChanged(system, "rateLimit") || topology.hasParameter(system, "rateLimit");
     if (isSelectable || options.some(({ rateLimit }) => rateLimit !== undefined)) return true;
-    for (const { from, to } of topology.edges) if (from === system) reached.add(to);
+    for (const { to } of topology.edgesFrom(system)) reached.add(to);
   }
   return false;
 }

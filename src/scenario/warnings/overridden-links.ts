@@ -17,9 +17,10 @@ const NOT_SETTINGS = ["within", "between", "from", "to", "clients", "regions", "
  */
 export function findOverridden(topology: Topology): (link: Link) => Ineffective {
   const { document, replicas, clients } = topology.scenario;
+  if (document.network.clients === undefined && document.network.links.length === 0) return () => ({});
   const ids = new Map([...replicas, ...clients].map((name, id) => [name, id]));
-  const idsOf = (owner: Owner): NodeId[] =>
-    (isSystem(owner) ? owner.replicas : owner.clients).map((name) => ids.get(name)!);
+  const idsOf = (owners: readonly Owner[]): NodeId[] =>
+    owners.flatMap((owner) => (isSystem(owner) ? owner.replicas : owner.clients)).map((name) => ids.get(name)!);
   const used = topology.channels.flatMap(([one, other]): Pairs[] => [
     { from: idsOf(one), to: idsOf(other) },
     { from: idsOf(other), to: idsOf(one) },
@@ -32,7 +33,7 @@ export function findOverridden(topology: Topology): (link: Link) => Ineffective 
   return (link) => {
     const own = overrides.filter((override) => override.link === link);
     const later = overrides.slice(overrides.indexOf(own.at(-1)!) + 1);
-    const pairs = own.flatMap((override) => used.flatMap((one) => intersect(one, override)));
+    const pairs = own.flatMap((override) => intersect(used, override));
     if (pairs.length === 0) return {};
     // `latencyByMessage` is overridden one message type at a time, so check each of its entries separately.
     const paths = Object.keys(link).flatMap((key) => {
@@ -55,11 +56,13 @@ export function findOverridden(topology: Topology): (link: Link) => Ineffective 
   };
 }
 
-function intersect(one: Pairs, other: Pairs): Pairs[] {
+function intersect(all: readonly Pairs[], other: Pairs): Pairs[] {
   const [senders, receivers] = [new Set(other.from), new Set(other.to)];
-  const from = one.from.filter((id) => senders.has(id));
-  const to = one.to.filter((id) => receivers.has(id));
-  return from.length > 0 && to.length > 0 ? [{ from, to }] : [];
+  return all.flatMap((one) => {
+    const from = one.from.filter((id) => senders.has(id));
+    const to = one.to.filter((id) => receivers.has(id));
+    return from.length > 0 && to.length > 0 ? [{ from, to }] : [];
+  });
 }
 
 /**

@@ -1,4 +1,3 @@
-import { addToGroup } from "../../base/index.ts";
 import { hasTimeout } from "../../rpc/index.ts";
 import type { ContextField, Distribution, InFlightBound } from "../../runtime/index.ts";
 import { numberedNames, type ClientGroup, type System } from "../topology/systems.ts";
@@ -22,8 +21,6 @@ export interface Flow {
 /** Follows the requests of every client group through the call graph. */
 export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flow[]> {
   const flows = new Map(topology.systems.map((system) => [system, new Map<string, Flow>()]));
-  const outgoing = new Map<Edge["from"], Edge[]>();
-  for (const edge of topology.edges) addToGroup(outgoing, edge.from, edge);
   const pending: (readonly [System, Flow])[] = [];
   const send = (edge: Edge, flow: Omit<Flow, "contextFields">, inherited: readonly ContextField[]): void => {
     const contextFields = new Set(contextOn(edge, inherited, topology));
@@ -34,10 +31,10 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   };
   for (const group of topology.groups)
     for (const kind of topology.kindsOf(group))
-      for (const edge of outgoing.get(group)!)
+      for (const edge of topology.edgesFrom(group))
         send(edge, { group, kind, via: undefined }, ["tenant", "priority", "session"]);
   for (const [via, { group, kind, contextFields: carries }] of pending)
-    for (const edge of outgoing.get(via) ?? [])
+    for (const edge of topology.edgesFrom(via))
       for (const sent of kindsSent(edge, kind))
         send(
           edge,
@@ -106,7 +103,7 @@ export function whyIgnored(
       topology.isChanged(system, "queueDiscipline", "rateLimit", "routes") ||
       topology.hasParameter(system, "queueDiscipline", "rateLimit", "routes");
     if (isSelectable && (field === "tenant" || field === "priority")) return false;
-    const callees = topology.edges.filter(({ from }) => from === system).map(({ to }) => to);
+    const callees = topology.edgesFrom(system).map(({ to }) => to);
     if (forwardedBy(system, topology).includes(field)) for (const callee of callees) reached.add(callee);
     else if (callees.length > 0) barrier ??= system;
   }
@@ -162,21 +159,21 @@ export function maxInFlight(system: System, topology: Topology): number {
   const isDisturbed =
     nemesis !== undefined ||
     // Probes add requests, and restarts abandon some.
-    topology.systems.some(({ settings }) => settings.replicaSet !== undefined) ||
+    topology.hasReplicaSets ||
     topology.faults.some(
       (fault) => !("reconfigure" in fault) || "serviceTime" in fault.to || "policy" in fault.to,
     ) ||
     [network, network.clients ?? {}, ...network.links].some(
       (link) => "duplicate" in link && link.duplicate !== 0,
     );
-  const incoming = topology.edges.filter(({ to }) => to === system).map(concurrencyOf);
+  const incoming = topology.edgesTo(system).map(concurrencyOf);
   if (isDisturbed || incoming.length === 0) return Infinity;
   const limit = incoming.reduce((sum, one) => sum + one.limit, 0);
   const safeUs = topology
     .optionsOf(system)
     .reduce((maxUs: number, one) => Math.max(maxUs, safeTimeoutUs(one)), 0);
   const delayUs = 2 * SAFE_TIMEOUT_FACTOR * meanUs(network.latency);
-  const isLeaf = !topology.edges.some(({ from }) => from === system);
+  const isLeaf = topology.edgesFrom(system).length === 0;
   const isSafe = ({ timeoutUs }: (typeof incoming)[number]): boolean =>
     timeoutUs >= topology.scenario.untilUs || (isLeaf && timeoutUs >= limit * safeUs + delayUs);
   return incoming.every(isSafe) ? limit : Infinity;

@@ -1,5 +1,5 @@
 import { meanUs } from "../../kernel/index.ts";
-import { reachable } from "../../base/index.ts";
+import { groupBy, reachable } from "../../base/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import { isAlwaysCalled, SELECTOR_KEYWORDS, type SystemCall } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
@@ -13,6 +13,7 @@ import { ruleActionsOf } from "../compile/fault-plan.ts";
 import {
   clientGroupsOf,
   controllerOf,
+  findSystem,
   isController,
   replicaGroupsOf,
   systemsOf,
@@ -79,11 +80,14 @@ export class Topology {
   readonly systems: readonly System[];
   readonly groups: readonly ClientGroup[];
   readonly edges: readonly Edge[];
-  /** The pairs of systems or client groups whose nodes can exchange messages in both directions. */
-  readonly channels: readonly (readonly [Owner, Owner])[];
+  /** The nodes of any owner on one side of a channel can exchange messages with those of any owner on the other. */
+  readonly channels: readonly (readonly [readonly Owner[], readonly Owner[]])[];
+  readonly hasReplicaSets: boolean;
   /** The entries of `faults` that are not disabled, and one crash that stands for the `failures` of each system. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
+  readonly #outgoing: ReadonlyMap<Owner, readonly Edge[]>;
+  readonly #incoming: ReadonlyMap<System, readonly Edge[]>;
   readonly #replicaGroups: ReadonlyMap<string, readonly string[]>;
   readonly #options = new Map<System, readonly unknown[]>();
   /** The settings that `reconfigure` faults change, by system or client group. */
@@ -159,7 +163,10 @@ export class Topology {
         .filter(({ name }) => name === edge.to.name)
         .map(({ system }) => ({ ...edge, to: this.systemNamed(system) })),
     ]);
-    this.channels = [
+    this.#outgoing = groupBy(this.edges, ({ from }) => from);
+    this.#incoming = groupBy(this.edges, ({ to }) => to);
+    this.hasReplicaSets = this.systems.some(({ settings }) => settings.replicaSet !== undefined);
+    const pairs: (readonly [Owner, Owner])[] = [
       ...Array.from(users.values(), ({ owner, registry }) => [owner, this.systemNamed(registry)] as const),
       // Add a channel from a system to itself if the system has internal traffic:
       //
@@ -176,15 +183,24 @@ export class Topology {
       ...this.systems
         .filter(({ settings }) => settings.replicaSet !== undefined)
         .map((system) => [this.systemNamed(controllerOf(system.name!)), system] as const),
-      // A rule can observe or act on any node.
-      ...this.systems
-        .filter(({ path }) => path[0] === "controllers")
-        .flatMap((rule) => [...this.systems, ...this.groups].map((other) => [rule, other] as const)),
       ...this.edges.map(({ from, to }) => [from, to] as const),
       ...this.groups
         .filter(({ discovery }) => discovery !== undefined)
         .map((group) => [group, this.systemNamed(group.discovery)] as const),
     ];
+    this.channels = [
+      ...pairs.map(([one, other]) => [[one], [other]] as const),
+      // A rule can observe or act on any node.
+      [this.systems.filter(({ path }) => path[0] === "controllers"), [...this.systems, ...this.groups]],
+    ];
+  }
+
+  edgesFrom(owner: Owner): readonly Edge[] {
+    return this.#outgoing.get(owner) ?? [];
+  }
+
+  edgesTo(system: System): readonly Edge[] {
+    return this.#incoming.get(system) ?? [];
   }
 
   systemNamed(name: string | undefined): System {
@@ -222,7 +238,9 @@ export class Topology {
   /** Returns whether a node of `one` can send a message to a node of `other`. */
   canCommunicate(one: readonly Owner[], other: readonly Owner[]): boolean {
     const [left, right] = [new Set(one), new Set(other)];
-    return this.channels.some(([a, b]) => (left.has(a) && right.has(b)) || (left.has(b) && right.has(a)));
+    const joins = (a: readonly Owner[], b: readonly Owner[]): boolean =>
+      a.some((owner) => left.has(owner)) && b.some((owner) => right.has(owner));
+    return this.channels.some(([a, b]) => joins(a, b) || joins(b, a));
   }
 
   /** Returns whether a `reconfigure` fault changes any of the given settings of a system or client group. */
@@ -303,7 +321,7 @@ export function reachedSystems(
   systems: readonly System[],
 ): ReadonlySet<System> {
   return reachable([entrySystem], (system) =>
-    forwardsTo(system, f === "read").map((to) => systems.find(({ name }) => name === to)!),
+    forwardsTo(system, f === "read").map((to) => findSystem(systems, to)!),
   );
 }
 
@@ -333,7 +351,7 @@ export function eventuallyReached(entrySystem: System, f: string, systems: reado
     const { program, options } = system.settings;
     return programs[program]!.calls(options)
       .filter(({ only = kind, probability }) => only === kind && probability !== 0)
-      .map((call) => systems.find(({ name }) => name === call.system)!);
+      .map((call) => findSystem(systems, call.system)!);
   });
   return Array.from(reached);
 }

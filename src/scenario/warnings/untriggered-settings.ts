@@ -87,7 +87,7 @@ export function untriggeredSettings(
           ...untriggeredOnAll(topology.systemNamed(controllerOf(name!)).replicas, path),
           ...Object.keys(replicaSet.versions).flatMap((version) =>
             untriggeredOnAll(
-              replicaSet.slots.flatMap((slot) => (slot.version === version ? slot.name : [])),
+              replicaSet.names.filter((_, at) => replicaSet.slots[at]!.version === version),
               [...path, "versions", version],
             ),
           ),
@@ -157,7 +157,7 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
     if (!isUniform) return [];
-    const edges = topology.edges.filter((edge) => edge.from === from);
+    const edges = topology.edgesFrom(from);
     return edges.flatMap(({ to, concurrency, policyAt }, index) => {
       const own = namesOf(from).flatMap((name) => saturations.get(name)?.[index] ?? []);
       const total = (countOf: (one: Saturation) => number): number =>

@@ -294,7 +294,7 @@ function shortTtls(
 /** Warns if the only caller of a partitioned system has too few keys to use all partitions. */
 function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const system = topology.systemNamed(group.calls);
-  if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];
+  if (topology.edgesTo(system).some(({ from }) => from !== group)) return [];
   const partitions = system.program.server?.partitions?.(system.settings.options) ?? 1;
   const { keys = partitions, rate, thinkTime, script = [] } = settingsOf(group);
   // Do not warn if there are scripted operations or `operation` faults, because they can use keys outside the group's
@@ -324,7 +324,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   const reached = reachable([callee], (system) =>
     system.program.forwarding?.isAsync === true
       ? []
-      : topology.edges.filter(({ from }) => from === system).map(({ to }) => to),
+      : topology.edgesFrom(system).map(({ to }) => to),
   );
   const exceeded = Array.from(reached)
     .flatMap((system) => burstLimits(system, topology))

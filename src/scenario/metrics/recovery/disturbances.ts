@@ -630,6 +630,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
   // Round, so that equal rates compare equal even if they were divided among the clients in different ways.
   const round = (perUs: number): number => Number(perUs.toPrecision(12));
   return nodes.flatMap((node) => {
+    if (node.isReplica && !loads.has(node.id)) return [];
     const events = [...rampsOf(node), ...(loads.get(node.id) ?? [])]
       .flatMap((source: Source) => {
         const endUs = source.id === undefined ? undefined : endsUs.get(source.id);

@@ -108,7 +108,7 @@ function possibleOperations({ spec }: Node): string[] {
  * belongs to the component of its service.
  */
 export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
-  const neighbors = new Map(nodes.map((node) => [nameOf(node), new Set<string>()]));
+  const neighbors = new Map(Array.from(new Set(nodes.map(nameOf)), (name) => [name, new Set<string>()]));
   const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
   const controllerOf = ({ spec: { slot } }: Node): Call[] =>
     slot === undefined ? [] : [{ system: nameOf(nodes[slot.controller]!) }];

@@ -916,7 +916,7 @@ function collectSystemEvidence(
     values.forEach((value, row) => (sums[row]! += value));
   // The columns of one series are summed together, which is much faster in a large fleet.
   const [summed, summedOffGrid] = [new Map<number[], number[]>(), new Map<number[], number[]>()];
-  samples.columns.forEach(({ node, name, fleet }, column) => {
+  samples.forEachColumn(({ node, name, fleet }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
     const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
