@@ -145,6 +145,7 @@ export class Cluster {
    */
   readonly #names = (id: NodeId): string => this.nodes[id]?.name ?? "none";
   #byName: ReadonlyMap<string, Node> | undefined;
+  #membershipListeners: readonly NodeId[] | undefined;
   readonly #livelockDetector = new LivelockDetector();
 
   /**
@@ -267,6 +268,13 @@ export class Cluster {
   /** The number of events at the current virtual time. Updated only periodically. */
   get eventsAtCurrentTime(): number {
     return this.#livelockDetector.eventsAtCurrentTime;
+  }
+
+  /** The nodes whose programs handle changes of member lists. */
+  get membershipListeners(): readonly NodeId[] {
+    return (this.#membershipListeners ??= this.nodes
+      .filter(({ program }) => program.network?.onMembership !== undefined)
+      .map(({ id }) => id));
   }
 
   get history(): AppendList<RecordedEntry> {

@@ -81,10 +81,11 @@ export function splitOf({
   strategy,
   replicas,
 }: ControllerState): TrafficSplit | undefined {
+  if (trial.share === 0) return undefined;
   const set = sets.find((one) => one.version === version && one.isStandby);
   const nodes = (set?.nodes ?? [])
     .filter((node) => replicas.get(node)!.phase === "ready")
     .sort((a, b) => a - b);
-  if (trial.share === 0 || nodes.length === 0) return undefined;
+  if (nodes.length === 0) return undefined;
   return { nodes, share: trial.share, isMirror: strategy.shadow !== undefined };
 }

@@ -15,7 +15,8 @@ import {
 import { OBSERVABLE_METRICS } from "../observer.ts";
 import { ACTIONS, STRATEGY_KEYS } from "./actions.ts";
 import { decide } from "./autoscaler.ts";
-import { analyze, splitOf } from "./canary.ts";
+import { analyze } from "./canary.ts";
+import { publish, updateMembers } from "./members.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
 import { observe } from "./readings.ts";
@@ -252,30 +253,6 @@ function runAutoscaler(controller: Controller): void {
   }
   explain(controller, `scales from ${desired} to ${pluralize(replicas, "replica")}: ${inputs}${limit}`);
   scale(controller, replicas);
-}
-
-/** Sends the list of ready replicas to the callers, if it has changed. */
-function updateMembers(controller: Controller): void {
-  const { state, ctx } = controller;
-  if (!state.hasMembersChanged) return;
-  state.hasMembersChanged = false;
-  const all = state.sets.flatMap((set) => (set.isStandby ? [] : set.nodes)).sort((a, b) => a - b);
-  const isReady = (node: NodeId): boolean => state.replicas.get(node)!.phase === "ready";
-  const split = splitOf(state);
-  const members = {
-    nodes: all.filter(isReady),
-    unready: all.filter((node) => !isReady(node)),
-    ...(split && { split }),
-  };
-  state.unpublished.push({ dueUs: ctx.monotonicTime() + state.options.discoveryDelay, members });
-  publish(controller);
-}
-
-function publish({ state: { unpublished, options }, ctx }: Controller): void {
-  const nowUs = ctx.monotonicTime();
-  while (unpublished.length > 0 && unpublished[0]!.dueUs <= nowUs)
-    ctx.control.publish(options.system, unpublished.shift()!.members);
-  if (unpublished.length > 0) ctx.setTimer("publish", unpublished[0]!.dueUs - nowUs);
 }
 
 function measure({ desired, sets }: ControllerState): number[] {

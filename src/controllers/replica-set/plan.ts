@@ -1,6 +1,11 @@
 /** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
 import { formatDuration, memoize, withoutKeys } from "../../base/index.ts";
-import { SELECTOR_KEYWORDS, type OptionProblem, type ReplicaSetPlan, type ReplicaSlot } from "../../runtime/index.ts";
+import {
+  SELECTOR_KEYWORDS,
+  type OptionProblem,
+  type ReplicaSetPlan,
+  type ReplicaSlot,
+} from "../../runtime/index.ts";
 import {
   DEFAULTS,
   FIRST_VERSION,
@@ -27,7 +32,8 @@ export function planReplicaSet(
   const slots: ReplicaSlot[] = [];
   for (const version of versionNames(config)) {
     const prefix = version === FIRST_VERSION ? system : `${system}-${version}-`;
-    const slotIn = (isInitial: boolean) => memoize((zone: string | undefined) => ({ version, zone, isInitial }));
+    const slotIn = (isInitial: boolean) =>
+      memoize((zone: string | undefined) => ({ version, zone, isInitial }));
     const [initial, later] = [slotIn(version === FIRST_VERSION), slotIn(false)];
     for (let index = 0; index < count; index++) {
       names.push(`${prefix}${index + 1}`);

@@ -1,9 +1,9 @@
 /** The life cycle of single replicas: placement, startup, probes, restarts and termination, as in a kubelet. */
-import { formatDuration, groupBy, pluralize, pow } from "../../base/index.ts";
+import { formatDuration, pluralize, pow } from "../../base/index.ts";
 import { beginCall, type CallResult } from "../../rpc/index.ts";
 import { HEALTH_CHECK, type NodeId, type ReplicaPhase } from "../../runtime/index.ts";
 import { readCounter } from "./readings.ts";
-import { startupTimeOf, versionNames, zoneAt } from "./options.ts";
+import { startupTimeOf, versionNames } from "./options.ts";
 import {
   createReplica,
   explain,
@@ -25,34 +25,56 @@ export function resize(controller: Controller, set: VersionSet, desired: number)
   const { replicas } = controller.state;
   set.desired = desired;
   if (set.nodes.length < desired) place(controller, set);
-  if (set.nodes.length <= desired) return;
-  const isReady = (node: NodeId): number => Number(replicas.get(node)!.phase === "ready");
-  const deleted = new Set(set.nodes.toSorted((a, b) => isReady(b) - isReady(a)).slice(desired));
-  set.nodes = set.nodes.filter((node) => !deleted.has(node));
-  for (const node of deleted) terminate(controller, replicas.get(node)!);
+  const excess = set.nodes.length - desired;
+  if (excess <= 0) return;
+  const unreadyCount = Math.min(excess, set.nodes.length - set.ready);
+  const [ready, unready, kept]: [Replica[], Replica[], NodeId[]] = [[], [], []];
+  while (ready.length + unready.length < excess) {
+    const replica = replicas.get(set.nodes.pop()!)!;
+    if (replica.phase === "ready" && ready.length < excess - unreadyCount) ready.push(replica);
+    else if (replica.phase !== "ready" && unready.length < unreadyCount) unready.push(replica);
+    else kept.push(replica.node);
+  }
+  for (const node of kept.toReversed()) set.nodes.push(node);
+  for (const replica of [...unready, ...ready].toReversed()) terminate(controller, replica);
+}
+
+/** Returns the first of the consecutive nodes that a version reserves. They cycle through the zones. */
+function firstNodeOf({ state: { options }, ctx }: Controller, { version }: VersionSet): NodeId {
+  return ctx.resolve(options.system)[versionNames(options).indexOf(version) * options.nodesPerVersion]!;
 }
 
 /** Creates the replicas that a set lacks, each in the zone with the fewest of them that has an available node. */
 function place(controller: Controller, set: VersionSet): void {
   const { state, ctx } = controller;
   const { options, replicas } = state;
-  const first = versionNames(options).indexOf(set.version) * options.nodesPerVersion;
-  const all = ctx.resolve(options.system).slice(first, first + options.nodesPerVersion);
   const { control } = ctx;
-  const zoneOf = (node: NodeId): string | undefined => zoneAt(options, node - all[0]!);
+  const { zoneSizes } = set;
+  const first = firstNodeOf(controller, set);
+  const end = first + options.nodesPerVersion;
   const isAvailable = (node: NodeId): boolean =>
     !replicas.has(node) && !control.hasFailed(node) && control.canReach(node);
-  const existing = groupBy(set.nodes, zoneOf);
-  const zones = Array.from(groupBy(all.filter(isAvailable), zoneOf), ([zone, free]) => ({
-    free: free.toReversed(),
-    count: existing.get(zone)?.length ?? 0,
-  }));
+  const nextInZone = (from: NodeId): NodeId => {
+    let node = from;
+    while (node < end && !isAvailable(node)) node += zoneSizes.length;
+    return node;
+  };
+  while (first + set.firstFree < end && replicas.has(first + set.firstFree)) set.firstFree++;
+  const zones = zoneSizes
+    .map((_, offset) => ({
+      index: (set.firstFree + offset) % zoneSizes.length,
+      next: nextInZone(first + set.firstFree + offset),
+    }))
+    .sort((a, b) => a.next - b.next);
   let [warm, cold] = [0, 0];
   while (set.nodes.length < set.desired) {
-    const [zone] = zones.filter(({ free }) => free.length > 0).sort((a, b) => a.count - b.count);
+    for (const zone of zones) zone.next = nextInZone(zone.next);
+    const [zone] = zones
+      .filter(({ next }) => next < end)
+      .sort((a, b) => zoneSizes[a.index]! - zoneSizes[b.index]!);
     if (zone === undefined) break;
-    zone.count++;
-    const node = zone.free.pop()!;
+    zoneSizes[zone.index]!++;
+    const node = zone.next;
     const replica = createReplica(
       node,
       state.sets.indexOf(set),
@@ -61,6 +83,7 @@ function place(controller: Controller, set: VersionSet): void {
     );
     replicas.set(node, replica);
     set.nodes.push(node);
+    state.changedNodes.add(node);
     ctx.control.setPhase(node, replica.phase);
     const isWarm = takeFromWarmPool(controller, set.version);
     if (isWarm) warm++;
@@ -135,7 +158,7 @@ function replace(controller: Controller, replica: Replica): void {
     controller,
     `replaces ${ctx.nameOf(replica.node)}: down for ${formatDuration(state.options.replacementDelay)}`,
   );
-  set.nodes = set.nodes.filter((node) => node !== replica.node);
+  set.nodes.splice(set.nodes.indexOf(replica.node), 1);
   remove(controller, replica);
 }
 
@@ -243,9 +266,17 @@ export function updateReadiness(controller: Controller, replica: Replica): void 
     setPhase(controller, replica, isReady ? "ready" : "unready");
 }
 
-function setPhase({ state, ctx }: Controller, replica: Replica, phase: ReplicaPhase): void {
+function setPhase(controller: Controller, replica: Replica, phase: ReplicaPhase): void {
+  const { state, ctx } = controller;
+  const set = state.sets[replica.set]!;
+  if (phase === "draining" || phase === "gone") {
+    const index = replica.node - firstNodeOf(controller, set);
+    if (replica.phase !== "draining") set.zoneSizes[index % set.zoneSizes.length]!--;
+    if (phase === "gone") set.firstFree = Math.min(set.firstFree, index);
+  }
+  state.changedNodes.add(replica.node);
   const change = Number(phase === "ready") - Number(replica.phase === "ready");
-  state.sets[replica.set]!.ready += change;
+  set.ready += change;
   state.hasMembersChanged ||= change !== 0;
   if (change > 0) replica.readyUs = ctx.monotonicTime();
   replica.phase = phase;

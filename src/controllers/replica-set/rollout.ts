@@ -84,7 +84,7 @@ export function reconcile(controller: Controller): void {
 
 function newestSet(state: ControllerState): VersionSet {
   const { sets, version } = state;
-  if (!sets.some((set) => set.version === version)) sets.push(createSet(version));
+  if (!sets.some((set) => set.version === version)) sets.push(createSet(version, state.options));
   return sets.find((set) => set.version === version)!;
 }
 
@@ -176,8 +176,10 @@ function switchWhenReady(
 }
 
 function setStandby(state: ControllerState, set: VersionSet, isStandby: boolean): void {
-  state.hasMembersChanged ||= set.isStandby !== isStandby;
+  if (set.isStandby === isStandby) return;
   set.isStandby = isStandby;
+  state.hasMembersChanged = true;
+  for (const node of set.nodes) state.changedNodes.add(node);
 }
 
 function explainProgress(controller: Controller, before: readonly number[]): void {

@@ -1,8 +1,9 @@
 import { callPolicy, createRpcClient, type Caller, type RpcClient } from "../../rpc/index.ts";
-import type { Context, Members, NodeId, ReplicaPhase } from "../../runtime/index.ts";
+import type { Context, NodeId, ReplicaPhase } from "../../runtime/index.ts";
 import type { Observer } from "../observer.ts";
 import { rollingSchema, type Strategy } from "./actions.ts";
 import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
+import type { MemberUpdate } from "./members.ts";
 import { FIRST_VERSION, type ControllerOptions } from "./options.ts";
 import { warmPoolSize, type WarmPool } from "./warm-pool.ts";
 
@@ -26,9 +27,11 @@ export interface ControllerState {
   isRollingOut: boolean;
   /** All replicas, including those that drain. */
   readonly replicas: Map<NodeId, Replica>;
-  /** The member lists that callers have yet to learn of, oldest first. */
-  readonly unpublished: { readonly dueUs: number; readonly members: Members }[];
-  /** Whether the member list may have changed since it was last computed. */
+  /** The changes of the member list that callers have yet to learn of, oldest first. */
+  readonly unpublished: MemberUpdate[];
+  /** The nodes whose place in the member list may have changed since its last update. */
+  readonly changedNodes: Set<NodeId>;
+  /** Whether the ready replicas or the traffic split may have changed since the last update. */
   hasMembersChanged: boolean;
   readonly history: AutoscalerHistory;
   /** The time of the autoscaler's previous reading. */
@@ -61,7 +64,11 @@ export interface VersionSet {
   /** Exceeds the length of `nodes` while no node is available for a new replica. */
   desired: number;
   /** The nodes of the replicas that are not draining, oldest first. */
-  nodes: NodeId[];
+  readonly nodes: NodeId[];
+  /** The number of `nodes` in each zone. A service without zones has one. */
+  readonly zoneSizes: number[];
+  /** All nodes of the version before this index have a replica. */
+  firstFree: number;
   ready: number;
   /** Whether a blue/green deployment keeps traffic away from the set. */
   isStandby: boolean;
@@ -121,11 +128,13 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     passesReadiness: true,
     reading: [0, 0],
   });
+  const first = { ...createSet(FIRST_VERSION, options), desired: replicas, nodes, ready: replicas };
+  for (let index = 0; index < replicas; index++) first.zoneSizes[index % first.zoneSizes.length]!++;
   return {
     options,
     rpc: createProber(options, ctx),
     desired: replicas,
-    sets: [{ ...createSet(FIRST_VERSION), desired: replicas, nodes, ready: replicas }],
+    sets: [first],
     version: FIRST_VERSION,
     strategy: DEFAULT_STRATEGY,
     trial: createTrial(),
@@ -133,6 +142,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     isRollingOut: false,
     replicas: new Map(nodes.map((node) => [node, initial(node)])),
     unpublished: [],
+    changedNodes: new Set(),
     hasMembersChanged: false,
     history: createHistory(replicas, 0),
     readUs: 0,
@@ -157,8 +167,18 @@ export function createProber(options: ControllerOptions, ctx: Context): RpcClien
   return createRpcClient(edges, ctx);
 }
 
-export function createSet(version: string): VersionSet {
-  return { version, desired: 0, nodes: [], ready: 0, isStandby: false, keptUntilUs: 0 };
+export function createSet(version: string, { zones }: ControllerOptions): VersionSet {
+  const zoneSizes = Array<number>(zones?.length ?? 1).fill(0);
+  return {
+    version,
+    desired: 0,
+    nodes: [],
+    zoneSizes,
+    firstFree: 0,
+    ready: 0,
+    isStandby: false,
+    keptUntilUs: 0,
+  };
 }
 
 export function createReplica(node: NodeId, set: number, createdUs: number, isGateOpen: boolean): Replica {

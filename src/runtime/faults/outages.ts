@@ -44,7 +44,8 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "paused" && node.status === "down") return false;
   if (outage.kind === "load" && (node.status === "down" || node.program.client?.onLoad === undefined))
     return false;
-  if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults = [...node.unreadClockFaults, outage.id];
+  if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm)
+    node.unreadClockFaults = [...node.unreadClockFaults, outage.id];
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages = [...node.outages, outage];
   // A fault is reported as having had no effect for as long as it stays in `unusedFaults`. Most faults are removed from

@@ -126,9 +126,8 @@ export class Control {
   /** Replaces a system's member list, and tells the programs that keep state about each member. */
   publish(system: string, list: Members): void {
     this.#cluster.members.set(system, list);
-    for (const { id, program } of this.#cluster.nodes)
-      if (program.network?.onMembership !== undefined)
-        execute(this.#change(id), { kind: "membership", system });
+    for (const id of this.#cluster.membershipListeners)
+      execute(this.#change(id), { kind: "membership", system });
   }
 
   /** Returns the current values of some of a node's `Program.metrics.measures`. A missing one is 0. */

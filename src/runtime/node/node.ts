@@ -349,6 +349,7 @@ export function untriggeredOptions(
   { program, state, untriggered, firedTimerMask, hadQueuedTimer, clock }: Node,
   nowUs: number,
 ): Ineffective | undefined {
+  if (state === undefined && !hadQueuedTimer) return untriggered;
   const neverFired = (...timers: string[]): string | false =>
     timers.every((name) => (firedTimerMask & (1 << program.timers.indexOf(name))) === 0) && "never expired";
   const current =

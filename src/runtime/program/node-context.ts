@@ -177,7 +177,9 @@ export class NodeContext implements Context {
 
   #stream(): RandomStream {
     const node = this.#node;
-    return (node.stream ??= this.#cluster.kernel.streams.get(`${node.program.timing?.stream ?? "timer"}:${node.name}`));
+    return (node.stream ??= this.#cluster.kernel.streams.get(
+      `${node.program.timing?.stream ?? "timer"}:${node.name}`,
+    ));
   }
 
   localTime(): number {

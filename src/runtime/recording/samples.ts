@@ -536,7 +536,8 @@ function slopeOf({ state, status, held }: Node, measure: Measure): number {
 /** Whether a node has no work for its CPU or disk, and its measures only follow their slopes until its next event. */
 function isSteady(node: Node, nowUs: number): boolean {
   const { program, state } = node;
-  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || (node.usedDisk?.busyUntilUs ?? 0) > nowUs) return false;
+  if (node.cpuRequests > 0 || node.busyUntilUs > nowUs || (node.usedDisk?.busyUntilUs ?? 0) > nowUs)
+    return false;
   if (state === undefined) return node.accounting === undefined;
   return program.metrics === undefined || program.metrics.isSteady?.(state, nowUs) === true;
 }
@@ -571,7 +572,8 @@ function measureWaits(
   for (const id of active) {
     const node = nodes[id]!;
     if (node.busyUntilUs >= minUs) waits.push(waitOf(node, "CPU", node.busyUntilUs - nowUs));
-    if ((node.usedDisk?.busyUntilUs ?? 0) >= minUs) waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
+    if ((node.usedDisk?.busyUntilUs ?? 0) >= minUs)
+      waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
   }
   waits.sort((a, b) => a.node - b.node);
   for (const [id, untilUs] of network.sendersBusyAt(minUs))

@@ -11,6 +11,8 @@ import type { Scenario } from "../scenario.ts";
 import {
   clientGroupsOf,
   controllerOf,
+  findSystem,
+  firstIdsOf,
   idLookup,
   sparesOf,
   systemsOf,
@@ -66,18 +68,17 @@ function toDisk({ fsyncLatency, flushInterval }: ClusterSettings["disk"]): Clust
   return { fsyncLatency, ...(flushInterval === undefined ? {} : { flushIntervalUs: flushInterval }) };
 }
 
-function replicaSpecs(
-  systems: readonly System[],
-  { document, replicaOptions }: Scenario,
-): NodeSpec[] {
+function replicaSpecs(systems: readonly System[], { document, replicaOptions }: Scenario): NodeSpec[] {
   const users = registryUsersByName(document);
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
-  let count = 0;
-  const firstIds = new Map(systems.map(({ name, replicas }) => [name, (count += replicas.length) - replicas.length]));
+  const firstIds = firstIdsOf(systems);
   return systems.flatMap(({ name: group, program, settings, replicas }) => {
     const { replicaSet } = settings;
-    const slotOf = memoize((slot: ReplicaSlot) => ({ ...slot, controller: firstIds.get(controllerOf(group!))! }));
+    const slotOf = memoize((slot: ReplicaSlot) => ({
+      ...slot,
+      controller: firstIds.get(findSystem(systems, controllerOf(group!))!)!,
+    }));
     const shared = {
       ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
       ...discoveredBy(users.get(group)),
@@ -105,27 +106,26 @@ function discoveredBy(user: RegistryUser | undefined): Pick<NodeSpec, "discovery
 }
 
 /** Returns the client nodes, in the order of their groups in the scenario. */
-function clientSpecs(systems: readonly System[], { document, replicas, untilUs }: Scenario): NodeSpec[] {
+function clientSpecs(systems: readonly System[], { document, untilUs }: Scenario): NodeSpec[] {
   const groups = clientGroupsOf(document);
   const total = groups.reduce((sum, { count }) => sum + count, 0);
   let before = 0;
   const callerCounts = new Map<System, number>();
   const roundLimits = groups.length > 1 ? timeLimitRounding(groups) : undefined;
   const workloadIds = new Map<string, number>();
-  const systemsByName = new Map(systems.map((system) => [system.name, system]));
-  const idsOf = idLookup(replicas);
+  const idsOf = idLookup(systems);
   const users = registryUsersByName(document);
   const mismatches = serviceSupport?.findHistoryMismatches(systems, groups);
   return groups.flatMap((group) => {
-    const system = systemsByName.get(group.calls)!;
+    const system = findSystem(systems, group.calls)!;
     const others = { before, count: total - group.count };
     before += group.count;
     const earlierCallers = callerCounts.get(system) ?? 0;
     callerCounts.set(system, earlierCallers + group.count);
     const user = users.get(group.name);
-    const directory = user === undefined ? systemsByName.get(group.discovery)?.replicas : undefined;
+    const directory = user === undefined ? findSystem(systems, group.discovery) : undefined;
     const environment = {
-      nodeIds: idsOf(system.replicas),
+      nodeIds: idsOf(system),
       untilUs,
       others,
       earlierCallers,

@@ -1,7 +1,13 @@
 import { NO_NODE, type LinkSpec, type NetworkSpec, type NodeId } from "../../runtime/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, findSystem, replicaGroupsOf, systemsOf, type TopologySections } from "../topology/systems.ts";
+import {
+  clientGroupsOf,
+  findSystem,
+  replicaGroupsOf,
+  systemsOf,
+  type TopologySections,
+} from "../topology/systems.ts";
 
 type LinkSettings = ScenarioDocument["network"]["clients"] & object;
 

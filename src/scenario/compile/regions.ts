@@ -89,6 +89,7 @@ export function expandRegions(sections: Sections): Sections {
  * group.
  */
 export function regionMembers(sections: Sections): ReadonlyMap<string, readonly string[]> {
+  if (Object.keys(sections.network?.regions ?? {}).length === 0) return new Map();
   const nodesOf = new Map([
     ...systemsOf(sections).map(({ name, replicas }) => [name, replicas] as const),
     ...clientGroupsOf(sections).map(({ name, clients }) => [name, clients] as const),

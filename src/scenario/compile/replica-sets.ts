@@ -59,7 +59,7 @@ export function expandReplicaSets(sections: Sections): {
       );
       break;
     }
-    services[name] = { ...settings, nodes: replicaSet.names, replicaSet };
+    services[name] = { ...settings, nodes: replicaSet.names as string[], replicaSet };
     services[controller] = {
       ...SINGLE_NODE,
       program: CONTROLLER_PROGRAM,

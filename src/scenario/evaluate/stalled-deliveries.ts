@@ -71,6 +71,7 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
 export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
   const missing = new Map<string, number>();
   for (const node of cluster.nodes) {
+    if (node.state === undefined) continue;
     const name = node.spec.group ?? node.name;
     missing.set(name, (missing.get(name) ?? 0) + findMissingDeliveries(node, cluster).size);
   }

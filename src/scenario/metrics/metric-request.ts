@@ -56,9 +56,9 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
    */
   readonly regions?: ReadonlyMap<string, readonly string[]>;
   /** The endpoints that each replica serves and that each client calls, by node name. */
-  readonly endpoints?: ReadonlyMap<string, readonly string[]>;
+  readonly endpointsOf?: (node: string) => readonly string[];
   /** The pools and local locks of each replica, by node name. */
-  readonly resources?: ReadonlyMap<string, readonly string[]>;
+  readonly resourcesOf?: (node: string) => readonly string[];
   /** The edges of the call graph. See `formatEdge`. */
   readonly edges?: readonly string[];
   /** The end of the run. */
@@ -277,7 +277,7 @@ function checkEndpoint(
       accepted: ["request-rate", "latency p99", "server-request-rate", "server-latency p99"],
     };
   const endpointsOf = (nodes: readonly string[]): string[] =>
-    Array.from(new Set(nodes.flatMap((node) => names.endpoints?.get(node) ?? [])));
+    Array.from(new Set(nodes.flatMap((node) => names.endpointsOf?.(node) ?? [])));
   const accepted = endpointsOf(of ?? names[scope]);
   if (accepted.includes(text)) return undefined;
   if (!endpointsOf(names.replicas).includes(text))
@@ -291,7 +291,7 @@ function checkEndpoint(
 function checkResource(
   { name, of }: MetricRequest,
   { text, offset }: Word,
-  { resources, replicas }: MetricNames,
+  { resourcesOf, replicas }: MetricNames,
 ): TextDiagnostic | undefined {
   if (knownMetric(name)!.side !== "resource")
     return {
@@ -299,7 +299,7 @@ function checkResource(
       offset,
       accepted: ["resource-utilization", "resource-waiters mean", "resource-waiters max"],
     };
-  const accepted = Array.from(new Set((of ?? replicas).flatMap((node) => resources?.get(node) ?? [])));
+  const accepted = Array.from(new Set((of ?? replicas).flatMap((node) => resourcesOf?.(node) ?? [])));
   return accepted.includes(text)
     ? undefined
     : { problem: `unknown pool or local lock "${text}"`, offset, found: text, accepted };

@@ -1,6 +1,12 @@
 import { addToGroup, groupBy, memoize, reachable } from "../../base/index.ts";
 import { RULE_PROGRAM } from "../../controllers/index.ts";
-import { selectorsOfSlot, type NodeId, type Program, type ReplicaSetPlan, type ReplicaSlot } from "../../runtime/index.ts";
+import {
+  selectorsOfSlot,
+  type NodeId,
+  type Program,
+  type ReplicaSetPlan,
+  type ReplicaSlot,
+} from "../../runtime/index.ts";
 import type { DiscoveryConfig, ResolverOptions } from "../../rpc/index.ts";
 import { clientCountOf } from "../../workloads/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
@@ -177,12 +183,18 @@ export function callersOf(system: System, groups: readonly ClientGroup[]): reado
   return groupsByTarget.get(groups)!.get(system.name) ?? [];
 }
 
-/** Returns a function that maps replica names to their IDs. */
-export function idLookup(
-  replicas: readonly string[],
-): (names: readonly string[]) => ReadonlyMap<string, NodeId> {
-  const ids = new Map(replicas.map((name, id) => [name, id] as const));
-  return (names) => new Map(names.map((name) => [name, ids.get(name)!] as const));
+/** Returns a function that maps the replica names of a system to their IDs. */
+export function idLookup(systems: readonly System[]): (system: System) => ReadonlyMap<string, NodeId> {
+  const firstIds = firstIdsOf(systems);
+  return memoize((system) => new Map(system.replicas.map((name, at) => [name, firstIds.get(system)! + at])));
+}
+
+/** Returns the ID of the first replica of each system. */
+export function firstIdsOf(systems: readonly System[]): ReadonlyMap<System, NodeId> {
+  let count = 0;
+  return new Map(
+    systems.map((system) => [system, (count += system.replicas.length) - system.replicas.length]),
+  );
 }
 
 function toSystem(name: string | undefined, path: Path, settings: ClusterSettings): System {

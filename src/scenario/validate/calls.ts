@@ -136,9 +136,7 @@ function groupsReaching(
   groups: readonly ClientGroup[],
   callsTo: ReadonlyMap<string | undefined, readonly CallEdge[]>,
 ): ClientGroup[] {
-  const reaching = reachable([store.name], (name) =>
-    (callsTo.get(name) ?? []).map(({ from }) => from),
-  );
+  const reaching = reachable([store.name], (name) => (callsTo.get(name) ?? []).map(({ from }) => from));
   return groups.filter((group) => reaching.has(group.calls));
 }
 

@@ -22,7 +22,15 @@ import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts"
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath } from "../settings/settings.ts";
-import { findSystem, callersOf, idLookup, replicaGroupsOf, tokenReceivers, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  findSystem,
+  callersOf,
+  idLookup,
+  replicaGroupsOf,
+  tokenReceivers,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { DataToValidate } from "../parse/yaml-text.ts";
 import { programs, serviceSupport } from "../programs.ts";
@@ -62,8 +70,8 @@ export function checkNames(
     ...nodes,
     members: membersOf(nodes),
     regions: regionMembers(sections),
-    endpoints: endpointsOf(nodes),
-    resources: resourcesOf(nodes),
+    endpointsOf: lazyLookup(() => endpointsOf(nodes)),
+    resourcesOf: lazyLookup(() => resourcesOf(nodes)),
     edges: edgesOf(nodes),
     untilUs: sections.run?.until ?? Infinity,
     suggestions: yaml.suggestions,
@@ -124,6 +132,14 @@ function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" 
   };
 }
 
+type NamesByNode = ReadonlyMap<string, readonly string[]>;
+
+/** Creates the table on first use, because it has an entry for each node and few scenarios need it. */
+function lazyLookup(create: () => NamesByNode): (node: string) => readonly string[] {
+  let table: NamesByNode | undefined;
+  return (node) => (table ??= create()).get(node) ?? [];
+}
+
 /** Returns the nodes of each named system, version, zone and client group. */
 function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members"]> {
   return new Map([
@@ -134,7 +150,7 @@ function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members
 }
 
 /** Returns the endpoints that each replica serves and that each client calls by name. */
-function endpointsOf({ systems, groups }: Nodes): NonNullable<MetricNames["endpoints"]> {
+function endpointsOf({ systems, groups }: Nodes): NamesByNode {
   const served = systems.flatMap((system) => {
     const { program, settings, replicas } = system;
     const names =
@@ -162,7 +178,7 @@ function operationsOf({ program, settings }: System): string[] {
     .flatMap(({ operations, sentOperations }) => sentOperations ?? Object.keys(operations));
 }
 
-function resourcesOf({ systems }: Nodes): NonNullable<MetricNames["resources"]> {
+function resourcesOf({ systems }: Nodes): NamesByNode {
   return new Map(
     systems.flatMap(({ program, settings, replicas }) => {
       const names = program.server?.resources?.(settings.options) ?? [];
@@ -186,11 +202,11 @@ function checkWorkloads(
   { systems, groups, replicas, areReplicasKnown }: Nodes,
 ): Diagnostic[] {
   if (!areReplicasKnown) return [];
-  const idsOf = idLookup(replicas);
+  const idsOf = idLookup(systems);
   return groups.flatMap(({ workload, path, calls }) => {
     const called = findSystem(systems, calls);
     const context: WorkloadContext = {
-      nodeIds: idsOf(called?.replicas ?? replicas),
+      nodeIds: called === undefined ? new Map(replicas.map((name, id) => [name, id])) : idsOf(called),
       untilUs: run?.until ?? Infinity,
     };
     return workloadOf(workload)

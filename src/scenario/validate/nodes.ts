@@ -24,9 +24,15 @@ import type { ScenarioData } from "../parse/yaml-text.ts";
 export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
   const problems: Diagnostic[] = [];
   const seen = new Set<string>();
+  const keywords = new Set<string>([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS]);
   const clashingOwners = new Set<string | undefined>();
-  const visit = (name: string, noun: string, path: Path, owner?: string, atKey = false): void => {
-    const location = { path, atKey, found: name };
+  const visit = (name: string, noun: string, path: Path, owner?: string, index?: number): void => {
+    if (!seen.has(name) && !keywords.has(name)) return void seen.add(name);
+    const location = {
+      path: index === undefined ? path : [...path, index],
+      atKey: index === undefined,
+      found: name,
+    };
     const isNumbered =
       owner !== undefined && name.startsWith(owner) && /^\d+$/.test(name.slice(owner.length));
     const cause = isNumbered
@@ -35,7 +41,7 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
     if (seen.has(name) && !(isNumbered && clashingOwners.has(owner)))
       problems.push({ ...location, problem: `duplicate ${noun} name "${name}"${cause}` });
     if (seen.has(name) && isNumbered) clashingOwners.add(owner);
-    if ([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS].includes(name))
+    if (keywords.has(name))
       problems.push({
         ...location,
         problem: `"${name}" cannot be a ${noun} name: it is a keyword in faults and links`,
@@ -43,12 +49,12 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
     seen.add(name);
   };
   for (const { name, path } of [...systems, ...groups])
-    if (name !== undefined) visit(name, "system or group", path, undefined, true);
+    if (name !== undefined) visit(name, "system or group", path);
   for (const { name: system, nodesAt, replicas } of systems)
-    replicas.forEach((name, index) => visit(name, "node", [...nodesAt, index], system));
+    replicas.forEach((name, index) => visit(name, "node", nodesAt, system, index));
   for (const { path, name: group, clients } of groups) {
     const key = group === undefined ? "clients" : "count";
-    clients.forEach((name, index) => visit(name, "node", [...path, key, index], group));
+    clients.forEach((name, index) => visit(name, "node", [...path, key], group, index));
   }
   return problems;
 }

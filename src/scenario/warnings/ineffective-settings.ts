@@ -207,6 +207,7 @@ function stoppedNodeFindings(system: System): Ineffective {
 }
 
 function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): Ineffective {
+  if (replicas.some((name) => nodeOptions[name] === undefined)) return {};
   const [first = [], ...others] = replicas.map((name) => Object.keys(nodeOptions[name] ?? {}));
   // A system-level option normally has no effect if every node overrides it. The exceptions are the options that name
   // downstream systems (`calls`, `consumer` and `consumerGroups`), because their system-level values determine which
@@ -418,7 +419,9 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
       );
     }),
     hasTenant: (tenant) =>
-      (tenants ??= new Set(flows.flatMap((flow) => (flow.contextFields.has("tenant") ? tenantsOf(flow) : [])))).has(tenant),
+      (tenants ??= new Set(
+        flows.flatMap((flow) => (flow.contextFields.has("tenant") ? tenantsOf(flow) : [])),
+      )).has(tenant),
     tenantProblem: tenantProblem(flows),
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:

@@ -20,7 +20,9 @@ export function findOverridden(topology: Topology): (link: Link) => Ineffective 
   if (document.network.clients === undefined && document.network.links.length === 0) return () => ({});
   const ids = new Map([...replicas, ...clients].map((name, id) => [name, id]));
   const idsOf = (owners: readonly Owner[]): NodeId[] =>
-    owners.flatMap((owner) => (isSystem(owner) ? owner.replicas : owner.clients)).map((name) => ids.get(name)!);
+    owners
+      .flatMap((owner) => (isSystem(owner) ? owner.replicas : owner.clients))
+      .map((name) => ids.get(name)!);
   const used = topology.channels.flatMap(([one, other]): Pairs[] => [
     { from: idsOf(one), to: idsOf(other) },
     { from: idsOf(other), to: idsOf(one) },

@@ -85,10 +85,10 @@ export class Topology {
   readonly hasReplicaSets: boolean;
   /** The entries of `faults` that are not disabled, and one crash that stands for the `failures` of each system. */
   readonly faults: readonly FaultEntry[];
-  readonly #owners = new Map<string, Owner>();
+  #ownersByName: ReadonlyMap<string, Owner> | undefined;
   readonly #outgoing: ReadonlyMap<Owner, readonly Edge[]>;
   readonly #incoming: ReadonlyMap<System, readonly Edge[]>;
-  readonly #replicaGroups: ReadonlyMap<string, readonly string[]>;
+  #replicaGroups: ReadonlyMap<string, readonly string[]> | undefined;
   readonly #options = new Map<System, readonly unknown[]>();
   /** The settings that `reconfigure` faults change, by system or client group. */
   readonly #changed = new Map<Owner, Set<string>>();
@@ -98,7 +98,6 @@ export class Topology {
     const { document, replicaOptions } = scenario;
     this.scenario = scenario;
     this.systems = systemsOf(document);
-    this.#replicaGroups = replicaGroupsOf(this.systems);
     this.groups = clientGroupsOf(document);
     this.faults = [
       ...document.faults.filter(({ disabled }) => !disabled),
@@ -109,9 +108,6 @@ export class Topology {
           : [{ at: failures.mtbf, crash: [...replicas], for: meanUs(failures.mttr), disabled: false }],
       ),
     ];
-    for (const owner of [...this.systems, ...this.groups])
-      for (const name of [owner.name ?? "", ...(isSystem(owner) ? owner.replicas : owner.clients)])
-        this.#owners.set(name, owner);
     for (const group of this.groups) this.#operations.set(group, this.#findOperations(group));
     for (const fault of this.faults)
       if ("reconfigure" in fault)
@@ -204,7 +200,18 @@ export class Topology {
   }
 
   systemNamed(name: string | undefined): System {
-    return name === undefined ? this.systems[0]! : (this.#owners.get(name) as System);
+    return name === undefined ? this.systems[0]! : findSystem(this.systems, name)!;
+  }
+
+  /** The owner of each system, group and node name. Created on first use, because there can be many nodes. */
+  get #owners(): ReadonlyMap<string, Owner> {
+    return (this.#ownersByName ??= new Map(
+      [...this.systems, ...this.groups].flatMap((owner) =>
+        [owner.name ?? "", ...(isSystem(owner) ? owner.replicas : owner.clients)].map(
+          (name) => [name, owner] as const,
+        ),
+      ),
+    ));
   }
 
   /** Returns the distinct options of a system's replicas. */
@@ -225,7 +232,9 @@ export class Topology {
     return Array.from(
       new Set(
         selector.flatMap((word): readonly Owner[] => {
-          const members = this.scenario.document.network.regions[word] ?? this.#replicaGroups.get(word);
+          const members =
+            this.scenario.document.network.regions[word] ??
+            (this.#replicaGroups ??= replicaGroupsOf(this.systems)).get(word);
           if (Array.isArray(members)) return this.ownersOf(members);
           if (word === "clients") return this.groups;
           if (word === "replicas" || SELECTOR_KEYWORDS.includes(word)) return this.systems;

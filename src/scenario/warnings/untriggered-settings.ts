@@ -45,7 +45,13 @@ export function untriggeredSettings(
   warnings: readonly string[],
 ): UntriggeredSetting[] {
   const topology = new Topology(scenario);
-  const byNode = new Map(cluster.nodes.map((node) => [node.name, findingsOf(node, cluster)]));
+  const byNode = new Map<string, Ineffective>();
+  const optionsByNode = new Map<string, unknown>();
+  for (const node of cluster.nodes) {
+    const findings = findingsOf(node, cluster);
+    if (findings !== undefined) byNode.set(node.name, findings);
+    if (findings !== undefined || !node.isReplica) optionsByNode.set(node.name, node.spec.options);
+  }
   for (const group of topology.groups) {
     const session = whyTokensUnused(topology.systemNamed(group.calls), topology);
     const until = (settingsOf(group).until ?? 0) > scenario.untilUs && "the run ended first";
@@ -62,7 +68,6 @@ export function untriggeredSettings(
     const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
     for (const name of running) byNode.set(name, { ...byNode.get(name), concurrency: slots });
   }
-  const optionsByNode = new Map(cluster.nodes.map(({ name, spec }) => [name, spec.options]));
   const untriggeredOnAll = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const written = valueAtPath(scenario.written, parent);
     const findings = names.flatMap((name) => {

@@ -322,9 +322,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   // recommends.
   if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
   const reached = reachable([callee], (system) =>
-    system.program.forwarding?.isAsync === true
-      ? []
-      : topology.edgesFrom(system).map(({ to }) => to),
+    system.program.forwarding?.isAsync === true ? [] : topology.edgesFrom(system).map(({ to }) => to),
   );
   const exceeded = Array.from(reached)
     .flatMap((system) => burstLimits(system, topology))

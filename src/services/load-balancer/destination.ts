@@ -56,7 +56,8 @@ const NO_POLICY = callPolicy.parse({});
 export function addDestination(state: BalancerState, scope: Scope, ctx: Context): number {
   const { options, destinations, rpc } = state;
   const nodes = ctx.resolve(scope.system);
-  const listed = listedIn(scope, ctx);
+  const members = listedIn(scope, ctx);
+  const listed = members && new Set(members);
   // With active health checks, exclude a backend that is not running yet (`initiallyDown`) from the initial rotation.
   // Without them, include it, because nothing would add it later.
   const startsDown = (node: NodeId): boolean =>
@@ -101,19 +102,21 @@ export function addDestination(state: BalancerState, scope: Scope, ctx: Context)
   return destination.index;
 }
 
-/** Returns the members of a replica set that belong to a destination, or undefined if the system is not a replica set. */
+/** Returns the members of a replica set that belong to a destination in ascending order, or undefined if the system is not a replica set. */
 export function listedIn(
   { name, system, selector, isSplit }: Scope,
   ctx: Context,
-): ReadonlySet<NodeId> | undefined {
+): readonly NodeId[] | undefined {
   const members = ctx.membersOf(system);
   if (members === undefined) return undefined;
   const split = members.split?.nodes ?? [];
   // A route that names a version reaches it regardless of the split.
-  const nodes = isSplit ? split : selector === name ? [...members.nodes, ...split] : members.nodes;
-  return new Set(
-    selector === undefined ? nodes : nodes.filter((node) => ctx.selectorsOf(node).includes(selector)),
-  );
+  const nodes = isSplit
+    ? split
+    : selector === name
+      ? [...members.nodes, ...split].sort((a, b) => a - b)
+      : members.nodes;
+  return selector === undefined ? nodes : nodes.filter((node) => ctx.selectorsOf(node).includes(selector));
 }
 
 /** Returns the index of one of a destination's `EDGES` in the RPC client. */

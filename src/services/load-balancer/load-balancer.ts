@@ -334,7 +334,7 @@ function describe(state: BalancerState, names: NodeNames): NodeDescription {
   const formatHealth = (some: readonly Destination[]): string => {
     const healthy = sum(some.map(({ servers }) => servers.counts.healthy));
     const isPanicking = some.some(({ servers }) => servers.isPanicking);
-    return `${healthy} of ${sum(some.map(({ servers }) => servers.listed))} healthy${isPanicking ? ", panic mode" : ""}`;
+    return `${healthy} of ${sum(some.map(({ servers }) => servers.listed.length))} healthy${isPanicking ? ", panic mode" : ""}`;
   };
   const edges = edgesOf(state);
   const backends =

@@ -19,7 +19,7 @@ export function weightTreeOf(
   all: readonly { readonly weight: number }[],
 ): Float64Array {
   const weights = new Float64Array(2 * firstLeaf).fill(1);
-  backends.forEach((backend, at) => (weights[firstLeaf + at] = all[backend]!.weight));
+  backends.forEach((backend, at) => (weights[firstLeaf + at] = all[backend]?.weight ?? 1));
   for (let node = firstLeaf - 1; node > 0; node--)
     weights[node] = weights[2 * node]! + weights[2 * node + 1]!;
   return weights;

@@ -119,10 +119,10 @@ export function drawSplit(
   ctx: Context,
 ): { readonly destination: Destination; readonly isMirror: boolean } | undefined {
   // The nodes of the split may all be in other zones.
-  if (index === undefined || destinations[index]!.servers.listed === 0) return undefined;
+  if (index === undefined || destinations[index]!.servers.listed.length === 0) return undefined;
   const split = ctx.membersOf(system)!.split;
   if (split === undefined) return undefined;
-  const isTaken = (servers.listed === 0 && !split.isMirror) || isDrawn(split.share, ctx);
+  const isTaken = (servers.listed.length === 0 && !split.isMirror) || isDrawn(split.share, ctx);
   return isTaken ? { destination: destinations[index]!, isMirror: split.isMirror } : undefined;
 }
 

@@ -12,7 +12,11 @@ import type { Destination } from "./destination.ts";
 
 /** A destination's backends and selection state. Plain data. A backend is identified by its index in `all`. */
 export interface Servers {
+  /** Has a hole for each reserved node of a replica set until it is listed, unless it is draining or has a weight. */
   readonly all: Server[];
+  readonly firstNode: NodeId;
+  /** The credit that a backend pays for a turn: the total weight of the backends with which it competes. */
+  readonly turnCredit: number;
   /** The backends in rotation. */
   readonly pool: Pool;
   /**
@@ -28,8 +32,8 @@ export interface Servers {
   warming: number[];
   /** The time at which the weights of `warming` were last updated, in microseconds. */
   warmedUs: number;
-  /** The number of backends for which `isListed` is true. */
-  listed: number;
+  /** The nodes of the backends for which `isListed` is true, in ascending order. */
+  listed: readonly NodeId[];
   /** The latest `pass` that stride scheduling has chosen. */
   pass: number;
   /** The number of backends with each `Server.health`. */
@@ -76,6 +80,10 @@ export interface Server {
   responseTimeSumUs: number;
 }
 
+type Status = Pick<Server, "isDown" | "isListed" | "isDraining">;
+
+const UNLISTED: Status = { isDown: false, isListed: false, isDraining: false };
+
 /** The part of a destination that selection uses. */
 export type Fleet = Pick<Destination, "system" | "servers" | "options">;
 
@@ -102,46 +110,32 @@ export function createServers(
   nodes: readonly NodeId[],
   names: readonly string[],
   options: BalancerOptions,
-  statusOf: (node: NodeId) => Pick<Server, "isDown" | "isListed" | "isDraining">,
+  statusOf: (node: NodeId) => Status,
   start: number,
 ): Servers {
   const weights = names.map((name) => (Object.hasOwn(options.weights, name) ? options.weights[name]! : 1));
-  // The credit that a backend pays for a turn is the total weight of the backends with which it competes.
   const turnCredit = mean(weights) * Math.min(nodes.length, options.shuffleShardSize ?? Infinity);
-  const all = nodes.map((node, index): Server => {
-    const weight = weights[index]!;
-    const phase = phaseOf(index, start);
-    const { isDown, isListed, isDraining } = statusOf(node);
-    return {
-      node,
-      weight,
-      inFlight: 0,
-      streak: 0,
-      isDown,
-      isListed,
-      isDraining,
-      ejectedUntilUs: 0,
-      failures: [],
-      inRotationSinceUs: -Infinity,
-      isWarming: false,
-      effectiveWeight: weight,
-      credit: start === 0 ? 0 : (0.5 - phase) * turnCredit,
-      pass: phase / weight,
-      health: "excluded",
-      responseTimesUs: [],
-      responseTimeSumUs: 0,
-    };
+  const all = Array<Server>(nodes.length);
+  nodes.forEach((node, index) => {
+    const status = statusOf(node);
+    if (status.isListed || status.isDraining || weights[index] !== 1)
+      all[index] = createServer({ start, turnCredit }, node, index, weights[index]!, status);
   });
   const weightCounts = new Map<number, number>();
   const counts = { healthy: 0, unhealthy: 0, excluded: all.length };
-  for (const server of all) {
+  all.forEach((server) => {
     countHealth(counts, server);
     if (isInRotation(server, false)) countWeight(weightCounts, server, 1);
-  }
-  const pool = createPool(Array.from(all.keys()), (index) => memberOf(all[index]!, options, false));
+  });
+  const pool = createPool(
+    Array.from(all.keys()),
+    (index) => all[index] && memberOf(all[index], options, false),
+  );
   const turn = Math.floor(start * all.length);
   return {
     all,
+    firstNode: nodes[0]!,
+    turnCredit,
     pool,
     turn,
     start,
@@ -149,11 +143,45 @@ export function createServers(
     warming: [],
     warmedUs: 0,
     pass: 0,
-    listed: all.filter(({ isListed }) => isListed).length,
+    listed: all.filter(({ isListed }) => isListed).map(({ node }) => node),
     counts,
     isPanicking: false,
     weightTree: options.algorithm === "rendezvous-hash" ? weightTreeOf(pool, all) : undefined,
   };
+}
+
+function createServer(
+  { start, turnCredit }: Pick<Servers, "start" | "turnCredit">,
+  node: NodeId,
+  index: number,
+  weight: number,
+  { isDown, isListed, isDraining }: Status,
+): Server {
+  const phase = phaseOf(index, start);
+  return {
+    node,
+    weight,
+    inFlight: 0,
+    streak: 0,
+    isDown,
+    isListed,
+    isDraining,
+    ejectedUntilUs: 0,
+    failures: [],
+    inRotationSinceUs: -Infinity,
+    isWarming: false,
+    effectiveWeight: weight,
+    credit: start === 0 ? 0 : (0.5 - phase) * turnCredit,
+    pass: phase / weight,
+    health: "excluded",
+    responseTimesUs: [],
+    responseTimeSumUs: 0,
+  };
+}
+
+/** Returns a backend, and creates it if `Servers.all` has a hole at its index. */
+function serverAt(servers: Servers, index: number): Server {
+  return (servers.all[index] ??= createServer(servers, servers.firstNode + index, index, 1, UNLISTED));
 }
 
 /** Returns a pool's view of a backend, or undefined if the backend is not in rotation. */
@@ -318,9 +346,9 @@ function isInRotation({ health }: Server, isPanicking: boolean): boolean {
  * Returns the index of the backend on a node, or undefined if the node is not a backend. Relies on a system's node IDs
  * being consecutive.
  */
-export function indexOf({ all }: Servers, node: NodeId): number | undefined {
-  const index = node - all[0]!.node;
-  return all[index]?.node === node ? index : undefined;
+export function indexOf({ all, firstNode }: Servers, node: NodeId): number | undefined {
+  const index = node - firstNode;
+  return index >= 0 && index < all.length ? index : undefined;
 }
 
 /**
@@ -362,7 +390,8 @@ export function onFailure(destination: Destination, index: number, failure: Fail
   const { passiveHealthCheck } = options;
   const server = servers.all[index]!;
   if (passiveHealthCheck === undefined || !matchesFailure(passiveHealthCheck.on, failure)) return;
-  if (server.ejectedUntilUs > 0 || servers.listed <= 1 || ctx.suppresses("ejections", server.node)) return;
+  if (server.ejectedUntilUs > 0 || servers.listed.length <= 1 || ctx.suppresses("ejections", server.node))
+    return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
   if (nowUs - server.failures[0]! > passiveHealthCheck.window) triggered["passiveHealthCheck.window"] = true;
@@ -383,11 +412,13 @@ export function onFailure(destination: Destination, index: number, failure: Fail
 }
 
 /** Replaces the list of backends. A replica that joins has no history of failures or response times. */
-export function setListed(destination: Destination, listed: ReadonlySet<NodeId>, ctx: Context): void {
+export function setListed(destination: Destination, listed: readonly NodeId[], ctx: Context): void {
   const { servers, triggered } = destination;
-  servers.listed = listed.size;
-  servers.all.forEach((server, index) => {
-    if (server.isListed === listed.has(server.node)) return;
+  const changed = symmetricDifference(servers.listed, listed);
+  servers.listed = listed;
+  for (const node of changed) {
+    const index = indexOf(servers, node)!;
+    const server = serverAt(servers, index);
     server.isListed = !server.isListed;
     if (server.isListed) {
       triggered.slowStart = true;
@@ -397,8 +428,21 @@ export function setListed(destination: Destination, listed: ReadonlySet<NodeId>,
       server.inRotationSinceUs = ctx.monotonicTime();
     }
     updateRotation(destination, index, ctx);
-  });
+  }
   updatePanic(destination, ctx);
+}
+
+/** Returns the nodes that are in exactly one of two ascending lists, in ascending order. */
+function symmetricDifference(one: readonly NodeId[], other: readonly NodeId[]): NodeId[] {
+  const nodes: NodeId[] = [];
+  let [left, right] = [0, 0];
+  while (left < one.length && right < other.length) {
+    if (one[left] === other[right]) {
+      left++;
+      right++;
+    } else nodes.push(one[left]! < other[right]! ? one[left++]! : other[right++]!);
+  }
+  return nodes.concat(one.slice(left), other.slice(right));
 }
 
 /** Returns an ejected backend to rotation. */
@@ -432,7 +476,7 @@ export function drain(
   ctx.annotate("health", `${ctx.nameOf(node)} ${isDraining ? "is draining" : "is back in rotation"}`);
   for (const destination of affected) {
     const index = indexOf(destination.servers, node)!;
-    const server = destination.servers.all[index]!;
+    const server = serverAt(destination.servers, index);
     server.isDraining = isDraining;
     if (!isDraining) {
       destination.triggered.slowStart = true;
@@ -450,19 +494,23 @@ export function drain(
  */
 export function healthCountdowns({ servers, options }: Destination, nowUs: number): Countdown[] {
   const { passiveHealthCheck, healthCheck, slowStart } = options;
-  return servers.all.flatMap(({ failures, streak, isDown, inRotationSinceUs }) => [
-    {
-      name: "ejection threshold",
-      remaining: (passiveHealthCheck?.maxFailures ?? 0) - failures.length,
-      windowUs: passiveHealthCheck?.window ?? 0,
-    },
-    {
-      name: "health check threshold",
-      elapsedUs: Math.max(0, isDown ? streak : -streak) * (healthCheck?.interval ?? 0),
-    },
-    {
-      name: "end of the slow start",
-      elapsedUs: !isDown && nowUs - inRotationSinceUs < slowStart ? nowUs - inRotationSinceUs : 0,
-    },
-  ]);
+  // Holes are filled, because a countdown must keep its position.
+  const unused = createServer(servers, NO_NODE, 0, 1, UNLISTED);
+  return Array.from(servers.all, (server: Server | undefined) => server ?? unused).flatMap(
+    ({ failures, streak, isDown, inRotationSinceUs }) => [
+      {
+        name: "ejection threshold",
+        remaining: (passiveHealthCheck?.maxFailures ?? 0) - failures.length,
+        windowUs: passiveHealthCheck?.window ?? 0,
+      },
+      {
+        name: "health check threshold",
+        elapsedUs: Math.max(0, isDown ? streak : -streak) * (healthCheck?.interval ?? 0),
+      },
+      {
+        name: "end of the slow start",
+        elapsedUs: !isDown && nowUs - inRotationSinceUs < slowStart ? nowUs - inRotationSinceUs : 0,
+      },
+    ],
+  );
 }

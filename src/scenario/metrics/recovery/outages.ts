@@ -112,7 +112,12 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
   const everything = new Set([...neighbors.keys(), UNGROUPED_CLIENTS]);
   const controllerOf = ({ spec: { slot } }: Node): Call[] =>
     slot === undefined ? [] : [{ system: nameOf(nodes[slot.controller]!) }];
-  for (const node of nodes)
+  const isLikePrevious = ({ isReplica, spec }: Node, at: number): boolean =>
+    isReplica &&
+    spec.slot !== undefined &&
+    spec.slot.controller === nodes[at - 1]?.spec.slot?.controller &&
+    spec.options === nodes[at - 1]!.spec.options;
+  for (const node of nodes.filter((one, at) => !isLikePrevious(one, at)))
     for (const { system } of [...outgoingCalls(node, nodes), ...controllerOf(node)]) {
       // A client that does not name a system to call sends to all replicas. The whole call graph is then a single
       // connected component.
