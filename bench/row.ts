@@ -29,7 +29,7 @@ interface Figure {
   readonly spread?: readonly [low: number, high: number];
   readonly unit: string;
   readonly atLeast?: number | undefined;
-  readonly atMost?: number;
+  readonly atMost?: number | undefined;
   readonly comparison?: string;
   /** Whether the comparisons in `comparison` meet their targets. */
   readonly comparisonMet?: boolean;

@@ -16,6 +16,7 @@ const ROWS: Readonly<Record<string, () => void | Promise<void>>> = {
   "idle-fleet": idleFleet,
   replicas,
   "replica-sets": replicaSets,
+  "static-fleet": staticFleet,
   users,
   sweep,
   keys,
@@ -140,6 +141,23 @@ function replicaSets(): void {
   reportRatio("  memory", "megabytes", unused, tight, 1.1);
 }
 
+/** Checks that a scenario without a replica set pays nothing for their existence. */
+function staticFleet(): void {
+  const root = flagValue("--static-cli");
+  if (root === undefined)
+    throw new CommandError("this clone lacks the commit before replica sets; run `git fetch --unshallow`");
+  const args = ["run", "bench/scenarios/service-graph.yaml", ...set(`run.until=${size(300)}s`)];
+  const { now, before } = measureCommands({
+    now: current(...args),
+    before: [`${root}/dist/node/cli.js`, ...args],
+  });
+  // Quick mode has one round, and so no estimate of the noise.
+  const atMost = isQuick ? undefined : 1 + Math.max(now.noise, before.noise);
+  reportRatio("a static fleet ÷ the commit before replica sets", "seconds", now, before, atMost);
+  const value = Number(now.output["events"]) - Number(before.output["events"]);
+  reportFigure({ what: "  additional events", value, unit: "events", atMost: 0 });
+}
+
 function users(): void {
   const until = set(`run.until=${size(30)}s`);
   const { closed, open } = measureCommands({
@@ -260,7 +278,7 @@ function reportRatio(
   field: "seconds" | "megabytes",
   one: Cost,
   other: Cost,
-  atMost: number,
+  atMost: number | undefined,
 ): void {
   const comparison = field === "seconds" ? `${formatCost(one)} and ${formatCost(other)}` : "";
   reportFigure({ what, value: one[field] / other[field], unit: "×", atMost, comparison });

@@ -27,6 +27,8 @@ const COLUMN_WIDTHS = [60, 34, 9, 0];
 const TOOLS = ["vite", "playwright-core"];
 /** The commit that the benchmarks `playback` and `scale` measure next to the current one. */
 const VERSION_0_6 = "6bc81f53";
+/** The last commit without replica sets, which the row `static-fleet` of `scale` measures next to the current one. */
+const BEFORE_REPLICA_SETS = "8ed93e45";
 
 const known = readdirSync("bench")
   .filter((file) => file.endsWith(SUFFIX))
@@ -60,10 +62,15 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
 await bundle(resolve("."), files);
 const baseline = options.baseline === undefined ? undefined : await prepareBaseline(options.baseline);
 const needsFormer = (file) => files.includes(file) && resolveCommit(VERSION_0_6) !== undefined;
+const needsStatic =
+  files.includes(SCALE) &&
+  options.rows?.split(",").includes("static-fleet") !== false &&
+  resolveCommit(BEFORE_REPLICA_SETS) !== undefined;
 const flags = [
   ...(options.quick ? ["--quick"] : []),
   ...(needsFormer(`playback${SUFFIX}`) ? [`--former-page=${buildPageOf(VERSION_0_6)}`] : []),
   ...(needsFormer(SCALE) ? [`--former-cli=${buildCliOf(VERSION_0_6)}`] : []),
+  ...(needsStatic ? [`--static-cli=${buildCliOf(BEFORE_REPLICA_SETS)}`] : []),
   ...(options.rows === undefined ? [] : [`--rows=${options.rows}`]),
 ];
 

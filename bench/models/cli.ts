@@ -8,6 +8,8 @@ export type Command = readonly string[];
 /** What a command costs as a whole process, including startup and all threads. */
 export interface Cost {
   readonly seconds: number;
+  /** The range of `seconds` over the rounds, as a fraction of their median. */
+  readonly noise: number;
   /** The peak resident set size. */
   readonly megabytes: number;
   /** The JSON that the command printed. */
@@ -36,7 +38,12 @@ export function measureCommands<K extends string>(commands: Readonly<Record<K, C
   const costs = Object.keys(commands).map((name, index) => {
     const median = (field: "seconds" | "megabytes"): number =>
       rounds.map((round) => round[index]![field]).sort((a, b) => a - b)[Math.floor(ROUNDS / 2)]!;
-    return [name, { ...rounds[0]![index]!, seconds: median("seconds"), megabytes: median("megabytes") }];
+    const times = rounds.map((round) => round[index]!.seconds);
+    const noise = (Math.max(...times) - Math.min(...times)) / median("seconds");
+    return [
+      name,
+      { ...rounds[0]![index]!, noise, seconds: median("seconds"), megabytes: median("megabytes") },
+    ];
   });
   return Object.fromEntries(costs) as Record<K, Cost>;
 }
@@ -62,7 +69,7 @@ function runCommand(command: Command): Cost {
   const limit = output["exceededLimit"] ?? output["budget"] ?? output["ended"];
   if (typeof limit === "string") throw new CommandError(`${command[1]} stopped early: ${limit}`);
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(streams[3]) as NodeJS.ResourceUsage;
-  return { seconds: (userCPUTime + systemCPUTime) / 1e6, megabytes: (maxRSS * 1024) / 1e6, output };
+  return { seconds: (userCPUTime + systemCPUTime) / 1e6, noise: 0, megabytes: (maxRSS * 1024) / 1e6, output };
 }
 
 function parseOutput(text: string): Cost["output"] | undefined {

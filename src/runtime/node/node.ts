@@ -250,6 +250,11 @@ export class Node implements NodeState {
     this.backlog = [];
   }
 
+  /** Whether this reserved node has neither run nor been sent a request, so that all of its measures are 0. */
+  get isUnused(): boolean {
+    return this.phase === "gone" && this.pastTotals === undefined && this.offered === 0;
+  }
+
   get disk(): DiskState {
     return (this.usedDisk ??= createDisk());
   }

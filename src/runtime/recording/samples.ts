@@ -217,9 +217,17 @@ export class Samples {
     return (this.#columns ??= Array.from({ length: this.width }, (_, column) => this.#columnAt(column)));
   }
 
-  /** Like `columns.forEach`, but without keeping the list. */
-  forEachColumn(visit: (column: SampleColumn, index: number) => void): void {
-    for (let column = 0; column < this.width; column++) visit(this.#columnAt(column), column);
+  /** Like `columns.forEach`, but visits only the columns of some nodes and does not create the list. */
+  forEachColumn(nodes: ReadonlySet<NodeId>, visit: (column: SampleColumn, index: number) => void): void {
+    this.#plans.forEach(({ names }, node) => {
+      if (nodes.has(node))
+        names.forEach((name, at) => visit({ node, name }, this.#series.firstColumn(node) + at));
+    });
+    this.#fleets.forEach(({ first: node }, fleet) => {
+      if (!nodes.has(node)) return;
+      const start = this.#series.firstColumn(node, fleet);
+      this.#plans[node]!.names.forEach((name, at) => visit({ node, name, fleet }, start + at));
+    });
   }
 
   #columnAt(column: number): SampleColumn {
@@ -310,7 +318,7 @@ export class Samples {
     const fields = this.#fields;
     for (const id of this.#active) {
       const { offGrid } = this.#plans[id]!;
-      if (offGrid.length > 0) {
+      if (offGrid.length > 0 && !nodes[id]!.isUnused) {
         for (let at = 0; at < offGrid.length; at++) {
           fields[at] = offGrid[at]!.read(nodes[id]!, this.#offGridUs);
           fields[offGrid.length + at] = 0;
@@ -365,7 +373,7 @@ export class Samples {
   #poll(nodes: readonly Node[]): void {
     for (const id of this.#active) {
       const plan = this.#plans[id]!;
-      if (plan.names.length === 0) continue;
+      if (plan.names.length === 0 || nodes[id]!.isUnused) continue;
       readFields(nodes[id]!, plan, this.nextUs, this.#fields);
       this.#record(this.#series, nodes[id]!, this.#hasBefore);
     }

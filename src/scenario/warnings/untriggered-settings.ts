@@ -150,10 +150,9 @@ function untriggeredFailures(
  */
 function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [callee: System, limit: Path])[] {
   const saturations = new Map(
-    nodes.map(({ name, program, state }) => [
-      name,
-      state === undefined ? [] : program.recovery?.saturation?.(state),
-    ]),
+    nodes
+      .filter(({ state }) => state !== undefined)
+      .map(({ name, program, state }) => [name, program.recovery?.saturation?.(state)]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
     // Skip a caller whose options differ between its nodes or change during the run. The result must name one setting

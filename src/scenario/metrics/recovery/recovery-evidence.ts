@@ -875,7 +875,8 @@ function collectSystemEvidence(
       }
   >();
   const ids = new Set<number>();
-  for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
+  for (const { id, isReplica, spec, program, isUnused } of nodesIn(nodes, names)) {
+    if (isUnused && byName.has(nameOf({ isReplica, spec }))) continue;
     // Skip clients that have no gauge or wait time to analyze. That is true of most clients, and a run can have
     // thousands of client groups.
     const hasSignal = Object.values(program.metrics?.measures ?? {}).some(
@@ -916,8 +917,7 @@ function collectSystemEvidence(
     values.forEach((value, row) => (sums[row]! += value));
   // The columns of one series are summed together, which is much faster in a large fleet.
   const [summed, summedOffGrid] = [new Map<number[], number[]>(), new Map<number[], number[]>()];
-  samples.forEachColumn(({ node, name, fleet }, column) => {
-    if (!ids.has(node)) return;
+  samples.forEachColumn(ids, ({ node, name, fleet }, column) => {
     const { isReplica, program, spec } = nodes[node]!;
     const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
     if (role === undefined && outcome !== "unconfirmed") return;
