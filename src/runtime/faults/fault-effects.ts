@@ -360,7 +360,7 @@ function startOutage(cluster: Cluster, selector: readonly string[], outage: Outa
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
   // The controller removes this record if it looks for a free node during the crash (see `Control.hasFailed`).
   else if (isVacant)
-    cluster.recorder.unusedFaults.set(outage.id, "the node had no replica, and none was to be started");
+    cluster.recorder.unusedFaults.set(outage.id, "the node had no replica, and none was due to start there");
   const undoEffects = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoEffects };
 }
