@@ -145,6 +145,7 @@ export class Cluster {
    */
   readonly #names = (id: NodeId): string => this.nodes[id]?.name ?? "none";
   #byName: ReadonlyMap<string, Node> | undefined;
+  #membershipListeners: readonly NodeId[] | undefined;
   readonly #livelockDetector = new LivelockDetector();
 
   /**
@@ -180,12 +181,7 @@ export class Cluster {
    * memory.
    */
   #createNodes(streamSource: Cluster | undefined): Node[] {
-    const { streams } = this.kernel;
-    return this.spec.nodes.map((spec, id) => {
-      const before = streamSource?.nodes[id];
-      const stream = before?.stream ?? streams.get(`${spec.program.timing?.stream ?? "timer"}:${spec.name}`);
-      return new Node(this, id, spec, stream, this.#groups, before?.diskStream);
-    });
+    return this.spec.nodes.map((spec, id) => new Node(this, id, spec, this.#groups, streamSource?.nodes[id]));
   }
 
   /** Creates a cluster at time 0, with its faults scheduled and its nodes about to start. */
@@ -272,6 +268,13 @@ export class Cluster {
   /** The number of events at the current virtual time. Updated only periodically. */
   get eventsAtCurrentTime(): number {
     return this.#livelockDetector.eventsAtCurrentTime;
+  }
+
+  /** The nodes whose programs handle changes of member lists. */
+  get membershipListeners(): readonly NodeId[] {
+    return (this.#membershipListeners ??= this.nodes
+      .filter(({ program }) => program.network?.onMembership !== undefined)
+      .map(({ id }) => id));
   }
 
   get history(): AppendList<RecordedEntry> {

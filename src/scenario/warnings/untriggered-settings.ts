@@ -45,7 +45,13 @@ export function untriggeredSettings(
   warnings: readonly string[],
 ): UntriggeredSetting[] {
   const topology = new Topology(scenario);
-  const byNode = new Map(cluster.nodes.map((node) => [node.name, findingsOf(node, cluster)]));
+  const byNode = new Map<string, Ineffective>();
+  const optionsByNode = new Map<string, unknown>();
+  for (const node of cluster.nodes) {
+    const findings = findingsOf(node, cluster);
+    if (findings !== undefined) byNode.set(node.name, findings);
+    if (findings !== undefined || !node.isReplica) optionsByNode.set(node.name, node.spec.options);
+  }
   for (const group of topology.groups) {
     const session = whyTokensUnused(topology.systemNamed(group.calls), topology);
     const until = (settingsOf(group).until ?? 0) > scenario.untilUs && "the run ended first";
@@ -62,7 +68,6 @@ export function untriggeredSettings(
     const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
     for (const name of running) byNode.set(name, { ...byNode.get(name), concurrency: slots });
   }
-  const optionsByNode = new Map(cluster.nodes.map(({ name, spec }) => [name, spec.options]));
   const untriggeredOnAll = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const written = valueAtPath(scenario.written, parent);
     const findings = names.flatMap((name) => {
@@ -87,7 +92,7 @@ export function untriggeredSettings(
           ...untriggeredOnAll(topology.systemNamed(controllerOf(name!)).replicas, path),
           ...Object.keys(replicaSet.versions).flatMap((version) =>
             untriggeredOnAll(
-              replicaSet.slots.flatMap((slot) => (slot.version === version ? slot.name : [])),
+              replicaSet.names.filter((_, at) => replicaSet.slots[at]!.version === version),
               [...path, "versions", version],
             ),
           ),
@@ -145,10 +150,9 @@ function untriggeredFailures(
  */
 function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [callee: System, limit: Path])[] {
   const saturations = new Map(
-    nodes.map(({ name, program, state }) => [
-      name,
-      state === undefined ? [] : program.recovery?.saturation?.(state),
-    ]),
+    nodes
+      .filter(({ state }) => state !== undefined)
+      .map(({ name, program, state }) => [name, program.recovery?.saturation?.(state)]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
     // Skip a caller whose options differ between its nodes or change during the run. The result must name one setting
@@ -157,7 +161,7 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
     if (!isUniform) return [];
-    const edges = topology.edges.filter((edge) => edge.from === from);
+    const edges = topology.edgesFrom(from);
     return edges.flatMap(({ to, concurrency, policyAt }, index) => {
       const own = namesOf(from).flatMap((name) => saturations.get(name)?.[index] ?? []);
       const total = (countOf: (one: Saturation) => number): number =>
