@@ -69,6 +69,11 @@ export function hashText(text: string): number {
   return finish(digest.high ^ finish(digest.low));
 }
 
+/** Hashes a string to a number in the open interval (0, 1). */
+export function hashToUnit(text: string): number {
+  return (hashText(text) + 0.5) / 0x1_0000_0000;
+}
+
 /**
  * Mixes a string's length and UTF-16 code units into the digest. For speed, the loop inlines `mix` and keeps the
  * digest's two 32-bit halves in local variables.

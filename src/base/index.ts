@@ -29,6 +29,7 @@ export {
   createDigest,
   formatDigest,
   hashText,
+  hashToUnit,
   hashValue,
   mix,
   mixFour,

@@ -20,7 +20,7 @@ import {
   type Signal,
 } from "../runtime/index.ts";
 
-/** What a controller learned about one signal in one interval. */
+/** The measurement of one signal over one interval. */
 interface Reading {
   /** The requests that ended in the interval. */
   readonly counts?: CallCounts;
@@ -44,7 +44,7 @@ export interface Observer {
 }
 
 export interface Observation {
-  /** Undefined if the readings do not decide the condition, as when no request ended. */
+  /** Undefined if the condition is unknown, for example because no request ended. */
   readonly holds: boolean | undefined;
   /** The value of each metric, as text. */
   readonly inputs: string;
@@ -57,7 +57,7 @@ interface Window {
 }
 
 interface SignalKind {
-  /** Takes a reading of the nodes that are running and reachable. Without it, the signal counts requests. */
+  /** Takes a reading of the nodes that are running and reachable. Undefined for signals that count requests. */
   readonly read?: (nodes: readonly NodeId[], ctx: Context, counters: Map<NodeId, number[]>) => Reading;
   /** Durations are in microseconds, and rates are per microsecond. */
   readonly valueOf: (window: Window) => ExpressionValue;
@@ -73,7 +73,7 @@ const isComplete = ({ readings }: Window): boolean => readings.every(({ isPartia
 const atLeast = (value: number, isExact: boolean): ExpressionValue =>
   isExact ? value : { low: value, high: Infinity };
 
-/** Until the window is full, a count is only a lower bound. So are counts and rates that lack some nodes. */
+/** A count is a lower bound until the window is full. A count or rate is also a lower bound if a node is unreachable. */
 const count = (of: (counts: CallCounts) => number): SignalKind => ({
   valueOf: (window) => atLeast(of(countsIn(window)), window.isFull && isComplete(window)),
   format: formatNumber,
@@ -169,7 +169,7 @@ const SIGNALS: ReadonlyMap<string, SignalKind> = new Map([
   ],
 ]);
 
-/** The metrics that a condition can use. `up` is a function of its own. */
+/** The metrics that a condition can use. `up` is excluded, because it is a separate function. */
 export const OBSERVABLE_METRICS = Array.from(SIGNALS.keys()).filter((name) => name !== "up");
 
 /** Starts to observe a condition, and discards any earlier readings. A node has one observer at a time. */

@@ -1,6 +1,6 @@
 /**
  * Looks up one name in a registry and caches the answer, as a DNS resolver does: with a TTL (RFC 1035), negative
- * caching (RFC 2308) and serve-stale (RFC 8767). At most one lookup is in flight, and all who need it share its result.
+ * caching (RFC 2308) and serve-stale (RFC 8767). At most one lookup is in flight, and all waiting calls share its result.
  */
 import * as z from "zod";
 import {
@@ -20,10 +20,14 @@ import {
 const resolverOptions = z
   .strictObject({
     registry: identifier.describe("System with `program: registry` that answers the lookups."),
-    minTtl: duration.optional().describe("Time for which an answer is cached even if its TTL is shorter."),
+    minTtl: duration
+      .optional()
+      .describe("Minimum time for which an answer is cached, even if its TTL is shorter."),
     maxTtl: duration
       .optional()
-      .describe("Longest time for which an answer is cached, even a negative one. 0 disables the cache."),
+      .describe(
+        "Maximum time for which an answer is cached, including a negative answer. 0 disables the cache.",
+      ),
     timeout: positiveDuration
       .prefault("5s")
       .describe("Time that each attempt of a lookup waits for an answer."),
@@ -105,7 +109,7 @@ export interface Resolver {
   readonly triggered: { minTtl: boolean; maxTtl: boolean; timeout: boolean; maxAttempts: boolean };
 }
 
-/** What those who wait for a lookup do next: use its answer, use the expired one, or fail. */
+/** The outcome for the calls that wait for a lookup: they use the new answer, use the expired answer, or fail. */
 export type Resolution = "fresh" | "stale" | "failed";
 
 export function createResolver(
@@ -205,7 +209,10 @@ function endLookup(resolver: Resolver, ctx: Context): void {
   for (const timer of RESOLVER_TIMERS) ctx.cancelTimer(timer, resolver.key);
 }
 
-/** An answer with a TTL of 0 is never cached (RFC 8767, section 7), and a negative one is of no use. */
+/**
+ * Returns whether the cached answer may be used after it expires. This excludes an answer with a TTL of 0 (RFC 8767,
+ * section 7), and a negative answer, which has no nodes to call.
+ */
 function canServeStale(
   { options: { serveStale }, members, ttlUs, expiresUs }: Resolver,
   nowUs: number,
@@ -223,7 +230,7 @@ export function resolverCooldowns(resolver: Resolver, nowUs: number): Cooldown[]
   const { options, name, ttlUs, expiresUs, recheckUs, attempts } = resolver;
   const cooldowns: Cooldown[] = [];
   if (nowUs < expiresUs) cooldowns.push({ name: `cached answer for "${name}"`, durationUs: ttlUs });
-  // With such a TTL, the run has not shown that the next lookup will succeed.
+  // If the TTL is longer than the run so far, no answer has expired yet, so the next lookup might fail.
   if (ttlUs > nowUs)
     cooldowns.push({ name: `cached answer for "${name}"`, durationUs: ttlUs, isLatent: true });
   if (attempts > 0)

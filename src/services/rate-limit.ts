@@ -1,4 +1,4 @@
-import { tenantOf } from "./tenants.ts";
+import { tenantOf, type ReceivedRequest } from "./tenants.ts";
 import {
   borrowedRequests,
   createRateLimitState,
@@ -7,13 +7,7 @@ import {
   type RateLimitState,
   type RateLimit,
 } from "../rpc/index.ts";
-import {
-  holding,
-  type ClientRequest,
-  type Demand,
-  type DemandContext,
-  type NodeId,
-} from "../runtime/index.ts";
+import { holding, type Context, type Demand, type DemandContext } from "../runtime/index.ts";
 
 /** Rate limit state by tenant. A global limit uses the empty string as its key. */
 export type RateLimiter = Map<string, RateLimitState>;
@@ -25,11 +19,11 @@ export type RateLimiter = Map<string, RateLimitState>;
 export function checkRate(
   limiter: RateLimiter,
   limit: RateLimit,
-  client: NodeId,
-  request: ClientRequest,
-  nowUs: number,
+  received: ReceivedRequest,
+  ctx: Context,
 ): number | undefined {
-  const key = limit.per === "all" ? "" : tenantOf(client, request);
+  const nowUs = ctx.monotonicTime();
+  const key = limit.per === "all" ? "" : tenantOf(received, ctx);
   let limitState = limiter.get(key);
   if (limitState === undefined) limiter.set(key, (limitState = createRateLimitState(limit, nowUs)));
   return rateLimitAllows(limitState, limit, nowUs) ? undefined : retryAfterUs(limitState, limit, nowUs);

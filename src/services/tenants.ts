@@ -1,8 +1,17 @@
-import type { ClientRequest, NodeId } from "../runtime/index.ts";
+import { NO_NODE, type ClientRequest, type Context, type NodeId } from "../runtime/index.ts";
 
-/** Returns a request's tenant. If the request has none, as with an outbox publish, the sender is the tenant. */
-export function tenantOf(client: NodeId, { tenant }: Pick<ClientRequest, "tenant">): string {
-  return tenant ?? String(client);
+export interface ReceivedRequest {
+  /** The sender, or `NO_NODE` for a saga that resumes after a restart. */
+  readonly client: NodeId;
+  readonly request: Pick<ClientRequest, "tenant">;
+}
+
+/**
+ * Returns a request's tenant. If the request has none, as with an outbox publish, the tenant is the sender's name. Its
+ * node ID would not be stable, because IDs change when systems are added.
+ */
+export function tenantOf({ client, request }: ReceivedRequest, ctx: Context): string {
+  return request.tenant ?? (client === NO_NODE ? "" : ctx.nameOf(client));
 }
 
 /** Tenant weights by name. */

@@ -32,7 +32,7 @@ function analyze(keys: string, setup: Partial<Setup>) {
   return { scenario, cluster: run.cluster, ...run.result({ diagnoses: true }) };
 }
 
-it("does not take the usual load of a service for a burst because it is down later", () => {
+it("does not report a service's usual load as a burst if the service is down later", () => {
   const { diagnosis } = analyze("zones: [a]", {
     shop: "replicas: 2, concurrency: 30, serviceTime: 1s, zones: [a]",
     users: users(30),
@@ -41,7 +41,7 @@ it("does not take the usual load of a service for a burst because it is down lat
   expect(diagnosis!.headline).toContain("shop is unavailable");
 });
 
-it("leaves the reads that a queue refuses out of its consumer's demand", () => {
+it("excludes the reads that a queue rejects from its consumer's demand", () => {
   const { diagnosis } = analyze("zones: [a]", {
     shop: "serviceTime: 100ms",
     others: "jobs: { program: queue, consumer: shop }",
@@ -51,7 +51,7 @@ it("leaves the reads that a queue refuses out of its consumer's demand", () => {
   expect(Number(/an estimated ([\d.]+) req/.exec(diagnosis!.detail)![1])).toBeCloseTo(50, -1);
 });
 
-it("does not take reserved nodes for idle consumers of a stream", () => {
+it("does not count reserved nodes as idle consumers of a stream", () => {
   const others = "log: { program: stream, partitions: 4, consumerGroups: { g: { consumer: shop } } }";
   const setup = { others, users: "calls: log, rate: 1/s, keys: 100, mix: { write: 1 }" };
   expect(warningsOf(scenarioOf("maxReplicas: 4", setup)).join()).not.toContain("idle");
@@ -87,7 +87,7 @@ describe("the recovery verdict of a replica set", () => {
       "the rollout of v2",
       "recovered",
     ],
-    ["replacementDelay: 50s", "crash: [shop1, shop2]", "has yet to be replaced", "recovered"],
+    ["replacementDelay: 50s", "crash: [shop1, shop2]", "has not been replaced yet", "recovered"],
     ["startupTime: 50s", "crash: shop, for: 1s", "is starting", "recovered"],
   ])("waits for the controller with %s and %s", (keys, fault, pending, later) => {
     const verdictAt = (until: string) => analyze(keys, { faults: `{ at: 25s, ${fault} }`, until }).recovery;
@@ -140,7 +140,7 @@ describe("the diagnosis of a replica set", () => {
     expect(diagnosis!.bottleneck!.capacity).toBeCloseTo(capacity, 0);
   });
 
-  it("does not call reserved nodes unavailable", () => {
+  it("does not report reserved nodes as unavailable", () => {
     const { diagnosis } = analyze("maxReplicas: 8, errorRate: 100%", {});
     expect(diagnosis!.headline).toBe("No bottleneck, but the error rate of shop is 100%");
   });
@@ -153,7 +153,7 @@ describe("the diagnosis of a replica set", () => {
     expect(diagnosis).toMatchObject({ headline, loop: "probes", path: ["shop"] });
   });
 
-  it("does not blame a probe that restarts a hung replica", () => {
+  it("does not report a probe as the cause if it restarts a hung replica", () => {
     const { diagnosis } = analyze("startupTime: 5s, livenessProbe: { interval: 5s }", {
       faults: "{ at: 20s, pause: shop1 }",
       until: "120s",
@@ -220,7 +220,7 @@ describe("the static analyses of a replica set", () => {
 });
 
 describe("experiments on a replica set", () => {
-  it("lets the nemesis hit the replicas that exist after a rollout", () => {
+  it("lets the nemesis target the replicas that exist after a rollout", () => {
     const text = textOf({
       shop: `${SHOP}, maxReplicas: 20, versions: { v2: {} }`,
       faults: "{ at: 1s, deploy: shop, version: v2 }",

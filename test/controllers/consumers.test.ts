@@ -105,7 +105,7 @@ describe.each(BROKERS)("a %s whose consumer is a replica set", (_, broker) => {
     expect(countSentToStopped(setup, 16e6)).toBe(0);
   });
 
-  it("finds the members after its own restart", () => {
+  it("rediscovers the ready replicas after it restarts", () => {
     const faults = "{ at: 5s, crash: jobs, for: 3s }, { at: 6s, deploy: shop, version: v2, recreate: {} }";
     const setup = publishing(broker, "replicas: 2, versions: { v2: {} }", faults, [
       "message-age max from 55s",
@@ -114,7 +114,7 @@ describe.each(BROKERS)("a %s whose consumer is a replica set", (_, broker) => {
     expect(countSentToStopped(setup, 8.1e6)).toBe(0);
   });
 
-  it("continues from a checkpoint at which it has yet to learn of a change", () => {
+  it("continues from a checkpoint taken before a membership change reaches it", () => {
     const faults = "{ at: 4s, pause: jobs, for: 3s }, { at: 5s, scale: shop, to: 1 }";
     const { cluster } = createRun(open(textOf(publishing(broker, "replicas: 2, maxReplicas: 2", faults))));
     cluster.run(6e6);
@@ -149,7 +149,7 @@ describe("a consumer group", () => {
 it.each([
   ["a cache", "front: { program: cache, calls: shop, writePolicy: write-behind, policy: { timeout: 1s } }"],
   ["an outbox", "front: { program: single-node, nodes: 1, options: { cdc: shop } }"],
-])("%s passes on its writes after a time without replicas", (_, others) => {
+])("%s forwards its writes after a period without replicas", (_, others) => {
   const setup = {
     ...publishing(others, "", "{ at: 5s, scale: shop, to: 0 }, { at: 40s, scale: shop, to: 1 }"),
     shop: "replicas: 2, maxReplicas: 2, serviceTime: 1ms",
@@ -191,7 +191,7 @@ describe.each(BROKERS)("autoscaling on the length of a %s", (_, broker) => {
     expect(desiredOf(stalled(Math.ceil(waiting() / 2.1)))).toEqual([[0, 2]]);
   });
 
-  it("doubles the replicas until each has its share", () => {
+  it("doubles the replicas until the queue length per replica meets the target", () => {
     const setup = stalled(30);
     expect(desiredOf(setup)).toEqual([
       [0, 2],

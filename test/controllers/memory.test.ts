@@ -3,7 +3,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { simulate, textOf } from "./scenario.ts";
 
-/** Fits exactly 10 requests. */
+/** The memory limit allows exactly 10 requests in flight. */
 const MEMORY = "memory: { limit: 30MiB, base: 10MiB, perRequest: 2MiB }";
 const OVERLOAD = { users: "calls: shop, rate: 100/s", until: "60s", metrics: ["restarts"] };
 
@@ -18,7 +18,7 @@ it("kills a replica at the first request above the limit, and restarts it with b
   ]);
 });
 
-it("spares a replica whose `maxInFlight` fits the limit", () => {
+it("does not kill a replica whose `maxInFlight` keeps it within the limit", () => {
   const { metrics } = simulate({ ...OVERLOAD, shop: `serviceTime: 10s, maxInFlight: 10, ${MEMORY}` });
   expect(metrics).toEqual([0]);
 });
@@ -68,7 +68,7 @@ it.each([
     `lightcone: 2\ntitle: T\ncluster: { program: service, nodes: 1, options: { ${MEMORY} } }`,
     "must be under `services`",
   ],
-])("rejects a limit that cannot work (%#)", (text, expected) => {
+])("rejects an invalid memory limit (%#)", (text, expected) => {
   const parsed = parseScenario(text, "shop.yaml");
   const errors = parsed.ok ? [] : parsed.error.map((error) => formatInputError(error));
   expect(errors.find((error) => error.includes(expected))).toMatch(/^shop\.yaml:3:\d+/);

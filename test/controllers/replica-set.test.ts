@@ -45,7 +45,7 @@ describe.each(CALLERS)("called by %s", (_, others, calls) => {
     expect(metrics).toEqual([expect.closeTo(500, -0.6), 0, 3]);
   });
 
-  it("loses the requests that reach a stopped replica before its callers learn of that", () => {
+  it("loses the requests that reach a stopped replica before its removal reaches the callers", () => {
     const lost = (preStopDelay: string): number | null =>
       simulate({
         ...callers("200/s"),
@@ -84,7 +84,7 @@ describe("deployments", () => {
     ]);
   });
 
-  it("switches all traffic in one step with blue/green, and back without a startup", () => {
+  it("switches all traffic in one step with blue/green, and rolls back without starting replicas", () => {
     const { metrics, notes } = simulate({
       ...deployment("blueGreen: {}", ", { at: 30s, deploy: shop, version: v1, blueGreen: {} }"),
       metrics: [
@@ -108,7 +108,7 @@ describe("deployments", () => {
         until: "70s",
         metrics: ["desired-replicas max"],
       }).metrics[0]!;
-    // As recorded: 8 replicas at 100% and 5 at an assumed 0% give 61%, so the change would go against the ratio.
+    // As recorded: 8 replicas at 100% and 5 at an assumed 0% give 61%, which would reverse the direction of the change.
     expect([desiredWith(""), desiredWith("{ at: 0, deploy: shop, version: v2 }")]).toEqual([40, 10]);
   });
 
@@ -212,7 +212,7 @@ describe("failures", () => {
     },
   );
 
-  it("lets only nodes with a replica fail at random", () => {
+  it("applies random failures only to nodes that have a replica", () => {
     const { notes } = simulate({
       shop: "maxReplicas: 3, failures: { mtbf: 9s..9s, mttr: 1s..1s }",
       faults: "{ at: 9.5s, scale: shop, to: 2 }",
@@ -252,6 +252,15 @@ describe("failures", () => {
 });
 
 describe("the autoscaler", () => {
+  it("scales from 1 replica to 4, and then at most doubles, without `behavior`", () => {
+    const { notes } = simulate({
+      shop: "replicas: 1, maxReplicas: 20, serviceTime: 1ms, autoscale: { metric: request-rate, target: 1/s }",
+      users: "calls: shop, rate: 20/s, arrivals: constant",
+      until: "31s",
+    });
+    expect(notes("desired-replicas").map(({ value }) => value)).toEqual([1, 4, 8]);
+  });
+
   it("scales down 5 minutes after the last high recommendation", () => {
     const { notes } = simulate({
       shop: "replicas: 8, maxReplicas: 8, autoscale: { target: 50%, minReplicas: 2 }",
@@ -321,7 +330,7 @@ it.each([
   ["warmPool: {}", "", "requires `startupTime`"],
   ["startupTime: 1s, warmPool: { maxPreparedCapacity: 0 }", "", "always be empty"],
   ["versions: { v2: { endpoints: { a: { serviceTime: 0 } } } }", "", "with a `flag`"],
-  ["versions: { v1: {} }", "", "the service as written"],
+  ["versions: { v1: {} }", "", "the name of the initial version"],
   ["maxReplicas: 4", "{ at: 1s, scale: shop, to: 5 }", "0 to 4"],
   ["replicas: 2", "{ at: 1s, scale: shop, to: 1 }", "`scale` requires `maxReplicas`"],
   ["versions: { v2: {} }", "{ at: 1s, deploy: shop, version: v3 }", 'unknown version "v3"'],

@@ -79,13 +79,13 @@ describe("a rule", () => {
     expect([holds(condition), holds(`not (${condition})`)]).toEqual([true, false]);
   });
 
-  it("does not take a count over part of a window for the whole", () => {
+  it("treats a count over a partial window as a lower bound", () => {
     const rule = "when: metric(calls) < 500, window: 1min, do: { heal: all }";
     expect(run(rule).triggers).toEqual([]);
     expect(run(rule, { users: USERS.replace("10/s", "5/s") }).triggers).toEqual([60]);
   });
 
-  it("learns nothing from nodes that it cannot reach, and takes them for down", () => {
+  it("reads no metrics from unreachable nodes, and counts them as down", () => {
     const faults = `{ at: 15s, isolate: guard }, ${BREAK}`;
     expect(run(`when: metric(server-error-rate) > 10%, do: ${REPAIR}`, { faults }).triggers).toEqual([]);
     const text = textOf(setupOf(`when: up(shop) == 0, do: ${REPAIR}`, { faults }));
@@ -102,19 +102,25 @@ describe("a rule", () => {
     ]);
   });
 
-  it("does not take a count or rate that lacks some nodes for the whole", () => {
+  it("treats a count or rate as a lower bound if some nodes are unreachable", () => {
     const rule = (condition: string): string => `when: ${condition}, do: { heal: links }`;
     const faults = "{ at: 5s, cut: [shop1, guard] }";
     expect(run(rule("metric(server-request-rate) < 8/s"), { faults }).triggers).toEqual([]);
     expect(run(rule("metric(server-requests) > 20"), { faults }).triggers).toEqual([10]);
   });
 
-  it("does not add up the requests of a pause", () => {
+  it("discards the requests that ended while it was paused", () => {
     const faults = "{ at: 15s, pause: guard, for: 30s }";
     const rule = (limit: number): string =>
       `when: metric(calls) > ${limit}, repeatInterval: 1s, do: { heal: links }`;
     expect(run(rule(110), { faults }).triggers).toEqual([]);
     expect(run(rule(90), { faults, until: "60s" }).triggers).toEqual([10, 55]);
+  });
+
+  it("restarts the `for` period after a pause", () => {
+    // The condition first holds at 30 s. The rule resumes at 65 s, and next evaluates it at 75 s.
+    const faults = `${BREAK}, { at: 35s, pause: guard, for: 30s }`;
+    expect(run(`${IS_DOWN}, for: 20s, do: ${REPAIR}`, { faults }).triggers).toEqual([95]);
   });
 
   it("gets no warning about a fault that isolates it", () => {
@@ -174,7 +180,7 @@ describe("a rule", () => {
   it.each([
     ["10s", "recovered"],
     ["1h", "inconclusive"],
-  ])("is a part of the system for the recovery verdict: with a delay of %s, %s", (delay, kind) => {
+  ])("counts as part of the system: with a delay of %s, the recovery verdict is %s", (delay, kind) => {
     const rule = `when: up(shop) < 2, delay: ${delay}, do: { restart: shop }`;
     const one = createRun(
       open(textOf(setupOf(rule, { faults: "{ at: 20s, crash: shop }", metrics: ["recovered"] }))),
@@ -193,7 +199,7 @@ describe("a rule", () => {
     expect(one.result().recovery?.kind).toBe(kind);
   });
 
-  it("is reported if it never triggers, and makes no version look unused", () => {
+  it("is reported if it never triggers, without a warning that the version it deploys is unused", () => {
     const shop = `${SHOP}, versions: { v2: { errorRate: 1% } }`;
     const scenario = open(
       textOf(setupOf(`${IS_DOWN}, do: { deploy: shop, version: v2 }`, { shop, faults: "" })),
@@ -280,6 +286,16 @@ describe("a canary", () => {
     expect(metrics).toEqual([1, 0, 10]);
   });
 
+  it("has 7 replicas at 7% of 100, although 100 * 0.07 exceeds 7 in floating point", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 100, versions: { v2: {} }",
+      faults: "{ at: 1s, deploy: shop, version: v2, canary: { steps: [7%] } }",
+      until: "2s",
+      metrics: ["replicas max of shop.v2"],
+    });
+    expect(metrics).toEqual([7]);
+  });
+
   it("does not pass an analysis without requests", () => {
     expect(deploy("100%", GATE, { users: "calls: shop, rate: 100/s, until: 10s" }).decisions).toEqual([
       "15 sends 5% of the traffic to v2",
@@ -287,7 +303,7 @@ describe("a canary", () => {
     ]);
   });
 
-  it("does not pass an analysis that lacks the canary's errors", () => {
+  it("does not pass an analysis while its error count cannot be read", () => {
     const canary = "canary: { steps: [50%], pause: 20s, rollbackIf: metric(server-errors of shop.v2) > 500 }";
     const faults = `{ at: 10s, deploy: shop, version: v2, ${canary} }, { at: 16s, cut: [shop.v2, shop-controller], for: 20s }`;
     expect(deploy("100%", "", { faults }).decisions.slice(1, 3)).toEqual([
@@ -296,7 +312,7 @@ describe("a canary", () => {
     ]);
   });
 
-  it("is no longer in effect for the recovery verdict after its rollback", () => {
+  it("counts as a fault that ends at its rollback in the recovery verdict", () => {
     const shop = "replicas: 2, serviceTime: 1ms, versions: { v2: { errorRate: 100% } }";
     const faults = `{ at: 10s, deploy: shop, version: v2, canary: { steps: [50%], pause: 10s, ${GATE} } }`;
     const one = createRun(open(textOf({ shop, users: USERS, faults, until: "60s", metrics: ["recovered"] })));

@@ -7,8 +7,13 @@ const FIXED = "maxPreparedCapacity: 0, minSize: 2";
 
 it.each([
   ["covers every scale-up by default", "", [scale(10, 4), scale(20, 6)], [15, 15, 25, 25]],
-  ["starts the rest cold once it is empty", FIXED, [scale(10, 5)], [15, 15, 70]],
-  ["offers no replica that is still initializing", FIXED, [scale(10, 4), scale(69, 5)], [15, 15, 129]],
+  ["leaves additional replicas to start cold once it is empty", FIXED, [scale(10, 5)], [15, 15, 70]],
+  [
+    "does not supply a replica that is still initializing",
+    FIXED,
+    [scale(10, 4), scale(69, 5)],
+    [15, 15, 129],
+  ],
   ["is refilled after a startup time", FIXED, [scale(10, 4), scale(70, 7)], [15, 15, 75, 75, 130]],
   ["prepares up to `maxPreparedCapacity`", "maxPreparedCapacity: 3", [scale(10, 3), scale(80, 4)], [15, 140]],
   ["grows after a scale-down", "maxPreparedCapacity: 2", [scale(10, 1), scale(70, 2)], [75]],
@@ -19,6 +24,12 @@ it.each([
     FIXED,
     ["{ at: 10s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }"],
     [70, 75],
+  ],
+  [
+    "discards its replicas of the old version at a deployment",
+    FIXED,
+    ["{ at: 10s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }", scale(20, 3)],
+    [70, 75, 75, 80],
   ],
   [
     "survives a crash of the controller",

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
 import { whyNotCheckable } from "../../src/experiments/model-check/check-model.ts";
 import { createRun, warningsOf, type RunResult } from "../../src/scenario/index.ts";
 import { shardIndex, shardLabel, shardOf } from "../../src/services/shard-router/placement.ts";
@@ -115,6 +116,21 @@ describe("resharding", () => {
     );
     growth.advance();
     expect(growth.result().checks).toMatchObject([{ name: "linearizable", verdict: "valid" }]);
+  });
+
+  it("reports a rerouted write that then fails as indeterminate", () => {
+    // The first attempt times out, so it may have taken effect. The retry at 3.1 s has a stale epoch, and the new
+    // shard refuses the connection.
+    const policy = { timeout: "200ms", retry: { maxAttempts: 2, initialBackoff: 0 } };
+    const faults = [{ at: "2.8s", cut: ["s", "s-a"], for: "150ms" }, split, { at: "3.05s", crash: "s-b" }];
+    const network = { links: [{ between: ["s", "s-b"], connections: {} }] };
+    const script = [{ at: "2.9s", client: "users1", write: ["k20", 1] }];
+    const clients = { users: { calls: "s", script, policy: { timeout: "2s" } } };
+    const write = createRun(
+      scenarioOf({ ...STORE, shards: { ...shards, policy } }, { clients, network, faults, run }),
+    );
+    write.advance();
+    expect(valuesOf(write.cluster.history).at(-1)).toMatchObject({ type: "info", error: "rejected" });
   });
 
   it("resumes after a crash of the router", () => {

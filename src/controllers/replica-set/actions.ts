@@ -71,11 +71,13 @@ const strategies = {
         .describe("The share of the requests that the new version gets in each step, such as `[5%, 25%]`."),
       pause: positiveDuration
         .prefault("1min")
-        .describe("The duration of each step, once its replicas are ready."),
+        .describe("The duration of each step, measured from the time at which its replicas are ready."),
       rollbackIf: z
         .string()
         .optional()
-        .describe("A condition over the current step, such as `metric(server-error-rate of shop.v2) > 2%`."),
+        .describe(
+          "A condition that triggers a rollback. Its metrics cover the current step. Example: `metric(server-error-rate of shop.v2) > 2%`.",
+        ),
       interval: positiveDuration
         .optional()
         .describe("Time between evaluations of `rollbackIf`. Default: once, at the end of each step."),
@@ -85,7 +87,7 @@ const strategies = {
       path: ["interval"],
     })
     .refine(({ pause, interval = pause }) => interval <= pause && pause <= 1_000 * interval, {
-      message: "`interval` must be from 1/1000 of `pause` to `pause`",
+      message: "`interval` must be at most `pause`, and at least 1/1000 of `pause`",
       path: ["interval"],
     })
     .optional()
@@ -105,7 +107,7 @@ export const STRATEGY_KEYS = Object.keys(strategies);
 /** At most one key is set. Without any, the strategy is `rolling` with its defaults. */
 export type Strategy = z.output<z.ZodObject<typeof strategies>>;
 
-/** The keys of each action, apart from its time. */
+/** The keys of each action, excluding the keys that schedule it. */
 export const ACTIONS = {
   scale: {
     scale: identifier.describe("The service whose desired number of replicas changes."),

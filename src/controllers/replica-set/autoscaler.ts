@@ -1,22 +1,22 @@
 /**
- * The decisions of the Kubernetes HorizontalPodAutoscaler, as measured on version 1.34. The arithmetic is in doubles, as
- * it is there: 50 replicas plus 10% are 56.
+ * The decisions of the Kubernetes HorizontalPodAutoscaler, as measured on version 1.34. Like Kubernetes, it uses
+ * floating-point arithmetic, so 50 replicas plus 10% round up to 56.
  */
 import { sum } from "../../base/index.ts";
 import type { Autoscale, ScalingRules } from "./options.ts";
 
-/** A ratio of the metric to its target within this distance of 1 changes nothing. */
+/** The autoscaler does not scale while the ratio of the metric to its target is within this distance of 1. */
 const TOLERANCE = 0.1;
 /** The stabilization window of an autoscaler without `behavior`. */
 const DEFAULT_WINDOW_US = 300_000_000;
 /** The CPU use of a replica younger than this is ignored while the replica is unready. */
 export const INITIALIZATION_PERIOD_US = 300_000_000;
 
-/** What the autoscaler knows about one replica. */
+/** The metric sample and status of one replica. */
 export interface ReplicaReading {
   /** The metric's mean over the last interval, in the unit of the target. Undefined if there is no sample. */
   readonly value: number | undefined;
-  /** Whether the replica's process has yet to start for the first time. */
+  /** Whether the replica's process has never started. */
   readonly isPending: boolean;
   /** Whether it was ready for the whole interval. */
   readonly isReady: boolean;
@@ -44,7 +44,7 @@ export function createHistory(replicas: number, nowUs: number): AutoscalerHistor
   return { recommendations: [{ atUs: nowUs, replicas }], changes: [] };
 }
 
-/** Returns the number of replicas that would bring the metric to its target, or undefined if no replica counts. */
+/** Returns the number of replicas that would bring the metric to its target, or undefined without a usable sample. */
 export function recommend(
   { metric = "cpu-utilization", target }: Pick<Autoscale, "metric" | "target">,
   readings: readonly ReplicaReading[],
@@ -61,7 +61,7 @@ export function recommend(
     isPercentage ? Math.floor(Math.round(10 * total) / (10 * count)) : total / count;
   const value = meanOf(sum(values), values.length);
   const ratio = value / target;
-  // Replicas without a usable sample are assumed to argue against the change.
+  // To dampen the change, a replica without a sample counts as idle in a scale-up, and as fully used in a scale-down.
   const missing = ratio === 1 ? 0 : others.length - values.length;
   const added = missing + (ratio > 1 ? readings.length - others.length : 0);
   const assumed = ratio > 1 ? 0 : isPercentage ? Math.max(100, target) : target;
@@ -131,7 +131,7 @@ export function decide(
   return { replicas, limitedBy: stable === recommended ? undefined : "stabilization window" };
 }
 
-/** Returns the number of replicas that the policies allow in one direction. A percentage rounds in favor of the change. */
+/** Returns the replica limit that the policies set in one direction. A percentage rounds toward the larger change. */
 function furthestStep(
   { policies, selectPolicy }: ScalingRules,
   direction: 1 | -1,

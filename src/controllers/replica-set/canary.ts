@@ -4,12 +4,12 @@ import type { TrafficSplit } from "../../runtime/index.ts";
 import { createObserver, observeCondition } from "../observer.ts";
 import { explain, type Controller, type ControllerState, type VersionSet } from "./state.ts";
 
-/** Returns the share of the traffic that the current step is for. Undefined after the last step, and for other strategies. */
+/** Returns the current step's share of the traffic. Undefined after the last step, and for other strategies. */
 export function stepShareOf({ strategy: { canary, shadow }, trial }: ControllerState): number | undefined {
   return shadow?.share ?? canary?.steps[trial.step];
 }
 
-/** Sends the current step's share of the traffic to the new version, whose replicas for it are ready. */
+/** Sends the current step's share of the traffic to the new version. The step's replicas must be ready. */
 export function beginStep(controller: Controller, { version, ready }: VersionSet): void {
   const { state, ctx } = controller;
   const { trial, strategy, options } = state;
@@ -59,7 +59,7 @@ export function analyze(controller: Controller): boolean {
   return false;
 }
 
-/** Extends a step that cannot end, with new readings. `inputs` is set if the previous ones were inconclusive. */
+/** Repeats a paused or inconclusive step with new readings. `inputs` is set if the analysis was inconclusive. */
 function repeatStep(controller: Controller, inputs: string | undefined): void {
   const { state, ctx } = controller;
   const { trial, version, strategy } = state;
@@ -73,7 +73,7 @@ function repeatStep(controller: Controller, inputs: string | undefined): void {
   trial.observer &&= createObserver(trial.observer.condition, Infinity, ctx);
 }
 
-/** Returns the part of the member list for the version on trial, if it gets any traffic. */
+/** Returns the traffic split for the canary or shadow version, or undefined if that version gets no traffic. */
 export function splitOf({
   sets,
   version,

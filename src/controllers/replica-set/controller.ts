@@ -39,18 +39,18 @@ import {
   type ProbeName,
 } from "./state.ts";
 
-/** The interval at which the controller checks all replicas, in case a partition hid a change. */
+/** The interval at which the controller checks all replicas, to detect changes that it missed during a partition. */
 const RESYNC_INTERVAL_US = 10_000_000;
 
-/** The options that can remain without effect, each with the evidence that it did. */
-const EVIDENCE = {
+/** For each option that may have no effect in a run, the reason that is reported if it had none. */
+const NO_EFFECT_REASONS = {
   startupProbe: "no replica started",
   warmPool: "no replica was taken from the pool",
   "readinessProbe.initialDelay": "no replica started",
   "readinessProbe.timeout": "no probe failed",
   "readinessProbe.failureThreshold": "no probe failed",
   "readinessProbe.successThreshold": "no unready replica passed a probe",
-  livenessProbe: "never restarted a replica",
+  livenessProbe: "the probe never restarted a replica",
   restartBackoff: "no replica restarted twice",
   replacementDelay: "no replica was replaced",
   terminationGracePeriod: "no replica was killed with requests in flight",
@@ -58,7 +58,8 @@ const EVIDENCE = {
 
 const replicaCounts: Invariant<ControllerState> = {
   name: "replica-counts",
-  description: "No version has more ready replicas than replicas, or more replicas than it should have.",
+  description:
+    "For each version, the ready replicas do not exceed the existing ones, and the existing replicas do not exceed the desired number.",
   source: "Kubernetes documentation, ReplicaSet",
   isSelfCheck: true,
   ghost: () => null,
@@ -68,7 +69,7 @@ const replicaCounts: Invariant<ControllerState> = {
     );
     return (
       set &&
-      `${set.version} has ${set.ready} ready of ${set.nodes.length} replicas, and should have ${set.desired}`
+      `${set.version} has ${set.ready} ready, ${set.nodes.length} existing and ${set.desired} desired replicas`
     );
   },
 };
@@ -83,7 +84,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     const state = saved === undefined ? createState(options, ctx) : clone(saved as ControllerState);
     ctx.setTimer("reconcile", 0);
     ctx.setTimer("publish", 0);
-    // A step that a crash has interrupted begins again.
+    // Restart the canary step that the crash interrupted, if any.
     state.trial.endUs = undefined;
     return start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
   },
@@ -108,11 +109,13 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
   },
   config: {
     untriggeredOptions: ({ triggered }) =>
-      Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !triggered.has(key) && text])),
+      Object.fromEntries(
+        Object.entries(NO_EFFECT_REASONS).map(([key, text]) => [key, !triggered.has(key) && text]),
+      ),
   },
   metrics: {
     measures: {
-      "desired-replicas": { kind: "gauge", description: "replicas that the controller wants" },
+      "desired-replicas": { kind: "gauge", description: "desired number of replicas" },
       "ready-replicas": { kind: "gauge", description: "replicas that are ready" },
     },
     measure,
@@ -155,7 +158,7 @@ function start(state: ControllerState, ctx: Context, resyncUs = RESYNC_INTERVAL_
   return state;
 }
 
-/** Handles an event, and then the probes that it ended. */
+/** Runs an event handler, and then processes the results of any probes that completed during it. */
 function handle<T>(state: ControllerState, ctx: Context, handler: (controller: Controller) => T): T {
   const controller = { state, rpc: state.rpc, ctx };
   const value = handler(controller);
@@ -186,7 +189,7 @@ function onAction(controller: Controller, action: ControllerAction): string | un
   const { state } = controller;
   if (action.do === "scale") {
     if (action.replicas === state.desired)
-      return `${pluralize(state.desired, "replica")} were already desired`;
+      return `the desired number of replicas is already ${state.desired}`;
     scale(controller, action.replicas);
   } else {
     if (action.version === state.version && !state.isRollingOut)
@@ -221,7 +224,7 @@ function onCommand(controller: Controller, command: string, target: NodeId | und
   return undefined;
 }
 
-/** Observes the metric, decides on a number of replicas, and acts on it. As in Kubernetes, 0 replicas turn this off. */
+/** Reads the metric and scales the service. As in Kubernetes, autoscaling is disabled while 0 replicas are desired. */
 function runAutoscaler(controller: Controller): void {
   const { state, ctx } = controller;
   const { options, desired, history } = state;
@@ -230,7 +233,10 @@ function runAutoscaler(controller: Controller): void {
   const recommendation = observe(controller);
   ctx.setTimer("autoscale", config.interval);
   if (desired > 0 && desired < minReplicas) {
-    explain(controller, `scales from ${desired} to ${minReplicas} replicas: \`minReplicas\``);
+    explain(
+      controller,
+      `scales from ${desired} to ${minReplicas} replicas: the current number is below \`minReplicas\``,
+    );
     scale(controller, minReplicas);
   }
   if (desired < minReplicas || recommendation === undefined) return;

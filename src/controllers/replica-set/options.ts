@@ -18,7 +18,9 @@ const MAX_REPLICAS = 10_000;
 const probe = z.strictObject({
   interval: positiveDuration.prefault("10s").describe("Time between probes (`periodSeconds`)."),
   timeout: positiveDuration.prefault("1s").describe("Time after which a probe fails."),
-  failureThreshold: wholeNumber(1).prefault(3).describe("Consecutive failures at which the probe acts."),
+  failureThreshold: wholeNumber(1)
+    .prefault(3)
+    .describe("Consecutive failures after which the replica is restarted or marked unready."),
   initialDelay: duration.prefault("0").describe("Time from the start of a replica until its first probe."),
 });
 
@@ -32,7 +34,7 @@ const percent = field<number>("a percentage", ["70%"], (text) => {
 const scalingPolicy = z.strictObject({
   type: z.enum(["replicas", "percent"]).describe("The unit of `value`."),
   value: wholeNumber(1, MAX_REPLICAS).describe("The largest change within one `period`."),
-  period: positiveDuration.describe("The time over which changes are added up."),
+  period: positiveDuration.describe("The length of the sliding window to which `value` applies."),
 });
 
 function scalingRules(window: string, policies: z.input<typeof scalingPolicy>[]) {
@@ -40,7 +42,7 @@ function scalingRules(window: string, policies: z.input<typeof scalingPolicy>[])
     .strictObject({
       stabilizationWindow: duration
         .prefault(window)
-        .describe("A change goes only as far as every recommendation in this time allows."),
+        .describe("The autoscaler uses the most conservative recommendation within this window."),
       policies: z.array(scalingPolicy).min(1).prefault(policies).describe("Limits on the rate of change."),
       selectPolicy: z
         .enum(["max", "min", "disabled"])
@@ -62,16 +64,16 @@ const behavior = z.strictObject({
 const autoscaler = {
   minReplicas: wholeNumber(1, MAX_REPLICAS)
     .prefault(1)
-    .describe("The fewest replicas that the autoscaler keeps."),
+    .describe("The minimum number of replicas that the autoscaler keeps."),
   interval: positiveDuration
     .prefault("15s")
     .describe(
-      "Time between decisions. Each decision uses the current queue length, or the mean of another metric since the previous one.",
+      "Time between decisions. Each decision uses the current queue length, or, for other metrics, the mean since the previous decision.",
     ),
   behavior: behavior
     .optional()
     .describe(
-      "Stabilization windows and rate limits. Without this key, the autoscaler follows the highest recommendation of the last 5 minutes, and each step goes to at most twice the replicas, or 4.",
+      "Stabilization windows and rate limits. Without this key, the autoscaler follows the highest recommendation of the last 5 minutes, and scales up to at most twice the current number of replicas or to 4, whichever is greater.",
     ),
 };
 
@@ -106,11 +108,11 @@ const autoscale = z.discriminatedUnion("metric", [
   }),
 ]);
 
-/** Every key is optional, because a service without any has no controller. `DEFAULTS` has the defaults. */
+/** Every key is optional, because a service gets a controller only if it sets at least one. See `DEFAULTS`. */
 export const replicaSetSchema = z
   .strictObject({
     maxReplicas: wholeNumber(1, MAX_REPLICAS).describe(
-      "The most replicas that `autoscale` or a `scale` fault can request. Default: `replicas`.",
+      "The maximum number of replicas that `autoscale` or a `scale` fault can request. Default: `replicas`.",
     ),
     versions: z
       .record(
@@ -118,7 +120,7 @@ export const replicaSetSchema = z
         z.looseObject({ startupTime: distribution.optional().describe("The startup time of this version.") }),
       )
       .describe(
-        "The versions that a `deploy` fault can roll out, each with the options in which it differs. The service as written is `v1`. `shop.v2` selects a version's replicas.",
+        "The versions that a `deploy` fault can roll out, each with the options that it overrides. The initial version is `v1`. `shop.v2` selects a version's replicas.",
       ),
     zones: z
       .array(identifier)
@@ -130,9 +132,7 @@ export const replicaSetSchema = z
     ),
     warmPool: z
       .strictObject({
-        minSize: wholeNumber(0, MAX_REPLICAS)
-          .prefault(0)
-          .describe("The fewest replicas that the pool is refilled to."),
+        minSize: wholeNumber(0, MAX_REPLICAS).prefault(0).describe("The minimum size of the pool."),
         maxPreparedCapacity: wholeNumber(0, MAX_REPLICAS)
           .optional()
           .describe(
@@ -161,10 +161,10 @@ export const replicaSetSchema = z
       .strictObject({
         initialBackoff: duration
           .prefault("10s")
-          .describe("Delay before the second restart. It doubles with each further one."),
+          .describe("Delay before the second restart. It doubles with each later restart."),
         maxBackoff: duration
           .prefault("5min")
-          .describe("The longest delay. Running for twice this time resets the backoff."),
+          .describe("The longest delay. The backoff resets after a replica has run for twice this time."),
       })
       .refine(({ initialBackoff, maxBackoff }) => initialBackoff <= maxBackoff, {
         message: "`initialBackoff` must be at most `maxBackoff`",
@@ -174,7 +174,7 @@ export const replicaSetSchema = z
         "Delays between the restarts of a replica (CrashLoopBackOff). The first restart is immediate.",
       ),
     startupProbe: probe.describe(
-      "Holds back the other probes until it succeeds once. Restarts a replica that fails it.",
+      "Disables the other probes until it succeeds once. A replica that fails this probe is restarted.",
     ),
     readinessProbe: probe
       .extend({
@@ -183,9 +183,9 @@ export const replicaSetSchema = z
           .describe("Consecutive successes that make a replica ready."),
       })
       .describe(
-        "Stops the traffic to a replica that fails it. Without this probe, a replica is ready as soon as it accepts requests.",
+        "A replica that fails this probe receives no traffic. Without this probe, a replica is ready as soon as it accepts requests.",
       ),
-    livenessProbe: probe.describe("Restarts a replica that fails it."),
+    livenessProbe: probe.describe("A replica that fails this probe is restarted."),
     readinessGate: z
       .boolean()
       .describe("Whether a new replica stays unready until its controller gets the `admin` command `ready`."),
@@ -232,7 +232,7 @@ export function startupTimeOf(
   return versions?.[version]?.startupTime ?? startupTime;
 }
 
-/** Returns the zone of the node at an index among the nodes of its version. */
+/** Returns the zone of a node, given its index among the nodes of its version. */
 export function zoneAt({ zones }: ReplicaSetConfig, index: number): string | undefined {
   return zones?.[index % zones.length];
 }

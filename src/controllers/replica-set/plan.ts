@@ -11,7 +11,7 @@ import {
 } from "./options.ts";
 import { warmPoolSize } from "./warm-pool.ts";
 
-/** The most nodes that a version has beyond `maxReplicas`, for replicas that drain or have failed. */
+/** The maximum number of nodes that a version reserves beyond `maxReplicas`, for draining and failed replicas. */
 const MAX_SPARE_NODES = 100;
 
 export function planReplicaSet(
@@ -91,7 +91,7 @@ function problemsOf(
   if (config.warmPool !== undefined && config.startupTime === undefined)
     report(
       "warmPool",
-      "`warmPool` requires `startupTime`, which is the time that it saves",
+      "`warmPool` requires `startupTime`, because a warm pool has no effect if replicas start immediately",
       "warmPool",
       "`startupTime` next to `warmPool`",
     );
@@ -115,12 +115,12 @@ function problemsOf(
     problems.push({
       option: "versions",
       key,
-      problem: `"${key}" cannot name a new version: it is ${key === FIRST_VERSION ? "the service as written" : "a keyword in faults"}`,
+      problem: `"${key}" cannot name a new version: it is ${key === FIRST_VERSION ? "the name of the initial version" : "a keyword in faults"}`,
       found: key,
       accepted: ["another name, such as v2"],
     });
   const repeated = zones.findIndex((zone, index) => zones.indexOf(zone) < index);
   if (repeated >= 0)
-    report(["zones", repeated], "a zone must be listed once", zones[repeated], "another name");
+    report(["zones", repeated], "each zone must be listed only once", zones[repeated], "another name");
   return problems;
 }

@@ -4,14 +4,14 @@ import type { NodeId } from "../../runtime/index.ts";
 import { INITIALIZATION_PERIOD_US, recommend, recommendForTotal, type ReplicaReading } from "./autoscaler.ts";
 import type { Controller, Replica } from "./state.ts";
 
-/** A recommended number of replicas, and a description of the readings behind it. */
-export interface Observation {
+/** A recommended number of replicas, and a description of the readings on which it is based. */
+export interface ScalingReading {
   readonly replicas: number;
   readonly inputs: string;
 }
 
 /** Reads the autoscaler's metric. Returns undefined if there is no reading. */
-export function observe(controller: Controller): Observation | undefined {
+export function observe(controller: Controller): ScalingReading | undefined {
   const { options, desired } = controller.state;
   const config = options.autoscale!;
   if (config.metric === "queue-length") return observeQueue(controller, config.source, config.target);
@@ -29,7 +29,11 @@ export function observe(controller: Controller): Observation | undefined {
 }
 
 /** Requires a reading from every node of the source, because a partial sum would cause a scale-down. */
-function observeQueue({ state, ctx }: Controller, source: string, target: number): Observation | undefined {
+function observeQueue(
+  { state, ctx }: Controller,
+  source: string,
+  target: number,
+): ScalingReading | undefined {
   const nodes = ctx.resolve(source);
   const lengths = nodes.flatMap((node) => ctx.control.queueLength(node, state.options.system) ?? []);
   if (lengths.length < nodes.length) return undefined;
@@ -40,7 +44,7 @@ function observeQueue({ state, ctx }: Controller, source: string, target: number
   };
 }
 
-/** Returns the counter behind the autoscaler's metric, and the clock by which its increase is divided. */
+/** Returns a counter and an elapsed time. The autoscaler's metric is the ratio of their increases. */
 export function readCounter({ state, ctx }: Controller, node: NodeId): [counter: number, timeUs: number] {
   const autoscale = state.options.autoscale!;
   const read = (...names: string[]): number[] => ctx.control.measure(node, names);

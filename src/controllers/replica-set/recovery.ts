@@ -1,6 +1,6 @@
-/** Tells the recovery analysis what a controller can still change. */
-import { pow } from "../../base/index.ts";
+/** Reports a controller's pending changes to the recovery analysis. */
 import type { Program } from "../../runtime/index.ts";
+import { restartBackoffUs } from "./replicas.ts";
 import type { ControllerState, Replica } from "./state.ts";
 
 export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
@@ -12,7 +12,7 @@ export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
     const lower = recommendations[recommendations.findLastIndex(({ replicas }) => replicas >= desired) + 1];
     if (lower === undefined) return [];
     const elapsedUs = readUs - lower.atUs + autoscale.interval;
-    return [{ name: `end of the stabilization window, after which it shrinks "${system}"`, elapsedUs }];
+    return [{ name: `end of the stabilization window, after which "${system}" is scaled down`, elapsedUs }];
   },
 };
 
@@ -20,15 +20,15 @@ function pendingChange(state: ControllerState): string | undefined {
   const { options, desired, version, history } = state;
   const { system, maxReplicas, restartBackoff, autoscale } = options;
   const replicas = Array.from(state.replicas.values()).filter(({ phase }) => phase !== "draining");
-  // Once the backoff has stopped growing, a restart loop only repeats itself.
+  // Once the backoff has stopped growing, a restart loop is a steady state and not a pending change.
   const isLooping = ({ restarts }: Replica): boolean =>
     restarts > 2 &&
     (restartBackoff.initialBackoff === 0 ||
-      restartBackoff.initialBackoff * pow(2, Math.min(restarts - 2, 50)) >= restartBackoff.maxBackoff);
+      restartBackoffUs(options, restarts - 1) === restartBackoff.maxBackoff);
   const settling = replicas.filter((one) => !isLooping(one));
   const recommended = history.recommendations.at(-1)?.replicas ?? desired;
   if (replicas.some(({ process }) => process === "failed"))
-    return `a failed replica of "${system}" has yet to be replaced`;
+    return `a failed replica of "${system}" has not been replaced yet`;
   if (settling.some(({ phase }) => phase === "restarting")) return `a replica of "${system}" is restarting`;
   if (state.trial.isInconclusive)
     return `the canary of "${system}" is stuck, because its analysis gets no data`;
@@ -44,7 +44,8 @@ function pendingChange(state: ControllerState): string | undefined {
   const canGrow =
     autoscale !== undefined && autoscale.behavior?.scaleUp.selectPolicy !== "disabled" && desired > 0;
   if (canGrow && desired < Math.min(maxReplicas, Math.max(recommended, autoscale.minReplicas)))
-    return `the autoscaler of "${system}" wants more replicas`;
-  if (state.unpublished.length > 0) return `the callers of "${system}" have yet to learn of a change`;
+    return `the autoscaler of "${system}" recommends more replicas`;
+  if (state.unpublished.length > 0)
+    return `a change to the ready replicas of "${system}" has not reached its callers yet`;
   return undefined;
 }

@@ -3,7 +3,7 @@ import { formatDuration, groupBy, pluralize, pow } from "../../base/index.ts";
 import { beginCall, type CallResult } from "../../rpc/index.ts";
 import { HEALTH_CHECK, type NodeId, type ReplicaPhase } from "../../runtime/index.ts";
 import { readCounter } from "./readings.ts";
-import { startupTimeOf, versionNames, zoneAt } from "./options.ts";
+import { startupTimeOf, versionNames, zoneAt, type ControllerOptions } from "./options.ts";
 import {
   createReplica,
   explain,
@@ -20,7 +20,7 @@ const DRAIN_POLL_US = 100_000;
 /** The delay before another attempt to act on an unreachable replica. */
 const UNREACHABLE_RETRY_US = 1_000_000;
 
-/** Sets the desired size of a version's set, and creates or deletes replicas. Unready replicas go first, then the newest. */
+/** Sets the desired size of a version's set, and creates or deletes replicas. Deletes unready replicas first, then the newest. */
 export function resize(controller: Controller, set: VersionSet, desired: number): void {
   const { replicas } = controller.state;
   set.desired = desired;
@@ -32,7 +32,7 @@ export function resize(controller: Controller, set: VersionSet, desired: number)
   for (const node of deleted) terminate(controller, replicas.get(node)!);
 }
 
-/** Creates the replicas that a set lacks, each in the zone with the fewest of them that has an available node. */
+/** Creates a set's missing replicas. Each is placed in the zone with the fewest replicas that has an available node. */
 function place(controller: Controller, set: VersionSet): void {
   const { state, ctx } = controller;
   const { options, replicas } = state;
@@ -95,7 +95,7 @@ function boot(controller: Controller, replica: Replica, isWarm = false): void {
   }
 }
 
-/** Sets the timers of a replica that the controller finds when it starts. Its probes are at a random point of their cycle. */
+/** Sets the timers of a replica that already exists when the controller starts. Each probe starts at a random offset. */
 export function adopt({ state: { options }, ctx }: Controller, { node, dueUs }: Replica): void {
   if (dueUs < Infinity) ctx.setTimer("lifecycle", Math.max(0, dueUs - ctx.monotonicTime()), node);
   for (const name of PROBES) {
@@ -133,7 +133,7 @@ function replace(controller: Controller, replica: Replica): void {
   state.triggered.add("replacementDelay");
   explain(
     controller,
-    `replaces ${ctx.nameOf(replica.node)}: down for ${formatDuration(state.options.replacementDelay)}`,
+    `replaces ${ctx.nameOf(replica.node)}: it has been down for ${formatDuration(state.options.replacementDelay)}`,
   );
   set.nodes = set.nodes.filter((node) => node !== replica.node);
   remove(controller, replica);
@@ -157,17 +157,22 @@ export function checkProcess(controller: Controller, replica: Replica): void {
     restart(controller, replica, ctx.control.exitReason(node) ?? "its process exited");
 }
 
+/** Returns the delay before the next restart of a replica that has restarted `restarts` times. */
+export function restartBackoffUs({ restartBackoff }: ControllerOptions, restarts: number): number {
+  const { initialBackoff, maxBackoff } = restartBackoff;
+  return restarts === 0 ? 0 : Math.min(maxBackoff, initialBackoff * pow(2, Math.min(restarts - 1, 50)));
+}
+
 /** Kills a replica's process, and starts it again after the backoff. */
 function restart(controller: Controller, replica: Replica, reason: string): void {
   const { state, ctx } = controller;
-  const { initialBackoff, maxBackoff } = state.options.restartBackoff;
+  const { maxBackoff } = state.options.restartBackoff;
   const ranUs = ctx.monotonicTime() - replica.bootedUs;
   if (ranUs > 2 * maxBackoff) replica.restarts = 0;
-  const doublings = Math.min(replica.restarts - 1, 50);
-  // A process that is killed in the instant of its start must not restart in that instant, or time would stop.
+  // If a process is killed as soon as it starts, delay its restart. Otherwise, simulated time would never advance.
   const backoffUs = Math.max(
     ranUs === 0 ? UNREACHABLE_RETRY_US : 0,
-    doublings < 0 ? 0 : Math.min(maxBackoff, initialBackoff * pow(2, doublings)),
+    restartBackoffUs(state.options, replica.restarts),
   );
   if (replica.restarts++ > 0) state.triggered.add("restartBackoff");
   explain(
@@ -180,7 +185,7 @@ function restart(controller: Controller, replica: Replica, reason: string): void
   wakeIn(controller, replica, backoffUs);
 }
 
-/** Sends a probe if it applies now, and schedules the next. */
+/** Sends a probe if it is enabled in the replica's current state, and schedules the next probe. */
 export function onProbeTimer(controller: Controller, replica: Replica, name: ProbeName): void {
   const { state, ctx } = controller;
   const { node, process, hasPassedStartup } = replica;

@@ -1,6 +1,6 @@
 /**
  * Divides the desired replicas among versions. Rolling updates and proportional scaling follow the Kubernetes Deployment
- * controller, as measured on version 1.34. Draining replicas count nowhere.
+ * controller, as measured on version 1.34. Draining replicas are excluded from all replica counts.
  */
 import { sum } from "../../base/index.ts";
 import { CANARY_SCALE_DOWN_DELAY_US, type Amount, type Strategy } from "./actions.ts";
@@ -28,11 +28,12 @@ export function deploy(controller: Controller, version: string, strategy: Strate
   reconcile(controller);
 }
 
-/** Ends a canary, and returns all traffic to the newest version that serves the rest. */
+/** Aborts a canary deployment, and returns all traffic to the newest stable version. */
 export function abort({ state: { sets, options }, ctx }: Controller): void {
   const stable = sets.findLast(({ isStandby, desired }) => !isStandby && desired > 0);
   if (stable === undefined) return;
-  // As an action, the rollback appears in the timeline, and ends the deployment for the recovery analysis.
+  // Inject the rollback as an action, so that it appears in the timeline and the recovery analysis sees the
+  // deployment end.
   const nodes = [ctx.nameOf(ctx.self)];
   ctx.control.inject({ do: "deploy", nodes, system: options.system, version: stable.version, strategy: {} });
 }
@@ -154,7 +155,7 @@ function switchWhenReady(
   const serving = old.filter(({ isStandby, desired }) => !isStandby && desired > 0);
   if (serving.length === 0 || newest.desired === 0) setStandby(state, newest, serving.length > 0);
   const share = newest.isStandby ? stepShareOf(state) : undefined;
-  // The tolerance keeps a product such as 7% of 100 from rounding up.
+  // Subtract a tolerance for floating-point error: 100 * 0.07 is slightly above 7, and would round up to 8.
   resize(controller, newest, Math.max(0, Math.ceil(state.desired * (share ?? 1) - 1e-9)));
   if (share !== undefined) {
     if (newest.ready === newest.desired) beginStep(controller, newest);

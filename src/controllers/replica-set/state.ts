@@ -22,11 +22,11 @@ export interface ControllerState {
   strategy: Strategy;
   trial: Trial;
   isPaused: boolean;
-  /** Whether the latest deployment has yet to replace all replicas. */
+  /** Whether the latest deployment is still in progress. */
   isRollingOut: boolean;
-  /** All replicas, including those that drain. */
+  /** All replicas, including draining ones. */
   readonly replicas: Map<NodeId, Replica>;
-  /** The member lists that callers have yet to learn of, oldest first. */
+  /** The member lists that have not been published to callers yet, oldest first. */
   readonly unpublished: { readonly dueUs: number; readonly members: Members }[];
   /** Whether the member list may have changed since it was last computed. */
   hasMembersChanged: boolean;
@@ -47,7 +47,7 @@ interface Trial {
   /** The end of the current step. Undefined until it begins. */
   endUs: number | undefined;
   observer: Observer | undefined;
-  /** Whether the step is overdue, because its readings decide nothing. */
+  /** Whether the step was extended because `rollbackIf` evaluated to unknown. */
   isInconclusive: boolean;
 }
 
@@ -101,7 +101,7 @@ export interface Replica {
   reading: readonly [counter: number, timeUs: number] | undefined;
 }
 
-/** One event's view of a controller. */
+/** The state and context with which a controller handles one event. */
 export interface Controller extends Caller {
   readonly state: ControllerState;
 }

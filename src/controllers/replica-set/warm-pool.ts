@@ -1,6 +1,6 @@
 /**
- * Replicas that are initialized before they are needed, after the warm pools of Amazon EC2 Auto Scaling. They serve
- * nothing and have no node until they leave the pool.
+ * Replicas that are initialized before they are needed, modeled on the warm pools of Amazon EC2 Auto Scaling. They
+ * serve no requests and have no node until they leave the pool.
  */
 import { startupTimeOf, type ControllerOptions } from "./options.ts";
 import type { Controller } from "./state.ts";
@@ -11,7 +11,7 @@ export interface WarmPool {
   initializedUs: number[];
 }
 
-/** Returns the number of replicas that the pool is refilled to. */
+/** Returns the target size of the pool. */
 export function warmPoolSize({ warmPool, maxReplicas }: ControllerOptions, desired: number): number {
   const { minSize, maxPreparedCapacity = maxReplicas } = warmPool!;
   return Math.max(minSize, maxPreparedCapacity - desired);
@@ -25,7 +25,7 @@ export function takeFromWarmPool({ state: { warmPool }, ctx }: Controller, versi
   return isWarm;
 }
 
-/** Brings the pool to its size, with replicas of the version that was deployed last. */
+/** Resizes the pool to its target size, and replaces its replicas if another version has been deployed. */
 export function refillWarmPool({ state, ctx }: Controller): void {
   const { warmPool: pool, options, version, desired } = state;
   if (pool === undefined) return;

@@ -5,7 +5,7 @@ import { duration, positiveDuration, type Condition, type Fault } from "../../ru
 
 const period = duration.refine(
   (us) => us > 0,
-  "the time must be greater than 0, or else the rule could trigger itself without delay",
+  "the interval must be greater than 0, or else the rule could trigger itself without delay",
 );
 
 export const ruleSchema = z
@@ -17,15 +17,15 @@ export const ruleSchema = z
       ),
     at: duration.describe("The time at which the actions begin, as an alternative to `when`."),
     window: positiveDuration.describe(
-      "The time that the condition's metrics cover. Default: one `interval`.",
+      "The length of the sliding window over which the condition's metrics are computed. Default: one `interval`.",
     ),
     interval: period.describe("Time between evaluations. Default: 10s, or `window` if that is shorter."),
     for: duration.describe("Time for which the condition must hold at every evaluation. Default: 0."),
     delay: duration.describe(
-      "Time from the trigger to the first action, such as an engineer's response time. The actions follow even if the condition no longer holds. Default: 0.",
+      "Time from the trigger to the first action, such as an engineer's response time. The actions run even if the condition no longer holds. Default: 0.",
     ),
     repeatInterval: period.describe(
-      "Time after the last action at which the rule can trigger again if the condition still holds. Default: only after the condition has been false.",
+      "Time after the last action at which the rule can trigger again if the condition still holds. By default, the rule triggers again only after the condition has been false.",
     ),
   })
   .partial();

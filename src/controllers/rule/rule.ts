@@ -13,7 +13,7 @@ interface RuleState {
   observer: Observer | undefined;
   isEnabled: boolean;
   triggers: number;
-  /** The first of the consecutive evaluations at which the condition held. */
+  /** The time since which the condition has held at every evaluation. */
   heldSinceUs: number | undefined;
   /** The earliest time of the next trigger, while the condition keeps holding. */
   mutedUntilUs: number;
@@ -23,7 +23,7 @@ interface RuleState {
   inputs: string;
 }
 
-/** The longest reading that a rule uses, in intervals. A busy node runs its timers a little late. */
+/** The longest time that a reading may cover, in intervals. It exceeds 1 because a busy node's timers fire late. */
 const MAX_LATENESS = 1.1;
 
 export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
@@ -43,7 +43,7 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   onTimer(state, name, ctx) {
     if (name === "evaluate") evaluateRule(state, ctx);
     else if (name === "act") act(state, ctx);
-    else if (state.isEnabled) trigger(state, "its time has come", ctx);
+    else if (state.isEnabled) trigger(state, "the scheduled time was reached", ctx);
   },
   timing: { ignoresWallClock: true },
   admin: {
@@ -53,7 +53,7 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
       if (state.isEnabled === (command === "enable")) return `the rule is already ${command}d`;
       state.isEnabled = !state.isEnabled;
       if (state.step !== undefined)
-        ctx.annotate("decision", "cancels its remaining actions: it was disabled");
+        ctx.annotate("decision", "cancels its remaining actions: the rule was disabled");
       ctx.cancelTimer("act");
       Object.assign(state, { step: undefined, mutedUntilUs: 0 });
       return undefined;
@@ -72,9 +72,9 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   recovery: {
     isAdaptive: () => true,
     pendingChange({ options: { at }, isEnabled, triggers, step, heldSinceUs, mutedUntilUs }) {
-      if (step !== undefined) return "a rule has yet to take all of its actions";
+      if (step !== undefined) return "a rule has outstanding actions";
       const isDue = at === undefined ? heldSinceUs !== undefined && mutedUntilUs < Infinity : triggers === 0;
-      return isEnabled && isDue ? "a rule has yet to trigger" : undefined;
+      return isEnabled && isDue ? "a rule is waiting to trigger" : undefined;
     },
   },
   display: {
@@ -93,7 +93,7 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
     notes: ["decision", "observation"],
     keyEvents: ["decision"],
     assumptions: [
-      "A rule's readings and actions take no time. It learns nothing from nodes that it cannot reach, and cannot act on them.",
+      "A rule's readings and actions take no time. It cannot read metrics from, or act on, nodes that it cannot reach.",
       "A rule that crashes loses its readings and its outstanding actions.",
     ],
   },

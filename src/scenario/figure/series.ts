@@ -112,7 +112,7 @@ export const SERIES = {
     "hits",
   ),
   "healthy-backends": define("Backends in rotation", "nodes", "replicas", "Backends in rotation.", "healthy"),
-  "desired-replicas": define("Desired", REPLICA_UNIT, "replicas", "Replicas that the controller wants."),
+  "desired-replicas": define("Desired", REPLICA_UNIT, "replicas", "The desired number of replicas."),
   "ready-replicas": define("Ready", REPLICA_UNIT, "replicas", "Replicas that are ready."),
   replicas: define(
     "Replicas",

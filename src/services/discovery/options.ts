@@ -6,7 +6,7 @@ export const registryOptions = z.strictObject({
   records: recordsSchema
     .optional()
     .describe(
-      "What each name resolves to: the ready replicas of a system, as in `{ shop: shop }` or `{ shop: standby }`, or a list of the named system's nodes, as in `{ db: [db2] }`. A name is a system that callers call.",
+      "What each name resolves to: the ready replicas of a system, as in `{ shop: shop }` or `{ shop: standby }`, or a list of the named system's nodes, as in `{ db: [db2] }`. Each name is the name of a system that callers send requests to.",
     ),
   ttl: duration.optional().describe("Time for which an answer may be cached. Default: 30s."),
   negativeTtl: duration
@@ -22,7 +22,7 @@ export const registryOptions = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "With `discovery`: whether a cached answer is passed on with its full TTL instead of the remainder. Default: false.",
+      "With `discovery`: whether a cached answer is passed on with its full TTL instead of its remaining TTL. Default: false.",
     ),
   concurrency: wholeNumber(1, 100_000)
     .prefault(1)
@@ -31,7 +31,7 @@ export const registryOptions = z.strictObject({
   queueSize: wholeNumber(0)
     .optional()
     .describe(
-      "Maximum number of waiting lookups. Further ones are dropped without an answer. Default: unlimited.",
+      "Maximum number of waiting lookups. Additional lookups are dropped without an answer. Default: unlimited.",
     ),
 });
 
@@ -39,7 +39,7 @@ export type RegistryOptions = z.output<typeof registryOptions>;
 
 export const DEFAULT_TTL_US = 30_000_000;
 
-/** Requires the options of either an authoritative registry or a caching one. */
+/** Checks that the options describe either an authoritative registry or a caching registry. */
 export function registryProblems(options: RegistryOptions): OptionProblem[] {
   const isCache = options.discovery !== undefined;
   if (!isCache && options.records === undefined) {

@@ -103,7 +103,7 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
       return;
     }
     const index = state.entryIndexes.get(message.name);
-    // The answer to a lookup from before a restart has no entry.
+    // If the lookup was sent before a restart, its cache entry may no longer exist.
     if (index !== undefined)
       release(state, index, acceptAnswer(state.entries[index]!.resolver, message, ctx), ctx);
   },
@@ -130,10 +130,10 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
         if (JSON.stringify(record) !== JSON.stringify(before![name])) publish(state, name, ctx);
     },
     untriggeredOptions: (state) => ({
-      concurrency: !state.hadOverlap && "never two concurrent lookups",
-      negativeTtl: !state.hadNegativeAnswer && "every answer had a node",
+      concurrency: !state.hadOverlap && "no two lookups overlapped",
+      negativeTtl: !state.hadNegativeAnswer && "no answer was empty",
       propagationDelay: state.changeCount === 0 && "no answer changed",
-      queueSize: state.rejected === 0 && "no lookup dropped",
+      queueSize: state.rejected === 0 && "no lookup was dropped",
       ...untriggeredDiscovery(resolversOf(state)),
     }),
   },
@@ -174,9 +174,9 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
     describe,
     describeMessage: ({ name }) => name,
     assumptions: [
-      "A registry learns of every change of its records and their replicas, even while it is partitioned.",
+      "A registry receives every change to its records and their replicas, even while it is partitioned.",
       "A registry that restarts has the current records, and an empty cache.",
-      "Lookups are datagrams: a lost or dropped one is noticed only by its timeout.",
+      "Lookups are datagrams: a caller detects a lost or dropped lookup only when it times out.",
     ],
   },
 };
@@ -232,7 +232,7 @@ function init(options: RegistryOptions, ctx: Context): RegistryState {
   };
 }
 
-/** Returns the nodes that a name's record stands for now. Only a replica set knows which of its nodes are ready. */
+/** Returns the nodes to which a name currently resolves. Only replica sets track which nodes are ready. */
 function membersOf({ records }: RegistryOptions, name: string, ctx: Context): Members {
   const record = records![name]!;
   if (typeof record === "string") return ctx.membersOf(record) ?? { nodes: ctx.resolve(record), unready: [] };

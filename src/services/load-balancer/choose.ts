@@ -1,6 +1,7 @@
 import type { Incoming } from "../../rpc/index.ts";
 import { hashText } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
+import { tenantOf } from "../tenants.ts";
 import type { Destination } from "./destination.ts";
 import { ringOf } from "./hash-ring.ts";
 import type { BalancerOptions } from "./options.ts";
@@ -29,7 +30,7 @@ import {
   type Fleet,
   type Server,
 } from "./servers.ts";
-import { shardOf, type Shard } from "./shards.ts";
+import { shuffleShardOf, type Shard } from "./shards.ts";
 
 /** A backend index, `none` if no backend is in rotation, or `full` if all are at their connection limit. */
 type Choice = number | "none" | "full";
@@ -111,14 +112,13 @@ function avoidedBy({ algorithm }: BalancerOptions, { failed, hedged }: Routed): 
 
 function shardFor(
   { shards, servers, options }: Destination,
-  { client, request }: Incoming,
+  incoming: Incoming,
   ctx: Context,
 ): Shard | undefined {
   if (options.shuffleShardSize === undefined) return undefined;
-  // Hash the name, because node ids change when systems are added.
-  return shardOf(
+  return shuffleShardOf(
     shards,
-    request.tenant ?? ctx.nameOf(client),
+    tenantOf(incoming, ctx),
     options.shuffleShardSize,
     servers.all,
     servers.start,

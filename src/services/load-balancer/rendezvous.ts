@@ -10,8 +10,13 @@
  * The generation starts at the subtrees with the leaves 0, 1, 2–3, 4–7 and so on, and unused leaves have a weight of 1.
  * A backend's scores are therefore the same in a fleet with more backends of the default weight.
  */
-import { hashText, ln } from "../../base/index.ts";
+import { hashToUnit, ln } from "../../base/index.ts";
 import { hasMembers, type Pool } from "./pool.ts";
+
+/** Returns one candidate's score for a key. Use it if there are few enough candidates to score all of them. */
+export function rendezvousScore(candidate: string | number, key: string, weight = 1): number {
+  return -ln(hashToUnit(`${candidate} ${key}`)) / weight;
+}
 
 /** Returns the configured weight of each node of a pool's tree, including backends that are out of rotation. */
 export function weightTreeOf(
@@ -37,7 +42,7 @@ export function rendezvous(key: string, pool: Pool, weights: Float64Array): numb
   /** Hashes the key and a node to (0, 1). The node's in-order number does not depend on the size of the tree. */
   const uniform = (purpose: string, node: number): number => {
     const leaves = firstLeaf >> (31 - Math.clz32(node));
-    return (hashText(`${purpose}${2 * (node * leaves - firstLeaf) + leaves} ${key}`) + 0.5) / 0x1_0000_0000;
+    return hashToUnit(`${purpose}${2 * (node * leaves - firstLeaf) + leaves} ${key}`);
   };
   const canWin = (node: number, score: number): boolean =>
     (winner === undefined || score < lowest) && hasMembers(pool, node);

@@ -40,7 +40,7 @@ export function onRequest(backends: Backends, client: NodeId, request: ClientReq
   if (isLoad(request)) state.arrived++;
   if (isRetry(request)) state.repeated++;
   const { rateLimit, serviceTime } = state.options;
-  const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, client, request, arrivedUs);
+  const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, { client, request }, ctx);
   if (retryAfterUs !== undefined) {
     if (isLoad(request)) state.throttled++;
     respond(client, request, { outcome: "fail", error: "throttled", retryAfterUs }, ctx);

@@ -1,8 +1,10 @@
 /** Selects the destinations of a request, as the route table and the weighted clusters of Envoy do. */
-import { countLeading, hashText, ln } from "../../base/index.ts";
+import { countLeading } from "../../base/index.ts";
 import { destinationsOf, splitDestination, type Incoming, type Route } from "../../rpc/index.ts";
 import { isProbe, isReadOnly, type Context } from "../../runtime/index.ts";
+import { tenantOf } from "../tenants.ts";
 import { addDestination, listedIn, type Destination } from "./destination.ts";
+import { rendezvousScore } from "./rendezvous.ts";
 import { setListed } from "./servers.ts";
 import type { BalancerState } from "./state.ts";
 
@@ -98,13 +100,12 @@ export function chooseDestination(
     const draw = ctx.random();
     return destinations[to[countLeading(to.length - 1, (at) => to[at]!.upTo <= draw)]!.destination]!;
   }
-  // Each destination draws an exponential time whose rate is its share, and the earliest wins (Schindelhauer &
-  // Schomaker 2005). A change of one share therefore moves keys only to or from that destination.
+  // With weighted rendezvous hashing, a change of one share moves keys only to or from that destination.
   const key = hashBy === "key" ? incoming.request.key : tenantOf(incoming, ctx);
-  let [chosen, earliest] = [0, Infinity];
+  let [chosen, lowest] = [0, Infinity];
   for (const { destination, share } of to) {
-    const time = -ln((hashText(`${destinations[destination]!.name} ${key}`) + 0.5) / 0x1_0000_0000) / share;
-    if (time < earliest) [chosen, earliest] = [destination, time];
+    const score = rendezvousScore(destinations[destination]!.name, key, share);
+    if (score < lowest) [chosen, lowest] = [destination, score];
   }
   return destinations[chosen]!;
 }
@@ -128,8 +129,4 @@ export function drawSplit(
 
 export function isDrawn(share: number, ctx: Context): boolean {
   return share === 1 || ctx.random() < share;
-}
-
-function tenantOf({ client, request }: Incoming, ctx: Context): string {
-  return request.tenant ?? ctx.nameOf(client);
 }

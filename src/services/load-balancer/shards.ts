@@ -1,4 +1,5 @@
 import { hashText } from "../../base/index.ts";
+import { rendezvousScore } from "./rendezvous.ts";
 import { MAX_SCANNED_BACKENDS } from "./servers.ts";
 
 /**
@@ -22,7 +23,7 @@ interface Weighted {
 export type Shards = Map<string, Shard>;
 
 /** @param start - The fraction of a round at which the round robin of a new shard starts, in [0, 1). */
-export function shardOf(
+export function shuffleShardOf(
   shards: Shards,
   tenant: string,
   size: number,
@@ -46,12 +47,12 @@ function selectBackends(tenant: string, size: number, nodes: readonly Weighted[]
   return (drawn ?? rankBackends(tenant, nodes).slice(0, size)).sort((a, b) => a - b);
 }
 
-/** Orders the backends by the hash of their index and the tenant's name (rendezvous hashing). */
+/** Orders the backends by their rendezvous score for a tenant, highest first. All backends have the same chance. */
 function rankBackends(tenant: string, nodes: readonly Weighted[]): number[] {
-  const hashes = nodes.map((_, index) => hashText(`${index} ${tenant}`));
-  return Array.from(hashes.keys())
+  const scores = nodes.map((_, index) => rendezvousScore(index, tenant));
+  return Array.from(scores.keys())
     .filter((index) => nodes[index]!.weight > 0)
-    .sort((a, b) => hashes[a]! - hashes[b]! || a - b);
+    .sort((a, b) => scores[b]! - scores[a]! || a - b);
 }
 
 /** Draws distinct backends by rejection sampling. Returns undefined if that takes more draws than there are backends. */

@@ -1,4 +1,4 @@
-import { createSlab, hashText, type Slab } from "../../base/index.ts";
+import { createSlab, hashToUnit, type Slab } from "../../base/index.ts";
 import { createRpcClient, type Cancelable, type Incoming, type RpcClient } from "../../rpc/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
 import type { RateLimiter } from "../rate-limit.ts";
@@ -99,5 +99,5 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
  */
 function startOf({ linked }: BalancerConfig, ctx: Context): number {
   if (ctx.index === 0 && linked?.isLaterCaller !== true) return 0;
-  return hashText(`${ctx.seedHash} ${ctx.nameOf(ctx.self)}`) / 0x1_0000_0000;
+  return hashToUnit(`${ctx.seedHash} ${ctx.nameOf(ctx.self)}`);
 }

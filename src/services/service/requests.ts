@@ -80,7 +80,7 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   counts.arrived++;
   if (isRetry(request)) counts.repeated++;
   if (options.loadShedding !== undefined) trackCpuBacklog(state.cpuBacklog, request, nowUs);
-  const rejection = rejectionOf(state, job, nowUs);
+  const rejection = rejectionOf(state, job, ctx);
   if (rejection !== undefined) {
     respondAndStore(state.lastRequestBySession, client, request, rejection, ctx);
     return;
@@ -109,7 +109,7 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
   }
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
-  joinQueue(state.queue, options.queueDiscipline, state.jobs, handle);
+  joinQueue(state.queue, options.queueDiscipline, state.jobs, handle, ctx);
   if (job.span !== NO_SPAN) {
     // Worker slots can be part of a deadlock only in a blocking service, where a request holds its slot while it waits.
     const attributes = options.blocking ? { resource: "worker slots", size: options.concurrency } : {};
@@ -119,14 +119,14 @@ export function onRequest(execution: Execution, client: NodeId, request: ClientR
 }
 
 /** Applies admission control. If the request is rejected, counts the rejection and returns the error response. */
-function rejectionOf(state: ServiceState, job: Job, nowUs: number): ServerResponse | undefined {
+function rejectionOf(state: ServiceState, job: Job, ctx: Context): ServerResponse | undefined {
   const { rateLimit } = state.options;
   const counts = countsOf(state, job);
   if (rootStepOf(state, job) === undefined) {
     counts.failed++;
     return UNSUPPORTED;
   }
-  const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, job.client, job.request, nowUs);
+  const retryAfterUs = rateLimit && checkRate(state.limiter, rateLimit, job, ctx);
   if (retryAfterUs !== undefined) {
     counts.throttled++;
     return { outcome: "fail", error: "throttled", retryAfterUs };

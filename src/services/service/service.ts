@@ -123,7 +123,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
   changeOccupancy(capacity, Math.max(options.concurrency, inUse.count) - capacity.count, nowUs);
   if (needsProcessorSharing(options, state.plan)) enableProcessorSharing(state, ctx);
   if (options.queueDiscipline !== before.queueDiscipline)
-    state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs);
+    state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs, ctx);
   if (to.maxInFlight !== undefined) state.adaptiveLimit = undefined;
   if (to.rateLimit !== undefined) state.limiter.clear();
   if (to.queueTimeout !== undefined) {

@@ -1,4 +1,5 @@
 import type { Job, Jobs } from "./job.ts";
+import type { Context } from "../../runtime/index.ts";
 import { tenantOf, weightOf, type Weights } from "../tenants.ts";
 import { createFifo, dequeue, enqueue, slabRemove, type Fifo } from "../../base/index.ts";
 import { isProbe } from "../../runtime/index.ts";
@@ -62,9 +63,15 @@ export function createQueue(weights: Weights): WaitingQueue {
   };
 }
 
-export function joinQueue(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs, handle: number): void {
+export function joinQueue(
+  queue: WaitingQueue,
+  order: QueueDiscipline,
+  jobs: Jobs,
+  handle: number,
+  ctx: Context,
+): void {
   const job = jobs.items[handle]!;
-  job.lane = laneFor(queue, order, job);
+  job.lane = laneFor(queue, order, job, ctx);
   const lane = queue.lanes[job.lane]!;
   lane.handles.push(handle);
   if (order === "fair") activateLane(queue, job.lane);
@@ -120,12 +127,17 @@ export function waitingHandles({ lanes }: WaitingQueue, jobs: Jobs): readonly nu
 }
 
 /** Returns a queue with the same requests, arranged for another discipline. */
-export function reorderQueue(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs): WaitingQueue {
+export function reorderQueue(
+  queue: WaitingQueue,
+  order: QueueDiscipline,
+  jobs: Jobs,
+  ctx: Context,
+): WaitingQueue {
   const reordered = createQueue(queue.weights);
   const all = queue.lanes.flatMap(({ handles, head }) => handles.slice(head));
   for (const handle of all.sort((a, b) => jobs.items[a]!.arrivedUs - jobs.items[b]!.arrivedUs)) {
     if (jobs.items[handle]!.hasLeft) slabRemove(jobs, handle);
-    else joinQueue(reordered, order, jobs, handle);
+    else joinQueue(reordered, order, jobs, handle, ctx);
   }
   reordered.nonEmptySinceUs = queue.nonEmptySinceUs;
   return reordered;
@@ -167,13 +179,13 @@ function endTurn(queue: WaitingQueue, index: number): void {
   else lane.credit = 0;
 }
 
-function laneFor(queue: WaitingQueue, order: QueueDiscipline, { request, client }: Job): number {
+function laneFor(queue: WaitingQueue, order: QueueDiscipline, job: Job, ctx: Context): number {
   let index = 0;
   let weight = 1;
   if (order === "priority") {
-    index = request.priority ?? 5;
+    index = job.request.priority ?? 5;
   } else if (order === "fair") {
-    const tenant = tenantOf(client, request);
+    const tenant = tenantOf(job, ctx);
     index = queue.laneOf.get(tenant) ?? queue.lanes.length;
     queue.laneOf.set(tenant, index);
     weight = weightOf(queue.weights, tenant);

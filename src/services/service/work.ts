@@ -34,7 +34,7 @@ export function beginWork(execution: Execution, task: Task): void {
   if (processorSharing !== undefined) {
     if (workUs > 0 && ctx.workTime() < (processorSharing.warmUp?.at(-1)?.[0] ?? 0))
       state.hadWarmUpWork = true;
-    addWork(processorSharing, options, task.handle, weightOfTask(state, task), workUs, ctx);
+    addWork(processorSharing, options, task.handle, weightOfTask(state, task, ctx), workUs, ctx);
     state.hadSharedCore ||= options.cores !== undefined && state.running > options.cores;
     return;
   }
@@ -106,16 +106,15 @@ export function enableProcessorSharing(state: ServiceState, ctx: Context): Proce
         sharing,
         state.options,
         task.handle,
-        weightOfTask(state, task),
+        weightOfTask(state, task, ctx),
         task.workEndUs - ctx.workTime(),
         ctx,
       );
   return sharing;
 }
 
-function weightOfTask(state: ServiceState, task: Task): number {
-  const { client, request } = jobOf(state, task);
-  return weightOf(state.options.tenantWeights, tenantOf(client, request));
+function weightOfTask(state: ServiceState, task: Task, ctx: Context): number {
+  return weightOf(state.options.tenantWeights, tenantOf(jobOf(state, task), ctx));
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Moves keys to a new layout while the shards serve requests. For one source shard after another, the router lists the
- * keys that must leave. It then freezes a batch of them, exports it, imports it at its new shard and drops it at the
- * source. The shards' side is in `src/protocols/key-migration.ts`.
+ * Moves keys to a new layout while the shards serve requests. The router processes one source shard at a time. It
+ * lists the keys that must move, and then freezes each batch, exports it, imports it at its new shard and drops it at
+ * the source. The shards execute these commands in `src/protocols/key-migration.ts`.
  *
  * A key belongs to the source until it is dropped there. After a crash, the router therefore only has to list the
  * source's keys again.
@@ -15,7 +15,7 @@ import type { Migration, Progress, Router, RouterState } from "./state.ts";
 
 const DEFAULT_KEYS_PER_US = 1e-3;
 
-/** A batch has the keys that the rate allows in this time, and at least one. */
+/** The batch size is the number of keys that the migration rate allows in this time, and at least 1. */
 const BATCH_US = 100_000;
 
 /** The delay before a failed command is sent again. */
@@ -54,7 +54,7 @@ export function restore(router: Router, durable: Durable): void {
   onSaved(router);
 }
 
-/** Continues with the shard `progress.source` once that is durable. */
+/** Writes the progress to disk. Once it is durable, `onSaved` continues with the shard `progress.source`. */
 function advance({ state, ctx }: Router, progress: Progress, nextBatchUs: number): void {
   state.migration = createMigration(progress, nextBatchUs);
   ctx.disk.write("layout", { layout: state.layout, progress } satisfies Saved);

@@ -3,7 +3,7 @@ import { countLeading, hashText } from "../../base/index.ts";
 import { createRing, RING_POINTS, walkRing } from "../ring-points.ts";
 import type { Layout, Placement } from "./options.ts";
 
-/** Returns the letters that name a shard: a to z, then aa, ab and so on. Node names can then end in a number. */
+/** Returns the letters that name a shard: a to z, then aa, ab and so on. Digits are reserved for node numbers. */
 export function shardLabel(index: number): string {
   return (index < 26 ? "" : shardLabel(Math.floor(index / 26) - 1)) + String.fromCodePoint(97 + (index % 26));
 }
@@ -13,14 +13,14 @@ export function shardIndex(label: string): number {
   return Array.from(label).reduce((number, letter) => number * 26 + letter.codePointAt(0)! - 96, 0) - 1;
 }
 
-/** Returns a string whose order is that of the keys, with numbers in numeric order: k2 comes before k10. */
+/** Returns a sort key that orders embedded numbers numerically, so that k2 comes before k10. */
 export function sortKey(key: string): string {
   return key.replaceAll(/\d+/g, (digits) => digits.padStart(16, "0"));
 }
 
 /**
- * The largest ring so far, by the number of virtual nodes. A ring of fewer shards is a part of it, so checkpoints need
- * not store any.
+ * Caches the largest ring built so far for each number of virtual nodes. A ring with fewer shards is a subset of it,
+ * so checkpoints do not need to store rings.
  */
 const rings = new Map<number, Float64Array>();
 

@@ -20,7 +20,7 @@ import {
   type NodeId,
 } from "../../runtime/index.ts";
 import { tenantOf } from "../tenants.ts";
-import { locate, type Pending, type Router, type RouterState } from "./state.ts";
+import { locate, type Pending, type Router } from "./state.ts";
 
 const SAMPLE_SIZE = 40;
 
@@ -44,7 +44,7 @@ export function onRequest(router: Router, client: NodeId, request: ClientRequest
     response: undefined,
     wasRerouted: false,
   };
-  if (state.sample.size < SAMPLE_SIZE) state.sample.add(keyOf(state, pending));
+  if (state.sample.size < SAMPLE_SIZE) state.sample.add(keyOf(router, pending));
   route(router, slabInsert(state.pending, pending));
 }
 
@@ -56,7 +56,7 @@ export function releaseHeld(router: Router): void {
 function route(router: Router, handle: number): void {
   const { state } = router;
   const pending = state.pending.items[handle]!;
-  const shard = locate(state, keyOf(state, pending));
+  const shard = locate(state, keyOf(router, pending));
   if (shard === undefined) {
     state.held.push(handle);
     return;
@@ -78,8 +78,8 @@ function route(router: Router, handle: number): void {
   }
 }
 
-function keyOf({ options }: RouterState, { client, request }: Pending): string {
-  return options.shardKey === "key" ? request.key : tenantOf(client, request);
+function keyOf({ state, ctx }: Router, pending: Pending): string {
+  return state.options.shardKey === "key" ? pending.request.key : tenantOf(pending, ctx);
 }
 
 export function onResult(router: Router, result: CallResult): void {
@@ -94,7 +94,7 @@ export function onResult(router: Router, result: CallResult): void {
   const mayHaveMissed =
     state.options.isStore &&
     isReadOnly(request) &&
-    (pending.generation !== state.generation || locate(state, keyOf(state, pending)) !== pending.shard);
+    (pending.generation !== state.generation || locate(state, keyOf(router, pending)) !== pending.shard);
   if (error === "stale-epoch" || mayHaveMissed) {
     pending.wasRerouted = true;
     state.epoch = Math.max(state.epoch, ctx.monotonicTime());

@@ -81,6 +81,13 @@ describe("a caller's cache", () => {
     expectMetrics({ dns, faults, discovery, until: "25.5s" }, { "operations-fail": 21, "stale-answers": 0 });
   });
 
+  it("never serves an answer with a TTL of 0 stale", () => {
+    const dns = "records: { shop: shop }, ttl: 0";
+    const discovery = "{ registry: dns, timeout: 200ms, serveStale: {} }";
+    const faults = "{ at: 5.5s, crash: dns }";
+    expectMetrics({ dns, faults, discovery }, { "operations-ok": 5, "stale-answers": 0 });
+  });
+
   it("calls a deleted replica until the answer expires", () => {
     expectMetrics(
       { shop: "versions: { v2: {} }, preStopDelay: 0", faults: "{ at: 15.5s, deploy: shop, version: v2 }" },
@@ -161,6 +168,16 @@ describe("a caching registry", () => {
     expectMetrics(
       { others, faults, discovery: "{ registry: local, maxTtl: 7.5s }" },
       { "requests-served of shop": served },
+    );
+  });
+
+  it("returns an expired answer with a TTL of 30 s", () => {
+    // The caller asks at 1 s, and gets expired answers at 12 s and 43 s.
+    const upstream = "{ registry: dns, serveStale: { responseTimeout: 0 } }";
+    const others = `local: { program: registry, discovery: ${upstream} }`;
+    expectMetrics(
+      { others, discovery: "local", faults: "{ at: 5s, crash: dns }" },
+      { "requests of local to 42.5s": 2, "requests of local to 43.5s": 3, "operations-ok": 60 },
     );
   });
 

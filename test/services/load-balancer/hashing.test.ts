@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hashText } from "../../../src/base/index.ts";
 import { HashRing } from "../../../src/services/load-balancer/hash-ring.ts";
 import { createPool } from "../../../src/services/load-balancer/pool.ts";
-import { shardOf } from "../../../src/services/load-balancer/shards.ts";
+import { shuffleShardOf } from "../../../src/services/load-balancer/shards.ts";
 import { runOf } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 
@@ -56,7 +56,7 @@ describe("shuffle sharding", () => {
     const shards = Array.from(
       { length: 1_000 },
       (_, tenant) =>
-        shardOf(
+        shuffleShardOf(
           new Map(),
           `tenant ${tenant}`,
           2,
@@ -75,9 +75,9 @@ describe("shuffle sharding", () => {
   it("assigns no tenant to a node of weight 0", () => {
     const nodes = [{ weight: 1 }, { weight: 0 }, { weight: 5 }];
     for (let tenant = 0; tenant < 50; tenant++)
-      expect(shardOf(new Map(), `tenant ${tenant}`, 2, nodes).backends.toSorted((a, b) => a - b)).toEqual([
-        0, 2,
-      ]);
+      expect(
+        shuffleShardOf(new Map(), `tenant ${tenant}`, 2, nodes).backends.toSorted((a, b) => a - b),
+      ).toEqual([0, 2]);
   });
 
   it("confines a flood to the shard of its tenant", () => {

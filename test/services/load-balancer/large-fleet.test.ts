@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { shardOf } from "../../../src/services/load-balancer/shards.ts";
+import { shuffleShardOf } from "../../../src/services/load-balancer/shards.ts";
 import { runOf, WITH_CONNECTIONS } from "../harness.ts";
 
 /** Returns the number of requests that each backend received. */
@@ -95,7 +95,8 @@ it("draws uniform shuffle shards from a large fleet, without backends of weight 
   const nodes = Array.from({ length: 101 }, (_, index) => ({ weight: index === 100 ? 0 : 1 }));
   const tenants = new Array<number>(101).fill(0);
   for (let tenant = 0; tenant < 5_000; tenant++)
-    for (const index of new Set(shardOf(new Map(), `t${tenant}`, 4, nodes).backends)) tenants[index]!++;
+    for (const index of new Set(shuffleShardOf(new Map(), `t${tenant}`, 4, nodes).backends))
+      tenants[index]!++;
   expect([tenants.pop(), sum(tenants)]).toEqual([0, 20_000]);
   // The 99.9th percentile of χ² with 99 degrees of freedom is 148.
   expect(sum(tenants.map((count) => (count - 200) ** 2 / 200))).toBeLessThan(148);

@@ -1,5 +1,5 @@
 /** The control-flow steps, which determine how other steps run. */
-import { hashText } from "../../../base/index.ts";
+import { hashToUnit } from "../../../base/index.ts";
 import { deriveKey } from "../../../rpc/index.ts";
 import { isReadOnly, keyName } from "../../../runtime/index.ts";
 import { tenantOf } from "../../tenants.ts";
@@ -59,10 +59,10 @@ export const onFlag: Handler<StepOf<"flag">> = (
   error,
 ) => {
   if (frame.phase++ > 0) return error ?? DONE;
-  const { client, request } = jobOf(state, task);
+  const job = jobOf(state, task);
   const { flags, flagStickiness } = state.options;
-  const unit = flagStickiness === "tenant" ? tenantOf(client, request) : request.key;
-  const isOn = hashText(`${ctx.seedHash} ${name} ${unit}`) / 0x1_0000_0000 < flags![name]!;
+  const unit = flagStickiness === "tenant" ? tenantOf(job, ctx) : job.request.key;
+  const isOn = hashToUnit(`${ctx.seedHash} ${name} ${unit}`) < flags![name]!;
   return isOn === runsIfOn ? body : DONE;
 };
 

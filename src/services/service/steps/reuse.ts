@@ -39,7 +39,7 @@ export const onCache: Handler<StepOf<"cache">> = (execution, task, frame, step, 
   const { state, ctx } = execution;
   const job = jobOf(state, task);
   const nowUs = ctx.monotonicTime();
-  const owner = step.per === "all" ? "" : step.per === "key" ? task.key : tenantOf(job.client, job.request);
+  const owner = step.per === "all" ? "" : step.per === "key" ? task.key : tenantOf(job, ctx);
   const name = `${frame.step} ${owner}`;
   const entry = state.cachedResults.get(name);
   if (frame.phase === CACHE.running) {

@@ -134,14 +134,9 @@ export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
  * Kinds of key events that the UI describes in text during playback. Commits and operation completions are too frequent
  * for that, but playback can still stop at them.
  */
-export const NARRATED_KINDS: readonly KeyEventKind[] = [
-  "leader",
-  "role",
-  "annotation",
-  "decision",
-  "fault",
-  "violation",
-];
+export const NARRATED_KINDS: readonly KeyEventKind[] = KEY_EVENT_KINDS.filter(
+  (kind) => kind !== "commit" && kind !== "operation",
+);
 
 /**
  * The events that are important enough to slow down playback. Annotations, such as a consumer group's rebalance, are

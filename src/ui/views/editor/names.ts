@@ -41,10 +41,7 @@ export function namesFor(
     return systemNames(data);
   if (section === "faults" && key === "version") {
     const service = mapIn(data, "services")[String(valueAtPath(data, ["faults", second!, "deploy"]))];
-    return [
-      { name: "v1", description: "the service as written" },
-      ...keysOf(service, "versions", "a version"),
-    ];
+    return [{ name: "v1", description: "the initial version" }, ...keysOf(service, "versions", "a version")];
   }
   if (section === "faults")
     return [
