@@ -28,8 +28,8 @@ it.each([
   [
     "discards its replicas of the old version at a deployment",
     FIXED,
-    ["{ at: 10s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }", scale(20, 3)],
-    [70, 75, 75, 80],
+    ["{ at: 10s, deploy: shop, version: v2, recreate: {} }", scale(20, 3)],
+    [71, 71, 80],
   ],
   [
     "survives a crash of the controller",
