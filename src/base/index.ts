@@ -30,6 +30,7 @@ export {
   createDigest,
   formatDigest,
   hashText,
+  hashToUnit,
   hashValue,
   mix,
   mixFour,

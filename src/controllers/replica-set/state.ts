@@ -23,11 +23,11 @@ export interface ControllerState {
   strategy: Strategy;
   trial: Trial;
   isPaused: boolean;
-  /** Whether the latest deployment has yet to replace all replicas. */
+  /** Whether the latest deployment is still in progress. */
   isRollingOut: boolean;
-  /** All replicas, including those that drain. */
+  /** All replicas, including draining ones. */
   readonly replicas: Map<NodeId, Replica>;
-  /** The changes of the member list that callers have yet to learn of, oldest first. */
+  /** The changes of the member list that have not been published to callers yet, oldest first. */
   readonly unpublished: MemberUpdate[];
   /** The nodes whose place in the member list may have changed since its last update. */
   readonly changedNodes: Set<NodeId>;
@@ -50,7 +50,7 @@ interface Trial {
   /** The end of the current step. Undefined until it begins. */
   endUs: number | undefined;
   observer: Observer | undefined;
-  /** Whether the step is overdue, because its readings decide nothing. */
+  /** Whether the step was extended because `rollbackIf` evaluated to unknown. */
   isInconclusive: boolean;
 }
 
@@ -108,7 +108,7 @@ export interface Replica {
   reading: readonly [counter: number, timeUs: number] | undefined;
 }
 
-/** One event's view of a controller. */
+/** The state and context with which a controller handles one event. */
 export interface Controller extends Caller {
   readonly state: ControllerState;
 }

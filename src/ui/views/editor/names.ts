@@ -42,7 +42,7 @@ export function namesFor(
   if (isFault && key === "version") {
     const service = mapIn(data, "services")[String(valueAtPath(data, [...path.slice(0, -1), "deploy"]))];
     return [
-      { name: "v1", description: "the service as written" },
+      { name: "v1", description: "the initial version" },
       ...keysOf(service, "versions", "a version"),
     ];
   }
