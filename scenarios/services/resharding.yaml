@@ -33,4 +33,4 @@ lesson: ./resharding.md
 next: services/strangler-migration
 view:
   result: "{keys-moved} of 60 keys moved"
-  figure: { kind: time-series, title: Load of the new shard, series: [offered-load of db as All shards, offered-load of db-d as New shard], interval: 500ms }
+  figure: { kind: time-series, title: Load of the new shard, series: [offered-load of db1 as All shards, offered-load of db-d as New shard], interval: 500ms }

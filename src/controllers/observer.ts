@@ -130,9 +130,10 @@ const utilization = (resource: string): SignalKind => ({
     for (const node of nodes) {
       const now = ctx.control.measure(node, [`busy-${resource}-time`, `available-${resource}-time`]);
       const before = counters.get(node) ?? now;
+      counters.set(node, now);
+      if (!ctx.control.isInUse(node)) continue;
       value += now[0]! - before[0]!;
       total += now[1]! - before[1]!;
-      counters.set(node, now);
     }
     return { value, total };
   },
@@ -163,7 +164,7 @@ const SIGNALS: ReadonlyMap<string, SignalKind> = new Map([
   [
     "up",
     gauge(
-      (nodes) => ({ value: nodes.length }),
+      (nodes, ctx) => ({ value: nodes.filter((node) => ctx.control.isInUse(node)).length }),
       (values) => values.at(-1)!,
     ),
   ],

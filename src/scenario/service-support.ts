@@ -2,7 +2,7 @@
 import { linkSections } from "./compile/link.ts";
 import { expandReplicaSets } from "./compile/replica-sets.ts";
 import { expandRules } from "./compile/rules.ts";
-import { expandShards } from "./compile/shards.ts";
+import { expandShardedNames, expandShards } from "./compile/shards.ts";
 import type { Diagnostic } from "./parse/diagnostic.ts";
 import type { Sections } from "./parse/parsed-sections.ts";
 
@@ -24,7 +24,7 @@ export function expandAndLink(
 } {
   const sharded = expandShards(sections);
   const managed = expandReplicaSets(sharded.values);
-  const ruled = expandRules(managed.values);
+  const ruled = expandRules(expandShardedNames(managed.values));
   const linked = linkSections(ruled.values, data);
   return {
     values: linked.values,

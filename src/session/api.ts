@@ -408,6 +408,8 @@ export interface NodeInfo {
    * client group to tell apart.
    */
   readonly group?: string;
+  /** For a node of a shard, the name of the sharded system. */
+  readonly shardOf?: string;
   /** Set for a node of a replica set. `controller` is the ID of the node that starts and stops it. */
   readonly slot?: ReplicaSlot & { readonly controller: number };
   /** For a client, the system that it calls, if the run has several. */

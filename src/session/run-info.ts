@@ -274,6 +274,7 @@ function nodeInfo(
     ...(own.load !== undefined && { hasLoad: true }),
     ...(own.sloLatencyUs !== undefined && { sloLatencyUs: own.sloLatencyUs }),
     ...(group === undefined ? {} : { group }),
+    ...(spec.shard && { shardOf: spec.shard.of }),
     ...(spec.slot && { slot: spec.slot }),
     ...(calls === undefined ? {} : { calls }),
     ...(spec.users !== undefined && { users: spec.users }),

@@ -57,22 +57,6 @@ it("does not take reserved nodes for idle consumers of a stream", () => {
   expect(warningsOf(scenarioOf("maxReplicas: 4", setup)).join()).not.toContain("idle");
 });
 
-it.each([
-  [
-    "front: { program: cache, calls: shop, warm: true, shards: { count: 2 } }",
-    undefined,
-    "cannot start `warm`",
-  ],
-  [
-    "front: { calls: shop, shards: { count: 2 } }",
-    "r: { when: up(front) < 2, do: { heal: all } }",
-    "only the router",
-  ],
-])("refuses %s with the rule %s", (others, rules, problem) => {
-  const setup = { others, users: "calls: front, rate: 1/s", ...(rules && { rules }) };
-  expect(() => scenarioOf("zones: [a]", setup)).toThrow(problem);
-});
-
 describe("the recovery verdict of a replica set", () => {
   it.each([
     [

@@ -69,7 +69,7 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
           policy: { preset: "failover", timeout: "80ms" },
         },
       },
-      faults: [...faults, { at: "uniform(500ms, 3s)", crash: "db", for: "30ms" }],
+      faults: [...faults, { at: "uniform(500ms, 3s)", crash: "db1", for: "30ms" }],
       nemesis: {
         kinds: ["crash", "pause", "partition", "cut", "packet-loss"],
         every: "exponential(500ms)",
@@ -78,7 +78,7 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
       },
       run: { until: "4s" },
       checks: ["linearizable"],
-      metrics: ["keys-moved"],
+      metrics: ["keys-moved", "lost-updates"],
     }),
   );
   run.advance();
@@ -97,6 +97,7 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
         checks.map(({ verdict }) => verdict),
         `seed ${seed}`,
       ).toEqual(["valid"]);
+      expect(metrics["lost-updates"] ?? 0, `seed ${seed}`).toBe(0);
       moved += metrics["keys-moved"]!;
       const { status, state } = run.cluster.nodeNamed("db1")!;
       const router = state as RouterState;

@@ -106,7 +106,7 @@ describe("resharding", () => {
   });
 
   it("resumes after a crash of the router", () => {
-    const faults = [split, { at: "3.55s", crash: "s", for: "1s" }];
+    const faults = [split, { at: "3.55s", crash: "s1", for: "1s" }];
     expect(metricsOf({ ...STORE, shards }, { faults, run, metrics: ["keys-moved"] })).toEqual({
       "keys-moved": 40,
     });

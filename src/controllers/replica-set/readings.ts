@@ -30,9 +30,13 @@ export function observe(controller: Controller): Observation | undefined {
 
 /** Requires a reading from every node of the source, because a partial sum would cause a scale-down. */
 function observeQueue({ state, ctx }: Controller, source: string, target: number): Observation | undefined {
-  const nodes = ctx.resolve(source);
-  const lengths = nodes.flatMap((node) => ctx.control.queueLength(node, state.options.system) ?? []);
-  if (lengths.length < nodes.length) return undefined;
+  const lengths: number[] = [];
+  for (const node of ctx.control.nodesOf(source)) {
+    const length = ctx.control.queueLength(node, state.options.system);
+    if (length !== undefined) lengths.push(length);
+    else if (ctx.control.isInUse(node)) return undefined;
+  }
+  if (lengths.length === 0) return undefined;
   const [total, existing] = [sum(lengths), sum(state.sets.map(({ desired }) => desired))];
   return {
     replicas: recommendForTotal(total, target, existing),

@@ -10,7 +10,7 @@ import type { NodeId } from "../program/program.ts";
 import { sumCallCounts, type Subscription } from "../recording/calls.ts";
 import { gaugeReader, measureNode } from "../recording/samples.ts";
 import { execute } from "./lifecycle.ts";
-import { STOPPED, type Node } from "./node.ts";
+import { isUnusedShard, STOPPED, type Node } from "./node.ts";
 
 /**
  * The phase of a replica that a controller manages:
@@ -131,6 +131,18 @@ export class Control {
         execute(this.#change(id), { kind: "membership", system });
   }
 
+  /** Records whether the shard of a node is in use from now on. */
+  setInUse(id: NodeId, isInUse: boolean): void {
+    const { nodes, nowUs } = this.#cluster;
+    const ended = nodes[id]!.inUse!.map(({ fromUs, toUs }) => ({ fromUs, toUs: Math.min(toUs, nowUs) }));
+    nodes[id]!.inUse = isInUse ? [...ended, { fromUs: nowUs, toUs: Infinity }] : ended;
+  }
+
+  /** Returns false for a node of a shard that is not in use. */
+  isInUse(id: NodeId): boolean {
+    return !isUnusedShard(this.#cluster.nodes[id]!);
+  }
+
   /** Returns the current values of some of a node's `Program.metrics.measures`. A missing one is 0. */
   measure(id: NodeId, names: readonly string[]): number[] {
     const node = this.#cluster.nodes[id]!;
@@ -144,6 +156,13 @@ export class Control {
     const { program, state, status } = this.#cluster.nodes[id]!;
     if (status !== "up" || !this.canReach(id)) return undefined;
     return program.forwarding!.queueLength!(state, consumer, this.#cluster.nowUs);
+  }
+
+  /** Returns the nodes of a system or, if it is sharded, of all its shards. */
+  nodesOf(system: string): NodeId[] {
+    return this.#cluster.nodes.flatMap(({ id, spec, program }) =>
+      (spec.shard?.of === system || spec.group === system) && program.sharding === undefined ? id : [],
+    );
   }
 
   /** Returns the number of requests or messages that wait at a node. */

@@ -64,6 +64,8 @@ export interface NodeSpec {
   readonly isSpare?: true;
   /** Set for a node of a replica set. `controller` is the ID of the node that starts and stops it. */
   readonly slot?: ReplicaSlot & { readonly controller: number };
+  /** Set for a node of a shard. `of` names the sharded system, and `isInitial` is false for a reserved shard. */
+  readonly shard?: { readonly of: string; readonly isInitial: boolean };
   /** The node's disk. Default: the cluster's disk spec. */
   readonly disk?: DiskSpec;
   readonly clockOffsetUs?: number;
@@ -80,6 +82,17 @@ export interface NodeSpec {
 /** Returns the number of clients that the given client nodes run. */
 export function countClients(nodes: readonly { readonly spec: NodeSpec }[]): number {
   return nodes.reduce((sum, { spec }) => sum + (spec.users ?? 1), 0);
+}
+
+interface Period {
+  readonly fromUs: number;
+  /** Infinity until the period ends. */
+  readonly toUs: number;
+}
+
+/** Returns whether a node belongs to a shard that has no keys now: a reserved one, or one that a resharding removed. */
+export function isUnusedShard({ inUse }: Node): boolean {
+  return inUse !== undefined && inUse.at(-1)?.toUs !== Infinity;
 }
 
 /** The outage of a replica whose process the controller has not started. */
@@ -164,6 +177,8 @@ export interface NodeState {
   changed?: Readonly<Record<string, unknown>> | undefined;
   /** Set for a node of a replica set. */
   phase?: ReplicaPhase | undefined;
+  /** For a node of a shard, the periods in which its shard was in use. The start and the end of a resharding split them. */
+  inUse?: readonly Period[] | undefined;
 }
 
 /** A node of a running cluster: its state, and the resources that its handlers use. */
@@ -213,6 +228,7 @@ export class Node implements NodeState {
   hadQueuedTimer = false;
   changed: Readonly<Record<string, unknown>> | undefined;
   phase: ReplicaPhase | undefined;
+  inUse: readonly Period[] | undefined;
 
   constructor(
     cluster: Cluster,
@@ -234,6 +250,7 @@ export class Node implements NodeState {
     this.workTimerMask = workTimers.reduce((mask, name) => mask | (1 << timers.indexOf(name)), 0);
     this.clock = createClock(spec.clockOffsetUs, spec.driftPpm);
     this.context = new NodeContext(cluster, this, groups);
+    if (spec.shard !== undefined) this.inUse = spec.shard.isInitial ? [{ fromUs: 0, toUs: Infinity }] : [];
     if (spec.slot !== undefined) this.phase = spec.slot.isInitial ? "ready" : "gone";
     if (this.phase !== "gone") return;
     this.status = "down";
@@ -292,6 +309,7 @@ export function saveNode(node: Node): NodeState {
     hadQueuedTimer: node.hadQueuedTimer,
     ...(node.changed === undefined ? {} : { changed: node.changed }),
     ...(node.phase === undefined ? {} : { phase: node.phase }),
+    ...(node.inUse && { inUse: node.inUse }),
   };
 }
 
@@ -324,6 +342,7 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.hadQueuedTimer = saved.hadQueuedTimer;
   node.changed = saved.changed;
   node.phase = saved.phase;
+  node.inUse = saved.inUse;
 }
 
 /**

@@ -161,6 +161,8 @@ export interface ControllerCapability<S> {
 export interface ShardingCapability<S> {
   /** Executes a `reshard` fault, given its own keys. If it has no effect, returns the reason. */
   onReshard(state: S, change: object, ctx: Context): string | undefined;
+  /** Returns the name of the shard that has a key, or undefined while the key is moving. */
+  shardOf(state: S, key: string): string | undefined;
 }
 
 /** Issues the operations of a workload. */

@@ -77,6 +77,8 @@ export interface ProgramEntry {
     /** The keys of a `reshard` fault. */
     readonly action: z.ZodRawShape;
     readonly plan: (shards: unknown, system: string, program: Program) => ShardPlan;
+    /** Returns whether requests for a key can go to a shard at the start of a run, given the router's options. */
+    readonly startsWithKey: (options: unknown, shard: string, key: string) => boolean;
     /** Validates a `reshard` fault against the options of the router's node. */
     readonly actionProblems: (options: unknown, fault: unknown) => readonly OptionProblem[];
   };
@@ -101,6 +103,8 @@ export interface ReplicaSetPlan {
 /** The systems into which a system with `shards` expands. */
 export interface ShardPlan {
   readonly systems: readonly string[];
+  /** The number of `systems` that are in use at first. The others are reserved. */
+  readonly count: number;
   /** The options of the router's node. */
   readonly options: unknown;
   readonly problems: readonly OptionProblem[];

@@ -3,6 +3,7 @@ import { splitTarget, type CachedReads } from "../../runtime/index.ts";
 import { keyNamesOf } from "../../workloads/index.ts";
 import type { Diagnostic } from "../parse/diagnostic.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
+import { programs } from "../programs.ts";
 import { isAccess, type EndpointGraph, type Site } from "../topology/endpoints.ts";
 import { isStore, systemsBehind, clientGroupsOf, systemsOf, type System } from "../topology/systems.ts";
 
@@ -77,9 +78,13 @@ function popularKeys(cache: System, limit: number, sections: Sections): string[]
   const lists = clientGroupsOf(sections)
     .filter(({ calls }) => callers.some(({ name }) => name === splitTarget(calls ?? "").system))
     .map(({ workload }) => keysOf(workload as KeySource));
+  const router = systems.find(({ name }) => name !== undefined && name === cache.settings.shardOf)?.settings;
+  const isOwn = (key: string): boolean =>
+    router === undefined ||
+    programs[router.program]!.repeats!.startsWithKey(router.options, cache.name!, key);
   const keys = new Set<string>();
   for (let rank = 0; keys.size < limit && lists.some(({ length }) => rank < length); rank++)
-    for (const list of lists) if (rank < list.length) keys.add(list[rank]!);
+    for (const list of lists) if (rank < list.length && isOwn(list[rank]!)) keys.add(list[rank]!);
   return Array.from(keys);
 }
 

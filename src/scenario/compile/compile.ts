@@ -74,7 +74,7 @@ function replicaSpecs(
   const spares = new Set(systems.flatMap(sparesOf));
   const controllerId = (service: string): number => all.indexOf(`${controllerOf(service)}1`);
   return systems.flatMap(({ name: group, program, settings, replicas }) => {
-    const { replicaSet } = settings;
+    const { replicaSet, shardOf, isReserved } = settings;
     const controller = replicaSet && controllerId(group!);
     return replicas.map((name, index): NodeSpec => ({
       name,
@@ -85,6 +85,7 @@ function replicaSpecs(
       ...discoveredBy(users.get(group)),
       ...(spares.has(name) && { isSpare: true }),
       ...(replicaSet && { slot: { ...replicaSet.slots[index]!, controller: controller! } }),
+      ...(shardOf !== undefined && { shard: { of: shardOf, isInitial: isReserved !== true } }),
       ...clockOf(settings, name),
       ...cpuOf(settings, name),
     }));

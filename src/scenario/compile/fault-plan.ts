@@ -227,6 +227,20 @@ export function mapSelectors(
   ) as FaultEntry;
 }
 
+/** Returns a copy of the sections in which `replace` has replaced each entry of `faults` and each action of a rule. */
+export function mapFaults(sections: Sections, replace: (fault: FaultEntry) => FaultEntry): Sections {
+  const { faults, controllers } = sections;
+  const rules = Object.entries(controllers ?? {}).map(([name, rule]) => [
+    name,
+    { ...rule, do: rule.do.map((one) => ("wait" in one ? one : replace(one))) },
+  ]);
+  return {
+    ...sections,
+    ...(faults && { faults: faults.map((one) => one && replace(one)) }),
+    ...(controllers && { controllers: Object.fromEntries(rules) as typeof controllers }),
+  };
+}
+
 const UNTIMED = { at: { kind: "constant", us: 0 }, disabled: false } as const;
 
 /** Returns the actions of all rules, as entries of `faults` whose time has no meaning. */

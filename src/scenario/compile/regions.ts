@@ -1,4 +1,4 @@
-import { mapSelectors } from "./fault-plan.ts";
+import { mapFaults, mapSelectors } from "./fault-plan.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { callersOf, clientGroupsOf, isController, systemsOf, type System } from "../topology/systems.ts";
@@ -64,7 +64,7 @@ export function expandRegions(sections: Sections): Sections {
     expanded[section!] = name === undefined ? value(before) : { ...before, [name]: value(before[name]!) };
   };
   for (const system of systems.filter((one) => !isController(one)))
-    replace(system.path, () => expandSystem(system));
+    replace(system.name === undefined ? system.path : ["services", system.name], () => expandSystem(system));
   for (const { path, workload, clients: own } of groups) {
     const { overrides = {} } = workload as { readonly overrides?: Record<string, unknown> };
     replace(path, (before) => ({ ...before, overrides: expandKeys(overrides, own) }));
@@ -74,14 +74,7 @@ export function expandRegions(sections: Sections): Sections {
       const allowed = onlyReplicas ? replicas : onlyClients ? clients : undefined;
       return selector.flatMap((word) => expand(word, allowed));
     });
-  if (sections.faults !== undefined)
-    expanded["faults"] = sections.faults.map((one) => one && expandFault(one));
-  for (const [name, rule] of Object.entries(sections.controllers ?? {}))
-    replace(["controllers", name], () => ({
-      ...rule,
-      do: rule.do.map((one) => ("wait" in one ? one : expandFault(one))),
-    }));
-  return expanded;
+  return mapFaults(expanded, expandFault);
 }
 
 /**

@@ -29,9 +29,10 @@ export function expandReplicaSets(sections: Sections): {
       problems: [{ path: ["services"], problem: "the controller of replica sets is not loaded" }],
     };
   const services: Record<string, ClusterSettings> = { ...sections.services };
-  const queues = Object.keys(services).filter(
-    (name) => programs[services[name]!.program]!.program.forwarding?.queueLength !== undefined,
+  const queueNames = Object.entries(services).flatMap(([name, { program, shardOf = name }]) =>
+    programs[program]!.program.forwarding?.queueLength === undefined ? [] : [shardOf, name],
   );
+  const queues = Array.from(new Set(queueNames));
   let reserved = 0;
   for (const [name, settings] of managed) {
     const { nodes, initiallyDown, managedBy = {} } = settings;

@@ -78,15 +78,6 @@ function conditionScope(names: MetricNames, { systems }: Nodes): NameScope<Signa
     resolveCall(token) {
       const text = token.argumentText.trim();
       const at = { offset: token.argumentOffset };
-      const router = systems.find(
-        ({ name, program }) => program.sharding !== undefined && text.split(/\s+/).includes(name!),
-      );
-      if (router !== undefined && (token.name === "up" || text.startsWith("queue-length")))
-        throw parseError(
-          `"${router.name!}" is only the router of its shards; name shards, such as ${router.name!}-a, or its node ${router.replicas[0]!}`,
-          at,
-          [],
-        );
       if (token.name === "up") {
         const prefix = "server-requests of ";
         const request = parseMetric(prefix + text, names);

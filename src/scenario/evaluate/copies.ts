@@ -3,7 +3,7 @@ import type { Cluster, NodeId } from "../../runtime/index.ts";
 import type { Value } from "../../history/index.ts";
 import { replicaSplitter } from "../topology/published-stores.ts";
 import { keyNames } from "./store-histories.ts";
-import { calledReplicas, dataReplicasOf, entrySystemsOf } from "../topology/stores.ts";
+import { calledReplicas, dataReplicasOf, entrySystemsOf, shardLookup } from "../topology/stores.ts";
 
 /** The keys and values of a running replica, as reported by its program. */
 export interface Copy {
@@ -24,6 +24,7 @@ export interface Copy {
  */
 export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
+  const isAtShard = shardLookup(cluster);
   const replicas =
     replicaIds === undefined ? calledReplicas(cluster) : Array.from(replicaIds, (id) => cluster.nodes[id]!);
   return replicas
@@ -33,7 +34,9 @@ export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Co
       if (contents === undefined) return [];
       const prefix = nameOf("", replicaIds === undefined ? id : replicas[0]!.id);
       const ownsKey = (key: string): boolean =>
-        key.startsWith(prefix) && (program.store?.ownsKey?.(state, key.slice(prefix.length)) ?? true);
+        key.startsWith(prefix) &&
+        isAtShard(cluster.nodes[id]!, key.slice(prefix.length)) &&
+        (program.store?.ownsKey?.(state, key.slice(prefix.length)) ?? true);
       return [{ id, name, contents: withPrefix(contents, prefix), ownsKey }];
     });
 }

@@ -2,7 +2,11 @@ import { pluralize, formatInstant, formatList, groupBy } from "../../base/index.
 import { describeOperation, type Cluster, type Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { DELIVERY_CHECKS, type CheckResult } from "./checks.ts";
-import { describeDownStore, describeUnloggedStore } from "../metrics/stores/down-stores.ts";
+import {
+  describeDownStore,
+  describeReshardedStore,
+  describeUnloggedStore,
+} from "../metrics/stores/down-stores.ts";
 import {
   acknowledgedAt,
   findMissing,
@@ -140,8 +144,8 @@ export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly):
 }
 
 /**
- * Returns the reason why some store's log cannot be checked: the store has no log, is down, or its replicas have
- * conflicting logs. {@link deliveriesOf} omits such a store. Returns undefined if every store can be checked.
+ * Returns the reason why some store's log cannot be checked: the store has no log, is down, was resharded, or its
+ * replicas have conflicting logs. {@link deliveriesOf} omits such a store. Returns undefined if every store can be checked.
  *
  * @param systems - The names of the stores to consider. Default: all stores that the clients' updates can reach.
  */
@@ -153,7 +157,10 @@ export function whyUninspected(
     .flatMap((entrySystem) => reachableStores(entrySystem, cluster).flat())
     .filter(({ spec }) => systems?.has(spec.group) !== false);
   return (
-    describeUnloggedStore(replicas) ?? describeDownStore(replicas) ?? describeSplitBrain(replicas, cluster)
+    describeUnloggedStore(replicas) ??
+    describeDownStore(replicas) ??
+    describeSplitBrain(replicas, cluster) ??
+    describeReshardedStore(replicas)
   );
 }
 
@@ -218,9 +225,7 @@ export function checkDelivery(
   if (deliveries.length === 0)
     return {
       verdict: "unknown",
-      why:
-        whyIncomplete ??
-        "`only: reads`, `probability` or `shards` lets updates bypass every store that has a log",
+      why: whyIncomplete ?? "`only: reads` or `probability` lets updates bypass every store that has a log",
     };
   const broken = deliveries.find((delivery) => delivery[anomaly].length > 0);
   const uncertainty = whyIncomplete ?? whyUndercounted(deliveries, anomaly);

@@ -55,7 +55,7 @@ import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveri
 import { storesOf } from "../topology/published-stores.ts";
 import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
 import { hasUnstoredWrites } from "../topology/call-graph.ts";
-import { historyMismatchOf } from "../topology/stores.ts";
+import { historyMismatchOf, isResharded } from "../topology/stores.ts";
 import { systemsOf } from "../topology/systems.ts";
 import {
   countDegraded,
@@ -365,7 +365,10 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     stalled: done && growth === undefined ? findStalledDeliveries(cluster) : [],
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
-    whyLossIsUnknown: hasAcknowledged && lost === null ? discardedWritesMetric.whyUnknown!(view) : undefined,
+    whyLossIsUnknown:
+      hasAcknowledged && lost === null && !cluster.nodes.some(isResharded)
+        ? discardedWritesMetric.whyUnknown!(view)
+        : undefined,
     // A recovery verdict already reports backlogs, so report undelivered updates only in these cases:
     // - The run has no recovery verdict.
     // - The run has a delivery check. Its title, such as "No update lost", would be misleading alone while updates are

@@ -12,7 +12,7 @@ import type { Operation } from "../../history/index.ts";
 import { entrySystemLookup, plainKeys } from "./store-histories.ts";
 import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
 import { reachedByEveryWrite, writtenStores } from "../topology/call-graph.ts";
-import { callsOf, entrySystemsOf, reachableStores } from "../topology/stores.ts";
+import { entrySystemsOf, isResharded, reachableStores, shardLookup } from "../topology/stores.ts";
 
 /** The progress of the clients' updates toward one store. Updates are identified by `Operation.index`. */
 export interface StoreTrace {
@@ -92,22 +92,24 @@ export function traceUpdates(
     notes.filter(({ kind }) => kind === "skipped-call"),
     ({ text }) => text,
   );
-  const shards = new Set<string | undefined>(
-    cluster.nodes.flatMap((node) => (node.program.sharding ? callsOf(node).map(({ system }) => system) : [])),
+  const [isAtShard, plainKey] = [shardLookup(restarted), plainKeys(cluster)];
+  const written = new Map(
+    entrySystemsOf(cluster).map((front) => [front, reachedByEveryWrite(front, cluster, true)]),
   );
   return stores.map(({ store, received, fronts }) => {
     const { group } = store.spec;
-    const required = fronts.filter((entrySystem) => reachedByEveryWrite(entrySystem, cluster).has(store));
+    // The logs of a resharded store do not show which shard was responsible for a missing update.
+    const hasMovedKeys = isResharded(store);
+    const required = hasMovedKeys ? [] : fronts.filter((entrySystem) => written.get(entrySystem)!.has(store));
     const pending = pendingByStore.get(group) ?? new Map<number, string>();
     const isReceivedOrPending = (id: number): boolean => received.has(id) || pending.has(id);
     return {
       store,
-      // An update that a shard has not received may belong to another one.
       updates: operations.filter(
         (one) =>
           isUpdate(one) &&
           fronts.includes(entrySystemOf(one)) &&
-          (!shards.has(group) || received.has(one.index)),
+          (hasMovedKeys ? received.has(one.index) : isAtShard(store, plainKey(one.key!))),
       ),
       isRequired: required.length > 0,
       mustReceive: (update) => required.includes(entrySystemOf(update)),

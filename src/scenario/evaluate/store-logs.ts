@@ -57,15 +57,14 @@ export function contentsFromLog(
   restarted: Cluster,
 ): ReadonlyMap<string, Value> | undefined {
   const log = undisputedLog(members, notes, restarted);
-  if (log === undefined) return undefined;
-  const contents = new Map<string, Value>();
-  for (const {
-    command: { f, key, value },
-    hasEffect,
-  } of executedEntries(log, members[0]!.program))
-    if (hasEffect && (f === "write" || f === "cas"))
-      contents.set(key, f === "cas" ? (value as readonly Value[])[1]! : value);
-  return contents;
+  return log && replayLog(log, members[0]!.program);
+}
+
+/** Returns the values that result from a log. */
+export function replayLog(log: Log, program: Program): ReadonlyMap<string, Value> {
+  const machine = createSessionStore();
+  executedEntries(log, program, machine);
+  return machine.store;
 }
 
 function undisputedLog(
@@ -107,8 +106,8 @@ export function logOf({ program, state }: Node): Log | undefined {
 export function executedEntries(
   log: Log,
   { store: { ignoresSessions } = {} }: Program,
+  machine = createSessionStore(),
 ): (Pick<Receipt, "position" | "hasEffect"> & { readonly command: ClientRequest })[] {
-  const machine = createSessionStore();
   return log.flatMap((command, position) => {
     if (command === null) return [];
     if (ignoresSessions) machine.sessions.delete(command.session);

@@ -9,6 +9,8 @@ import {
 import { parseError } from "../expressions/parse-expression.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import { stepAt, type NodeId } from "../../runtime/index.ts";
+import { ROUTER_PROGRAM } from "../../services/index.ts";
+import { programs } from "../programs.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
 import type { Suggestions } from "../parse/yaml-text.ts";
@@ -50,6 +52,8 @@ export function requiresHistory({ name, number }: MetricRequest): boolean {
 export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> {
   /** The nodes of each system or client group, by name. */
   readonly members?: ReadonlyMap<string, readonly string[]>;
+  /** The names of the sharded systems. */
+  readonly sharded?: ReadonlySet<string>;
   /**
    * The nodes of each region, by name. A metric uses only the region's clients or only its replicas, depending on the
    * metric's scope.
@@ -218,7 +222,12 @@ function parseClause(
   const key = KEYS[keyword.text as keyof typeof KEYS];
   const [first, second] = [values[0]!, values[1]];
   if (key === "of") {
-    request.of = values.flatMap(({ text }) => resolveNodes(text, knownMetric(request.name)!.scope, names));
+    const isOfRouter = programs[ROUTER_PROGRAM]?.metrics?.some(({ name }) => name === request.name) === true;
+    request.of = values.flatMap(({ text }) =>
+      isOfRouter && names.sharded?.has(text) === true
+        ? `${text}1`
+        : resolveNodes(text, knownMetric(request.name)!.scope, names),
+    );
     return checkNodes(request.name, values, names);
   }
   if (key === "edge") {
@@ -411,5 +420,6 @@ export function partOfRequest(
 type NamedNodes = readonly { readonly name: string }[];
 
 export function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId> {
-  return new Set(Array.from(nodes.keys()).filter((id) => names.includes(nodes[id]!.name)));
+  const selected = new Set(names);
+  return new Set(Array.from(nodes.keys()).filter((id) => selected.has(nodes[id]!.name)));
 }

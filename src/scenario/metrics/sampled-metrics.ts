@@ -1,4 +1,4 @@
-import { assert, countLeading, isDeepEqual, lastOf, valueAt, valuesOf } from "../../base/index.ts";
+import { assert, countLeading, groupBy, isDeepEqual, lastOf, valueAt, valuesOf } from "../../base/index.ts";
 import {
   defaultResult,
   measureNode,
@@ -60,11 +60,32 @@ export function toMetric(declared: ProgramMetric): Metric {
 }
 
 function spanOf(view: RunView): MeasuredSpan {
+  const selected = view.cluster.nodes.filter(
+    ({ id, isReplica }) => isReplica && view.replicas?.has(id) !== false,
+  );
   return {
-    nodes: view.cluster.nodes.filter(({ id, isReplica }) => isReplica && view.replicas?.has(id) !== false),
+    nodes: selected,
     durationUs: view.untilUs - view.fromUs,
-    increase: (measure, nodes) => counterIncrease(view, measure, nodes && new Set(nodes.map(({ id }) => id))),
+    increase: (measure, nodes) => counterIncrease(view, measure, nodes && idsOf(nodes)),
+    increaseInUse: (measure, nodes = selected) => increaseInUse(view, measure, nodes),
   };
+}
+
+function idsOf(nodes: readonly Node[]): ReadonlySet<NodeId> {
+  return new Set(nodes.map(({ id }) => id));
+}
+
+/** The periods in which a shard was in use are rounded down to sample times. */
+function increaseInUse(view: RunView, measure: string, nodes: readonly Node[]): number | null {
+  if (counterIncrease(view, measure, idsOf(nodes)) === null) return null;
+  let total = 0;
+  for (const alike of groupBy(nodes, ({ inUse }) => JSON.stringify(inUse)).values())
+    for (const period of alike[0]!.inUse ?? [{ fromUs: 0, toUs: Infinity }]) {
+      const [fromUs, untilUs] = [Math.max(view.fromUs, period.fromUs), Math.min(view.untilUs, period.toUs)];
+      const part = { ...view, whole: view.whole ?? view, fromUs, untilUs };
+      if (fromUs < untilUs) total += counterIncrease(part, measure, idsOf(alike)) ?? 0;
+    }
+  return total;
 }
 
 /**
@@ -134,11 +155,24 @@ function risingAgeBounds(valueMs: number | null, view: RunView, measure: string)
  * at sample times and at the end of the run.
  */
 export const sampledMetrics: readonly Metric[] = [
-  counterMetric(
-    "requests",
-    "arrived",
-    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. A request that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
-  ),
+  {
+    ...counterMetric(
+      "requests",
+      "arrived",
+      "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. A cache or a store counts only if `of` selects it, with all requests that were sent to it. A request that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
+    ),
+    compute(view) {
+      const others = view.cluster.nodes.filter(
+        ({ id, program }) =>
+          view.replicas?.has(id) === true && program.metrics?.measures["arrived"] === undefined,
+      );
+      const [arrived, sent] = [
+        counterIncrease(view, "arrived"),
+        counterIncrease(view, "offered", idsOf(others)),
+      ];
+      return arrived === null ? sent : arrived + (sent ?? 0);
+    },
+  },
   {
     ...counterMetric(
       "requests-retried",
@@ -300,6 +334,6 @@ export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
 }
 
 export function measureAt(node: Node, measure: string, timeUs: number): number {
-  if (measure === "delayed") return node.delayed;
+  if (measure === "delayed" || measure === "offered") return node[measure];
   return measureNode(node, timeUs)[Object.keys(node.program.metrics!.measures).indexOf(measure)]!;
 }

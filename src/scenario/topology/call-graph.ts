@@ -107,7 +107,7 @@ export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId
   return Array.from(entrySystems).some(
     (entrySystem) =>
       downstreamSystems(entrySystem, nodes, storesData).some(storesData) &&
-      !Array.from(reachedByEveryWrite(entrySystem, { nodes })).some((node) => storesData([node])),
+      !Array.from(reachedByEveryWrite(entrySystem, { nodes }, true)).some((node) => storesData([node])),
   );
 }
 
@@ -126,9 +126,16 @@ export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
 /**
  * Returns the replicas that every write sent to the system `group` reaches. These are the system's own replicas, plus
  * those of the downstream systems that writes are always forwarded to.
+ *
+ * @param includesShards - Whether to include shards, each of which gets every write of its own keys.
  */
-export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
-  const isMandatory = (call: SystemCall): boolean => call.only !== "reads" && isAlwaysCalled(call);
+export function reachedByEveryWrite(
+  group: string | undefined,
+  { nodes }: Nodes,
+  includesShards = false,
+): ReadonlySet<Node> {
+  const isMandatory = (call: SystemCall): boolean =>
+    (includesShards && call.isShard === true) || (call.only !== "reads" && isAlwaysCalled(call));
   return new Set(
     [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false, isMandatory)].flat(),
   );
@@ -137,9 +144,11 @@ export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes)
 /** Returns the names of the stores that writes reach only through a call whose failure is tolerated. */
 export function optionallyWrittenStores(cluster: Nodes): string[] {
   const isFollowed = (call: SystemCall): boolean =>
-    call.only !== "reads" && call.use !== "lease" && (isAlwaysCalled(call) || call.isOptional === true);
+    call.only !== "reads" &&
+    call.use !== "lease" &&
+    (isAlwaysCalled(call) || call.isOptional === true || call.isShard === true);
   const names = entrySystemsOf(cluster).flatMap((entrySystem) => {
-    const reached = reachedByEveryWrite(entrySystem, cluster);
+    const reached = reachedByEveryWrite(entrySystem, cluster, true);
     return downstreamSystems(entrySystem, cluster.nodes, () => false, isFollowed)
       .filter((members) => storesData(members) && !reached.has(members[0]!))
       .map(([first]) => first!.spec.group!);

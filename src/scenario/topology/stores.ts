@@ -103,3 +103,26 @@ export function callsOf({ spec: { program, options } }: Node): readonly SystemCa
   const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
   return entry?.calls(options) ?? [];
 }
+
+/** Returns whether a resharding has moved keys to or from the store of a node. */
+export function isResharded(node: Node): boolean {
+  return storesData([node]) && node.inUse?.some(({ fromUs, toUs }) => fromUs > 0 || toUs < Infinity) === true;
+}
+
+/** Returns a function that tells whether a key is at the shard of a node. It is always true for a node without shards. */
+export function shardLookup(cluster: Cluster): (node: Node, key: string) => boolean {
+  let restarted: Cluster | undefined;
+  return ({ spec: { shard, group } }, key) => {
+    if (shard === undefined) return true;
+    const { id, program, state } = membersOf(shard.of, cluster.nodes)[0]!;
+    return (
+      program.sharding!.shardOf(state ?? (restarted ??= cluster.withAllRestarted()).nodes[id]!.state, key) ===
+      group
+    );
+  };
+}
+
+/** Returns the name of a node's system. All shards of a system have the same one. */
+export function unshardedNameOf({ spec }: Node): string {
+  return spec.shard?.of ?? spec.group!;
+}

@@ -30,6 +30,8 @@ export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]> & {
   readonly shards?: unknown;
   /** For a shard, the name of the system that defines it. */
   readonly shardOf?: string;
+  /** Set for a shard that is not in use before a resharding. */
+  readonly isReserved?: true;
 };
 
 /** Returns the name of the system that manages the replicas of a service. */
@@ -55,6 +57,14 @@ export function commonToShards<T>(systems: readonly System[], find: (system: Sys
   );
 }
 
+/** Returns the shards of each sharded system, by its name. */
+export function shardsOf(systems: readonly System[]): ReadonlyMap<string, readonly System[]> {
+  return groupBy(
+    systems.filter(({ settings }) => settings.shardOf !== undefined),
+    ({ settings }) => settings.shardOf!,
+  );
+}
+
 /** Returns the replicas of a system without the nodes that a replica set reserves for later. */
 export function initialReplicasOf({ replicas, settings: { replicaSet } }: System): readonly string[] {
   return replicaSet === undefined ? replicas : replicas.filter((_, at) => replicaSet.slots[at]!.isInitial);
@@ -64,7 +74,10 @@ export function initialReplicasOf({ replicas, settings: { replicaSet } }: System
 export function replicaGroupsOf(systems: readonly System[]): ReadonlyMap<string, readonly string[]> {
   const entries = systems.flatMap(({ name, settings }) =>
     (settings.replicaSet?.slots ?? []).flatMap((slot) =>
-      selectorsOfSlot(name!, slot).map((key) => [key, slot.name] as const),
+      [
+        ...selectorsOfSlot(name!, slot),
+        ...(settings.shardOf ? [`${settings.shardOf}.${slot.version}`] : []),
+      ].map((key) => [key, slot.name] as const),
     ),
   );
   return new Map(

@@ -15,7 +15,7 @@ import { expectedNemesisFaults, MAX_NEMESIS_FAULTS } from "../compile/nemesis.ts
 import type { Path } from "../parse/source-location.ts";
 import { serviceSupport } from "../programs.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
-import { replicaGroupsOf, type System } from "../topology/systems.ts";
+import { replicaGroupsOf, shardsOf, type System } from "../topology/systems.ts";
 import type { WorkloadKind } from "../../workloads/index.ts";
 import { ruleActionsOf } from "../compile/fault-plan.ts";
 import { acceptsOperation, workloadOf } from "../compile/workload.ts";
@@ -125,6 +125,8 @@ function checkAnyNode(
   const { systems, groups, replicas, clients, areClientsKnown } = nodes;
   // Fast path: building the list of accepted names for each of many faults is slow.
   if (replicas.includes(name)) return [];
+  if (!onlyNames && systems.some((one) => name.startsWith(one.name ?? "") && selectorsOf(one).includes(name)))
+    return [];
   const errorPath = [...path, ...at];
   const isInGroup = at[0] === "partition";
   const keywords = onlyNames ? [] : SELECTOR_KEYWORDS.filter((word) => isInGroup || word !== "rest");
@@ -140,6 +142,11 @@ function checkAnyNode(
     ...keywords,
   ];
   if (accepted.includes(name)) return [];
+  const shards = shardsOf(systems).get(name.replace(/\.random$/, ""));
+  if (shards !== undefined && !onlyNames) {
+    const problem = `"${name}" is ambiguous, because the system has shards; name one of them`;
+    return [{ path: errorPath, problem, accepted: shards.map((shard) => `${shard.name!}.random`) }];
+  }
   if (name === "rest" && !onlyNames) {
     const problem = `"rest" is allowed only in the groups of a partition`;
     return [{ path: errorPath, problem, found: name, accepted }];
@@ -154,7 +161,7 @@ function checkAnyNode(
 
 /** Returns the selectors for a named system, such as `store` and `store.leader`. */
 function selectorsOf({ name, program }: System): string[] {
-  if (name === undefined) return [];
+  if (name === undefined || program.sharding !== undefined) return [];
   const roles = program.replication?.roleOf === undefined ? [] : ["leader", "follower", "followers"];
   return [name, ...[...roles, "random"].map((word) => `${name}.${word}`)];
 }

@@ -161,7 +161,11 @@ function checkOneSeries(text: string, nodes: Nodes): Omit<Diagnostic, "path"> | 
   if (names.length === 0) return { problem: `\`${name}\` requires clients` };
   const systems = nodes.systems.filter(
     (one) =>
-      of === undefined || one.name === of || one.replicas.includes(of) || replicaGroupsOf([one]).has(of),
+      of === undefined ||
+      (one.name === of && !one.program.sharding) ||
+      one.settings.shardOf === of ||
+      one.replicas.includes(of) ||
+      replicaGroupsOf([one]).has(of),
   );
   if (unit === REPLICA_UNIT && !systems.some(({ settings }) => settings.replicaSet))
     return { problem: `\`${name}\` requires a replica set` };

@@ -26,6 +26,7 @@ import {
   callersOf,
   idLookup,
   replicaGroupsOf,
+  shardsOf,
   tokenReceivers,
   type ClientGroup,
   type System,
@@ -68,6 +69,7 @@ export function checkNames(
   const names = {
     ...nodes,
     members: membersOf(nodes),
+    sharded: new Set(shardsOf(nodes.systems).keys()),
     regions: regionMembers(sections),
     endpoints: endpointsOf(nodes),
     resources: resourcesOf(nodes),
@@ -131,10 +133,14 @@ function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" 
   };
 }
 
-/** Returns the nodes of each named system, version, zone and client group. */
+/** Returns the nodes of each named system, version, zone and client group. A sharded system has those of its shards. */
 function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members"]> {
   return new Map([
     ...systems.flatMap(({ name, replicas }) => (name === undefined ? [] : [[name, replicas] as const])),
+    ...Array.from(
+      shardsOf(systems),
+      ([name, shards]) => [name, shards.flatMap(({ replicas }) => replicas)] as const,
+    ),
     ...replicaGroupsOf(systems),
     ...groups.flatMap(({ name, clients }) => (name === undefined ? [] : [[name, clients] as const])),
   ]);

@@ -16,6 +16,11 @@ export function checkAction(
   const [key, name] = "scale" in fault ? ["scale", fault.scale] : ["deploy", fault.deploy];
   const services = systems.filter(({ settings }) => programs[settings.program]!.isManageable);
   const service = services.find((one) => one.name === name);
+  const shards = services.filter(({ settings }) => settings.shardOf === name);
+  if (shards.length > 0) {
+    const problem = `\`${key}\` applies to one replica set, but "${name}" has one for each shard`;
+    return [{ path: [...path, key], problem, accepted: shards.map((shard) => shard.name!) }];
+  }
   if (service === undefined)
     return [
       unknownAt(

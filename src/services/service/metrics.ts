@@ -115,7 +115,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     kind: "derived",
     isFraction: true,
     description:
-      "The mean fraction of slots in use. Time during which a replica is down is excluded. A paused replica keeps the slots that it was using. Every slot has the same weight, so a service with many slots can hide a saturated service with few. This metric ignores `cores`; see `cpu-utilization`. For pools and locks, see `resource-utilization`.",
+      "The mean fraction of slots in use. Time during which a replica is down, or its shard is not in use, is excluded. A paused replica keeps the slots that it was using. Every slot has the same weight, so a service with many slots can hide a saturated service with few. This metric ignores `cores`; see `cpu-utilization`. For pools and locks, see `resource-utilization`.",
     compute: (span) => fractionInUse(span, "slot"),
     note: describeBusierCores,
     whyUnknown: (span) =>
@@ -158,16 +158,18 @@ export const serviceMetrics: readonly ProgramMetric[] = [
 ];
 
 function fractionInUse(span: MeasuredSpan, resource: "slot" | "core", nodes = span.nodes): number | null {
-  const available = span.increase(`available-${resource}-time`, nodes);
+  const available = span.increaseInUse(`available-${resource}-time`, nodes);
   return available === null || available === 0
     ? null
-    : span.increase(`busy-${resource}-time`, nodes)! / available;
+    : span.increaseInUse(`busy-${resource}-time`, nodes)! / available;
 }
 
 function whyUnavailable(span: MeasuredSpan, resource: "slot" | "core"): string | undefined {
-  return span.increase(`available-${resource}-time`) === 0 && span.durationUs > 0
+  const measure = `available-${resource}-time`;
+  if (span.increaseInUse(measure) !== 0 || span.durationUs <= 0) return undefined;
+  return span.increase(measure) === 0
     ? "the replicas were down throughout this time span"
-    : undefined;
+    : "no running replica belonged to a shard in use during this time span";
 }
 
 function hasEventCost({ nodes }: MeasuredSpan): boolean {

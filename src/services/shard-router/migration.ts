@@ -11,7 +11,7 @@ import type { Durable, Value } from "../../runtime/index.ts";
 import { layoutOf, type Layout, type Reshard } from "./options.ts";
 import { shardOf } from "./placement.ts";
 import { releaseHeld } from "./requests.ts";
-import type { Migration, Progress, Router, RouterState } from "./state.ts";
+import { countInUse, type Migration, type Progress, type Router, type RouterState } from "./state.ts";
 
 const DEFAULT_KEYS_PER_US = 1e-3;
 
@@ -49,9 +49,16 @@ export function restore(router: Router, durable: Durable): void {
   if (saved === undefined) return;
   const isDone = saved.progress.source === saved.layout.count;
   state.layout = isDone ? saved.progress.layout : saved.layout;
-  if (isDone) return;
-  state.migration = createMigration(saved.progress, 0);
-  onSaved(router);
+  if (!isDone) state.migration = createMigration(saved.progress, 0);
+  recordShardsInUse(router);
+  if (!isDone) onSaved(router);
+}
+
+function recordShardsInUse({ state, ctx }: Router): void {
+  const count = countInUse(state);
+  state.options.systems.forEach((system, index) => {
+    for (const node of ctx.resolve(system)) ctx.control.setInUse(node, index < count);
+  });
 }
 
 /** Continues with the shard `progress.source` once that is durable. */
@@ -69,6 +76,7 @@ export function onSaved(router: Router): void {
   const { state, ctx } = router;
   const migration = state.migration!;
   if (migration.source < state.layout.count) {
+    if (migration.source === 0) recordShardsInUse(router);
     migration.step = "list";
     sendCommand(router);
     return;
@@ -76,6 +84,7 @@ export function onSaved(router: Router): void {
   state.layout = migration.layout;
   state.migration = undefined;
   state.generation++;
+  recordShardsInUse(router);
   ctx.annotate("reshard", `finishes resharding to ${state.layout.count} shards`, state.layout.count);
 }
 

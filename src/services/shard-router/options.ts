@@ -10,7 +10,7 @@ import {
   type Program,
   type ShardPlan,
 } from "../../runtime/index.ts";
-import { shardIndex, shardLabel, sortKey } from "./placement.ts";
+import { shardIndex, shardLabel, shardOf, sortKey } from "./placement.ts";
 
 const MAX_SHARDS = 1_000;
 
@@ -119,7 +119,14 @@ export function planShards(written: unknown, system: string, program: Program): 
   const policy =
     shards.policy ?? callPolicy.parse(program.replication?.roleOf === undefined ? {} : { timeout: "1s" });
   const options: RouterOptions = { ...shards, systems, policy, isStore };
-  return { systems, options, problems };
+  return { systems, count, options, problems };
+}
+
+export function startsWithKey(options: unknown, shard: string, key: string): boolean {
+  const { by, shardKey, count, systems } = options as RouterOptions;
+  return shardKey === "key"
+    ? systems[shardOf(by, options as Layout, key)] === shard
+    : systems.indexOf(shard) < count;
 }
 
 export function layoutOf({ to, ranges, directory }: Reshard): Layout {

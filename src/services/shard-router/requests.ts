@@ -20,7 +20,7 @@ import {
   type NodeId,
 } from "../../runtime/index.ts";
 import { tenantOf } from "../tenants.ts";
-import { locate, type Pending, type Router, type RouterState } from "./state.ts";
+import { countInUse, locate, type Pending, type Router, type RouterState } from "./state.ts";
 
 const SAMPLE_SIZE = 40;
 
@@ -63,8 +63,7 @@ function route(router: Router, handle: number): void {
   }
   const { request, isScattered } = pending;
   const { isStore, bug } = state.options;
-  const count = Math.max(state.layout.count, state.migration?.layout.count ?? 0);
-  const shards = isScattered ? Array.from({ length: count }, (_, index) => index) : [shard];
+  const shards = isScattered ? Array.from({ length: countInUse(state) }, (_, index) => index) : [shard];
   pending.shard = shard;
   pending.generation = state.generation;
   pending.calls = shards.length;

@@ -33,6 +33,7 @@ import {
   RESHARD,
   reshardProblems,
   shardsSchema,
+  startsWithKey,
   type Reshard,
   type RouterOptions,
 } from "./options.ts";
@@ -68,6 +69,7 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
   timing: { ignoresWallClock: true },
   sharding: {
     onReshard: (state, change, ctx) => onReshard({ state, rpc: state.rpc, ctx }, change as Reshard),
+    shardOf: (state, key) => state.options.systems[locate(state, key) ?? -1],
   },
   config: {
     untriggeredOptions: (state) =>
@@ -161,7 +163,7 @@ export const entry = createProgramEntry({
     },
   ],
   scaling: { reason: "the load of a shard depends on its keys" },
-  repeats: { action: RESHARD, plan: planShards, actionProblems: reshardProblems },
+  repeats: { action: RESHARD, plan: planShards, startsWithKey, actionProblems: reshardProblems },
 });
 
 /** Runs a handler, and then handles the calls that have ended. */

@@ -115,3 +115,8 @@ export function locate(
   if (migration.step === "list" || (migration.batch.has(key) && bug !== "skip-freeze")) return undefined;
   return migration.remaining.has(key) ? from : to;
 }
+
+/** Returns the number of shards that can have keys now. */
+export function countInUse({ layout, migration }: RouterState): number {
+  return Math.max(layout.count, migration?.layout.count ?? 0);
+}

@@ -3,7 +3,7 @@ import { addToGroup } from "../../../base/index.ts";
 import type { Budget } from "../../../checkers/index.ts";
 import type { Operation } from "../../../history/index.ts";
 import type { Cluster, Span } from "../../../runtime/index.ts";
-import { dataReplicasOf, storesData } from "../../topology/stores.ts";
+import { unshardedNameOf, dataReplicasOf, storesData } from "../../topology/stores.ts";
 import type { CheckResult } from "../checks.ts";
 import { findOperationsInFlight, type PendingWork } from "./in-flight.ts";
 
@@ -103,7 +103,7 @@ export class Traces {
   /** Returns the store that holds a system's data, which may be the system itself. */
   storeBehind(system: string): string {
     if (!this.#stores.has(system))
-      this.#stores.set(system, dataReplicasOf(system, this.cluster)[0]!.spec.group!);
+      this.#stores.set(system, unshardedNameOf(dataReplicasOf(system, this.cluster)[0]!));
     return this.#stores.get(system)!;
   }
 

@@ -1,10 +1,10 @@
 /** Compares the stores' final values with the amounts that `update` steps have added. */
 import { formatInstant, groupBy, pluralize, valuesOf } from "../../../base/index.ts";
 import type { Value } from "../../../history/index.ts";
-import type { Span } from "../../../runtime/index.ts";
+import type { Node, Span } from "../../../runtime/index.ts";
 import { reachedByEveryWrite } from "../../topology/call-graph.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
-import { callsOf, dataReplicasOf, membersOf, storesData } from "../../topology/stores.ts";
+import { callsOf, dataReplicasOf, shardLookup, storesData, unshardedNameOf } from "../../topology/stores.ts";
 import { describeDownStore } from "../../metrics/stores/down-stores.ts";
 import { contentsFromLog, describeSplitBrain } from "../store-logs.ts";
 import { describeStuck, findStuck } from "./stuck.ts";
@@ -258,10 +258,21 @@ export function accountsOf(traces: Traces): Account[] {
   );
   return Array.from(groupBy(traces.named("write"), (span) => routes.get(targetOf(span))!.store)).flatMap(
     ([store, spans]) => {
-      const { copies, whyUnknown, hasPublisher } = readStore(traces, store);
+      const parts = Array.from(
+        groupBy(dataReplicasOf(store, traces.cluster), ({ spec }) => spec.group!).values(),
+        (members) => ({ node: members[0]!, ...readStore(traces, members) }),
+      );
+      const isAtShard = shardLookup(traces.restarted);
       return Array.from(
         groupBy(spans, ({ attributes }) => String(attributes!["key"])),
         ([key, own]): Account => {
+          const {
+            copies = [],
+            whyUnknown,
+            hasPublisher = false,
+          } = parts.find(({ node }) => isAtShard(node, key)) ?? {
+            whyUnknown: `"${key}" is moving to another shard at the end`,
+          };
           const whyIndirect = own.map((span) => routes.get(targetOf(span))!.whyIndirect).find(Boolean);
           const values =
             unflushed
@@ -296,20 +307,20 @@ export function accountsOf(traces: Traces): Account[] {
  */
 function routeOf({ cluster }: Traces, target: string): { store: string; whyIndirect: string | undefined } {
   const replicas = dataReplicasOf(target, cluster);
-  const store = replicas[0]!.spec.group!;
+  const store = unshardedNameOf(replicas[0]!);
   const isDirect =
     store === target ||
-    (replicas.every(({ spec }) => spec.group === store) &&
-      reachedByEveryWrite(target, cluster).has(replicas[0]!));
+    (replicas.every((node) => unshardedNameOf(node) === store) &&
+      reachedByEveryWrite(target, cluster, true).has(replicas[0]!));
   return {
     store,
     whyIndirect: isDirect ? undefined : `"${target}" does not pass each write to a single store`,
   };
 }
 
-/** Returns a store's final data. Reads the store's log if it has one, because replicas can lag behind the log. */
-function readStore({ cluster, restarted }: Traces, store: string) {
-  const members = membersOf(store, cluster.nodes);
+/** Returns the final data of a store or shard. Reads its log if it has one, because replicas can lag behind the log. */
+function readStore({ cluster, restarted }: Traces, members: readonly Node[]) {
+  const store = unshardedNameOf(members[0]!);
   const hasPublisher = cluster.nodes.some(
     (node) => storesData([node]) && callsOf(node).some(({ system }) => system === store),
   );

@@ -1,5 +1,5 @@
 /** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
-import { isAlwaysCalled, type Node, type SystemCall } from "../../../runtime/index.ts";
+import { isAlwaysCalled, isUnusedShard, type Node, type SystemCall } from "../../../runtime/index.ts";
 import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
 import { callsOf } from "../../topology/stores.ts";
@@ -26,7 +26,10 @@ export function findOutages(
   const nodes = nodesIn(allNodes, names);
   const replicas = nodes.filter(({ isReplica }) => isReplica);
   const running = new Set(replicas.filter(({ status }) => status === "up").map(nameOf));
-  const down = replicas.map(nameOf).filter((system) => !running.has(system));
+  const down = replicas
+    .filter(isNeeded)
+    .map(nameOf)
+    .filter((system) => !running.has(system));
   if (down.length === 0) return new Map();
 
   const caches = new Set(
@@ -90,6 +93,11 @@ export function findOutages(
       });
   }
   return outages;
+}
+
+/** Returns false for a node of a shard that gets no requests and has no messages left to deliver. */
+export function isNeeded(node: Node): boolean {
+  return !isUnusedShard(node) || (node.program.forwarding?.isAsync === true && node.inUse!.length > 0);
 }
 
 /**

@@ -80,7 +80,7 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
  */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
   const names = entrySystemsOf(cluster).flatMap((entrySystem) => {
-    const reached = reachedByEveryWrite(entrySystem, cluster);
+    const reached = reachedByEveryWrite(entrySystem, cluster, true);
     return reachableStores(entrySystem, cluster)
       .filter((members) => !reached.has(members[0]!) && members.some(({ id }) => replicas?.has(id) !== false))
       .map(([first]) => `"${first!.spec.group!}"`);

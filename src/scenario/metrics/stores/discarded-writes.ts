@@ -13,6 +13,7 @@ import { writtenStores } from "../../topology/call-graph.ts";
 import { reachableStores, calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
 import {
   describeDownStore,
+  describeReshardedStore,
   describeUnloggedStore,
   unknownIfSkipped,
   unknownIfUninspected,
@@ -57,7 +58,8 @@ export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
  * @param traces - The updates that each store received, for the stores where this is known.
  */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
-  const traced = new Set(traces.map(({ store }) => store.spec.group));
+  const unused = cluster.nodes.filter(({ inUse }) => inUse?.length === 0);
+  const traced = new Set([...traces.map(({ store }) => store), ...unused].map(({ spec }) => spec.group));
   const entrySystems = new Set(
     operations.filter(({ f, type }) => f !== "read" && type === "ok").map(entrySystemLookup(cluster)),
   );
@@ -79,6 +81,7 @@ function whyIncomplete(view: RunView): string | undefined {
   const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
   return (
     describeDownStore(stores) ??
+    describeReshardedStore(stores) ??
     describeSplitBrain(stores, cluster) ??
     (hasDrops ? describeUnloggedStore(stores) : undefined) ??
     describeDoubtfulWrite(view, stores.filter(keepsLatestWrite))

@@ -1,17 +1,26 @@
 import type { Node } from "../../../runtime/index.ts";
 import { hasUnstoredWrites } from "../../topology/call-graph.ts";
-import { historyMismatchOf } from "../../topology/stores.ts";
+import { historyMismatchOf, isResharded } from "../../topology/stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 
 /** Describes a store among `replicas` that has no running node at the end of the run, if any. */
 export function describeDownStore(replicas: readonly Node[]): string | undefined {
   const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
   const down = replicas.find(
-    ({ spec, program }) => program.store?.contents !== undefined && !running.has(spec.group),
+    ({ spec, program, inUse }) =>
+      program.store?.contents !== undefined && inUse?.length !== 0 && !running.has(spec.group),
   );
   if (down === undefined) return undefined;
   const store = down.spec.group === undefined ? "every node" : `"${down.spec.group}"`;
   return `${store} is down or paused at the end, so its data cannot be inspected. End the fault before the run ends`;
+}
+
+/** Describes a store among `replicas` whose logs do not account for its keys because some have moved, if any. */
+export function describeReshardedStore(replicas: readonly Node[]): string | undefined {
+  const shard = replicas.find(isResharded)?.spec.shard;
+  return (
+    shard && `it does not follow the keys that a resharding of "${shard.of}" moved; see \`lost-updates\``
+  );
 }
 
 /** Describes a store among `replicas` that does not expose a log of its updates, if any. */
@@ -60,9 +69,7 @@ export function unknownIfSkipped(metric: Metric): Metric {
     compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
     whyUnknown: (view) =>
       isUnknown(view)
-        ? view.cluster.nodes.some(({ program }) => program.sharding !== undefined)
-          ? "it does not follow keys across shards"
-          : "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
+        ? "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
         : metric.whyUnknown?.(view),
   };
 }

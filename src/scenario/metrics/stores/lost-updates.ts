@@ -4,9 +4,9 @@ import { toCanonicalJson, type Operation, type Value } from "../../../history/in
 import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
 import { isUpdate, pendingUpdates } from "../../evaluate/missing-updates.ts";
 import { entrySystemLookup, keyNames } from "../../evaluate/store-histories.ts";
-import { describeSplitBrain, executedEntries, logOf } from "../../evaluate/store-logs.ts";
+import { describeSplitBrain, executedEntries, logOf, replayLog } from "../../evaluate/store-logs.ts";
 import { entrySystemsReaching, reachedByEveryWrite, writtenStores } from "../../topology/call-graph.ts";
-import { calledReplicas, entrySystemsOf } from "../../topology/stores.ts";
+import { calledReplicas, entrySystemsOf, isResharded } from "../../topology/stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "../metric.ts";
 import { findLatestLeader } from "./role-history.ts";
@@ -144,12 +144,14 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
   // A write that is missing from a replica is lost only if every write is supposed to reach that replica. If that is
   // true of none of the replicas, as in a store that receives only reads, lost updates cannot be counted.
-  const written = entrySystemsOf(cluster).map((entrySystem) => reachedByEveryWrite(entrySystem, cluster));
+  const written = entrySystemsOf(cluster).map((entrySystem) =>
+    reachedByEveryWrite(entrySystem, cluster, true),
+  );
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
   if (written.length > 0 && !copies.some(isWritten)) return undefined;
   const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
   const pending = findPending(cluster, copies, all);
-  const unapplied = findUnapplied(cluster, copies);
+  const unapplied = findUnapplied(cluster, copies, all);
   const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
   // Treat two kinds of acknowledged updates as having an unknown outcome (`info`), so that they do not count as lost:
   // - An update that the store has not applied yet.
@@ -221,11 +223,23 @@ function findPending(
  * Returns the IDs of the writes that a running replica has logged but not yet applied. For example, a Raft follower
  * applies an acknowledged write only after it learns from a leader that the write is committed.
  */
-function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<number | undefined> {
+function findUnapplied(
+  cluster: Cluster,
+  copies: readonly Copy[],
+  updates: readonly Operation[],
+): ReadonlySet<number | undefined> {
   const nameOf = keyNames(cluster);
   const unapplied = new Set<number | undefined>();
+  const laggingKeys = new Set<string | undefined>();
   for (const { id, contents } of copies) {
     const { program, state } = cluster.nodes[id]!;
+    if (isResharded(cluster.nodes[id]!)) {
+      // A key's writes can be in the log of another shard, so compare the result of this log with the contents.
+      for (const [key, value] of replayLog(program.store!.log!(state), program))
+        if (toCanonicalJson(value) !== toCanonicalJson(contents.get(nameOf(key, id)) ?? null))
+          laggingKeys.add(nameOf(key, id));
+      continue;
+    }
     const applied = new Set<string>();
     for (const { command, hasEffect } of executedEntries(
       program.store?.log?.(state) ?? [],
@@ -239,6 +253,7 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
       if (!applied.has(key)) unapplied.add(command.operationId);
     }
   }
+  for (const { key, index } of updates) if (laggingKeys.has(key)) unapplied.add(index);
   return unapplied;
 }
 

@@ -64,9 +64,12 @@ export function nodesNamed({ nodes }: RunInfo, target: string): readonly number[
   let known = selections.get(nodes);
   if (known === undefined) selections.set(nodes, (known = new Map()));
   if (!known.has(target)) {
-    const named = nodes.flatMap(({ name, group, slot }, id) =>
-      [name, group, ...(slot ? selectorsOfSlot(group!, slot) : [])].includes(target) ? id : [],
-    );
+    // The name of a sharded system selects its shards instead of its router.
+    const isSharded = nodes.some(({ shardOf }) => shardOf === target.split(".")[0]);
+    const named = nodes.flatMap(({ name, group: own, slot, shardOf }, id) => {
+      const group = isSharded ? shardOf : own;
+      return [name, group, ...(slot ? selectorsOfSlot(group!, slot) : [])].includes(target) ? id : [];
+    });
     known.set(
       target,
       named.length > 0 ? named : nodes.flatMap(({ kind }, id) => (`${kind}s` === target ? id : [])),

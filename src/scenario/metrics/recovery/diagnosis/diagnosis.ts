@@ -1,4 +1,5 @@
 /** Explains an overload: where requests queue, which resource is the bottleneck, and what keeps it saturated. */
+import { isNeeded } from "../outages.ts";
 import {
   capitalize,
   formatFaultLabel,
@@ -570,6 +571,7 @@ function isDown({ reserved }: Component): boolean {
 /** Names the servers that end the run down, paused or unready, and the replica sets that have no started replica. */
 function describeStopped(components: readonly Component[]): string | undefined {
   const names = components.flatMap((one) => {
+    if (!isNeeded(one.reserved[0]!)) return [];
     const nodes = one.reserved.filter(
       ({ phase }) => phase !== "gone" && phase !== "starting" && phase !== "draining",
     );
