@@ -24,7 +24,7 @@ function drawTables(by: string, count: number, random: FuzzRandom): Data {
 }
 
 /** Runs a store whose keys move several times while nodes, including the router, crash and the network misbehaves. */
-function runResharding(seed: number, program: string, bug = "none"): Run {
+function runResharding(seed: number, program: string, bug = "none", api?: Data): Run {
   const random = new FuzzRandom(String(seed), "resharding");
   const by = random.pick(["hash", "consistent-hash", "range", "directory"]);
   const count = random.between(1, 3);
@@ -47,6 +47,7 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
       title: "Resharding under faults",
       seed,
       services: {
+        ...(api && { api }),
         db: {
           program,
           nodes: program === "raft" ? 3 : 1,
@@ -62,7 +63,8 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
       },
       clients: {
         users: {
-          calls: "db",
+          calls: api ? "api" : "db",
+          ...(api && { mix: { add: 1 } }),
           count: 4,
           thinkTime: "15ms",
           keys: KEYS,
@@ -77,7 +79,7 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
         until: "4s",
       },
       run: { until: "4s" },
-      checks: ["linearizable"],
+      checks: [api ? "no-lost-updates" : "linearizable"],
       metrics: ["keys-moved", "lost-updates"],
     }),
   );
@@ -107,6 +109,18 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
           expect(node.spec.group).toBe(`db-${shardLabel(shardOf(router.options.by, router.layout, key))}`);
     }
     expect(moved).toBeGreaterThan(5 * scaledRuns(150));
+  }, 600_000);
+
+  it("loses no compare-and-set update", () => {
+    const api = {
+      concurrency: 10,
+      endpoints: { add: { update: "db", mode: "cas", policy: { timeout: "60ms" } } },
+    };
+    const verdicts = seeds(scaledRuns(150)).map(
+      (seed) => runResharding(seed, program, "none", api).result().checks[0]!.verdict,
+    );
+    expect(verdicts).not.toContain("invalid");
+    expect(verdicts).toContain("valid");
   }, 600_000);
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { whyNotCheckable } from "../../src/experiments/model-check/check-model.ts";
-import { createRun, warningsOf, type RunResult } from "../../src/scenario/index.ts";
+import { createRun, estimateCapacity, warningsOf, type RunResult } from "../../src/scenario/index.ts";
 import { shardIndex, shardLabel, shardOf } from "../../src/services/shard-router/placement.ts";
 import { parse } from "../properties/components.ts";
 import type { Data } from "../properties/draw-value.ts";
@@ -83,6 +83,15 @@ describe("routing", () => {
   });
 });
 
+it("estimates the load that scatter-gather reads add to each shard", () => {
+  const service = { serviceTime: "4ms", shards: { count: 4, scatterGather: "50%" } };
+  const { resources } = estimateCapacity(scenarioOf(service, {}, { mix: { read: 1, write: 1 } }));
+  // Each shard gets 50 scattered reads per second, and a quarter of the other 150 requests.
+  expect(resources.find(({ system }) => system === "s-a")!.load).toEqual(
+    [87.5, 87.5].map((load) => expect.closeTo(load)),
+  );
+});
+
 describe("resharding", () => {
   const shards = { count: 1, maxCount: 2, by: "range", ranges: [{}] };
   const split = { at: "3s", reshard: "s", to: 2, ranges: [{ to: "k11" }, { from: "k11" }], rate: "20/s" };
@@ -139,6 +148,13 @@ describe("validation", () => {
     const warnings = (faults: Data[]): string => warningsOf(scenarioOf(store, { faults })).join();
     expect(warnings([])).toContain("flushInterval");
     expect(warnings([{ at: "1s", crash: "s-b", for: "100ms" }])).not.toContain("flushInterval");
+  });
+
+  it("warns once about an operation that the shards reject", () => {
+    const warnings = warningsOf(scenarioOf({ program: "quorum", shards: { count: 3 } }));
+    expect(warnings.filter((one) => one.includes("cas"))).toEqual([
+      expect.stringContaining("every cas fails"),
+    ]);
   });
 
   it("refuses model checking", () => {

@@ -24,18 +24,18 @@ export interface Copy {
  */
 export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
-  const isAtShard = shardLookup(cluster);
+  const shardOf = shardLookup(cluster);
   const replicas =
     replicaIds === undefined ? calledReplicas(cluster) : Array.from(replicaIds, (id) => cluster.nodes[id]!);
   return replicas
     .toSorted((one, other) => one.id - other.id)
-    .flatMap(({ id, name, status, program, state }) => {
+    .flatMap(({ id, name, status, program, state, spec }) => {
       const contents = status === "up" && state !== undefined ? program.store?.contents?.(state) : undefined;
       if (contents === undefined) return [];
       const prefix = nameOf("", replicaIds === undefined ? id : replicas[0]!.id);
       const ownsKey = (key: string): boolean =>
         key.startsWith(prefix) &&
-        isAtShard(cluster.nodes[id]!, key.slice(prefix.length)) &&
+        shardOf(cluster.nodes[id]!, key.slice(prefix.length)) === spec.group &&
         (program.store?.ownsKey?.(state, key.slice(prefix.length)) ?? true);
       return [{ id, name, contents: withPrefix(contents, prefix), ownsKey }];
     });

@@ -92,7 +92,19 @@ export function traceUpdates(
     notes.filter(({ kind }) => kind === "skipped-call"),
     ({ text }) => text,
   );
-  const [isAtShard, plainKey] = [shardLookup(restarted), plainKeys(cluster)];
+  const [shardOf, plainKey] = [shardLookup(restarted), plainKeys(cluster)];
+  const updates = operations.filter(isUpdate);
+  const byShard = new Map<string, ReadonlyMap<string | undefined, readonly Operation[]>>();
+  const updatesAt = (store: Node): readonly Operation[] => {
+    const { shard, group } = store.spec;
+    if (shard === undefined) return updates;
+    if (!byShard.has(shard.of))
+      byShard.set(
+        shard.of,
+        groupBy(updates, ({ key }) => shardOf(store, plainKey(key!))),
+      );
+    return byShard.get(shard.of)!.get(group) ?? [];
+  };
   const written = new Map(
     entrySystemsOf(cluster).map((front) => [front, reachedByEveryWrite(front, cluster, true)]),
   );
@@ -105,11 +117,8 @@ export function traceUpdates(
     const isReceivedOrPending = (id: number): boolean => received.has(id) || pending.has(id);
     return {
       store,
-      updates: operations.filter(
-        (one) =>
-          isUpdate(one) &&
-          fronts.includes(entrySystemOf(one)) &&
-          (hasMovedKeys ? received.has(one.index) : isAtShard(store, plainKey(one.key!))),
+      updates: (hasMovedKeys ? updates.filter(({ index }) => received.has(index)) : updatesAt(store)).filter(
+        (one) => fronts.includes(entrySystemOf(one)),
       ),
       isRequired: required.length > 0,
       mustReceive: (update) => required.includes(entrySystemOf(update)),

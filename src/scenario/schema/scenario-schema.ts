@@ -297,7 +297,9 @@ function systemSchemaFor({ programs: known }: Registries) {
 function shardsKey(known: Registries["programs"]): object {
   const shards = known[ROUTER_PROGRAM]?.options
     .optional()
-    .describe("Repeats the system once for each shard, behind a router that has the system's name.");
+    .describe(
+      "Repeats the system once for each shard, behind a router. In faults and metrics, the system's name selects all shards.",
+    );
   return shards === undefined ? {} : { shards };
 }
 

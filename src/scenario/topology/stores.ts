@@ -109,16 +109,22 @@ export function isResharded(node: Node): boolean {
   return storesData([node]) && node.inUse?.some(({ fromUs, toUs }) => fromUs > 0 || toUs < Infinity) === true;
 }
 
-/** Returns a function that tells whether a key is at the shard of a node. It is always true for a node without shards. */
-export function shardLookup(cluster: Cluster): (node: Node, key: string) => boolean {
+/**
+ * Returns a function that names the system that has a key now, among the shards to which a node belongs. The result is
+ * undefined while the key is moving. For a node that is not part of a shard, it is the node's own system.
+ */
+export function shardLookup(cluster: Cluster): (node: Node, key: string) => string | undefined {
   let restarted: Cluster | undefined;
+  const known = new Map<string, Map<string, string | undefined>>();
   return ({ spec: { shard, group } }, key) => {
-    if (shard === undefined) return true;
-    const { id, program, state } = membersOf(shard.of, cluster.nodes)[0]!;
-    return (
-      program.sharding!.shardOf(state ?? (restarted ??= cluster.withAllRestarted()).nodes[id]!.state, key) ===
-      group
-    );
+    if (shard === undefined) return group;
+    const shards = known.get(shard.of) ?? known.set(shard.of, new Map()).get(shard.of)!;
+    if (!shards.has(key)) {
+      const { id, program, state } = membersOf(shard.of, cluster.nodes)[0]!;
+      const router = state ?? (restarted ??= cluster.withAllRestarted()).nodes[id]!.state;
+      shards.set(key, program.sharding!.shardOf(router, key));
+    }
+    return shards.get(key);
   };
 }
 

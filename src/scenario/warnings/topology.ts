@@ -84,6 +84,7 @@ export class Topology {
   /** The entries of `faults` that are not disabled, and one crash that stands for the `failures` of each system. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
+  readonly #selected = new WeakMap<readonly string[], readonly Owner[]>();
   readonly #replicaGroups: ReadonlyMap<string, readonly string[]>;
   readonly #options = new Map<System, readonly unknown[]>();
   /** The settings that `reconfigure` faults change, by system or client group. */
@@ -206,6 +207,11 @@ export class Topology {
 
   /** Returns the systems and client groups that a fault or link selector can refer to. */
   ownersOf(selector: readonly string[]): readonly Owner[] {
+    if (!this.#selected.has(selector)) this.#selected.set(selector, this.#findOwners(selector));
+    return this.#selected.get(selector)!;
+  }
+
+  #findOwners(selector: readonly string[]): readonly Owner[] {
     return Array.from(
       new Set(
         selector.flatMap((word): readonly Owner[] => {

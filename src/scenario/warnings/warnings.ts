@@ -414,7 +414,8 @@ function unsupportedOperationWarnings(group: ClientGroup, topology: Topology): s
       ),
     );
     return [...new Set(rejectingSystems)].map((system) => {
-      const { name, program } = system;
+      const { program, settings } = system;
+      const name = settings.shardOf ?? system.name;
       const { setting } = unsupportedBy(system);
       const condition = setting === undefined ? "" : ` with \`${setting}\``;
       const [location, which] =

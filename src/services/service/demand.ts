@@ -9,6 +9,7 @@ import {
   type DemandContext,
   type RequestClass,
 } from "../../runtime/index.ts";
+import { inParallel, stragglerUs } from "../parallel-demand.ts";
 import { withRateLimit } from "../rate-limit.ts";
 import type { ServiceOptions } from "./options.ts";
 import { planOf } from "./steps/compile.ts";
@@ -47,14 +48,6 @@ export function serviceDemand(
   );
 }
 
-/**
- * Returns by how much the mean time of the slowest of `count` parallel parts exceeds their highest mean: 0 at best, and
- * the bound of Aven (1985) at worst. `all` is their sum.
- */
-function stragglerUs({ variance = 0 }: Demand, count: number, { isBestCase }: DemandContext): number {
-  return isBestCase || count < 2 ? 0 : Math.sqrt((variance * (count - 1)) / count);
-}
-
 function demandOfStep(
   index: number,
   options: ServiceOptions,
@@ -90,16 +83,11 @@ function demandOfStep(
       return inSequence(step.steps.map((one) => inner(one)));
     case "saga":
       return inSequence(step.steps.map(({ action }) => inner(action)));
-    case "parallel": {
-      const branches = step.branches.map((one) => inner(one));
-      const all = inSequence(branches);
-      const longestUs = branches.reduce((us, one) => Math.max(us, one.latencyUs), 0);
-      // The variance of a maximum is at most the sum of the variances.
-      return {
-        ...all,
-        latencyUs: Math.min(all.latencyUs, longestUs + stragglerUs(all, branches.length, context)),
-      };
-    }
+    case "parallel":
+      return inParallel(
+        step.branches.map((one) => inner(one)),
+        context,
+      );
     case "repeat": {
       const { items, batch, concurrency, body } = step;
       const runs = Math.ceil(items / batch);

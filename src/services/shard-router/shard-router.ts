@@ -27,6 +27,7 @@ import {
   type Program,
   type ShardView,
 } from "../../runtime/index.ts";
+import { inParallel } from "../parallel-demand.ts";
 import { onCommandResult, onMigrationTimer, onReshard, onSaved, restore } from "./migration.ts";
 import {
   planShards,
@@ -146,12 +147,15 @@ export const entry = createProgramEntry({
       policy,
       policyAt: ["policy"],
     })),
-  demand({ by, shardKey, count, systems, scatterGather }, request, context) {
+  demand({ by, shardKey, count, systems, scatterGather = 0 }, request, context) {
     const isEven = count === 1 || (by === "hash" && shardKey === "key" && context.hasEvenKeys(count));
-    context.omit({ "by (uneven load on the shards)": !isEven, scatterGather });
-    return inSequence(
-      systems.slice(0, count).map((system) => scaleDemand(context.call(system, request), 1 / count)),
-    );
+    context.omit({ "by (uneven load on the shards)": !isEven });
+    const calls = systems.slice(0, count).map((system) => context.call(system, request));
+    const scattered = request.f === "read" ? scatterGather : 0;
+    return inSequence([
+      ...calls.map((call) => scaleDemand(call, (1 - scattered) / count)),
+      scaleDemand(inParallel(calls, context), scattered),
+    ]);
   },
   metrics: [
     {

@@ -262,7 +262,7 @@ export function accountsOf(traces: Traces): Account[] {
         groupBy(dataReplicasOf(store, traces.cluster), ({ spec }) => spec.group!).values(),
         (members) => ({ node: members[0]!, ...readStore(traces, members) }),
       );
-      const isAtShard = shardLookup(traces.restarted);
+      const shardOf = shardLookup(traces.restarted);
       return Array.from(
         groupBy(spans, ({ attributes }) => String(attributes!["key"])),
         ([key, own]): Account => {
@@ -270,7 +270,7 @@ export function accountsOf(traces: Traces): Account[] {
             copies = [],
             whyUnknown,
             hasPublisher = false,
-          } = parts.find(({ node }) => isAtShard(node, key)) ?? {
+          } = parts.find(({ node }) => shardOf(node, key) === node.spec.group) ?? {
             whyUnknown: `"${key}" is moving to another shard at the end`,
           };
           const whyIndirect = own.map((span) => routes.get(targetOf(span))!.whyIndirect).find(Boolean);
