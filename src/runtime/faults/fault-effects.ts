@@ -37,7 +37,9 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   const id = ++cluster.conditionCount;
   const reason = UNUSED_REASONS[fault.do];
   if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
-  const { undoEffects = [], affectedLabel, ...details } = startFault(cluster, fault, id);
+  const { missed } = payload;
+  const impact: Impact = missed === undefined ? startFault(cluster, fault, id) : { nodes: [], missed };
+  const { undoEffects = [], affectedLabel, ...details } = impact;
   const found = details.missed ?? affectedLabel;
   const text = found === undefined ? payload.text : `${payload.text} [${found}]`;
   const { issuer } = payload;
@@ -433,7 +435,10 @@ function affectNodes(
     return result === false ? `${node.name} is ${node.status}` : typeof result === "string" ? result : [];
   });
   const nodes = idsOf(found);
-  if (reasons.length === found.length) return { nodes, missed: [...new Set(reasons)].join(", ") };
+  if (reasons.length === found.length) {
+    const ofReplicas = reasons.filter((_, index) => found[index]!.phase !== "gone");
+    return { nodes, missed: [...new Set(ofReplicas.length > 0 ? ofReplicas : reasons)].join(", ") };
+  }
   const names = found.map(({ name }) => name).join(" ");
   return { nodes, affectedLabel: names === selector.join(" ") ? undefined : names };
 }
