@@ -235,7 +235,7 @@ function findUnapplied(
     const { program, state } = cluster.nodes[id]!;
     if (isResharded(cluster.nodes[id]!)) {
       // A key's writes can be in the log of another shard, so compare the result of this log with the contents.
-      for (const [key, value] of replayLog(program.store!.log!(state), program))
+      for (const [key, value] of replayLog(program.store?.log?.(state) ?? [], program))
         if (toCanonicalJson(value) !== toCanonicalJson(contents.get(nameOf(key, id)) ?? null))
           laggingKeys.add(nameOf(key, id));
       continue;
