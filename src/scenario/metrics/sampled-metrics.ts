@@ -159,19 +159,10 @@ export const sampledMetrics: readonly Metric[] = [
     ...counterMetric(
       "requests",
       "arrived",
-      "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. A cache or a store counts only if `of` selects it, with all requests that were sent to it. A request that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
+      "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. If `of` selects only caches and stores, it counts the requests that were sent to them. A request that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
     ),
-    compute(view) {
-      const others = view.cluster.nodes.filter(
-        ({ id, program }) =>
-          view.replicas?.has(id) === true && program.metrics?.measures["arrived"] === undefined,
-      );
-      const [arrived, sent] = [
-        counterIncrease(view, "arrived"),
-        counterIncrease(view, "offered", idsOf(others)),
-      ];
-      return arrived === null ? sent : arrived + (sent ?? 0);
-    },
+    compute: (view) =>
+      counterIncrease(view, "arrived") ?? (view.replicas ? counterIncrease(view, "offered") : null),
   },
   {
     ...counterMetric(
