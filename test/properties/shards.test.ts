@@ -24,7 +24,7 @@ function drawTables(by: string, count: number, random: FuzzRandom): Data {
 }
 
 /** Runs a store whose keys move several times while nodes, including the router, crash and the network misbehaves. */
-function runResharding(seed: number, program: string, bug = "none"): Run {
+function runResharding(seed: number, program: string, bug = "none", api?: Data): Run {
   const random = new FuzzRandom(String(seed), "resharding");
   const by = random.pick(["hash", "consistent-hash", "range", "directory"]);
   const count = random.between(1, 3);
@@ -47,6 +47,7 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
       title: "Resharding under faults",
       seed,
       services: {
+        ...(api && { api }),
         db: {
           program,
           nodes: program === "raft" ? 3 : 1,
@@ -62,14 +63,15 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
       },
       clients: {
         users: {
-          calls: "db",
+          calls: api ? "api" : "db",
+          ...(api && { mix: { add: 1 } }),
           count: 4,
           thinkTime: "15ms",
           keys: KEYS,
           policy: { preset: "failover", timeout: "80ms" },
         },
       },
-      faults: [...faults, { at: "uniform(500ms, 3s)", crash: "db", for: "30ms" }],
+      faults: [...faults, { at: "uniform(500ms, 3s)", crash: "db1", for: "30ms" }],
       nemesis: {
         kinds: ["crash", "pause", "partition", "cut", "packet-loss"],
         every: "exponential(500ms)",
@@ -77,8 +79,8 @@ function runResharding(seed: number, program: string, bug = "none"): Run {
         until: "4s",
       },
       run: { until: "4s" },
-      checks: ["linearizable"],
-      metrics: ["keys-moved"],
+      checks: [api ? "no-lost-updates" : "linearizable"],
+      metrics: ["keys-moved", "lost-updates"],
     }),
   );
   run.advance();
@@ -97,6 +99,7 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
         checks.map(({ verdict }) => verdict),
         `seed ${seed}`,
       ).toEqual(["valid"]);
+      expect(metrics["lost-updates"] ?? 0, `seed ${seed}`).toBe(0);
       moved += metrics["keys-moved"]!;
       const { status, state } = run.cluster.nodeNamed("db1")!;
       const router = state as RouterState;
@@ -106,6 +109,18 @@ describe.each(["raft", "single-node"])("resharding %s under random faults", (pro
           expect(node.spec.group).toBe(`db-${shardLabel(shardOf(router.options, router.layout, key))}`);
     }
     expect(moved).toBeGreaterThan(5 * scaledRuns(150));
+  }, 600_000);
+
+  it("loses no compare-and-set update", () => {
+    const api = {
+      concurrency: 10,
+      endpoints: { add: { update: "db", write: "cas", policy: { timeout: "60ms" } } },
+    };
+    const verdicts = seeds(scaledRuns(150)).map(
+      (seed) => runResharding(seed, program, "none", api).result().checks[0]!.verdict,
+    );
+    expect(verdicts).not.toContain("invalid");
+    expect(verdicts).toContain("valid");
   }, 600_000);
 });
 

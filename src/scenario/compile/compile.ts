@@ -74,7 +74,7 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
   const spares = new Set(systems.flatMap(sparesOf));
   const firstIds = firstIdsOf(systems);
   return systems.flatMap(({ name: group, program, settings, replicas }) => {
-    const { replicaSet } = settings;
+    const { replicaSet, shardOf, isReserved } = settings;
     const slotOf = memoize((slot: ReplicaSlot) => ({
       ...slot,
       controller: firstIds.get(findSystem(systems, controllerOf(group!))!)!,
@@ -82,6 +82,7 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
     const shared = {
       ...(group === undefined ? {} : { group, disk: toDisk(settings.disk) }),
       ...discoveredBy(users.get(group)),
+      ...(shardOf !== undefined && { shard: { of: shardOf, isInitial: isReserved !== true } }),
     };
     return replicas.map((name, index): NodeSpec => ({
       name,

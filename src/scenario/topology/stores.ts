@@ -103,3 +103,32 @@ export function callsOf({ spec: { program, options } }: Node): readonly SystemCa
   const entry = Object.hasOwn(programs, program.name) ? programs[program.name] : undefined;
   return entry?.calls(options) ?? [];
 }
+
+/** Returns whether a resharding has moved keys to or from the store of a node. */
+export function isResharded(node: Node): boolean {
+  return storesData([node]) && node.inUse?.some(({ fromUs, toUs }) => fromUs > 0 || toUs < Infinity) === true;
+}
+
+/**
+ * Returns a function that names the system that has a key now, among the shards to which a node belongs. The result is
+ * undefined while the key is moving. For a node that is not part of a shard, it is the node's own system.
+ */
+export function shardLookup(cluster: Cluster): (node: Node, key: string) => string | undefined {
+  let restarted: Cluster | undefined;
+  const known = new Map<string, Map<string, string | undefined>>();
+  return ({ spec: { shard, group } }, key) => {
+    if (shard === undefined) return group;
+    const shards = known.get(shard.of) ?? known.set(shard.of, new Map()).get(shard.of)!;
+    if (!shards.has(key)) {
+      const { id, program, state } = membersOf(shard.of, cluster.nodes)[0]!;
+      const router = state ?? (restarted ??= cluster.withAllRestarted()).nodes[id]!.state;
+      shards.set(key, program.sharding!.shardOf(router, key));
+    }
+    return shards.get(key);
+  };
+}
+
+/** Returns the name of a node's system. All shards of a system have the same one. */
+export function unshardedNameOf({ spec }: Node): string {
+  return spec.shard?.of ?? spec.group!;
+}

@@ -36,6 +36,8 @@ export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]> & {
   readonly shards?: unknown;
   /** For a shard, the name of the system that defines it. */
   readonly shardOf?: string;
+  /** Set for a shard that is not in use before a resharding. */
+  readonly isReserved?: true;
 };
 
 /** Returns the name of the system that manages the replicas of a service. */
@@ -61,6 +63,14 @@ export function commonToShards<T>(systems: readonly System[], find: (system: Sys
   );
 }
 
+/** Returns the shards of each sharded system, by its name. */
+export function shardsOf(systems: readonly System[]): ReadonlyMap<string, readonly System[]> {
+  return groupBy(
+    systems.filter(({ settings }) => settings.shardOf !== undefined),
+    ({ settings }) => settings.shardOf!,
+  );
+}
+
 /** Returns the replicas of a system without the nodes that a replica set reserves for later. */
 export function initialReplicasOf({ replicas, settings: { replicaSet } }: System): readonly string[] {
   return replicaSet === undefined ? replicas : replicas.filter((_, at) => replicaSet.slots[at]!.isInitial);
@@ -70,7 +80,10 @@ export function initialReplicasOf({ replicas, settings: { replicaSet } }: System
 export function replicaGroupsOf(systems: readonly System[]): ReadonlyMap<string, readonly string[]> {
   const groups = new Map<string, string[]>();
   for (const { name, replicas, settings } of systems) {
-    const selectorsOf = memoize((slot: ReplicaSlot) => selectorsOfSlot(name!, slot));
+    const selectorsOf = memoize((slot: ReplicaSlot) => [
+      ...selectorsOfSlot(name!, slot),
+      ...(settings.shardOf === undefined ? [] : [`${settings.shardOf}.${slot.version}`]),
+    ]);
     settings.replicaSet?.slots.forEach((slot, at) => {
       for (const selector of selectorsOf(slot)) addToGroup(groups, selector, replicas[at]!);
     });

@@ -27,6 +27,7 @@ import {
   callersOf,
   idLookup,
   replicaGroupsOf,
+  shardsOf,
   tokenReceivers,
   type ClientGroup,
   type System,
@@ -69,6 +70,7 @@ export function checkNames(
   const names = {
     ...nodes,
     members: membersOf(nodes),
+    sharded: new Set(shardsOf(nodes.systems).keys()),
     regions: regionMembers(sections),
     endpointsOf: lazyLookup(() => endpointsOf(nodes)),
     resourcesOf: lazyLookup(() => resourcesOf(nodes)),
@@ -140,10 +142,14 @@ function lazyLookup(create: () => NamesByNode): (node: string) => readonly strin
   return (node) => (table ??= create()).get(node) ?? [];
 }
 
-/** Returns the nodes of each named system, version, zone and client group. */
+/** Returns the nodes of each named system, version, zone and client group. A sharded system has those of its shards. */
 function membersOf({ systems, groups }: Nodes): NonNullable<MetricNames["members"]> {
   return new Map([
     ...systems.flatMap(({ name, replicas }) => (name === undefined ? [] : [[name, replicas] as const])),
+    ...Array.from(
+      shardsOf(systems),
+      ([name, shards]) => [name, shards.flatMap(({ replicas }) => replicas)] as const,
+    ),
     ...replicaGroupsOf(systems),
     ...groups.flatMap(({ name, clients }) => (name === undefined ? [] : [[name, clients] as const])),
   ]);

@@ -89,6 +89,7 @@ export class Topology {
   readonly #outgoing: ReadonlyMap<Owner, readonly Edge[]>;
   readonly #incoming: ReadonlyMap<System, readonly Edge[]>;
   #replicaGroups: ReadonlyMap<string, readonly string[]> | undefined;
+  readonly #selected = new WeakMap<readonly string[], readonly Owner[]>();
   readonly #options = new Map<System, readonly unknown[]>();
   /** The settings that `reconfigure` faults change, by system or client group. */
   readonly #changed = new Map<Owner, Set<string>>();
@@ -229,6 +230,11 @@ export class Topology {
 
   /** Returns the systems and client groups that a fault or link selector can refer to. */
   ownersOf(selector: readonly string[]): readonly Owner[] {
+    if (!this.#selected.has(selector)) this.#selected.set(selector, this.#findOwners(selector));
+    return this.#selected.get(selector)!;
+  }
+
+  #findOwners(selector: readonly string[]): readonly Owner[] {
     return Array.from(
       new Set(
         selector.flatMap((word): readonly Owner[] => {

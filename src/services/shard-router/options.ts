@@ -10,8 +10,8 @@ import {
   type Program,
   type ShardPlan,
 } from "../../runtime/index.ts";
+import { shardIndex, shardLabel, shardOf, sortKey } from "./placement.ts";
 import { RING_POINTS } from "../ring-points.ts";
-import { shardIndex, shardLabel, sortKey } from "./placement.ts";
 
 const MAX_SHARDS = 1_000;
 const MAX_RING_POINTS = 1_000_000;
@@ -142,7 +142,15 @@ export function planShards(written: unknown, system: string, program: Program): 
   const policy =
     shards.policy ?? callPolicy.parse(program.replication?.roleOf === undefined ? {} : { timeout: "1s" });
   const options: RouterOptions = { ...shards, systems, policy, isStore };
-  return { systems, options, problems };
+  return { systems, count, options, problems };
+}
+
+export function startsWithKey(options: unknown, shard: string, key: string): boolean {
+  const router = options as RouterOptions;
+  const { shardKey, count, systems } = router;
+  return shardKey === "key"
+    ? systems[shardOf(router, router, key)] === shard
+    : systems.indexOf(shard) < count;
 }
 
 export function layoutOf({ to, ranges, directory }: Reshard): Layout {

@@ -27,12 +27,14 @@ import {
   type Program,
   type ShardView,
 } from "../../runtime/index.ts";
+import { inParallel } from "../parallel-demand.ts";
 import { onCommandResult, onMigrationTimer, onReshard, onSaved, restore } from "./migration.ts";
 import {
   planShards,
   RESHARD,
   reshardProblems,
   shardsSchema,
+  startsWithKey,
   type Reshard,
   type RouterOptions,
 } from "./options.ts";
@@ -68,6 +70,7 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
   timing: { ignoresWallClock: true },
   sharding: {
     onReshard: (state, change, ctx) => onReshard({ state, rpc: state.rpc, ctx }, change as Reshard),
+    shardOf: (state, key) => state.options.systems[locate(state, key) ?? -1],
   },
   config: {
     untriggeredOptions: (state) =>
@@ -144,12 +147,15 @@ export const entry = createProgramEntry({
       policy,
       policyAt: ["policy"],
     })),
-  demand({ by, shardKey, count, systems, scatterGather }, request, context) {
+  demand({ by, shardKey, count, systems, scatterGather = 0 }, request, context) {
     const isEven = count === 1 || (by === "hash" && shardKey === "key" && context.hasEvenKeys(count));
-    context.omit({ "by (uneven load on the shards)": !isEven, scatterGather });
-    return inSequence(
-      systems.slice(0, count).map((system) => scaleDemand(context.call(system, request), 1 / count)),
-    );
+    context.omit({ "by (uneven load on the shards)": !isEven });
+    const calls = systems.slice(0, count).map((system) => context.call(system, request));
+    const scattered = request.f === "read" ? scatterGather : 0;
+    return inSequence([
+      ...calls.map((call) => scaleDemand(call, (1 - scattered) / count)),
+      scaleDemand(inParallel(calls, context), scattered),
+    ]);
   },
   metrics: [
     {
@@ -161,7 +167,7 @@ export const entry = createProgramEntry({
     },
   ],
   scaling: { reason: "the load of a shard depends on its keys" },
-  repeats: { action: RESHARD, plan: planShards, actionProblems: reshardProblems },
+  repeats: { action: RESHARD, plan: planShards, startsWithKey, actionProblems: reshardProblems },
 });
 
 /** Runs a handler, and then handles the calls that have ended. */

@@ -113,3 +113,8 @@ export function locate({ options, layout, migration }: RouterState, key: string)
     return undefined;
   return migration.remaining.has(key) ? from : to;
 }
+
+/** Returns the number of shards that can have keys now. */
+export function countInUse({ layout, migration }: RouterState): number {
+  return Math.max(layout.count, migration?.layout.count ?? 0);
+}

@@ -41,10 +41,7 @@ export function namesFor(
   if (isFault && (key === "scale" || key === "deploy" || key === "reshard")) return systemNames(data);
   if (isFault && key === "version") {
     const service = mapIn(data, "services")[String(valueAtPath(data, [...path.slice(0, -1), "deploy"]))];
-    return [
-      { name: "v1", description: "the initial version" },
-      ...keysOf(service, "versions", "a version"),
-    ];
+    return [{ name: "v1", description: "the initial version" }, ...keysOf(service, "versions", "a version")];
   }
   if (isFault)
     return [
