@@ -106,6 +106,59 @@ it("estimates the load that scatter-gather reads add to each shard", () => {
 });
 
 describe("resharding", () => {
+  const ONE_KEY = { count: 1, maxCount: 2, by: "directory", directory: { x: "a" } };
+  const MOVE = { at: "300ms", reshard: "s", to: 2, directory: { x: "b" } };
+  const writes = (...times: string[]): Data => ({
+    users: {
+      calls: "s",
+      policy: { timeout: "1s" },
+      script: times.map((at, index) => ({ at, client: "users1", write: ["x", index + 1] })),
+    },
+  });
+
+  it("counts a write as lost if only a shard that does not own its key has it", () => {
+    const faults = [
+      { at: "200ms", "disk-lose-writes": "s1", for: "1500ms" },
+      MOVE,
+      { at: "1500ms", crash: "s1", for: "100ms" },
+    ];
+    const more = { clients: writes("100ms", "1s"), faults, metrics: ["lost-updates"] };
+    // The router forgets the new layout, and the old shard has neither of the values.
+    expect(metricsOf({ ...STORE, shards: ONE_KEY }, more)["lost-updates"]).toBe(2);
+  });
+
+  it.each(["450ms", "560ms"])("counts a key once if the router crashes at %s, around its drop", (at) => {
+    const faults = [
+      MOVE,
+      { at: "300ms", "slow-link": ["s-a1", "s1"], add: "100ms", for: "400ms" },
+      { at, crash: "s1", for: "200ms" },
+    ];
+    const more = { clients: writes("100ms"), faults, metrics: ["keys-moved"] };
+    expect(metricsOf({ ...STORE, shards: ONE_KEY }, more)).toEqual({ "keys-moved": 1 });
+  });
+
+  it("keeps within its rate if the router restarts", () => {
+    const faults = [
+      { at: "1s", reshard: "s", to: 2, rate: "1/min" },
+      { at: "1200ms", every: "200ms", crash: "s1", for: "10ms" },
+    ];
+    expect(
+      metricsOf({ ...STORE, shards: { count: 1, maxCount: 2 } }, { faults, metrics: ["keys-moved"] }),
+    ).toEqual({ "keys-moved": 1 });
+  });
+
+  it("ignores a shard that has been removed and shut down", () => {
+    const faults = [
+      { at: "1s", reshard: "s", to: 1 },
+      { at: "2s", crash: "s-b" },
+    ];
+    const more = { faults, metrics: ["lost-updates", "leaderless from 1s"], run: { until: "3s" } };
+    expect(metricsOf({ program: "raft", nodes: 3, shards: { count: 2 } }, more, { rate: "20/s" })).toEqual({
+      "lost-updates": 0,
+      "leaderless from 1s": 0,
+    });
+  });
+
   const shards = { count: 1, maxCount: 2, by: "range", ranges: [{}] };
   const split = { at: "3s", reshard: "s", to: 2, ranges: [{ to: "k11" }, { from: "k11" }], rate: "20/s" };
   const run = { until: "8s" };

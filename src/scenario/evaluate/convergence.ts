@@ -1,5 +1,5 @@
 import { formatDuration, valuesOf } from "../../base/index.ts";
-import type { Cluster, Node, NodeId } from "../../runtime/index.ts";
+import { isUnusedShard, type Cluster, type Node, type NodeId } from "../../runtime/index.ts";
 import type { RunMetrics } from "../../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import { SETTLE_US } from "./convergence-description.ts";
@@ -30,6 +30,8 @@ export function checkConvergence(
   counted?: RunMetrics,
   extraRuns?: ExtraRunOptions,
 ): Pick<CheckResult, "verdict" | "why"> {
+  if (replicaIds !== undefined && Array.from(replicaIds).every((id) => isUnusedShard(cluster.nodes[id]!)))
+    return { verdict: "inapplicable", why: "the shard is not in use" };
   const copies = copiesOf(cluster, replicaIds);
   const isEmpty = copies.every(({ contents }) => contents.size === 0);
   if (copies.length < 2) {

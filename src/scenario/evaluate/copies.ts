@@ -12,6 +12,8 @@ export interface Copy {
   readonly contents: ReadonlyMap<string, Value>;
   /** Whether the key is assigned to this replica, even if the replica has no value for it. */
   readonly ownsKey: (key: string) => boolean;
+  /** Whether the key belongs to another shard, so that no client can read this replica's value. */
+  readonly isElsewhere: (key: string) => boolean;
 }
 
 /**
@@ -37,7 +39,9 @@ export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Co
         key.startsWith(prefix) &&
         shardOf(cluster.nodes[id]!, key.slice(prefix.length)) === spec.group &&
         (program.store?.ownsKey?.(state, key.slice(prefix.length)) ?? true);
-      return [{ id, name, contents: withPrefix(contents, prefix), ownsKey }];
+      const isElsewhere = (key: string): boolean =>
+        (shardOf(cluster.nodes[id]!, key.slice(prefix.length)) ?? spec.group) !== spec.group;
+      return [{ id, name, contents: withPrefix(contents, prefix), ownsKey, isElsewhere }];
     });
 }
 
@@ -62,9 +66,11 @@ function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"
 }
 
 /**
- * Filters the replicas' copies of the data. Keeps a copy if it has a value for `key`, or if its replica is responsible
- * for storing that key.
+ * Filters the replicas' copies of the data. Keeps a copy if it has a value for `key` that its shard can serve, or if its
+ * replica is responsible for storing that key.
  */
 export function copiesWith(copies: readonly Copy[], key: string): Copy[] {
-  return copies.filter(({ contents, ownsKey }) => contents.has(key) || ownsKey(key));
+  return copies.filter(
+    ({ contents, ownsKey, isElsewhere }) => (contents.has(key) && !isElsewhere(key)) || ownsKey(key),
+  );
 }

@@ -49,7 +49,10 @@ export function restore(router: Router, durable: Durable): void {
   if (saved === undefined) return;
   const isDone = saved.progress.source === saved.layout.count;
   state.layout = isDone ? saved.progress.layout : saved.layout;
-  if (!isDone) state.migration = createMigration(saved.progress, 0);
+  // A batch may have started just before the crash, so the next one must wait to keep within the rate.
+  const { perUs } = saved.progress;
+  const nextBatchUs = router.ctx.monotonicTime() + Math.round(batchSize(perUs) / perUs);
+  if (!isDone) state.migration = createMigration(saved.progress, nextBatchUs);
   recordShardsInUse(router);
   if (!isDone) onSaved(router);
 }
@@ -92,7 +95,7 @@ export function onSaved(router: Router): void {
 export function onMigrationTimer(router: Router): void {
   const migration = router.state.migration!;
   if (migration.step === "wait") {
-    const size = Math.max(1, Math.round(migration.perUs * BATCH_US));
+    const size = batchSize(migration.perUs);
     const [target] = migration.remaining.values();
     for (const [key, shard] of migration.remaining) {
       if (shard !== target || migration.batch.size === size) break;
@@ -102,6 +105,10 @@ export function onMigrationTimer(router: Router): void {
     migration.step = "export";
   }
   sendCommand(router);
+}
+
+function batchSize(perUs: number): number {
+  return Math.max(1, Math.round(perUs * BATCH_US));
 }
 
 function sendCommand(router: Router): void {
@@ -128,7 +135,11 @@ export function onCommandResult(router: Router, { type, value }: CallResult): vo
     migration.step = migration.step === "export" ? "import" : "drop";
     sendCommand(router);
   } else {
-    if (migration.step === "list") addLeavingKeys(state, migration, value);
+    if (migration.step === "list") {
+      addLeavingKeys(state, migration, value);
+      state.moved += state.unconfirmed.filter((key) => !migration.remaining.has(key)).length;
+      state.unconfirmed = [];
+    }
     for (const key of migration.batch) migration.remaining.delete(key);
     state.moved += migration.batch.size;
     migration.batch = new Set();

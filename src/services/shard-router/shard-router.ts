@@ -47,8 +47,9 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
   messages: CLIENT_MESSAGES,
   timers: ["migrate", ...RPC_TIMERS],
   init: createRouter,
-  onRestart(durable, ctx, options) {
+  onRestart(durable, ctx, options, unconfirmed = []) {
     const state = createRouter(options, ctx);
+    state.unconfirmed = unconfirmed as string[];
     handle(state, ctx, (router) => restore(router, durable));
     return state;
   },
@@ -113,6 +114,9 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
       arrived - responded - held.length,
     ],
     isSteady: () => true,
+    saveAccounting: ({ migration, unconfirmed }) =>
+      migration?.step === "drop" ? Array.from(migration.batch) : unconfirmed,
+    measureDown: () => [0, 0, 0, 0, 0, 0],
   },
   recovery: {
     pendingChange: ({ migration }) => migration && "a resharding is in progress",
@@ -163,7 +167,7 @@ export const entry = createProgramEntry({
       kind: "counter",
       measure: "keys-moved",
       description:
-        "Keys of a sharded store that a `reshard` fault has moved. Only keys that were written move.",
+        "Keys of a sharded store that a `reshard` fault has moved. A key exists, and can move, once it has been the target of a write or a compare-and-set.",
     },
   ],
   scaling: { reason: "the load of a shard depends on its keys" },

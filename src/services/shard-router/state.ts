@@ -33,6 +33,8 @@ export interface RouterState {
   repeated: number;
   responded: number;
   moved: number;
+  /** For `moved` only: the keys whose drop was unacknowledged when the router crashed. */
+  unconfirmed: readonly string[];
 }
 
 export interface Pending extends Incoming {
@@ -99,6 +101,7 @@ export function createRouter(options: RouterOptions, ctx: Context): RouterState 
     repeated: 0,
     responded: 0,
     moved: 0,
+    unconfirmed: [],
   };
 }
 

@@ -12,6 +12,7 @@ function difference(one: Value | undefined, other: Value | undefined): string | 
     name: `n${id + 1}`,
     contents: new Map(value === undefined ? [] : [["x", value]]),
     ownsKey: () => true,
+    isElsewhere: () => false,
   }));
   return findDifference(copies);
 }

@@ -1,4 +1,4 @@
-import type { Node } from "../../../runtime/index.ts";
+import { isUnusedShard, type Node } from "../../../runtime/index.ts";
 import { hasUnstoredWrites } from "../../topology/call-graph.ts";
 import { historyMismatchOf, isResharded } from "../../topology/stores.ts";
 import type { Metric, RunView } from "../metric.ts";
@@ -7,8 +7,8 @@ import type { Metric, RunView } from "../metric.ts";
 export function describeDownStore(replicas: readonly Node[]): string | undefined {
   const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
   const down = replicas.find(
-    ({ spec, program, inUse }) =>
-      program.store?.contents !== undefined && inUse?.length !== 0 && !running.has(spec.group),
+    (node) =>
+      node.program.store?.contents !== undefined && !isUnusedShard(node) && !running.has(node.spec.group),
   );
   if (down === undefined) return undefined;
   const store = down.spec.group === undefined ? "every node" : `"${down.spec.group}"`;

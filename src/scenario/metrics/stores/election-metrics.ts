@@ -375,23 +375,36 @@ function termIncrease(view: SystemView): number | undefined {
  */
 function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number | null {
   const { notes, whole, fromUs, untilUs } = view;
-  const systems = replicasBySystem(view, hasLeader).map((replicas) => ({
-    replicas,
-    leading: new Set<NodeId>(),
-  }));
+  const systems = replicasBySystem(view, hasLeader).map((replicas) => {
+    const [first] = replicas;
+    const { inUse = [{ fromUs: 0, toUs: Infinity }] } = view.cluster.nodes[first!]!;
+    return { replicas, inUse, leading: new Set<NodeId>() };
+  });
   if (systems.length === 0) return null;
-  const isAnyMet = (): boolean => systems.some(({ leading }) => isMet(leading.size));
   let totalUs = 0;
   let sinceUs = fromUs;
-  for (const { node, role, isUp, timeUs } of roleChanges(whole?.notes ?? notes)) {
+  // A shard counts only while it is in use.
+  const isAnyMet = (): boolean =>
+    systems.some(
+      ({ leading, inUse }) =>
+        isMet(leading.size) && inUse.some((one) => one.fromUs <= sinceUs && sinceUs < one.toUs),
+    );
+  const changes = [
+    ...Array.from(roleChanges(whole?.notes ?? notes), (change) => ({ timeUs: change.timeUs, change })),
+    ...systems
+      .flatMap(({ inUse }) => inUse.flatMap((one) => [one.fromUs, one.toUs]))
+      .map((timeUs) => ({ timeUs, change: undefined })),
+  ].sort((a, b) => (a.timeUs === b.timeUs ? 0 : a.timeUs - b.timeUs));
+  for (const { timeUs, change } of changes) {
     if (timeUs >= untilUs) break;
-    const leading = systems.find(({ replicas }) => replicas.has(node))?.leading;
-    if (leading === undefined) continue;
     const changedUs = Math.max(timeUs, fromUs);
     if (isAnyMet()) totalUs += changedUs - sinceUs;
     sinceUs = changedUs;
-    if (isUp && isLeadingRole(role)) leading.add(node);
-    else leading.delete(node);
+    if (change === undefined) continue;
+    const { node, role, isUp } = change;
+    const leading = systems.find(({ replicas }) => replicas.has(node))?.leading;
+    if (isUp && isLeadingRole(role)) leading?.add(node);
+    else leading?.delete(node);
   }
   return (isAnyMet() ? totalUs + untilUs - sinceUs : totalUs) / 1000;
 }
