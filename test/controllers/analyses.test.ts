@@ -272,3 +272,24 @@ describe("experiments on a replica set", () => {
     ]);
   });
 });
+
+it("does not average the load over the time before a rule redirects it", () => {
+  const scenario = open(`lightcone: 2
+title: Failover
+services:
+  edge: { program: load-balancer, routes: [{ to: { east: 100%, west: 0% } }] }
+  east: { replicas: 4, concurrency: 1, serviceTime: constant(200ms) }
+  west: { maxReplicas: 4, concurrency: 1, serviceTime: constant(200ms), queueSize: 2, startupTime: 20s }
+clients: { users: { calls: edge, rate: 10/s, arrivals: constant, policy: { timeout: 2s } } }
+faults: [{ at: 10s, crash: east }]
+controllers:
+  failover:
+    at: 25s
+    do: [{ reconfigure: edge, to: { routes: [{ to: west }] } }, { wait: 20s }, { scale: west, to: 4 }]
+run: { until: 120s }`);
+  const run = createRun(scenario);
+  run.advance();
+  const { diagnosis } = run.result({ diagnoses: true });
+  expect(diagnosis!.headline).toContain("The load exceeded the capacity of west");
+  expect(diagnosis!.bottleneck!.capacity).toBeCloseTo(5, 0);
+});

@@ -58,7 +58,7 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
     rows: resources.map(formatRow),
     notes: notes.filter((note) => note !== false),
     ...(simulated && {
-      simulated: `Simulated values are means over ${simulated.isComplete ? "the run's" : "the unfinished run's first"} ${formatInstant(simulated.untilUs)}, including any faults, retries and changes in load.`,
+      simulated: `Simulated values are means over ${simulated.isComplete ? "the run's" : "the unfinished run's first"} ${formatInstant(simulated.untilUs)}, including any faults, retries and changes in load. A utilization omits the time in which a replica is down.`,
     }),
   };
 }

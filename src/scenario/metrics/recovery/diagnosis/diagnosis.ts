@@ -134,6 +134,8 @@ const MIN_FAILURES = 0.02;
 const BASELINE_US = 5_000_000;
 /** The number of latest faults during which congestion is looked for. */
 const MAX_FAULTS = 3;
+/** The number of parts of a time span, between automatic changes, that are searched for congestion. */
+const MAX_PARTS = 3;
 /** The number of congested systems that are examined, and of the bottlenecks that are reported. */
 const MAX_QUEUES = 20;
 const MAX_BOTTLENECKS = 4;
@@ -261,13 +263,10 @@ function diagnosePart(
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
   const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
   const stableUs = (Math.max(firstStartUs, lastChangeUs, recoveredUs) + endUs) / 2;
-  // Capacities cannot be averaged across a change in the number of replicas.
-  const resize = system.phases.findLast(
-    ({ isResize, fromUs }) => isResize && fromUs < endUs - 2 * MIN_FINAL_US,
-  );
+  // Loads and capacities cannot be averaged across a change in the number of replicas or the action of a rule.
+  const changeUs = system.automaticChangesUs.findLast((us) => us < endUs - 2 * MIN_FINAL_US) ?? 0;
   const settled =
-    (resize && resize.fromUs > stableUs ? secondHalf(resize.fromUs, endUs) : undefined) ??
-    system.window(stableUs, endUs);
+    (changeUs > stableUs ? secondHalf(changeUs, endUs) : undefined) ?? system.window(stableUs, endUs);
   const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
   const atFinal = final === undefined ? system : system.during(final);
   const ending = system.window(untilUs - MIN_FINAL_US, untilUs);
@@ -287,7 +286,7 @@ function diagnosePart(
   });
   const examine = (whole: LoadWindow | undefined): Diagnosis | undefined => {
     if (whole === undefined || !isSampled) return undefined;
-    const window = whole.toUs === final?.toUs ? whole : withoutResizes(system, whole);
+    const window = whole.toUs === final?.toUs ? whole : withoutChanges(system, whole);
     const evidence = evidenceOf(window);
     const before = baselineOf(system, faults, window);
     const current = system.during(window);
@@ -531,16 +530,18 @@ function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow |
   return hasCollapsed(found, earlier) ? found : undefined;
 }
 
-/** Returns the longest part of a window in which no replica joins or leaves a replica set. */
-function withoutResizes(system: MeasuredSystem, whole: LoadWindow): LoadWindow {
-  const resizesUs = system.phases
-    .filter(({ isResize, fromUs }) => isResize && fromUs > whole.fromUs && fromUs <= whole.toUs)
-    .map(({ fromUs }) => fromUs);
-  if (resizesUs.length === 0) return whole;
-  const [longest] = [whole.fromUs, ...resizesUs]
-    .map((fromUs, at) => ({ fromUs, toUs: (resizesUs[at] ?? whole.toUs + 1) - 1 }))
-    .sort((a, b) => b.toUs - b.fromUs - (a.toUs - a.fromUs));
-  return system.window(longest!.fromUs, longest!.toUs) ?? whole;
+/** Returns the longest part of a window without automatic changes. Prefers one of the longest that is congested. */
+function withoutChanges(system: MeasuredSystem, whole: LoadWindow): LoadWindow {
+  const changesUs = system.automaticChangesUs.filter((us) => us > whole.fromUs && us <= whole.toUs);
+  if (changesUs.length === 0) return whole;
+  const parts = [whole.fromUs, ...changesUs]
+    .map((fromUs, at) => ({ fromUs, toUs: (changesUs[at] ?? whole.toUs + 1) - 1 }))
+    .sort((a, b) => b.toUs - b.fromUs - (a.toUs - a.fromUs))
+    .filter(({ fromUs, toUs }, rank) => rank === 0 || (rank < MAX_PARTS && toUs - fromUs >= MIN_FINAL_US))
+    .flatMap(({ fromUs, toUs }) => system.window(fromUs, toUs) ?? []);
+  return (
+    parts.find((part) => findQueues(system.during(part).components, part).length > 0) ?? parts[0] ?? whole
+  );
 }
 
 /** Returns the later cycles of a fault that repeats until the end. One phase would misstate the load or capacity. */
@@ -1442,10 +1443,15 @@ function explainQueue(
       loop: "redeliveries",
     };
   const rejected = rejectedRatio(queue.nodes, window);
+  // Idle time is not spare capacity if it is too short for the rejected requests.
+  const spare =
+    utilizationOf(queue.nodes, window) < 1 - rejected
+      ? `, although it ${tense("has", "had")} spare capacity on average`
+      : "";
   if (rejected >= MARGIN)
     return {
       headline: `Requests ${tense("are", "were")} rejected at ${labelOf(queue, queue.nodes)}`,
-      detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests, although it ${tense("has", "had")} spare capacity on average. ${backlog}`,
+      detail: `It ${tense("rejects", "rejected")} ${formatPercent(rejected, 0)} of its requests${spare}. ${backlog}`,
       loop: "unknown",
     };
   if (window.mean(queue.nodes, "unpublished") >= 1)

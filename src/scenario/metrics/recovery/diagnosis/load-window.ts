@@ -21,6 +21,8 @@ export interface Component {
 export class MeasuredSystem {
   readonly components: readonly Component[];
   readonly phases: readonly PhaseSpan[];
+  /** The times at which a replica joined or left its service, or a rule acted, in ascending order. */
+  readonly automaticChangesUs: readonly number[];
   readonly #cluster: Cluster;
   readonly #part: ReadonlySet<NodeId> | undefined;
   readonly #samples: readonly Sample[];
@@ -39,6 +41,16 @@ export class MeasuredSystem {
     this.#cluster = cluster;
     this.#part = part;
     this.phases = phaseSpansOf(cluster);
+    const actions = valuesOf(cluster.notes).filter(
+      ({ fault }) =>
+        fault?.issuer !== undefined &&
+        fault.missed === undefined &&
+        (fault.nodes.length === 0 || fault.nodes.some((id) => part?.has(id) !== false)),
+    );
+    this.automaticChangesUs = [
+      ...this.phases.flatMap(({ isResize, fromUs }) => (isResize ? fromUs : [])),
+      ...actions.map(({ timeUs }) => timeUs),
+    ].sort((a, b) => a - b);
     const started = startedIn(this.phases, span);
     const replicasIn = (members: readonly Node[]): readonly Node[] => {
       const own = members.filter((node) => node.spec.slot === undefined || started.has(node.id));

@@ -1,5 +1,13 @@
 /** Explains the failures of a replica set whose controller keeps restarting replicas or marking them unready. */
-import { capitalize, formatNumber, formatPercent, groupBy, pluralize, sum } from "../../../../base/index.ts";
+import {
+  capitalize,
+  formatInstant,
+  formatNumber,
+  formatPercent,
+  groupBy,
+  pluralize,
+  sum,
+} from "../../../../base/index.ts";
 import { admittedWhenBusy, requiredByFailingClients, type Evidence } from "./bottleneck.ts";
 import { idsOf, successRatio, weightedSuccessRatio, type ControlRuns } from "./counterfactual.ts";
 import { MARGIN } from "./demand.ts";
@@ -53,7 +61,7 @@ export function withRestarts(
     `On average, ${formatNumber(ready)} of ${formatNumber(meanOf(own))} replicas ${isFinal ? "are" : "were"} ready.`,
     phase === "unready"
       ? `The controller marked replicas unready because ${reason!}.`
-      : `The controller restarted a replica ${pluralize(restarted.length, "time")}, mostly because ${reason!.replace(/^OOM/, "it was OOM")}.`,
+      : `By ${formatInstant(window.toUs)}, the controller had restarted a replica ${pluralize(restarted.length, "time")}, mostly because ${reason!.replace(/^OOM/, "it was OOM")}.`,
     ...(relieved === undefined
       ? []
       : [
