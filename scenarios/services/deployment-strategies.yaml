@@ -1,7 +1,7 @@
 lightcone: 2
 title: One bad build, five deployment strategies
 concept: services
-summary: A new version fails one request in five. The rollback takes equally long each time, but the strategy decides how many requests fail.
+summary: A new version fails one request in five. An engineer reacts equally fast each time, but the strategy decides how many requests fail.
 keywords: [canary, blue/green, rolling update, shadow traffic, recreate, rollback, deployment]
 services:
   gateway: { program: load-balancer, calls: shop }
@@ -28,7 +28,7 @@ predict:
   choices: ["Recreate", "Blue/green", "Rolling update", "Canary"]
   answer: 1
   revealAt: 55s
-  explanation: "Recreate fails every request while the new replicas start, and then has to start the old ones again."
+  explanation: "Recreate fails every request while the new replicas start, because it has already stopped the old ones."
 claims:
   - { description: "With blue/green, about 300 requests fail, and twice as many replicas run.", expect: "metric(operations-fail) > 250 and metric(operations-fail) < 350 and metric(replicas max) == 20" }
   - { description: "With recreate, about 800 requests fail.", with: { "faults[0]": { at: 2s, deploy: shop, version: v2, recreate: {} } }, expect: "metric(operations-fail) > 720 and metric(operations-fail) < 900" }

@@ -36,4 +36,4 @@ lesson: ./stuck-rollout.md
 next: services/autoscaling-lag
 view:
   result: "At most {desired-replicas max} replicas desired; {availability from 3min} of requests succeed"
-  figure: { kind: time-series, title: Desired and ready replicas, series: [desired-replicas of shop as Desired, ready-replicas of shop as Ready], interval: 2s }
+  figure: { kind: time-series, title: The autoscaler under a stuck rollout, series: [desired-replicas of shop as Desired by the autoscaler, ready-replicas of shop as Ready], interval: 2s }
