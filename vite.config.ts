@@ -126,12 +126,6 @@ function nodeConfig(): UserConfig {
         // Modules locate workers and scenarios by relative path, so all output files must be in one folder.
         output: {
           comments: { ...comments, jsdoc: false },
-          // Only local variables are shortened. Function names and line breaks remain, so that stack traces are readable.
-          minify: {
-            compress: false,
-            mangle: { toplevel: false, keepNames: true },
-            codegen: { removeWhitespace: false },
-          },
           entryFileNames: "[name].js",
           chunkFileNames: "[name]-[hash].js",
         },

@@ -15,24 +15,47 @@ export function scenarioJsonSchema(): JsonSchema {
   return cachedSchema;
 }
 
+/** The minimum size of a subschema that is worth sharing, in characters. */
+const MIN_SHARED_LENGTH = 300;
+
 /**
- * Serializes the editor schema. The call policy is large and every client kind has one, so it is written once under
- * `$defs`. Readers must resolve the references. The output is not indented, because only programs read it and
- * indentation would add about 300 kB to the download.
+ * Serializes the editor schema. Each large subschema that repeats, such as the call policy, is written once, as
+ * `$defs/shared1` and so on. These come first, each after those that it refers to. The output is not indented, because
+ * only programs read it.
  */
 export function serializeScenarioSchema(): string {
-  const schema = scenarioJsonSchema();
-  let callPolicy: unknown;
-  JSON.stringify(schema, (_key, value: unknown) => (isPolicy(value) ? (callPolicy ??= value) : value));
-  const shared = JSON.stringify(schema, (_key, value: unknown) =>
-    isPolicy(value) ? { $ref: "#/$defs/callPolicy", description: value.description } : value,
-  );
-  const { $defs, ...rest } = JSON.parse(shared) as JsonSchema;
-  return `${JSON.stringify({ $defs: { callPolicy, ...$defs }, ...rest })}\n`;
+  const text = JSON.stringify(scenarioJsonSchema());
+  const counts = new Map<string, number>();
+  const shared = new Map<string, JsonSchema>();
+  const names = new Map<string, string>();
+  // Both passes visit the values in the same order, children first.
+  const keys: (string | undefined)[] = [];
+  JSON.parse(text, (_key, value: unknown) => {
+    const key = sharingKey(value);
+    keys.push(key);
+    if (key !== undefined) counts.set(key, (counts.get(key) ?? 0) + 1);
+    return value;
+  });
+  let visited = 0;
+  const { $defs, ...rest } = JSON.parse(text, (_key, value: JsonSchema) => {
+    const key = keys[visited++];
+    if (key === undefined || counts.get(key) === 1) return value;
+    const { description, ...body } = value;
+    if (!names.has(key)) {
+      names.set(key, `shared${names.size + 1}`);
+      shared.set(names.get(key)!, body);
+    }
+    return { $ref: `#/$defs/${names.get(key)!}`, description };
+  }) as JsonSchema;
+  return `${JSON.stringify({ $defs: { ...Object.fromEntries(shared), ...$defs }, ...rest })}\n`;
 }
 
-function isPolicy(value: unknown): value is JsonSchema {
-  return (value as JsonSchema | null)?.properties?.["propagateDeadline"] !== undefined;
+/** Returns the JSON of a large subschema without its description, and undefined for any other value. */
+function sharingKey(value: unknown): string | undefined {
+  const schema = value as JsonSchema | null;
+  if (schema?.type !== "object" && !Array.isArray(schema?.anyOf)) return undefined;
+  const key = JSON.stringify({ ...schema, description: undefined });
+  return key.length < MIN_SHARED_LENGTH ? undefined : key;
 }
 
 let cachedSchema: JsonSchema | undefined;

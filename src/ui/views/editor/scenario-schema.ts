@@ -14,12 +14,23 @@ export function loadScenarioSchema(): void {
   isRequested = true;
   void fetch("scenario.schema.json")
     .then(async (response) => {
-      if (response.ok) useScenarioSchema.setState((await response.json()) as JsonSchema, true);
+      if (response.ok) useScenarioSchema.setState(parseScenarioSchema(await response.text()), true);
       else isRequested = false;
     })
     .catch(() => {
       isRequested = false;
     });
+}
+
+/** Parses the published schema, and inlines the subschemas that it shares to save space. */
+export function parseScenarioSchema(text: string): JsonSchema {
+  const shared = new Map<string | undefined, JsonSchema>();
+  return JSON.parse(text, (key, value: JsonSchema | null) => {
+    if (/^shared\d+$/.test(key)) return void shared.set(`#/$defs/${key}`, value!);
+    if (!shared.has(value?.$ref)) return value;
+    const { $ref, ...own } = value!;
+    return { ...shared.get($ref), ...own };
+  }) as JsonSchema;
 }
 
 export const currentScenarioSchema = (): JsonSchema | undefined => useScenarioSchema.getState();

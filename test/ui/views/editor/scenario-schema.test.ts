@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { scenarioJsonSchema, serializeScenarioSchema } from "../../../../src/scenario/index.ts";
 import { keysAt, knownPaths, type JsonSchema } from "../../../../src/scenario/schema/schema-walk.ts";
+import { parseScenarioSchema } from "../../../../src/ui/views/editor/scenario-schema.ts";
 
 const published = JSON.parse(serializeScenarioSchema()) as JsonSchema;
 
@@ -9,6 +10,12 @@ test("the published schema allows the same paths as the engine's", () => {
   const paths = knownPaths(published, data);
   expect(paths).toContain("workload.policy.retry.maxAttempts");
   expect(paths).toEqual(knownPaths(scenarioJsonSchema(), data));
+});
+
+test("the editor restores the whole schema from the published one", () => {
+  expect(parseScenarioSchema(serializeScenarioSchema())).toEqual(
+    JSON.parse(JSON.stringify(scenarioJsonSchema())),
+  );
 });
 
 test("the keys of a step are known at any depth", () => {
