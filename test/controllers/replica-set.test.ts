@@ -212,6 +212,62 @@ describe("failures", () => {
     },
   );
 
+  it.each(["crash", "pause", "isolate"])(
+    "does not skip a replica's startup after { %s: shop-controller }",
+    (fault) => {
+      const { metrics } = simulate({
+        shop: "replicas: 2, startupTime: 20s",
+        users: "calls: shop, rate: 5/s",
+        faults: `{ at: 10s, ${fault}: shop-controller, for: 5s }, { at: 11s, crash: shop, for: 1s }`,
+        until: "50s",
+        metrics: [
+          "ready-replicas max from 11.1s to 34.9s",
+          "availability from 11s to 34s",
+          "availability from 42s",
+        ],
+      });
+      expect(metrics).toEqual([0, 0, 1]);
+    },
+  );
+
+  it("changes nothing while the controller is isolated", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 4, versions: { v2: {} }",
+      users: "calls: shop, rate: 5/s",
+      faults:
+        "{ at: 1s, isolate: shop-controller, for: 20s }, { at: 2s, deploy: shop, version: v2, recreate: {} }, { at: 3s, scale: shop, to: 1 }",
+      until: "30s",
+      metrics: ["ready-replicas min of shop.v1", "availability", "skipped-faults from 2s"],
+    });
+    expect(metrics).toEqual([4, 1, 2]);
+  });
+
+  it("postpones the analysis of a canary while the controller is isolated", () => {
+    const canary = "{ steps: [50%], pause: 10s, rollbackIf: metric(server-error-rate of shop.v2) > 2% }";
+    const { notes } = simulate({
+      shop: "replicas: 2, versions: { v2: { errorRate: 100% } }",
+      users: "calls: shop, rate: 5/s",
+      faults: `{ at: 5s, deploy: shop, version: v2, canary: ${canary} }, { at: 8s, isolate: shop-controller, for: 19.5s }`,
+      until: "30s",
+    });
+    expect(notes("fault").find(({ text }) => text.startsWith("deploy shop v1"))?.at).toBe(28);
+  });
+
+  it.each([
+    ["5s", "shop", 1],
+    ["5s", "shop.v2", 0],
+    ["20s", "shop", 0],
+  ])("after a reconfiguration at %s of %s, v2 has an error rate of %i", (at, selector, rate) => {
+    const { metrics } = simulate({
+      shop: "replicas: 2, versions: { v2: { errorRate: 100% } }",
+      users: "calls: shop, rate: 5/s",
+      faults: `{ at: ${at}, reconfigure: ${selector}, to: { errorRate: 0% } }, { at: 10s, deploy: shop, version: v2 }`,
+      until: "30s",
+      metrics: ["server-error-rate of shop.v2 from 21s"],
+    });
+    expect(metrics).toEqual([rate]);
+  });
+
   it("applies random failures only to nodes that have a replica", () => {
     const { notes } = simulate({
       shop: "maxReplicas: 3, failures: { mtbf: 9s..9s, mttr: 1s..1s }",

@@ -27,6 +27,7 @@ import {
   onLifecycleTimer,
   onProbeResult,
   onProbeTimer,
+  UNREACHABLE_RETRY_US,
   updateReadiness,
 } from "./replicas.ts";
 import { abort, deploy, reconcile, scale, totalOf } from "./rollout.ts";
@@ -42,6 +43,9 @@ import {
 
 /** The interval at which the controller checks all replicas, to detect changes that it missed during a partition. */
 const RESYNC_INTERVAL_US = 10_000_000;
+
+/** The timers that change the service as a whole. They wait while the controller is cut off from it. */
+const FLEET_TIMERS = ["reconcile", "publish", "autoscale", "analysis"];
 
 /** For each option that may have no effect in a run, the reason that is reported if it had none. */
 const NO_EFFECT_REASONS = {
@@ -170,7 +174,8 @@ function handle<T>(state: ControllerState, ctx: Context, handler: (controller: C
 
 function onTimer(controller: Controller, name: string, key: number): void {
   const { state, ctx } = controller;
-  if (name === "lifecycle") onLifecycleTimer(controller, state.replicas.get(key)!);
+  if (FLEET_TIMERS.includes(name) && isCutOff(controller)) ctx.setTimer(name, UNREACHABLE_RETRY_US);
+  else if (name === "lifecycle") onLifecycleTimer(controller, state.replicas.get(key)!);
   else if (name.endsWith("Probe")) onProbeTimer(controller, state.replicas.get(key)!, name as ProbeName);
   else if (name === "autoscale") runAutoscaler(controller);
   else if (name === "publish") publish(controller);
@@ -186,8 +191,14 @@ function onTimer(controller: Controller, name: string, key: number): void {
   } else onCallTimer(controller, name, key);
 }
 
+/** Returns whether the controller can reach no node of its service. */
+function isCutOff({ state, ctx }: Controller): boolean {
+  return !ctx.resolve(state.options.system).some((node) => ctx.control.canReach(node));
+}
+
 function onAction(controller: Controller, action: ControllerAction): string | undefined {
   const { state } = controller;
+  if (isCutOff(controller)) return `the controller cannot reach ${state.options.system}`;
   if (action.do === "scale") {
     if (action.replicas === state.desired)
       return `the desired number of replicas is already ${state.desired}`;

@@ -18,7 +18,7 @@ import { takeFromWarmPool } from "./warm-pool.ts";
 /** The interval at which a draining replica is checked for requests in flight. */
 const DRAIN_POLL_US = 100_000;
 /** The delay before another attempt to act on an unreachable replica. */
-const UNREACHABLE_RETRY_US = 1_000_000;
+export const UNREACHABLE_RETRY_US = 1_000_000;
 
 /** Sets the desired size of a version's set, and creates or deletes replicas. Deletes unready replicas first, then the newest. */
 export function resize(controller: Controller, set: VersionSet, desired: number): void {

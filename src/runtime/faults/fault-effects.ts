@@ -119,14 +119,16 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         : impact;
     }
     case "reconfigure": {
-      const nodes = resolveNodes(cluster, fault.nodes);
-      if (nodes.length === 0) return { nodes: [], missed: explainNoMatch(cluster, fault.nodes) };
-      if (nodes.every((node) => hasSettings(node, fault.settings)))
+      const found = resolveNodes(cluster, fault.nodes);
+      if (found.length === 0) return { nodes: [], missed: explainNoMatch(cluster, fault.nodes) };
+      const settingsOf = settingsByNode(cluster, fault.nodes, fault.settings);
+      const nodes = found.filter((node) => node.phase !== "gone" || Object.keys(settingsOf(node)).length > 0);
+      if (nodes.every((node) => hasSettings(node, settingsOf(node))))
         return { nodes: idsOf(nodes), missed: "the settings already have these values" };
-      const differing = nodes.filter((node) => !hasSettings(node, acceptedSettings(node, fault.settings)));
+      const differing = nodes.filter((node) => !hasSettings(node, acceptedSettings(node, settingsOf(node))));
       if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
         cluster.recorder.unusedFaults.set(id, NOT_APPLIED);
-      return affectNodes(nodes, fault.nodes, (node) => reconfigureNode(node, fault.settings, id));
+      return affectNodes(nodes, fault.nodes, (node) => reconfigureNode(node, settingsOf(node), id));
     }
     case "scale":
     case "deploy":
@@ -394,6 +396,38 @@ function reconfigureNode(node: Node, settings: Readonly<Record<string, unknown>>
   node.changed = { ...node.changed, ...to };
   execute(node, { kind: "reconfigure", to });
   return true;
+}
+
+/**
+ * Returns the part of a reconfiguration that applies to each node. A version that has no replicas keeps the options in
+ * which it differs from the first version, unless the selector names that version or node.
+ */
+function settingsByNode(
+  { nodes }: Cluster,
+  selector: readonly string[],
+  settings: Readonly<Record<string, unknown>>,
+): (node: Node) => Readonly<Record<string, unknown>> {
+  const versionOf = ({ spec }: Node): string => `${spec.group!}.${spec.slot!.version}`;
+  const deployed = new Set<string>();
+  const baseOptions = new Map<string | undefined, unknown>();
+  for (const node of nodes) {
+    if (node.spec.slot === undefined) continue;
+    if (node.phase !== "gone") deployed.add(versionOf(node));
+    if (!baseOptions.has(node.spec.group)) baseOptions.set(node.spec.group, node.spec.options);
+  }
+  const terms = new Set(selector);
+  return (node) => {
+    const { slot, group, shard, options } = node.spec;
+    if (slot === undefined || deployed.has(versionOf(node))) return settings;
+    if (
+      [node.name, versionOf(node), `${shard?.of ?? group!}.${slot.version}`].some((term) => terms.has(term))
+    )
+      return settings;
+    const [own, base] = [options, baseOptions.get(group)] as Record<string, unknown>[];
+    return Object.fromEntries(
+      Object.entries(settings).filter(([key]) => JSON.stringify(own![key]) === JSON.stringify(base![key])),
+    );
+  };
 }
 
 /** Returns the settings that a node accepts. A selector such as `all` can cover programs with different settings. */

@@ -3,7 +3,7 @@ import type { Cluster } from "../cluster.ts";
 import { requeue, suspendCpu } from "../node/cpu-queue.ts";
 import { flushInterval, startLosingWrites, stopLosingWrites } from "../node/disk.ts";
 import { crash, execute, pause, restart, resume } from "../node/lifecycle.ts";
-import type { Node } from "../node/node.ts";
+import { STOPPED, type Node } from "../node/node.ts";
 import { updateWorkClock } from "../node/timers.ts";
 import { markUsed } from "./unused-faults.ts";
 
@@ -58,11 +58,21 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
   }
-  if (outage.kind === "down" || "exitReason" in outage) notifyController(cluster, node);
+  if (outage.kind === "down" || "exitReason" in outage) onReplicaLost(cluster, node);
   if (outage.kind === "down" || outage.kind === "stopped") crash(cluster, node);
   else if (outage.kind === "paused") pause(cluster, node);
   else apply(cluster, node, outage.kind);
   return true;
+}
+
+/** Keeps a replica down until its controller starts it again, even if the controller does not notice its end now. */
+function onReplicaLost(cluster: Cluster, node: Node): void {
+  if (node.spec.slot === undefined) return;
+  if (!node.outages.some(({ kind }) => kind === "stopped")) node.outages = [...node.outages, STOPPED];
+  const { status, context } = cluster.nodes[node.spec.slot.controller]!;
+  if (node.phase === "ready" && (status !== "up" || !context.control.canReach(node.id)))
+    context.control.setPhase(node.id, "unready");
+  notifyController(cluster, node);
 }
 
 /** Tells a node's controller, if it has one, that the node has failed or recovered. */
