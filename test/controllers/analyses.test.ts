@@ -293,3 +293,20 @@ run: { until: 120s }`);
   expect(diagnosis!.headline).toContain("The load exceeded the capacity of west");
   expect(diagnosis!.bottleneck!.capacity).toBeCloseTo(5, 0);
 });
+
+it.each([2, 4, 5])("does not report a recovery while a small canary keeps failing, with seed %i", (seed) => {
+  const canary = "{ steps: [5%], pause: 65s, rollbackIf: metric(server-error-rate of shop.v2) > 2% }";
+  const run = createRun(
+    open(
+      textOf({
+        shop: "replicas: 4, serviceTime: 10ms, versions: { v2: { errorRate: 50% } }",
+        users: "calls: shop, rate: 50/s, mix: { read: 1, write: 1, cas: 1 }",
+        faults: `{ at: 30s, deploy: shop, version: v2, canary: ${canary} }`,
+        until: "110s",
+        seed,
+      }),
+    ),
+  );
+  run.advance();
+  expect(run.result().recovery).toMatchObject({ kind: "recovered", faultEndUs: 95_000_000 });
+});

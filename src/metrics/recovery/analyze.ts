@@ -605,7 +605,7 @@ function withOutages(
  * needed because the checks are most sensitive just after the fault that they start from, and can dismiss a later peak
  * as noise.
  */
-function checkSignals(evidence: RecoveryEvidence): Finding[] {
+export function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
   let { faultEndUs } = evidence;
   for (let count = 1; endOfFaults(evidence) > faultEndUs && !findings.some(isAbnormal); count++) {

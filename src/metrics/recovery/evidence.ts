@@ -403,6 +403,8 @@ export interface Finding {
    * the verdict "recovered".
    */
   readonly isHint?: true;
+  /** True if the measurement is the fraction of requests that fail. */
+  readonly countsFailures?: true;
   /** True for a backlog of work that clients do not wait for. */
   readonly isAsync?: true;
   /**

@@ -1,5 +1,6 @@
 /** Divides a run that has recovered into incidents, and measures the recovery time of each. */
 import {
+  checkSignals,
   countRequests,
   findSilence,
   firstRecoveryTime,
@@ -10,7 +11,7 @@ import {
 } from "./analyze.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
 import type { FaultInterval, RecoveryEvidence } from "./evidence.ts";
-import { typicalMaxDurationUs } from "./requests.ts";
+import { MIN_GOODPUT, typicalMaxDurationUs } from "./requests.ts";
 
 /**
  * A group of faults and the recovery that follows them. An incident lasts until goodput, latency and backlogs are back
@@ -70,7 +71,7 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     // repeat it from the end of each earlier fault.
     const harmEndsUs = earlierEndsUs.flatMap((fromUs) => {
       const us = endOfHarm(stage, fromUs);
-      return us > fromUs ? [us] : [];
+      return us > fromUs && !isRandomPeak(duringFaults(stage, fromUs), us) ? [us] : [];
     });
     finish(Math.max(Math.min(normalUs, ...earlierEndsUs), ...harmEndsUs), normalUs);
   }
@@ -159,9 +160,9 @@ export function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterva
  * next fault. `stage` holds the run's measurements up to the start of that next fault.
  */
 function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
-  return normalSince(stage) === undefined
-    ? firstNormalUs(withoutInFlightAtFault(stage))
-    : testedNormalUs(stage);
+  const normalUs =
+    normalSince(stage) === undefined ? firstNormalUs(withoutInFlightAtFault(stage)) : testedNormalUs(stage);
+  return normalUs !== undefined && isRandomPeak(stage, normalUs) ? undefined : normalUs;
 }
 
 /**
@@ -182,12 +183,13 @@ function withoutInFlightAtFault(before: RecoveryEvidence): RecoveryEvidence {
  */
 function normalDuringFault(stage: RecoveryEvidence, fromUs: number): number | undefined {
   if (fromUs >= stage.faultEndUs) return undefined;
-  const during = { ...truncate(stage, Math.min(stage.faultEndUs, stage.endUs)), faultEndUs: fromUs };
+  const during = duringFaults(stage, fromUs);
   const normalUs = normalSince(during) === undefined ? undefined : testedNormalUs(during);
   // Accept the recovery only if enough requests succeeded after it, while the fault was still in force. With little
   // traffic, a broken system can look healthy just because no request happened to be sent.
   return normalUs === undefined ||
-    countRequests(during, normalUs, Infinity, "succeeded") < MIN_LASTING_SUCCESSES
+    countRequests(during, normalUs, Infinity, "succeeded") < MIN_LASTING_SUCCESSES ||
+    isRandomPeak(during, normalUs)
     ? undefined
     : normalUs;
 }
@@ -233,4 +235,33 @@ function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
     isLoadRaised: false,
   };
   return Math.min(stage.faultEndUs, normalSince(since) ?? Infinity);
+}
+
+/** Returns the measurements from `fromUs` until the last fault of `stage` ends. */
+function duringFaults(stage: RecoveryEvidence, fromUs: number): RecoveryEvidence {
+  return { ...truncate(stage, Math.min(stage.faultEndUs, stage.endUs)), faultEndUs: fromUs };
+}
+
+/**
+ * Returns whether an apparent recovery at `normalUs` is only a random peak of the errors that a fault keeps causing, as
+ * a small canary does. That is the case if significantly more requests fail after that time than in the baseline, the
+ * fraction before it is within the tolerance of that level, and no other signal was abnormal.
+ */
+function isRandomPeak(during: RecoveryEvidence, normalUs: number): boolean {
+  const failuresIn = (fromUs: number, toUs: number) => {
+    const requests = countRequests(during, fromUs, toUs, "requests");
+    return { requests, fraction: countRequests(during, fromUs, toUs, "failed") / requests };
+  };
+  const baseline = failuresIn(during.baselineStartUs, during.faultStartUs);
+  const peak = failuresIn(during.faultEndUs, normalUs);
+  const rest = failuresIn(normalUs, during.endUs);
+  const threeErrors = (requests: number): number =>
+    3 * Math.sqrt((rest.fraction * (1 - rest.fraction)) / requests);
+  return (
+    rest.fraction - baseline.fraction > threeErrors(rest.requests) &&
+    peak.fraction - rest.fraction <= 1 - MIN_GOODPUT + threeErrors(peak.requests) &&
+    checkSignals(during).every(
+      ({ normalFromUs = 0, countsFailures }) => countsFailures === true || normalFromUs <= during.faultEndUs,
+    )
+  );
 }

@@ -67,7 +67,7 @@ import {
 } from "./trend.ts";
 
 /** For the system to count as recovered, goodput must reach this fraction of the rate of new requests. */
-const MIN_GOODPUT = 0.95;
+export const MIN_GOODPUT = 0.95;
 /**
  * A baseline failure rate up to this value, not counting the errors from `errorRate`, is normal for the system. Above
  * it, the system was not healthy to begin with.
@@ -196,7 +196,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   const latency = checkAll((stream) => checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }));
   const blocked = checkBlockedClients(group, streams, evidence);
   const findings: Finding[] = [
-    ...goodput.flatMap((finding, index) => [finding, latency[index]!]),
+    ...goodput.flatMap((finding, index) => [asFailures(finding), latency[index]!]),
     excess === undefined || group.closedLoopClients === 0
       ? blocked
       : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
@@ -212,7 +212,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     (evidence.hasLastingFault || evidence.isLoadRaised)
       ? [checkClosedLoopRate(group, owner, evidence)]
       : []),
-    ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)) : []),
+    ...(isOutageOver ? checkAll((stream) => checkResidualFailures(stream, evidence)).map(asFailures) : []),
   ];
   if (!findings.some(({ state }) => state === "degraded")) {
     const normalUs = maximum(goodput.map(({ normalFromUs = Infinity }) => normalFromUs));
@@ -222,6 +222,10 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
+}
+
+function asFailures(finding: Finding): Finding {
+  return { ...finding, countsFailures: true };
 }
 
 /**
