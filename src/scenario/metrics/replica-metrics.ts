@@ -28,7 +28,7 @@ export const replicaMetrics: readonly Metric[] = [
     ...COMMON,
     name: "restarts",
     description:
-      "Times that a controller restarted a replica after a failed probe or the exit of its process. The end of a `crash` fault does not count.",
+      "Times that a controller decided to restart a replica after a failed probe or the exit of its process. Each counts at that time, before any backoff. The end of a `crash` fault does not count.",
     compute(view) {
       const ids = new Set(selectedNodes(view).map(({ id }) => id));
       const isRestart = ({ kind, text, node, timeUs }: Note): boolean =>

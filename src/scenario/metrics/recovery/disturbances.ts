@@ -579,7 +579,10 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
       isAutomatic,
     } as const;
     if (fault.do === "scale" || fault.do === "deploy") {
-      const replicas = nodes.filter(({ spec }) => spec.group === fault.system);
+      // Reserved nodes that never had a replica are omitted, because there can be thousands.
+      const replicas = nodes
+        .filter(({ spec }) => spec.group === fault.system)
+        .filter((node, at) => at === 0 || !node.isUnused);
       // A rollback undoes a deployment. No `scale` restores an earlier state, because an autoscaler can act in between.
       const value = fault.do === "deploy" ? fault.version : `${fault.replicas} by fault ${id}`;
       const initial = replicas[0]!.spec.slot!.version;
