@@ -52,7 +52,6 @@ import {
   type SystemEvidence,
 } from "../../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../../workloads/index.ts";
-import { RULE_PROGRAM } from "../../../controllers/index.ts";
 import { copiesOf, copiesWith } from "../../evaluate/copies.ts";
 import { poolGroups } from "./client-pools.ts";
 import {
@@ -272,7 +271,7 @@ function collectEvidence(
     ),
     ...effects,
     ...(action && {
-      ruleAction: `${cluster.nodes[action.fault!.issuer!]!.program.name === RULE_PROGRAM ? "the last action of a rule" : "the last rollback"} was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
+      ruleAction: `${cluster.nodes[action.fault!.issuer!]!.program.controller === undefined ? "the last action of a rule" : "the last rollback"} was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
     }),
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),
