@@ -5,7 +5,7 @@ import { metricsOf, runOf, script } from "../services/harness.ts";
 
 /** Metrics and measures of resources and of backend health, which probes do affect. */
 const PHYSICAL =
-  /utilization|\bactive$|^(available|busy)-(slot|core)-time$|^(health-check-time|concurrency|limit|checked|healthy|ejections|burst-usage|members|rebalances)$/;
+  /utilization|\bactive$|^(available|busy)-(slot|core)-time$|^(health-check-time|concurrency|limit|checked|healthy|ejected|ejections|burst-usage|members|rebalances)$/;
 
 const NAMES = allMetrics()
   .filter(({ name, isSampled }) => isSampled && !PHYSICAL.test(name))
