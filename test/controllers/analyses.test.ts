@@ -100,6 +100,16 @@ describe("the recovery verdict of a replica set", () => {
     expect(recovery).not.toHaveProperty("hasLastingFault");
   });
 
+  it("lasts until a replica is ready, even if no request arrives in the meantime", () => {
+    // Requests arrive every 4 s, and the replicas are ready 3.5 s after the crash ends.
+    const { recovery } = analyze("startupTime: 3.5s", {
+      users: users(0.25),
+      faults: "{ at: 100s, crash: shop, for: 20.2s }",
+      until: "300s",
+    });
+    expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 3.5e6 });
+  });
+
   it("measures from the rollback of a bad version", () => {
     const { recovery } = analyze("startupTime: 5s, versions: { v2: { errorRate: 100% } }", {
       faults: "{ at: 20s, deploy: shop, version: v2 }, { at: 40s, deploy: shop, version: v1 }",

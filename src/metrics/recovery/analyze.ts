@@ -668,7 +668,26 @@ export function findSignalNormalAt(evidence: RecoveryEvidence, normalUs: number)
 function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence): number {
   const { faultEndUs, matchesControlUs: [fromUs, toUs] = [0, 0] } = evidence;
   const lastUs = maximum(findings.map(({ normalFromUs = 0 }) => normalFromUs));
-  return endOfBlocking(evidence, Math.max(faultEndUs, lastUs <= toUs ? Math.min(lastUs, fromUs) : lastUs));
+  const normalUs = Math.max(faultEndUs, lastUs <= toUs ? Math.min(lastUs, fromUs) : lastUs);
+  return endOfReadinessGap(evidence, endOfBlocking(evidence, normalUs));
+}
+
+/**
+ * Postpones an apparent recovery at `normalUs` until a replica set that was failing requests has a ready replica again.
+ * With little traffic, the last failed request can come long before that. A success in between shows that the clients
+ * no longer need the set.
+ */
+function endOfReadinessGap(evidence: RecoveryEvidence, normalUs: number): number {
+  const endsUs = (evidence.readinessGaps ?? [])
+    .filter(
+      ({ fromUs, toUs }) =>
+        fromUs <= normalUs &&
+        toUs > normalUs &&
+        countRequests(evidence, fromUs, toUs, "failed") > 0 &&
+        countRequests(evidence, normalUs, toUs - REQUEST_BIN_US, "succeeded") === 0,
+    )
+    .map(({ toUs }) => toUs);
+  return Math.max(normalUs, ...endsUs);
 }
 
 /**

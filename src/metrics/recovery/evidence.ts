@@ -83,6 +83,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
+  /** The periods in which a replica set had no ready replica, except those that last until the end of the run. */
+  readonly readinessGaps?: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
    * The number of timers, messages and other events in the simulator's event queue at each sample time. It rises when
    * work queues up at a CPU, disk or link.

@@ -70,6 +70,7 @@ import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
 import { reachableStores } from "../../topology/stores.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
+import { gapsInReadiness } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
 /**
@@ -281,6 +282,7 @@ function collectEvidence(
       next === undefined ? abandonedReplicas(cluster) : undefined,
       names,
     ),
+    readinessGaps: gapsInReadiness(cluster, names),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))

@@ -25,7 +25,7 @@ import {
 } from "./demand.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 import { withoutLimits, type Resource } from "./relief.ts";
-import { PHASE_NOTES, type Span } from "./replica-history.ts";
+import { PHASE_NOTES, type Span } from "../replica-history.ts";
 
 /** The state of a bottleneck in a control run, during the diagnosed time span. */
 export interface Counterfactual {

@@ -73,7 +73,7 @@ import {
 } from "./load-window.ts";
 import { describeFaults, labelsOf } from "./fault-labels.ts";
 import type { Resource } from "./relief.ts";
-import { phaseSpansOf, startedIn } from "./replica-history.ts";
+import { phaseSpansOf, startedIn } from "../replica-history.ts";
 import { withRestarts } from "./restarts.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */

@@ -3,7 +3,7 @@ import { groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
 import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import { phaseSpansOf, startedIn, type PhaseSpan, type Span } from "./replica-history.ts";
+import { phaseSpansOf, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
 
 /** A system or a client group. */
 export interface Component {

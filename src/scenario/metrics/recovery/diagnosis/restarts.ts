@@ -14,7 +14,7 @@ import { MARGIN } from "./demand.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { describeFaults } from "./fault-labels.ts";
 import type { MeasuredSystem } from "./load-window.ts";
-import { shareOf, type PhaseSpan } from "./replica-history.ts";
+import { shareOf, type PhaseSpan } from "../replica-history.ts";
 
 /**
  * Adds restarts and failed probes to a diagnosis. They replace it if most of the failures do not occur in a control run

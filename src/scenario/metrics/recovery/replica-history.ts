@@ -1,6 +1,6 @@
 /** Reads from a run's notes which replicas of its replica sets existed at which time. */
-import { valuesOf } from "../../../../base/index.ts";
-import type { Cluster, NodeId, ReplicaPhase } from "../../../../runtime/index.ts";
+import { groupBy, valuesOf } from "../../../base/index.ts";
+import type { Cluster, NodeId, ReplicaPhase } from "../../../runtime/index.ts";
 
 /** In microseconds. */
 export interface Span {
@@ -50,6 +50,20 @@ export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
     latest.set(node, spans.at(-1)!);
   });
   return spans;
+}
+
+/** Returns the periods in which a replica set in `names` had no ready replica, except those that never end. */
+export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): Span[] {
+  const ready = phaseSpansOf(cluster).filter(({ phase }) => phase === "ready");
+  const gaps: Span[] = [];
+  for (const [system, spans] of groupBy(ready, ({ node }) => cluster.nodes[node]!.spec.group!)) {
+    let coveredUs = 0;
+    for (const { fromUs, toUs } of names.has(system) ? spans : []) {
+      if (fromUs > coveredUs) gaps.push({ fromUs: coveredUs, toUs: fromUs });
+      coveredUs = Math.max(coveredUs, toUs);
+    }
+  }
+  return gaps;
 }
 
 /** Returns the nodes whose replicas were past their start at some time of `span`. */
