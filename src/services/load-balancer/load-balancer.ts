@@ -159,6 +159,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       unrouted: counter("requests that matched no route"),
       mirrored: counter("copies of requests whose responses are discarded"),
       ejected: { kind: "gauge", description: "unhealthy backends that are out of rotation" },
+      "no-backend": counter("requests that failed because their destination had no backend in rotation"),
     },
     measure: (state, nowUs) => [
       state.arrived,
@@ -178,6 +179,7 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       state.unrouted,
       state.mirrored,
       totalOf(state, ({ servers }) => (servers.isPanicking ? 0 : servers.counts.unhealthy)),
+      state.withoutBackend,
     ],
     isSteady: ({ limiter, options }, nowUs) => burstInUse(limiter, options.rateLimit, nowUs) === 0,
   },

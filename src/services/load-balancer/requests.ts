@@ -30,6 +30,7 @@ import {
 import { checkRate } from "../rate-limit.ts";
 import type { Backends } from "./backends.ts";
 import { destinationOf, edgeIndexOf, edgeKindOf, EDGES, type Destination } from "./destination.ts";
+import { MEMBERS, totalOf } from "./pool.ts";
 import { chooseDestination, drawSplit, isDrawn, matchRoute } from "./routes.ts";
 import { onHealthCheckResult } from "./servers.ts";
 import type { Pending } from "./state.ts";
@@ -169,7 +170,11 @@ function relay({ state, ctx }: Backends, result: CallResult): void {
   if (isCopy) return;
   removeCancelable(state.cancelable, request);
   if (error === "canceled" && response === undefined) return;
-  if (isLoad(request)) state[response === undefined ? "failed" : "responded"]++;
+  if (isLoad(request)) {
+    state[response === undefined ? "failed" : "responded"]++;
+    if (response === undefined && totalOf(destinationOf(state, call).servers.pool, MEMBERS) === 0)
+      state.withoutBackend++;
+  }
   const latency = createLatencyBreakdown();
   latency[LATENCY_COMPONENT.service] = call.sinceUs - arrivedUs;
   addCallLatency(latency, result, ctx.monotonicTime());

@@ -47,6 +47,8 @@ export interface BalancerState {
   /** Whether the route at each position has matched a request, in any route table so far. */
   readonly matched: boolean[];
   unrouted: number;
+  /** The number of requests that failed because their destination had no backend in rotation. */
+  withoutBackend: number;
   mirrored: number;
   /** Whether any attempt has failed at a backend. */
   hadFailure: boolean;
@@ -84,6 +86,7 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
     throttled: 0,
     matched: routes.map(() => false),
     unrouted: 0,
+    withoutBackend: 0,
     mirrored: 0,
     hadFailure: false,
     failed: 0,

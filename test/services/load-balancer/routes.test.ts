@@ -406,6 +406,14 @@ describe("the diagnosis", () => {
         .headline,
     ).toBe("No bottleneck, but 50% of the requests to lb match no route");
   });
+
+  it("names the requests for a version without replicas", () => {
+    const clients = `${group("p")}, ${group("q", "mix: { write: 1 }")}`;
+    const routes = "routes: [{ match: { endpoint: write }, to: a.v1 }, { to: a.v2 }]";
+    expect(diagnose(routes, "a: { serviceTime: 1ms, versions: { v2: {} } }", clients).headline).toBe(
+      "No bottleneck, but 50% of the requests to lb go to a destination without a ready, healthy replica",
+    );
+  });
 });
 
 describe("the recovery verdict while a destination is down", () => {

@@ -66,10 +66,12 @@ export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): S
   return gaps;
 }
 
-/** Returns the nodes whose replicas were past their start at some time of `span`. */
+/** Returns the nodes whose replicas were past their start and not yet deleted at some time of `span`. */
 export function startedIn(phases: readonly PhaseSpan[], span: Span): ReadonlySet<NodeId> {
   return new Set(
-    phases.filter((one) => one.phase !== "starting" && shareOf(one, span) > 0).map(({ node }) => node),
+    phases
+      .filter((one) => one.phase !== "starting" && one.phase !== "draining" && shareOf(one, span) > 0)
+      .map(({ node }) => node),
   );
 }
 

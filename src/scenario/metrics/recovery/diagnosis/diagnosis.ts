@@ -413,8 +413,9 @@ function diagnosePart(
     describeLocalRejections(system.components, final) ??
     (failed < MARGIN
       ? undefined
-      : (describeUnrouted(system.components, final) ??
+      : (describeUnsent(system.components, final, "unrouted") ??
         ejected ??
+        describeUnsent(system.components, final, "no-backend") ??
         describeLateResponses(system.components, final) ??
         describeInjected(system.components, final) ??
         describeBlocking(groups, lasting) ??
@@ -597,14 +598,25 @@ function describeLocalRejections(components: readonly Component[], window: LoadW
   return group && `the policy of ${group.name} rejects requests`;
 }
 
-function describeUnrouted(components: readonly Component[], window: LoadWindow): string | undefined {
+/** Names a load balancer that rejects requests itself, for the reason that a measure counts. */
+function describeUnsent(
+  components: readonly Component[],
+  window: LoadWindow,
+  measure: keyof typeof UNSENT_REASONS,
+): string | undefined {
   const shareAt = ({ nodes }: Component): number =>
-    ratio(window.rate(nodes, "unrouted"), window.rate(nodes, "arrived"));
+    ratio(window.rate(nodes, measure), window.rate(nodes, "arrived"));
   const balancer = components.find((one) => shareAt(one) >= MARGIN);
   return (
-    balancer && `${formatPercent(shareAt(balancer), 0)} of the requests to ${balancer.name} match no route`
+    balancer &&
+    `${formatPercent(Math.min(1, shareAt(balancer)), 0)} of the requests to ${balancer.name} ${UNSENT_REASONS[measure]}`
   );
 }
+
+const UNSENT_REASONS = {
+  unrouted: "match no route",
+  "no-backend": "go to a destination without a ready, healthy replica",
+};
 
 /** Names a load balancer that keeps most of its running backends out of rotation. */
 function describeEjected(components: readonly Component[], evidence: Evidence): string | undefined {
