@@ -176,7 +176,8 @@ export function dispatchAttempt(caller: Caller, call: Call, attempt: Attempt): v
       : (selector?.acquire(call) ?? chooseNode(edge, call, caller.ctx));
   if (retries !== undefined) retries.staysOnNode = false;
   if (node === "none") {
-    dropAttempt(caller, call, attempt);
+    if (selector === undefined) failAttempt(caller, call, attempt, "rejected");
+    else dropAttempt(caller, call, attempt);
   } else if (node === "wait") {
     attempt.awaitsConnection = true;
     traceConnectionWait(caller, call, attempt);
@@ -223,7 +224,8 @@ export function attemptTimeoutUs({ timeoutUs, timeoutMultipliers }: CallPolicy, 
 }
 
 /**
- * Ends an attempt for which the selector has no eligible node. There is no retry, because it would find none either.
+ * Ends an attempt for which a load balancer has no eligible node or no free connection. As a proxy does, it responds at
+ * once and leaves any retry to its caller.
  */
 export function dropAttempt(caller: Caller, call: Call, attempt: Attempt): void {
   closeAttempt(caller, call, attempt, "rejected");

@@ -110,6 +110,13 @@ describe("the recovery verdict of a replica set", () => {
     expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 3.5e6 });
   });
 
+  it("names the deployment from which it measures", () => {
+    const { recovery } = analyze("startupTime: 5s, versions: { v2: {} }", {
+      faults: "{ at: 20s, deploy: shop, version: v2, recreate: {} }",
+    });
+    expect(recovery).toMatchObject({ kind: "recovered", origin: '"deploy shop v2"' });
+  });
+
   it("measures from the rollback of a bad version", () => {
     const { recovery } = analyze("startupTime: 5s, versions: { v2: { errorRate: 100% } }", {
       faults: "{ at: 20s, deploy: shop, version: v2 }, { at: 40s, deploy: shop, version: v1 }",
@@ -120,6 +127,23 @@ describe("the recovery verdict of a replica set", () => {
 });
 
 describe("the diagnosis of a replica set", () => {
+  it("reports the congestion of an oscillating autoscaler, even if the run ends in a quiet phase", () => {
+    const { diagnosis } = analyze("zones: [a]", {
+      shop: `${SHOP}, maxReplicas: 20, startupTime: 30s, autoscale: { metric: queue-length, source: jobs, target: 20 }`,
+      others: "jobs: { program: queue, consumer: shop }",
+      users: "calls: jobs, rate: 10/s, mix: { write: 1 }",
+      until: "8min",
+    });
+    expect(diagnosis).toMatchObject({ bottleneck: { system: "shop" }, isOngoing: false });
+  });
+
+  it("does not call a service unavailable while its draining replicas serve", () => {
+    const { diagnosis } = analyze("preStopDelay: 100s, terminationGracePeriod: 100s, discoveryDelay: 100s", {
+      faults: "{ at: 10s, scale: shop, to: 0 }",
+    });
+    expect(diagnosis!.headline).toBe("No bottleneck, but all replicas of shop are draining");
+  });
+
   it.each([
     ["maxReplicas: 8", "scale: shop, to: 1", 1, 2],
     ["maxReplicas: 8", "scale: shop, to: 3", 3, 6],

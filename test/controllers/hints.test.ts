@@ -9,3 +9,12 @@ clients: { p: { calls: c, rate: 1/s } }
 run: { until: 1s }`;
   expect(() => open(text)).toThrow('"readinessProbe" is an option of program: service');
 });
+
+it("points to the service for a key that is misplaced in `autoscale`", () => {
+  const text = `lightcone: 2
+title: T
+services: { s: { autoscale: { target: 70%, maxReplicas: 5 } } }
+clients: { p: { calls: s, rate: 1/s } }
+run: { until: 1s }`;
+  expect(() => open(text)).toThrow('"maxReplicas" belongs one level up, next to "autoscale"');
+});

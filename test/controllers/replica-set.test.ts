@@ -14,6 +14,23 @@ const CALLERS = [
   ["a service", FRONT, "front"],
 ] as const;
 
+it.each(["algorithm", "another", "same", "failover"])(
+  "retries a call while no replica is ready, with the target %s",
+  (target) => {
+    const retry = `{ maxAttempts: 10, initialBackoff: 1s, multiplier: 1, jitter: 100%..100%, retryOn: [rejected], target: ${target} }`;
+    const text = textOf({
+      shop: "replicas: 3, concurrency: 10, startupTime: 4s, versions: { v2: {} }",
+      users: "calls: shop, rate: 20/s",
+      faults: "{ at: 5s, deploy: shop, version: v2, recreate: {} }",
+      until: "20s",
+      metrics: ["operations-fail"],
+    });
+    const run = createRun(open(text.replace("timeout: 5s", `timeout: 5s, retry: ${retry}`)));
+    run.advance();
+    expect(run.result().metrics["operations-fail"]).toBe(0);
+  },
+);
+
 describe.each(CALLERS)("called by %s", (_, others, calls) => {
   const callers = (rate: string) => ({ ...(others && { others }), users: `calls: ${calls}, rate: ${rate}` });
 

@@ -203,6 +203,15 @@ describe("resharding", () => {
   });
 });
 
+it("does not wait for the entries of a retired cache shard to expire", () => {
+  const s = { program: "cache", calls: "db", ttl: "10min", shards: { count: 2, maxCount: 3 } };
+  const faults = [3, 2].map((to, step) => ({ at: `${5 * (step + 1)}s`, reshard: "s", to }));
+  const more = { services: { s, db: STORE }, faults, run: { until: "60s" } };
+  const run = createRun(scenarioOf(s, more, { rate: "10/s", keys: 10 }));
+  run.advance();
+  expect(run.result().recovery!.kind).toBe("recovered");
+});
+
 describe("validation", () => {
   const ranged = (...ranges: Data[]): Data => ({ shards: { count: 2, by: "range", ranges } });
   const reshard = (more: Data = {}): Data => ({ faults: [{ at: "1s", reshard: "s", to: 1, ...more }] });

@@ -213,7 +213,6 @@ function onAction(controller: Controller, action: ControllerAction): string | un
       return serves ? `${action.version} already serves traffic` : "no other version serves traffic";
     deploy(controller, action.version, action.strategy);
   }
-  updateMembers(controller);
   return undefined;
 }
 

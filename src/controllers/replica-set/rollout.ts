@@ -18,14 +18,13 @@ import {
 import { refillWarmPool } from "./warm-pool.ts";
 
 /** Starts to replace all replicas with those of a version. */
-export function deploy(controller: Controller, version: string, strategy: Strategy): void {
-  const { state } = controller;
+export function deploy({ state, ctx }: Controller, version: string, strategy: Strategy): void {
   state.version = version;
   state.strategy = Object.keys(strategy).length === 0 ? DEFAULT_STRATEGY : strategy;
   state.hasMembersChanged ||= state.trial.share > 0;
   state.trial = createTrial();
   state.isRollingOut = true;
-  reconcile(controller);
+  ctx.setTimer("reconcile", 0);
 }
 
 /** Aborts a canary deployment, and returns all traffic to the newest stable version. */
@@ -38,20 +37,30 @@ export function abort({ state: { sets, options }, ctx }: Controller): void {
   ctx.control.inject({ do: "deploy", nodes, system: options.system, version: stable.version, strategy: {} });
 }
 
-/** Changes the desired number of replicas. During a rolling update, each version keeps its share. */
-export function scale(controller: Controller, desired: number): void {
-  const { state, ctx } = controller;
-  const before = state.desired;
+/** Changes the desired number of replicas. A deployment at the same instant is handled as part of the same change. */
+export function scale({ state, ctx }: Controller, desired: number): void {
   state.desired = desired;
   ctx.annotate("desired-replicas", state.options.system, desired);
+  ctx.setTimer("reconcile", 0);
+}
+
+/**
+ * Sizes the sets for the desired number of replicas, without advancing the rollout. Kubernetes also does this while a
+ * rolling update is paused. That adds the unused surge, or removes the old replicas if all new ones are ready.
+ */
+function distribute(controller: Controller): void {
+  const { state } = controller;
+  const { desired, distributed: before, isPaused, strategy } = state;
+  state.distributed = desired;
   const active = state.sets.filter((set) => set.desired > 0 && !set.isStandby);
   const newest = state.sets.find(({ version }) => version === state.version);
-  if (active.length === 1) resize(controller, active[0]!, desired);
-  else if (active.length > 1 && newest?.desired === desired && newest.ready === desired)
+  if (active.length <= 1) {
+    if (active.length === 1 || isPaused)
+      resize(controller, active[0] ?? newest ?? state.sets.at(-1)!, desired);
+  } else if (before !== desired) scaleProportionally(controller, active, before);
+  else if (newest?.isStandby === false && newest.desired === desired && newest.ready === desired)
     for (const set of active) resize(controller, set, set === newest ? desired : 0);
-  else if (active.length > 1) scaleProportionally(controller, active, before);
-  else if (state.isPaused) resize(controller, newest ?? state.sets.at(-1)!, desired);
-  reconcile(controller);
+  else if (strategy.rolling !== undefined) scaleProportionally(controller, active, before);
 }
 
 function scaleProportionally(controller: Controller, active: readonly VersionSet[], before: number): void {
@@ -74,7 +83,9 @@ function scaleProportionally(controller: Controller, active: readonly VersionSet
 /** Advances the rollout as far as its strategy allows, and creates any replicas that were waiting for a node. */
 export function reconcile(controller: Controller): void {
   const { state } = controller;
-  if (!state.isPaused) {
+  if (state.distributed !== state.desired) distribute(controller);
+  if (state.isPaused) distribute(controller);
+  else {
     const before = state.sets.map(({ desired }) => desired);
     advance(controller, newestSet(state));
     if (state.isRollingOut) explainProgress(controller, before);

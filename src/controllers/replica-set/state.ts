@@ -16,6 +16,8 @@ export interface ControllerState {
   readonly rpc: RpcClient;
   /** The desired number of replicas, over all versions. */
   desired: number;
+  /** The value of `desired` for which the sets were last sized. */
+  distributed: number;
   /** The versions that have been deployed, in the order of their first deployment. */
   readonly sets: VersionSet[];
   /** The version that the latest deployment requested. */
@@ -134,6 +136,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     options,
     rpc: createProber(options, ctx),
     desired: replicas,
+    distributed: replicas,
     sets: [first],
     version: FIRST_VERSION,
     strategy: DEFAULT_STRATEGY,

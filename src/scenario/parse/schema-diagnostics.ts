@@ -196,14 +196,17 @@ function nestedKeyHint(map: Path, names: readonly string[], data: unknown): stri
   return `use "${names.at(-1)}" in "${names.slice(0, -1).join(".")}"${meaning}`;
 }
 
-/** Suggests a similar key one level down, such as `cluster.nodes` for a top-level `nodez`. */
+/** Suggests the same key one level up, or a similar key one level down, such as `cluster.nodes` for a top-level `nodez`. */
 function misplacedKeyHint(path: Path, data: unknown): string | undefined {
   const map = path.slice(0, -1);
+  const [own, parent] = [String(path.at(-1)), map.at(-1)];
+  if (map.length > 2 && typeof parent === "string" && keysAt(map.slice(0, -1), data).includes(own))
+    return `"${own}" belongs one level up, next to "${parent}"`;
   const parentByKey = new Map<string, string>();
   for (const parentKey of keysAt(map, data))
     for (const key of keysAt([...map, parentKey], data))
       if (!parentByKey.has(key)) parentByKey.set(key, parentKey);
-  const nearest = nearestName(String(path.at(-1)), [...parentByKey.keys()]);
+  const nearest = nearestName(own, [...parentByKey.keys()]);
   return nearest === undefined ? undefined : `"${nearest}" belongs in "${parentByKey.get(nearest)}"`;
 }
 

@@ -160,6 +160,11 @@ export function nodesIn(nodes: readonly Node[], names: ReadonlySet<string> | und
   return nodes.filter((node) => isIn(node, names));
 }
 
+/** Returns those of `nodesIn` whose state can still affect the clients. */
+export function neededNodesIn(nodes: readonly Node[], names: ReadonlySet<string> | undefined): Node[] {
+  return nodes.filter((node) => node.phase !== "gone" && isIn(node, names) && isNeeded(node));
+}
+
 /** Returns whether a node belongs to one of the named client groups or systems. Always true if `names` is undefined. */
 export function isIn(node: Node, names: ReadonlySet<string> | undefined): boolean {
   return names?.has(nameOf(node)) !== false;

@@ -69,7 +69,7 @@ import {
 import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
 import { reachableStores } from "../../topology/stores.ts";
-import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
+import { findOutages, isIn, neededNodesIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { gapsInReadiness } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
@@ -424,7 +424,9 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const event =
     kind === "load"
       ? `the load change of ${names}`
-      : `"${[fault?.do ?? kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
+      : fault?.do === "scale" || fault?.do === "deploy" || fault?.do === "reshard"
+        ? `"${describeFault(fault)}"`
+        : `"${[fault?.do ?? kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
   const endEvent =
     kind === "restart"
       ? `${names} started`
@@ -466,12 +468,16 @@ function formatLinkEnds({ fault, entries, nodes }: Disturbance, cluster: Cluster
   return [end(fault.from, senders), "to", end(fault.to, receivers)];
 }
 
-/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. */
+/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. Omits reserved nodes that never had a replica. */
 function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
   if (ids.length <= 1) return ids.map((id) => nodes[id]!.name);
   const named = new Set(ids);
-  const partial = new Set(nodes.filter(({ id }) => !named.has(id)).map(({ spec }) => spec.group));
-  const names = ids.map((id) => {
+  const isReserved = ({ isUnused, spec }: Node): boolean => isUnused && spec.slot?.isInitial === false;
+  const partial = new Set(
+    nodes.filter((node) => !named.has(node.id) && !isReserved(node)).map(({ spec }) => spec.group),
+  );
+  const used = ids.filter((id) => !isReserved(nodes[id]!));
+  const names = (used.length > 0 ? used : ids).map((id) => {
     const { name, spec } = nodes[id]!;
     return partial.has(spec.group) ? name : (spec.group ?? name);
   });
@@ -1223,7 +1229,7 @@ export function pendingCooldown(
   observedUs: number,
   names?: ReadonlySet<string>,
 ): string | undefined {
-  for (const node of nodesIn(nodes, names)) {
+  for (const node of neededNodesIn(nodes, names)) {
     const long = cooldownsAt(node, spec.untilUs).find(
       ({ durationUs, isLatent }) => isLatent !== true && durationUs > observedUs / 4,
     );
@@ -1253,7 +1259,7 @@ export function runningCountdown(
   later: Cluster,
   names: ReadonlySet<string>,
 ): string | undefined {
-  for (const { id, name } of nodesIn(later.nodes, names)) {
+  for (const { id, name } of neededNodesIn(later.nodes, names)) {
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
@@ -1374,7 +1380,7 @@ export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEv
  * are a retry budget, and concurrency slots that stuck calls occupy.
  */
 export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
-  for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
+  for (const { name, program, state } of neededNodesIn(cluster.nodes, names)) {
     const reserve = state === undefined ? undefined : program.recovery?.spentReserve?.(state);
     if (reserve !== undefined) return `${name} has used part of its ${reserve}`;
   }
@@ -1412,7 +1418,7 @@ export function hangingCalls(
   toUs: number,
   names?: ReadonlySet<string>,
 ): string | undefined {
-  for (const { name, program, state } of nodesIn(nodes, names)) {
+  for (const { name, program, state } of neededNodesIn(nodes, names)) {
     const startsUs = state === undefined ? [] : (program.recovery?.outstanding?.(state) ?? []);
     const oldestUs = startsUs.reduce((minUs, us) => (us > fromUs ? Math.min(minUs, us) : minUs), Infinity);
     if (oldestUs < toUs)
@@ -1445,7 +1451,7 @@ function latentCooldown(
  * `Cooldown.isLatent`). They are read from the nodes' final states and sorted shortest first.
  */
 function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
-  return nodesIn(nodes, names)
+  return neededNodesIn(nodes, names)
     .flatMap((node) => cooldownsAt(node, spec.untilUs).map((cooldown) => ({ node, ...cooldown })))
     .filter(({ isLatent }) => isLatent)
     .sort((a, b) => a.durationUs - b.durationUs);
@@ -1478,7 +1484,7 @@ function unexpiredData(
     program,
     state,
     spec: { group },
-  } of nodesIn(nodes, names)) {
+  } of neededNodesIn(nodes, names)) {
     const stored = state === undefined ? undefined : program.recovery?.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
     // A cache can hide a backend's problems but not its own slowness, because a `slow-node` fault on the cache also

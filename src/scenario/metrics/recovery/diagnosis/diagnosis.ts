@@ -298,7 +298,9 @@ function diagnosePart(
     const one = examine(window);
     if (one?.bottleneck === undefined) return one;
     const ended = labelsOf(
-      faults.filter(({ toUs }) => toUs <= one.fromUs && toUs > one.fromUs - MIN_FINAL_US),
+      faults.filter(
+        ({ toUs, isLasting }) => !isLasting && toUs <= one.fromUs && toUs > one.fromUs - MIN_FINAL_US,
+      ),
     );
     const detail =
       ended.length === 0
@@ -357,6 +359,8 @@ function diagnosePart(
       : mostInformative([
           // A backlog can finish draining within the final span.
           final && isFailing(final) ? examine(final.slice(0, final.samples.length >> 1)) : undefined,
+          // An autoscaler that oscillates can end the run in a quiet phase.
+          changeUs > stableUs ? examine(system.window(stableUs, changeUs)) : undefined,
           examineBefore(
             "the recovery",
             drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
@@ -573,8 +577,13 @@ function isDown({ reserved }: Component): boolean {
 
 /** Names the servers that end the run down, paused or unready, and the replica sets that have no started replica. */
 function describeStopped(components: readonly Component[]): string | undefined {
+  const draining = components.find(
+    ({ reserved }) =>
+      reserved.some(({ status }) => status === "up") &&
+      reserved.every(({ phase }) => phase === "gone" || phase === "draining"),
+  );
   const names = components.flatMap((one) => {
-    if (!isNeeded(one.reserved[0]!)) return [];
+    if (one === draining || !isNeeded(one.reserved[0]!)) return [];
     const nodes = one.reserved.filter(
       ({ phase }) => phase !== "gone" && phase !== "starting" && phase !== "draining",
     );
@@ -586,7 +595,7 @@ function describeStopped(components: readonly Component[]): string | undefined {
     const isFew = stopped.length < Math.min(MAX_NAMED + 1, nodes.length);
     return isFew ? stopped.map(({ name }) => name) : labelOf({ ...one, nodes }, stopped);
   });
-  if (names.length === 0) return undefined;
+  if (names.length === 0) return draining && `all replicas of ${draining.name} are draining`;
   return `${formatList(names, names.length === 2 ? " and " : ", ")} ${names.length === 1 ? "is" : "are"} unavailable`;
 }
 
