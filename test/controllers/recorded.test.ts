@@ -27,13 +27,15 @@ interface Rollout {
 }
 
 const rollouts = read<Rollout>("rollouts");
+/** These often pause the rollout, roll it back, or change the version and the size at once. */
+const randomRollouts = read<Rollout>("random-rollouts");
 const cases = read<Decision | Trace>("autoscaler");
 
 it("has all recorded cases", () => {
   expect([rollouts.length, cases.length]).toEqual([49, 50]);
 });
 
-it.each(rollouts)("reproduces the rollout $name", ({ replicas, maxSurge, maxUnavailable, steps }) => {
+it.each([...rollouts, ...randomRollouts])("reproduces the rollout %#, $name", ({ replicas, maxSurge, maxUnavailable, steps }) => {
   const versions = Array.from({ length: 11 }, (_, index) => `v${index + 2}: {}`).join(", ");
   const shop = `replicas: ${replicas}, maxReplicas: 40, readinessGate: true, versions: { ${versions} }`;
   const faults = `{ at: 0, deploy: shop, version: v1, rolling: { maxSurge: ${maxSurge}, maxUnavailable: ${maxUnavailable} }, disabled: true }`;
