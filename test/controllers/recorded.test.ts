@@ -35,40 +35,46 @@ it("has all recorded cases", () => {
   expect([rollouts.length, cases.length]).toEqual([49, 50]);
 });
 
-it.each([...rollouts, ...randomRollouts])("reproduces the rollout %#, $name", ({ replicas, maxSurge, maxUnavailable, steps }) => {
-  const versions = Array.from({ length: 11 }, (_, index) => `v${index + 2}: {}`).join(", ");
-  const shop = `replicas: ${replicas}, maxReplicas: 40, readinessGate: true, versions: { ${versions} }`;
-  const faults = `{ at: 0, deploy: shop, version: v1, rolling: { maxSurge: ${maxSurge}, maxUnavailable: ${maxUnavailable} }, disabled: true }`;
-  const scenario = open(textOf({ shop, faults, until: "1h" }));
-  const { cluster } = createRun(scenario);
-  const deployment = toFault(scenario.document.faults[0]!);
-  const stateOf = () => cluster.nodeNamed("shop-controller1")!.state as ControllerState;
-  const nodes = ["shop-controller"];
-  const scale = (count: string): Fault => ({ do: "scale", nodes, system: "shop", replicas: Number(count) });
-  const faultsOf = (input: string): Fault[] => {
-    const [verb = "", version = "", count] = input.split(" ");
-    if (verb === "scale") return [scale(version)];
-    if (verb === "apply")
-      return [...(count === undefined ? [] : [scale(count)]), { ...deployment, version } as Fault];
-    if (version === "") return [{ do: "admin", nodes, request: `${verb}-rollout`, target: [] }];
-    const target = cluster.nodes
-      .filter(({ spec, phase }) => spec.slot?.version === version && phase !== "gone" && phase !== "draining")
-      .filter(({ phase }) => (phase === "ready") === (verb === "unready"))
-      .slice(0, Number(count ?? Infinity));
-    return [{ do: "admin", nodes, request: verb, target: target.map(({ name }) => name) }];
-  };
-  let planIndex = 0;
-  cluster.run(0);
-  const states = steps.map(([input, expected], step) => {
-    for (const fault of faultsOf(input)) cluster.addFault({ atUs: (3 * step + 1) * 1e6, fault }, planIndex++);
-    cluster.run((3 * step + 3.5) * 1e6);
-    const sets = expected
-      .split(" ")
-      .map((_, at) => stateOf().sets.find(({ version }) => version === `v${at + 1}`));
-    return [input, sets.map((set) => `${set?.ready ?? 0}/${set?.nodes.length ?? 0}`).join(" ")];
-  });
-  expect(states).toEqual(steps);
-});
+it.each([...rollouts, ...randomRollouts])(
+  "reproduces the rollout %#, $name",
+  ({ replicas, maxSurge, maxUnavailable, steps }) => {
+    const versions = Array.from({ length: 11 }, (_, index) => `v${index + 2}: {}`).join(", ");
+    const shop = `replicas: ${replicas}, maxReplicas: 40, readinessGate: true, versions: { ${versions} }`;
+    const faults = `{ at: 0, deploy: shop, version: v1, rolling: { maxSurge: ${maxSurge}, maxUnavailable: ${maxUnavailable} }, disabled: true }`;
+    const scenario = open(textOf({ shop, faults, until: "1h" }));
+    const { cluster } = createRun(scenario);
+    const deployment = toFault(scenario.document.faults[0]!);
+    const stateOf = () => cluster.nodeNamed("shop-controller1")!.state as ControllerState;
+    const nodes = ["shop-controller"];
+    const scale = (count: string): Fault => ({ do: "scale", nodes, system: "shop", replicas: Number(count) });
+    const faultsOf = (input: string): Fault[] => {
+      const [verb = "", version = "", count] = input.split(" ");
+      if (verb === "scale") return [scale(version)];
+      if (verb === "apply")
+        return [...(count === undefined ? [] : [scale(count)]), { ...deployment, version } as Fault];
+      if (version === "") return [{ do: "admin", nodes, request: `${verb}-rollout`, target: [] }];
+      const target = cluster.nodes
+        .filter(
+          ({ spec, phase }) => spec.slot?.version === version && phase !== "gone" && phase !== "draining",
+        )
+        .filter(({ phase }) => (phase === "ready") === (verb === "unready"))
+        .slice(0, Number(count ?? Infinity));
+      return [{ do: "admin", nodes, request: verb, target: target.map(({ name }) => name) }];
+    };
+    let planIndex = 0;
+    cluster.run(0);
+    const states = steps.map(([input, expected], step) => {
+      for (const fault of faultsOf(input))
+        cluster.addFault({ atUs: (3 * step + 1) * 1e6, fault }, planIndex++);
+      cluster.run((3 * step + 3.5) * 1e6);
+      const sets = expected
+        .split(" ")
+        .map((_, at) => stateOf().sets.find(({ version }) => version === `v${at + 1}`));
+      return [input, sets.map((set) => `${set?.ready ?? 0}/${set?.nodes.length ?? 0}`).join(" ")];
+    });
+    expect(states).toEqual(steps);
+  },
+);
 
 interface Decision {
   readonly target: number;

@@ -83,7 +83,17 @@ const replicaCounts: Invariant<ControllerState> = {
 export const controllerProgram: Program<ControllerState, ClientReply, ControllerOptions> = {
   name: "controller",
   messages: { Request: CLIENT_MESSAGES["Request"]! },
-  timers: ["lifecycle", "reconcile", "resync", "publish", "autoscale", ...PROBES, ...RPC_TIMERS, "analysis"],
+  timers: [
+    "lifecycle",
+    "reconcile",
+    "resync",
+    "publish",
+    "autoscale",
+    ...PROBES,
+    ...RPC_TIMERS,
+    "analysis",
+    "check",
+  ],
   init: (options, ctx) => start(createState(options, ctx), ctx),
   onRestart(_durable, ctx, options, saved) {
     const state = saved === undefined ? createState(options, ctx) : clone(saved as ControllerState);
@@ -103,7 +113,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
   timing: { ignoresWallClock: true },
   controller: {
     onAction: (state, action, ctx) => handle(state, ctx, (controller) => onAction(controller, action)),
-    onNodeChange: (_state, ctx) => ctx.setTimer("resync", 0),
+    onNodeChange: (_state, node, ctx) => ctx.setTimer("check", 0, node),
   },
   admin: {
     commands: ["pause-rollout", "resume-rollout", "ready", "unready"],
@@ -186,9 +196,16 @@ function onTimer(controller: Controller, name: string, key: number): void {
     updateMembers(controller);
   } else if (name === "resync") {
     ctx.setTimer("resync", RESYNC_INTERVAL_US);
-    for (const replica of state.replicas.values()) checkProcess(controller, replica);
-    if (state.sets.some(({ nodes, desired }) => nodes.length < desired)) ctx.setTimer("reconcile", 0);
-  } else onCallTimer(controller, name, key);
+    checkNodes(controller, state.replicas.keys());
+  } else if (name === "check") checkNodes(controller, [key]);
+  else onCallTimer(controller, name, key);
+}
+
+/** Reacts to failed and recovered nodes. A recovered node may be able to take a missing replica. */
+function checkNodes(controller: Controller, ids: Iterable<NodeId>): void {
+  const { state, ctx } = controller;
+  for (const id of ids) if (state.replicas.has(id)) checkProcess(controller, state.replicas.get(id)!);
+  if (state.sets.some(({ nodes, desired }) => nodes.length < desired)) ctx.setTimer("reconcile", 0);
 }
 
 /** Returns whether the controller can reach no node of its service. */

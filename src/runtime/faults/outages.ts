@@ -76,8 +76,8 @@ function onReplicaLost(cluster: Cluster, node: Node): void {
 }
 
 /** Tells a node's controller, if it has one, that the node has failed or recovered. */
-function notifyController({ nodes }: Cluster, { spec: { slot } }: Node): void {
-  if (slot !== undefined) execute(nodes[slot.controller]!, { kind: "node-change" });
+function notifyController({ nodes }: Cluster, { id, spec: { slot } }: Node): void {
+  if (slot !== undefined) execute(nodes[slot.controller]!, { kind: "node-change", node: id });
 }
 
 /** Whether a product of factors is 1, apart from rounding errors. */

@@ -134,7 +134,7 @@ export type Command =
   | { readonly kind: "reconfigure"; readonly to: Readonly<Record<string, unknown>> }
   | { readonly kind: "load"; readonly load: Load | undefined }
   | { readonly kind: "membership"; readonly system: string }
-  | { readonly kind: "node-change" };
+  | { readonly kind: "node-change"; readonly node: NodeId };
 
 /** Runs the command's handler. A paused node runs no code, so it defers the command until it resumes. */
 export function execute(node: Node, command: Command): void {
@@ -142,7 +142,7 @@ export function execute(node: Node, command: Command): void {
   if (status === "down") return;
   if (status === "paused") node.deferred = [...node.deferred, command];
   else if (command.kind === "reconfigure") program.config!.onReconfigure!(state, command.to, context);
-  else if (command.kind === "node-change") program.controller!.onNodeChange(state, context);
+  else if (command.kind === "node-change") program.controller!.onNodeChange(state, command.node, context);
   else if (command.kind === "membership") program.network!.onMembership!(state, command.system, context);
   else program.client!.onLoad!(state, command.load, context);
 }

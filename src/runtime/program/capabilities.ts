@@ -154,7 +154,7 @@ export interface ControllerCapability<S> {
   /** Executes a `scale` or `deploy` fault. If it has no effect, returns the reason. */
   onAction(state: S, action: ControllerAction, ctx: Context): string | undefined;
   /** Called when a managed node is about to fail or recover. It must not act on that node before its next event. */
-  onNodeChange(state: S, ctx: Context): void;
+  onNodeChange(state: S, node: NodeId, ctx: Context): void;
 }
 
 /** Routes requests to the shards of a system. */
