@@ -41,4 +41,4 @@ lesson: ./api-sunset.md
 next: services/cells
 view:
   result: "{unrouted-requests} requests rejected after the sunset"
-  figure: { kind: time-series, title: Requests by API version, series: [throughput of old-api as Old API, throughput of new-api as New API, errors as Failed], interval: 2s }
+  figure: { kind: time-series, title: Requests as apps upgrade and the old API is removed, series: [throughput of old-api as Old API, throughput of new-api as New API, errors as Rejected old apps], interval: 2s }

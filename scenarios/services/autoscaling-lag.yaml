@@ -25,7 +25,7 @@ predict:
   at: 29s
   choices: ["For about 15 s", "For almost 2 minutes", "Until the load falls again"]
   answer: 2
-  revealAt: 3min
+  revealAt: 2min
   explanation: "A decision adds no capacity. The new replicas serve only after their startup."
 claims:
   - { description: "The autoscaler asks for more replicas after 15 s, but the first is ready after 105 s. Until then, over 40% of requests fail.", expect: "metric(desired-replicas min from 46s) >= 8 and metric(ready-replicas max to 134s) == 4 and metric(ready-replicas min from 136s) >= 8 and metric(availability from 30s to 135s) < 0.6 and metric(availability from 3min) > 0.99" }
@@ -37,4 +37,4 @@ lesson: ./autoscaling-lag.md
 next: services/dns-failover
 view:
   result: "{availability from 1min to 2min} of requests succeed in the second minute"
-  figure: { kind: time-series, title: Desired and ready replicas, series: [desired-replicas of shop as Desired, ready-replicas of shop as Ready], interval: 2s }
+  figure: { kind: time-series, title: Desired and ready replicas, series: [desired-replicas of shop as Desired by the autoscaler, ready-replicas of shop as Ready after startup], interval: 1s }

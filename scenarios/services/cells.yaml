@@ -35,4 +35,11 @@ lesson: ./cells.md
 next: pairs/cap
 view:
   result: "{availability of tenants from 6s to 14s} of the other tenants' requests succeed during the flood"
-  figure: { kind: time-series, title: Availability for the other tenants, series: [availability of tenants as Other tenants], interval: 1s }
+  figure:
+    kind: time-series
+    title: Successful requests of the other tenants
+    series: [availability of tenants]
+    interval: 1s
+    variants:
+      - { name: All tenants share all cells, with: { placement: key } }
+      - { name: Each tenant in one cell }

@@ -41,13 +41,13 @@ view:
   result: "{operations-fail} requests failed"
   figure:
     kind: time-series
-    title: Failed requests so far
+    title: "Requests failed by one bad build, by deployment strategy"
     series: [errors]
     cumulative: true
     interval: 1s
     variants:
       - { name: Blue/green }
-      - { name: Recreate, with: { "faults[0]": { at: 2s, deploy: shop, version: v2, recreate: {} } } }
-      - { name: Rolling, with: { "faults[0]": { at: 2s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } } } }
       - { name: Canary, with: { "faults[0]": { at: 2s, deploy: shop, version: v2, canary: { steps: [5%] } } } }
       - { name: Shadow, with: { "faults[0]": { at: 2s, deploy: shop, version: v2, shadow: {} } } }
+      - { name: Rolling, with: { "faults[0]": { at: 2s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } } } }
+      - { name: Recreate, with: { "faults[0]": { at: 2s, deploy: shop, version: v2, recreate: {} } } }

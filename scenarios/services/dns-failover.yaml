@@ -28,7 +28,7 @@ predict:
   at: 16s
   choices: ["With their next request", "After their first timeout", "About 45 seconds from now"]
   answer: 3
-  revealAt: 70s
+  revealAt: 50s
   explanation: "Each client cached the old answer at the start, and uses it for the whole TTL of 60 s."
 claims:
   - { description: "With a TTL of 60 s, every request fails for about 45 s after the record has changed.", expect: "metric(availability from 15s to 59s) == 0 and metric(availability from 66s to 80s) == 1" }
@@ -42,4 +42,11 @@ lesson: ./dns-failover.md
 next: services/staged-configuration
 view:
   result: "{availability from 20s to 58s} of requests succeed after the failover"
-  figure: { kind: time-series, title: Successful requests, series: [goodput], interval: 2s }
+  figure:
+    kind: time-series
+    title: Successful requests after a DNS failover
+    series: [availability]
+    interval: 2s
+    variants:
+      - { name: TTL of 60 s }
+      - { name: TTL of 5 s, with: { ttl: 5s } }

@@ -35,4 +35,11 @@ lesson: ./liveness-death-spiral.md
 next: services/deployment-strategies
 view:
   result: "{restarts} restarts; {availability from 2min} of requests succeed after the spike"
-  figure: { kind: time-series, title: Ready replicas, series: [ready-replicas of shop as Ready], interval: 2s }
+  figure:
+    kind: time-series
+    title: Ready replicas under a liveness probe
+    series: [ready-replicas of shop]
+    interval: 2s
+    variants:
+      - { name: Restart after 3 failed probes }
+      - { name: Restart after 24, with: { failures: 24 } }

@@ -33,4 +33,12 @@ lesson: ./resharding.md
 next: services/strangler-migration
 view:
   result: "{keys-moved} of 60 keys moved"
-  figure: { kind: time-series, title: Load of the new shard, series: [offered-load of db1 as All shards, offered-load of db-d as New shard], interval: 500ms }
+  figure:
+    kind: time-series
+    title: Keys moved by adding a fourth shard
+    limits: { All keys: 60 }
+    series: [keys-moved]
+    interval: 100ms
+    variants:
+      - { name: Modulo hashing, with: { by: hash } }
+      - { name: Consistent hashing }

@@ -41,10 +41,10 @@ view:
   result: "{operations-fail} requests failed"
   figure:
     kind: time-series
-    title: Failed requests so far
+    title: Requests failed by one bad setting
     series: [errors]
     cumulative: true
     interval: 1s
     variants:
-      - { name: One zone first }
       - { name: All zones at once, with: { "controllers.push.do[1].wait": 1ms } }
+      - { name: One zone first }

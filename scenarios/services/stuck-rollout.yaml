@@ -36,4 +36,9 @@ lesson: ./stuck-rollout.md
 next: services/autoscaling-lag
 view:
   result: "At most {desired-replicas max} replicas desired; {availability from 3min} of requests succeed"
-  figure: { kind: time-series, title: The autoscaler under a stuck rollout, series: [desired-replicas of shop as Desired by the autoscaler, ready-replicas of shop as Ready], interval: 2s }
+  figure:
+    kind: time-series
+    title: CPU use during a stuck rollout
+    series: [cpu-utilization of shop as Ready replicas, autoscaler-utilization of shop as Autoscaler's mean of all]
+    limits: { Autoscaler's target: 70 }
+    interval: 5s

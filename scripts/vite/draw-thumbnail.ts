@@ -1,5 +1,5 @@
 /** Draws a scenario's key figure as a small SVG file, without text. It is decorative, and has a light and a dark scheme. */
-import { area, line, scaleLinear } from "d3";
+import { area, curveLinear, curveStepAfter, line, scaleLinear } from "d3";
 import {
   createExperimentWorker,
   estimateFigure,
@@ -147,14 +147,16 @@ function drawLines(series: readonly Series[], xs: readonly number[]): string[] {
     const { tone, dash } = lineStyleOf(one, index);
     const points = one.values.map((value, at) => ({ value, at }));
     const shape = area<(typeof points)[number]>()
+      .curve(one.isStepped === true ? curveStepAfter : curveLinear)
       .defined(({ value }) => value !== undefined)
       .x(({ at }) => xs[at]!)
       .y0(({ at }) => y(one.area?.from?.[at] ?? 0))
       .y1(({ value }) => y(value!))
       .digits(0);
-    const path = line<(typeof points)[number]>(shape.x(), shape.y1()!).defined(shape.defined()).digits(1)(
-      points,
-    );
+    const path = line<(typeof points)[number]>(shape.x(), shape.y1()!)
+      .curve(shape.curve())
+      .defined(shape.defined())
+      .digits(1)(points);
     const shading = one.area === undefined ? "" : fill(one.area.tone ?? tone, shape(points) ?? "", 0.2);
     return [shading, stroke(tone, path ?? "", tone === "muted" ? 1.25 : 2, DASHES[dash])];
   });

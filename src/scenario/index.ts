@@ -172,6 +172,7 @@ export {
   parseFigureMetric,
   parseSeries,
   RATE_UNIT,
+  REPLICA_UNIT,
   SERIES,
   type SeriesName,
 } from "./figure/series.ts";

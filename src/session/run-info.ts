@@ -73,10 +73,16 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
       nodeInfo(node, groupOf.get(node.name), changesOf(node), loadPlansOf(cluster)[node.id]!, limited),
     ),
     calls,
-    ruleTargets: ruleTargetsOf(scenario.document).map(({ from, to }) => ({
-      from,
-      to: cluster.nodeNamed(to)?.spec.group ?? to,
-    })),
+    ruleTargets: ruleTargetsOf(scenario.document).flatMap(({ from, to }) => {
+      const inZone = to.startsWith("zone.")
+        ? cluster.nodes.filter(({ spec }) => `zone.${spec.slot?.zone}` === to)
+        : [];
+      const groups = new Set(inZone.map(({ spec }) => spec.group!));
+      return (groups.size > 0 ? [...groups] : [cluster.nodeNamed(to)?.spec.group ?? to]).map((group) => ({
+        from,
+        to: group,
+      }));
+    }),
     // List the run's time series only if it models load. Another run may still have sampled its clients in
     // order to compute a metric, but those series are not exposed.
     measures:

@@ -62,6 +62,37 @@ it("charts the desired replicas, and the ready replicas of each version", async 
   ]);
 });
 
+it("charts the mean that the autoscaler compares with its target", async () => {
+  const { info, data } = await runToEnd(`lightcone: 2
+title: A stuck rollout
+services:
+  shop:
+    replicas: 2
+    maxReplicas: 4
+    serviceTime: 1s
+    autoscale: { target: 70%, minReplicas: 2, interval: 5s }
+    versions: { v2: { startupTime: 1h } }
+clients:
+  users: { calls: shop, rate: 10/s }
+faults:
+  - { at: 1s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }
+run: { until: 20s }
+`);
+  const run = { info, data, computedUs: info.untilUs, done: true };
+  const { series } = timeSeriesOf(run, { series: ["cpu-utilization", "autoscaler-utilization"] }, Infinity);
+  const [cpu, seen] = series;
+  expect(cpu!.values.at(-1)).toBeCloseTo(100);
+  // Two replicas at 100% and one at an assumed 0%, rounded down.
+  expect([seen!.values[0], seen!.values.at(-1), seen!.isStepped]).toEqual([undefined, 66, true]);
+  expect(data.notesOf("observation").at(-1)!.text).toContain("100% on 2 of 3 replicas (66% after");
+});
+
+it("connects a rule that names a zone to the services in that zone", async () => {
+  const rule = "controllers: { push: { at: 1s, do: { reconfigure: zone.a, to: { errorRate: 1% } } } }";
+  const { info } = await runToEnd(text.replace("replicas: 2,", "replicas: 2, zones: [a, b],") + rule);
+  expect(info.ruleTargets).toEqual([{ from: "push", to: "shop" }]);
+});
+
 it("estimates the capacity from the replicas that run at the time", async () => {
   const { info, data } = await runToEnd(text.replace("5/s", "100/s"));
   const load = loadOf(info, data);
@@ -77,6 +108,10 @@ it.each([
   ["ready-replicas of shop.v2", undefined],
   ["throughput of shop.v2", undefined],
   ["desired-replicas of shop.v2", "`desired-replicas` applies only to whole services"],
+  [
+    "autoscaler-utilization of shop",
+    "`autoscaler-utilization` requires one service that autoscales on a utilization",
+  ],
   ["ready-replicas of shop-controller", "`ready-replicas` requires a replica set"],
 ])("validates the series %s", (series, problem) => {
   const parsed = parseScenario(

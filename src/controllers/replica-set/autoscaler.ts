@@ -30,6 +30,8 @@ export interface Recommendation {
   /** The mean over the counted replicas. */
   readonly value: number;
   readonly counted: number;
+  /** The mean that is compared with the target. It includes the values assumed for the other replicas. */
+  readonly corrected: number;
 }
 
 /** The earlier recommendations and changes that can still affect a decision. */
@@ -66,7 +68,8 @@ export function recommend(
   const added = missing + (ratio > 1 ? readings.length - others.length : 0);
   const assumed = ratio > 1 ? 0 : isPercentage ? Math.max(100, target) : target;
   const count = values.length + added;
-  const adjusted = meanOf(sum(values) + missing * assumed, count) / target;
+  const corrected = meanOf(sum(values) + missing * assumed, count);
+  const adjusted = corrected / target;
   const replicas = Math.ceil(adjusted * count);
   const isReversed =
     added > 0 && (ratio > 1 !== adjusted > 1 || (adjusted > 1 ? replicas < current : replicas > current));
@@ -74,6 +77,7 @@ export function recommend(
     replicas: isTolerated(adjusted) || isReversed ? current : replicas,
     value,
     counted: values.length,
+    corrected,
   };
 }
 

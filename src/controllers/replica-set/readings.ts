@@ -19,12 +19,14 @@ export function observe(controller: Controller): ScalingReading | undefined {
   const readings = readReplicas(controller);
   const recommendation = recommend(config, readings, desired);
   if (recommendation === undefined) return undefined;
-  const { replicas, value, counted } = recommendation;
+  const { replicas, value, counted, corrected } = recommendation;
   const format = (amount: number): string =>
     metric === "request-rate" ? `${formatNumber(amount * 1e6)}/s` : `${amount}%`;
+  const correction = corrected === value ? "" : ` (${format(corrected)} after correcting for the others)`;
+  if (metric !== "request-rate") controller.ctx.annotate("autoscaler-utilization", options.system, corrected);
   return {
     replicas,
-    inputs: `${metric} is ${format(value)} on ${counted} of ${pluralize(readings.length, "replica")}, and the target is ${format(target)}`,
+    inputs: `${metric} is ${format(value)} on ${counted} of ${pluralize(readings.length, "replica")}${correction}, and the target is ${format(target)}`,
   };
 }
 

@@ -378,8 +378,15 @@ export interface ResourceView {
 export interface ShardView {
   readonly name: string;
   readonly requests: number;
-  /** `rank` orders the sample by key or by hash. `target` is the index of the shard to which a key has yet to move. */
-  readonly keys: readonly { readonly key: string; readonly rank: number; readonly target?: number }[];
+  readonly keys: readonly {
+    readonly key: string;
+    /** Orders the sample by key or by hash. */
+    readonly rank: number;
+    /** The index of the shard to which the key has yet to move. */
+    readonly target?: number;
+    /** The index of the key's shard at the start of the run, if that is another one. */
+    readonly origin?: number;
+  }[];
 }
 
 /** A partition of a stream: its end offset and the progress of each consumer group. */

@@ -264,12 +264,14 @@ export function allFaultsOf(
   return [...scheduled, ...ruleActionsOf(sections)];
 }
 
-/** Returns an edge from each rule to each system, client group or node that its actions name. */
+/** Returns an edge from each rule to each system, client group, node or zone that its actions name. */
 export function ruleTargetsOf(document: Pick<Sections, "controllers">): { from: string; to: string }[] {
   return ruleActionsOf(document).flatMap(({ fault, path }) => {
     const service = "scale" in fault ? fault.scale : "deploy" in fault ? fault.deploy : undefined;
     const names =
-      service === undefined ? nodesNamedBy(fault).map(({ name }) => name.split(".")[0]!) : [service];
+      service === undefined
+        ? nodesNamedBy(fault).map(({ name }) => (name.startsWith("zone.") ? name : name.split(".")[0]!))
+        : [service];
     return names.map((to) => ({ from: String(path[1]), to }));
   });
 }

@@ -170,7 +170,11 @@ function checkOneSeries(text: string, nodes: Nodes): Omit<Diagnostic, "path"> | 
   if (unit === REPLICA_UNIT && !systems.some(({ settings }) => settings.replicaSet))
     return { problem: `\`${name}\` requires a replica set` };
   const isPart = request.isByNode || (of !== undefined && systems[0]?.name !== of);
-  if (name === "desired-replicas" && isPart) return { problem: `\`${name}\` applies only to whole services` };
+  const isAutoscaler = name === "autoscaler-utilization";
+  if ((name === "desired-replicas" || isAutoscaler) && isPart)
+    return { problem: `\`${name}\` applies only to whole services` };
+  if (isAutoscaler && systems.filter(scalesOnUtilization).length !== 1)
+    return { problem: `\`${name}\` requires one service that autoscales on a utilization` };
   const isSampled = hasServices(nodes.systems.map(({ program }) => ({ isReplica: true, program })));
   if (
     measure !== undefined &&
@@ -180,6 +184,11 @@ function checkOneSeries(text: string, nodes: Nodes): Omit<Diagnostic, "path"> | 
   if (!isSampled && NEED_SAMPLES.includes(name))
     return { problem: `\`${name}\` requires a service, cache, queue or stream` };
   return undefined;
+}
+
+function scalesOnUtilization({ settings }: Nodes["systems"][number]): boolean {
+  const { autoscale } = (settings.replicaSet?.options ?? {}) as { autoscale?: { metric?: string } };
+  return autoscale !== undefined && (autoscale.metric?.endsWith("utilization") ?? true);
 }
 
 /** The series without a `measure` that cannot be derived from the trace. */

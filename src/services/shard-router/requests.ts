@@ -22,7 +22,7 @@ import {
 import { tenantOf } from "../tenants.ts";
 import { countInUse, locate, type Pending, type Router } from "./state.ts";
 
-const SAMPLE_SIZE = 40;
+const SAMPLE_SIZE = 64;
 
 export function onRequest(router: Router, client: NodeId, request: ClientRequest): void {
   const { state, ctx } = router;

@@ -211,7 +211,8 @@ function shardViews(state: RouterState): ShardView[] {
     .map((key, rank) => {
       const shard = locate(state, key) ?? shardOf(options, layout, key);
       const target = shardOf(options, migration?.layout ?? layout, key);
-      return { key, rank, shard, ...(target !== shard && { target }) };
+      const origin = shardOf(options, options, key);
+      return { key, rank, shard, ...(target !== shard && { target }), ...(origin !== shard && { origin }) };
     });
   return options.systems.map((name, index) => ({
     name,

@@ -148,6 +148,7 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
   "desired-replicas": (source) => (_, toUs) => source.load.desiredReplicas(source.nodes, toUs),
   "ready-replicas": (source) => source.replicas(["ready"]),
   replicas: (source) => source.replicas(["starting", "ready", "unready", "restarting"]),
+  "keys-moved": (source) => source.level("keys-moved"),
   "sagas-completed": (source) => source.level("sagas-completed"),
   "sagas-compensated": (source) => source.level("sagas-compensated"),
   "sagas-unfinished": (source) => (_, toUs) =>
@@ -159,6 +160,15 @@ const READERS: Readonly<Record<Quantity, (source: Source) => Reader>> = {
     return ratio(readerOf("goodput", source), all, 100);
   },
   utilization: (source) => ratio(source.rate("busy-slot-time"), source.rate("available-slot-time"), 100),
+  "cpu-utilization": (source) =>
+    ratio(source.rate("busy-core-time"), source.rate("available-core-time"), 100),
+  "autoscaler-utilization"({ run: { info, data }, nodes }) {
+    const controllers = new Set(nodes.map((node) => info.nodes[node]!.slot?.controller));
+    return (_, toUs) =>
+      data
+        .notesOf("autoscaler-utilization")
+        .findLast(({ node, timeUs }) => timeUs <= toUs && controllers.has(node))?.value;
+  },
   "hit-ratio": (source) => ratio(source.rate("hits", "stale"), source.rate("hits", "stale", "misses"), 100),
   attempts: (source) => ratio(source.rate("completed-attempts"), source.rate("ok", "failed", "unknown")),
   "burn-rate"(source) {

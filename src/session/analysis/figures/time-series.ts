@@ -4,6 +4,7 @@ import {
   LIMIT_SERIES,
   parseSeries,
   RATE_UNIT,
+  REPLICA_UNIT,
   SERIES,
   type Figure,
   type SeriesName,
@@ -117,10 +118,15 @@ const LOOKS: Partial<Record<string, Pick<Series, "tone" | "dash" | "area">>> = {
   "desired-replicas": { tone: "ink", dash: "dashed" },
   "ready-replicas": { tone: "ok", area: {} },
   replicas: { tone: "blue", dash: "dotted" },
+  "cpu-utilization": { tone: "fault" },
+  "autoscaler-utilization": { tone: "blue" },
   "sagas-completed": { tone: "ok" },
   "sagas-compensated": { tone: "blue", dash: "dashed" },
   "sagas-unfinished": { tone: "fault", area: {} },
 };
+
+/** Besides numbers of replicas, the series whose value holds until it next changes. */
+const STEPPED: readonly SeriesName[] = ["autoscaler-utilization", "keys-moved"];
 
 const LOAD_SERIES = ["offered-load", "capacity", "new-requests", "goodput"];
 
@@ -166,6 +172,7 @@ export function timeSeriesOf(run: RunSoFar, spec: TimeSeriesSpec, seenUs: number
     return {
       label: label ?? own,
       values: valuesOf(name, nodes),
+      ...((SERIES[name].unit === REPLICA_UNIT || STEPPED.includes(name)) && { isStepped: true }),
       ...(isLimit ? { isLimit } : hasLooks && isDistinct && LOOKS[name]),
       ...(name === "latency-p99" &&
         hasLooks && { substitute: { label: "Oldest request", values: oldestInOutages(nodes) } }),

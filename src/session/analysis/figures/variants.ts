@@ -46,7 +46,8 @@ export function overlayVariants(chart: RunChart, variants: readonly VariantLine[
   const lines: Series[] = [];
   for (const { chart: other, ...look } of variants) {
     if (other !== undefined && ("lanes" in other || !hasSameAxes(chart, other))) return chart;
-    lines.push({ ...look, values: other?.series.find(isLine)?.values.slice(0, own.values.length) ?? [] });
+    const values = other?.series.find(isLine)?.values.slice(0, own.values.length) ?? [];
+    lines.push({ ...look, values, ...(own.isStepped === true && { isStepped: true }) });
   }
   return { ...chart, series: [...lines, ...chart.series.filter((one) => one !== own)] };
 }

@@ -15,9 +15,9 @@ export function CapacityPanel(): ReactNode {
   const capacity = useCapacity();
   const isStale = useDraft(({ errors }) => errors.length > 0);
   const rows = (capacity?.rows ?? [])
-    .filter(({ peak }) => peak !== undefined)
-    .sort((a, b) => b.peak! - a.peak!);
-  if (capacity === undefined || rows.length === 0) return null;
+    .filter(({ peak, load }) => peak !== undefined || load === "0")
+    .sort((a, b) => (b.peak ?? -1) - (a.peak ?? -1));
+  if (capacity === undefined || rows[0]?.peak === undefined) return null;
   const { headline, notes, simulated } = capacity;
   return (
     <aside className="inspector capacity stack" aria-label="Capacity estimate">
@@ -50,7 +50,7 @@ export function CapacityPanel(): ReactNode {
             {rows.slice(0, MAX_ROWS).map((row) => (
               <tr key={`${row.system} ${row.resource}`}>
                 <th scope="row">
-                  {row.system} <small>{row.resource}</small>
+                  {row.system} <small>{row.peak === undefined ? "no estimated load" : row.resource}</small>
                 </th>
                 <td>{row.demand}</td>
                 <td>{row.utilization}</td>

@@ -13,6 +13,7 @@ import "./lesson.css";
 
 const PairFigure = onDemand(async () => (await import("./pair-figure.tsx")).PairFigure);
 const WriteLesson = onDemand(async () => (await import("./write-lesson.tsx")).WriteLesson);
+const ShardMap = onDemand(async () => (await import("../services/shard-map.tsx")).ShardMap);
 const ExercisePanel = onDemand(async () => (await import("../exercises/exercise-panel.tsx")).ExercisePanel);
 
 /** Shows one step of the lesson next to one large picture of the run. */
@@ -37,12 +38,24 @@ export function LessonTab(): ReactNode {
 export function Picture({ hasTools }: { readonly hasTools: boolean }): ReactNode {
   const pair = useRun((state) => state.info?.pair);
   const hasFigure = !useIsHidden("views");
+  // A lesson about resharding shows where the keys are, instead of the topology, once its router has seen some.
+  const router = useRun(({ info, frame }) =>
+    !hasTools && frame !== undefined && info?.keywords.includes("resharding") === true
+      ? frame.nodes.findIndex(({ shards }) => shards?.some(({ keys }) => keys.length > 0))
+      : -1,
+  );
   if (pair !== undefined) return <PairFigure pair={pair} />;
   return (
     <div className="lesson-figures">
-      <div className="lesson-topology">
-        <TopologyView figure={!hasTools} />
-      </div>
+      {router < 0 ? (
+        <div className="lesson-topology">
+          <TopologyView figure={!hasTools} />
+        </div>
+      ) : (
+        <div className="lesson-shards">
+          <ShardMap node={router} rowHeight={44} />
+        </div>
+      )}
       {hasFigure && (
         <div className="lesson-key-figure">
           <KeyFigure />

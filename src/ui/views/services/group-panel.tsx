@@ -64,7 +64,7 @@ export function GroupPanel(): ReactNode {
         <Replicas {...now} group={existing} />
       )}
       {(replicaSet !== undefined || group.kind === "controller") && <Decisions {...now} group={group} />}
-      <ShardMap group={group} />
+      <ShardMap node={group.nodes[0]!} />
       {group.kind === "stream" && <Partitions group={group} />}
       {group.kind === "cache" && <CacheReadBreakdown now={cacheLoad(load, group, row, window)} />}
       {["service", "cache", "clients"].includes(group.kind) && <LatencyBreakdownBar {...now} group={group} />}

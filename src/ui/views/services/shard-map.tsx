@@ -1,22 +1,27 @@
 import type { ReactNode } from "react";
-import type { CallGroup } from "../../../session/index.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { StaleNote } from "../common/stale-frame.tsx";
+import "./shard-map.css";
 
 const MAX_SHARDS = 16;
-const ROW_HEIGHT = 22;
 
-const yOf = (row: number): number => (row + 0.5) * ROW_HEIGHT;
+interface Props {
+  /** The node of the router. */
+  readonly node: number;
+  readonly rowHeight?: number;
+}
 
-/** Draws a row for each shard of a router and a dot for each sampled key, with a line to the shard that it moves to. */
-export function ShardMap({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
-  const all = useRun((state) => state.frame?.nodes[nodes[0]!]?.shards);
+/** Draws a row for each shard of a router and a dot for each sampled key, with lines for its past and pending moves. */
+export function ShardMap({ node, rowHeight = 22 }: Props): ReactNode {
+  const all = useRun((state) => state.frame?.nodes[node]?.shards);
   if (all === undefined) return null;
   const shards = all.slice(0, MAX_SHARDS);
   const keys = all.flatMap((shard, row) => shard.keys.map((key) => ({ ...key, row })));
   const moving = keys.filter(({ target }) => target !== undefined).length;
-  const height = shards.length * ROW_HEIGHT;
+  const moved = keys.filter(({ origin }) => origin !== undefined).length;
+  const height = shards.length * rowHeight;
+  const yOf = (row: number): number => (row + 0.5) * rowHeight;
   return (
     <>
       <h3>
@@ -24,7 +29,7 @@ export function ShardMap({ group: { nodes } }: { readonly group: CallGroup }): R
         <span>requests</span>
       </h3>
       <StaleNote />
-      <div className="shard-map" style={{ lineHeight: `${ROW_HEIGHT}px` }}>
+      <div className="shard-map" style={{ lineHeight: `${rowHeight}px` }}>
         <div>
           {shards.map(({ name }) => (
             <div key={name}>{name}</div>
@@ -40,7 +45,7 @@ export function ShardMap({ group: { nodes } }: { readonly group: CallGroup }): R
           {shards.map(({ name }, row) => (
             <line key={name} x2="100%" y1={yOf(row)} y2={yOf(row)} />
           ))}
-          {keys.map(({ key, rank, row, target }) => {
+          {keys.map(({ key, rank, row, target, origin }) => {
             const x = `${(100 * (rank + 0.5)) / keys.length}%`;
             return (
               <g key={key}>
@@ -51,7 +56,10 @@ export function ShardMap({ group: { nodes } }: { readonly group: CallGroup }): R
                     <circle cx={x} cy={yOf(target)} r={2.5} />
                   </g>
                 )}
-                <circle cx={x} cy={yOf(row)} r={3} />
+                <g className={origin === undefined ? undefined : "shard-moved"}>
+                  {origin !== undefined && <line x1={x} x2={x} y1={yOf(origin)} y2={yOf(row)} />}
+                  <circle cx={x} cy={yOf(row)} r={3} />
+                </g>
               </g>
             );
           })}
@@ -64,7 +72,8 @@ export function ShardMap({ group: { nodes } }: { readonly group: CallGroup }): R
       </div>
       <p className="second">
         The first {keys.length} keys seen, in the order of the ranges or of their hashes.
-        {moving > 0 && ` ${moving} of them will move to a hollow dot.`}
+        {moved > 0 && ` ${moved} moved along a blue line.`}
+        {moving > 0 && ` ${moving} will move to a hollow dot.`}
         {all.length > MAX_SHARDS && ` ${formatInteger(all.length - MAX_SHARDS)} more shards are not shown.`}
       </p>
     </>

@@ -176,15 +176,18 @@ export function Faults({
       from: x(Math.max(startUs, fromUs)),
       width: Math.max(2, x(Math.min(endUs, toUs)) - x(Math.max(startUs, fromUs))),
     }));
-  const labels: { label: string; at: number }[] = []; // Faults with the same span share one.
-  for (const { label, from, width } of marks) {
-    // The middle of a fault that never ends is not a meaningful time, so its label is at its start.
-    const [at, last] = [from + width > right - 1 ? from : from + width / 2, labels.at(-1)];
+  const labels: { label: string; at: number }[] = []; // Faults that start together share one.
+  for (const { label, from: at } of marks) {
+    const last = labels.at(-1);
     const isSame = last !== undefined && Math.abs(last.at - at) < textSize && last.label !== label;
     if (isSame && textWidth(last.label + label, textSize) < 0.8 * (right - left)) last.label += `; ${label}`;
     else labels.push({ label, at });
   }
-  const wishes = labels.map(({ label, at }) => ({ at, size: textWidth(label, textSize) + 8 }));
+  // A label begins where its fault does, unless it would then extend past the plot.
+  const wishes = labels.map(({ label, at }) => {
+    const size = textWidth(label, textSize) + 8;
+    return { at: Math.min(at + size / 2 - 4, right - size / 2), size };
+  });
   const centers = hasLabels ? placeBarLabels(wishes, 1, left, right).map((place) => place?.at) : [];
   const shade = marks.map(
     ({ from, width }) => `M${from} ${top - HATCH_HEIGHT}h${width}V${bottom}h${-width}z`,

@@ -44,10 +44,17 @@ interface Props {
 
 /** The parts that all charts share: title, unit, downloads, keyboard access, and a drawing that is redrawn to fit. */
 export function ChartFrame(props: Props): ReactNode {
-  const { title, unit = "", note, height, minHeightEm = 10, rows, stepper, isInteractive, children } = props;
+  const { title, note, height, minHeightEm = 10, rows, stepper, isInteractive, children } = props;
   const svg = useRef<SVGSVGElement>(null);
   const size = useSize(svg);
   const textSize = useTextSize();
+  // A title such as "Ready replicas" already names its unit.
+  const unit = title
+    .toLowerCase()
+    .split(/\W+/)
+    .includes(props.unit ?? "")
+    ? ""
+    : (props.unit ?? "");
   const heading = unit === "" ? title : `${title} (${unit})`;
   return (
     <figure className="plot">

@@ -25,7 +25,7 @@ import { IsFigure } from "../pressable.tsx";
 import type { Place } from "../scene.ts";
 import {
   graphLayouts,
-  LEGEND,
+  legendOf,
   QUEUE_WIDTH,
   type Call,
   type GraphGroup,
@@ -289,7 +289,8 @@ function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNo
   const { legendScale, groups, height } = layout;
   const hasRings = groups.some(({ group }) => group.kind === "service" && !group.isExpanded);
   if (legendScale === undefined || !hasRings) return null;
-  const transform = `translate(0 ${height}) scale(${legendScale}) translate(24 ${12 - LEGEND.height})`;
+  const legend = legendOf(groups);
+  const transform = `translate(0 ${height}) scale(${legendScale}) translate(24 ${12 - legend.height})`;
   const repeats = info.nodes.some(({ isHedging }) => isHedging) ? "Retries, hedges" : "Retries";
   return (
     <g className="graph-legend" transform={transform} aria-hidden="true">
@@ -302,6 +303,21 @@ function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNo
           {text}
         </text>
       ))}
+      {legend.hasReplicas &&
+        REPLICA_LEGEND.map(([status, text, x]) => (
+          <g key={status} transform={`translate(${x} 36)`}>
+            <rect className={`pip replica-pip ${status}`} x="7" y="-9" width="9" height="9" rx="2" />
+            <text className="t3" x="22">
+              {text}
+            </text>
+          </g>
+        ))}
     </g>
   );
 }
+
+const REPLICA_LEGEND = [
+  ["up", "Ready replica", 0],
+  ["starting", "Starting", 104],
+  ["unready", "Failing", 176],
+] as const;

@@ -84,7 +84,8 @@ const COMPACT_STYLES: readonly Style[] = [
 export const TITLE_HEIGHT = 18;
 /** Width of the queue to the left of a group. */
 export const QUEUE_WIDTH = 24;
-export const LEGEND = { width: 250, height: 38 };
+/** The least width of a replica set, which leaves space for the squares of 20 replicas. */
+const REPLICA_SET_WIDTH = 100;
 const MARGIN = 3;
 /** Width of the lane in which an edge passes a rank. */
 const LANE = 6;
@@ -224,13 +225,25 @@ function measure(ranks: readonly Slot[][], style: Style): Size {
 
 const MAX_LABELED_NODES = 12;
 
-function sizeOf(group: GraphGroup, { r, captions, minWidth, cell = CELL }: Style): Size {
+/** A replica set keeps one line for its replicas in any style. */
+function captionsOf({ controller }: GraphGroup, { captions }: Style): number {
+  return Math.max(captions, controller === undefined ? 0 : 1);
+}
+
+/** Returns the size of the legend, which has a third row if the graph draws the replicas of a replica set. */
+export function legendOf(groups: readonly GroupPlace[]): Size & { hasReplicas: boolean } {
+  const hasReplicas = groups.some(({ group }) => group.controller !== undefined && !group.isExpanded);
+  return hasReplicas ? { width: 275, height: 56, hasReplicas } : { width: 250, height: 38, hasReplicas };
+}
+
+function sizeOf(group: GraphGroup, style: Style): Size {
+  const { r, minWidth, cell = CELL } = style;
   const { title, kind, nodes, isExpanded } = group;
   const titleWidth = textWidth(title, 14) + 6;
   if (!isExpanded)
     return {
-      width: Math.max(minWidth, titleWidth),
-      height: 2 * r + TITLE_HEIGHT + captions * LINE_HEIGHT,
+      width: Math.max(minWidth, titleWidth, group.controller === undefined ? 0 : REPLICA_SET_WIDTH),
+      height: 2 * r + TITLE_HEIGHT + captionsOf(group, style) * LINE_HEIGHT,
     };
   if (isRing(group)) {
     const side = nodes.length > MAX_LABELED_NODES ? nodes.length * 10 + 60 : 170 + nodes.length * 22;
@@ -308,7 +321,7 @@ function place(
   partitions: readonly Partition[],
   scale: number,
 ): GraphLayout {
-  const { isVertical, captions } = style;
+  const { isVertical } = style;
   const positions = positionsOf(ranks, style, size);
   const toPoint = (u: number, v: number): Point => (isVertical ? { x: v, y: u } : { x: u, y: v });
   const space = new LabelSpace(size);
@@ -317,7 +330,7 @@ function place(
     if (!("name" in group)) continue;
     const [{ x, y }, { width, height }] = [toPoint(at!.u, at!.v), sizeOf(group, style)];
     const r = group.isExpanded ? (isVertical ? height : width) / 2 : style.r;
-    byName.set(group.name, { ...at!, group, x, y, width, height, r, captions });
+    byName.set(group.name, { ...at!, group, x, y, width, height, r, captions: captionsOf(group, style) });
     const top = group.isExpanded ? y - height / 2 : y + r;
     // A caption can extend into the gap between ranks.
     const spill = isVertical || group.isExpanded ? 0 : 4;
@@ -388,10 +401,11 @@ function place(
     });
   }
   const label = coverRoutes(unlabeled, space, isVertical);
-  const legend = { width: LEGEND.width / scale, height: LEGEND.height / scale };
+  const groups = [...byName.values()];
+  const unscaled = legendOf(groups);
+  const legend = { width: unscaled.width / scale, height: unscaled.height / scale };
   const isFree = space.claim({ x: 0, y: size.height - legend.height - 1, ...legend });
   const legendScale = isFree ? 1 / scale : undefined;
-  const groups = [...byName.values()];
   const places: Place[] = [];
   const walls = groups.flatMap((one) => placeNodes(one, partitions, places));
   const links = groups.flatMap(({ group }) => (group.isExpanded && isRing(group) ? meshOf(group.nodes) : []));

@@ -61,9 +61,9 @@ export function GroupMark({ place, state, isBottleneck, sceneWidth, onToggle }: 
     state.queued > 0 && `${formatInteger(state.queued)} queued`,
     ...captions.map(([text]) => text),
   ].filter(Boolean);
-  const badges = isBottleneck ? Math.min(1, place.captions) : 0;
-  // The replicas of a replica set take precedence over the last caption.
+  // The replicas of a replica set take precedence over the badge and the captions.
   const reserved = group.controller !== undefined && state.nodes.length > 0 ? 1 : 0;
+  const badges = isBottleneck ? Math.min(1, place.captions - reserved) : 0;
   const lines = captions.slice(0, Math.max(0, place.captions - badges - reserved));
   const hasReplicas = kind === "service" && nodes.length > 1 && badges + lines.length < place.captions;
   const top = r + TITLE_HEIGHT;
