@@ -92,7 +92,9 @@ export function findLayoutProblems(): string[] {
     if (count(".plot-x text") < 2) problems.push(`the chart "${title}" has no x axis`);
     if (!isHistory && count(".heat-map") === 0 && count(".plot-y text") < 2)
       problems.push(`the chart "${title}" has no y axis`);
-    if (!isHistory && !/\(.+\)/.test(title)) problems.push(`the chart "${title}" has no unit`);
+    const unit = plot.querySelector<HTMLElement>(".plot-title")?.dataset["unit"] ?? "";
+    const namesUnit = /\(.+\)/.test(title) || (unit !== "" && title.toLowerCase().includes(unit));
+    if (!isHistory && !namesUnit) problems.push(`the chart "${title}" has no unit`);
   }
   return [...new Set(problems)];
 }

@@ -59,7 +59,7 @@ export function ChartFrame(props: Props): ReactNode {
   return (
     <figure className="plot">
       <figcaption>
-        <span className="plot-title">
+        <span className="plot-title" data-unit={props.unit}>
           <b>{title}</b> {unit !== "" && `(${unit})`} {props.remark}
           {Boolean(note) && <span className="plot-note xs">{note}</span>}
         </span>
