@@ -41,5 +41,5 @@ view:
     series: [availability of tenants]
     interval: 1s
     variants:
-      - { name: All tenants share all cells, with: { placement: key } }
-      - { name: Each tenant in one cell }
+      - { name: No isolation, with: { placement: key } }
+      - { name: Isolated cells }

@@ -77,8 +77,8 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
       const inZone = to.startsWith("zone.")
         ? cluster.nodes.filter(({ spec }) => `zone.${spec.slot?.zone}` === to)
         : [];
-      const groups = new Set(inZone.map(({ spec }) => spec.group!));
-      return (groups.size > 0 ? [...groups] : [cluster.nodeNamed(to)?.spec.group ?? to]).map((group) => ({
+      const zoned = new Set(inZone.map(({ spec }) => spec.group!));
+      return (zoned.size > 0 ? [...zoned] : [cluster.nodeNamed(to)?.spec.group ?? to]).map((group) => ({
         from,
         to: group,
       }));

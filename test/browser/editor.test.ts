@@ -386,3 +386,20 @@ run: { until: 10s, record: metrics }
   );
   expect(problems).toEqual([]);
 });
+
+browserTest("the capacity estimate lists a destination with a share of 0%", async ({ visit }) => {
+  const text = `lightcone: 2
+title: A standby
+services:
+  gateway: { program: load-balancer, routes: [{ to: { shop: 100%, standby: 0% } }] }
+  shop: { serviceTime: 10ms }
+  standby: { serviceTime: 10ms }
+clients:
+  people: { calls: gateway, rate: 5/s }
+run: { until: 2s }
+`;
+  const { page, problems } = await visit(await scenarioUrl("standby.yaml", text));
+  await openEditor(page);
+  await page.getByRole("rowheader", { name: "standby no estimated load" }).waitFor();
+  expect(problems).toEqual([]);
+});
