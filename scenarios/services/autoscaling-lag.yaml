@@ -36,5 +36,5 @@ claims:
 lesson: ./autoscaling-lag.md
 next: services/dns-failover
 view:
-  result: "{availability from 1min to 2min} of requests succeed in the second minute"
+  result: "{availability from 1min to 2min} succeed in minute 2"
   figure: { kind: time-series, title: Desired and ready replicas, series: [desired-replicas of shop as Desired by the autoscaler, ready-replicas of shop as Ready after startup], interval: 1s }

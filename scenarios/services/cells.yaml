@@ -34,7 +34,7 @@ claims:
 lesson: ./cells.md
 next: pairs/cap
 view:
-  result: "{availability of tenants from 6s to 14s} of the other tenants' requests succeed during the flood"
+  result: "Others: {availability of tenants from 6s to 14s} succeed"
   figure:
     kind: time-series
     title: Successful requests of the other tenants

@@ -32,6 +32,7 @@ claims:
 lesson: ./resharding.md
 next: services/strangler-migration
 view:
+  from: 2s
   result: "{keys-moved} of 60 keys moved"
   figure:
     kind: time-series

@@ -35,7 +35,7 @@ claims:
 lesson: ./stuck-rollout.md
 next: services/autoscaling-lag
 view:
-  result: "At most {desired-replicas max} replicas desired; {availability from 3min} of requests succeed"
+  result: "{desired-replicas max} replicas desired"
   figure:
     kind: time-series
     title: CPU use during a stuck rollout

@@ -387,7 +387,7 @@ run: { until: 10s, record: metrics }
   expect(problems).toEqual([]);
 });
 
-browserTest("the capacity estimate lists a destination with a share of 0%", async ({ visit }) => {
+test("the capacity estimate lists a destination with a share of 0%", async ({ visit }) => {
   const text = `lightcone: 2
 title: A standby
 services:
