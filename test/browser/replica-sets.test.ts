@@ -46,7 +46,9 @@ browserTest.for([
   const { page, problems } = await openAt(visit, 7_000_000, { colorScheme, viewport: { width, height } });
   await mark(page, /^shop-controller, 3 ready, 3 desired, 1 draining, 1 starting/).waitFor();
   await mark(page, /^shop, .*3 v1, 2 v2/).waitFor();
-  const marks = await page.locator(".replica-pip").evaluateAll((all) => all.map((one) => one.classList[2]));
+  const marks = await page
+    .locator(".call-group .replica-pip")
+    .evaluateAll((all) => all.map((one) => one.classList[2]));
   expect(marks).toEqual(["up", "up", "draining", "up", "starting"]);
   expect(await page.locator('[data-call="shop-controller shop"]').count()).toBe(1);
   await screenshot(page, `replica-sets-${colorScheme}`);
