@@ -34,5 +34,12 @@ claims:
 lesson: ./cells.md
 next: pairs/cap
 view:
-  result: "{availability of tenants from 6s to 14s} of the other tenants' requests succeed during the flood"
-  figure: { kind: time-series, title: Availability for the other tenants, series: [availability of tenants as Other tenants], interval: 1s }
+  result: "Others: {availability of tenants from 6s to 14s} succeed"
+  figure:
+    kind: time-series
+    title: Successful requests of the other tenants
+    series: [availability of tenants]
+    interval: 1s
+    variants:
+      - { name: No isolation, with: { placement: key } }
+      - { name: Isolated cells }
