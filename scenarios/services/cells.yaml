@@ -34,7 +34,7 @@ claims:
 lesson: ./cells.md
 next: pairs/cap
 view:
-  result: "Others: {availability of tenants from 6s to 14s} succeed"
+  result: "Others, 6–14 s: {availability of tenants from 6s to 14s} succeed"
   figure:
     kind: time-series
     title: Successful requests of the other tenants

@@ -22,7 +22,7 @@ faults:
 run: { until: 110s }
 params:
   ttl: { path: services.dns.ttl, choices: [5s, 60s], label: TTL }
-metrics: [availability from 20s to 58s, availability from 86s to 99s, lookups to 80s]
+metrics: [availability from 15s, availability from 20s to 58s, availability from 86s to 99s, lookups to 80s]
 predict:
   question: "The primary is down, and the record now points to the standby. When do the clients reach it?"
   at: 16s
@@ -41,7 +41,7 @@ claims:
 lesson: ./dns-failover.md
 next: services/staged-configuration
 view:
-  result: "{availability from 20s to 58s} of requests succeed after the failover"
+  result: "{availability from 15s} succeed after the failover"
   figure:
     kind: time-series
     title: Successful requests after a DNS failover

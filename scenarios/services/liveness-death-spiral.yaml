@@ -34,7 +34,7 @@ claims:
 lesson: ./liveness-death-spiral.md
 next: services/deployment-strategies
 view:
-  result: "{restarts} restarts; {availability from 2min} of requests succeed after the spike"
+  result: "{availability from 2min} succeed from 2 min on"
   figure:
     kind: time-series
     title: Ready replicas under a liveness probe
