@@ -110,6 +110,20 @@ describe("the recovery verdict of a replica set", () => {
     expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 3.5e6 });
   });
 
+  it.each(["200s", "1000s"])("is inconclusive at %s if the autoscaler oscillates", (until) => {
+    const { recovery } = analyze("zones: [a]", {
+      shop: "replicas: 1, maxReplicas: 10, concurrency: 1, serviceTime: 500ms, startupTime: 10s, autoscale: { metric: queue-length, source: jobs, target: 5 }",
+      others: "jobs: { program: queue, consumer: shop }",
+      users: "calls: jobs, rate: 0.5/s, mix: { write: 1 }",
+      faults: "{ at: 60s, load: users, to: 5/s }",
+      until,
+    });
+    expect(recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining('"shop" oscillates'),
+    });
+  });
+
   it("names the deployment from which it measures", () => {
     const { recovery } = analyze("startupTime: 5s, versions: { v2: {} }", {
       faults: "{ at: 20s, deploy: shop, version: v2, recreate: {} }",
@@ -135,6 +149,14 @@ describe("the diagnosis of a replica set", () => {
       until: "8min",
     });
     expect(diagnosis).toMatchObject({ bottleneck: { system: "shop" }, isOngoing: false });
+  });
+
+  it("names an OOM kill, even if the replica is back at once", () => {
+    const { diagnosis } = analyze("zones: [a]", {
+      shop: "replicas: 2, concurrency: 10, serviceTime: 1s, memory: { limit: 20MiB, base: 1MiB, perRequest: 2MiB }, restartBackoff: { initialBackoff: 0 }",
+      users: "calls: shop, rate: 12/s",
+    });
+    expect(diagnosis!.headline).toMatch(/a replica of shop restarted at .*: OOM-killed/);
   });
 
   it("does not call a service unavailable while its draining replicas serve", () => {

@@ -70,7 +70,7 @@ import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
 import { reachableStores } from "../../topology/stores.ts";
 import { findOutages, isIn, neededNodesIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
-import { gapsInReadiness } from "./replica-history.ts";
+import { findOscillation, gapsInReadiness } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
 /**
@@ -78,6 +78,11 @@ import { requestLog } from "../request-log.ts";
  * run, so the recovery time is not computed for a run that has more.
  */
 const MAX_STAGES = 100;
+
+const DAMPEN_SCALING = {
+  text: "Raise the minimum size or limit the scale-down, or state the acceptable backlog or latency in a claim",
+  needsLongerRun: false,
+};
 
 /**
  * Collects the input to the recovery analysis for the client groups and systems in `names`, which form a connected
@@ -246,6 +251,7 @@ function collectEvidence(
     (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
       ? deferredFlush(cluster, names, faultEndUs)
       : undefined);
+  const oscillation = findOscillation(cluster, names, { fromUs: Math.max(faultEndUs, latest(timed)), toUs });
   const evidence: RecoveryEvidence = {
     names,
     // If the user set a start time for the measurement (`fromUs`), measure the recovery of the systems in `names` even
@@ -299,11 +305,13 @@ function collectEvidence(
           description:
             "a rule has changed the load, so the run does not show how the system handles the original load",
         }
-      : delayed !== undefined
-        ? { description: delayed }
-        : effects.hasLastingFault
-          ? maskOf(cluster, names, groups, faultEndUs, toUs)
-          : undefined,
+      : oscillation !== undefined
+        ? { description: oscillation, advice: DAMPEN_SCALING }
+        : delayed !== undefined
+          ? { description: delayed }
+          : effects.hasLastingFault
+            ? maskOf(cluster, names, groups, faultEndUs, toUs)
+            : undefined,
     outages: (next ?? change) === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances, relief };

@@ -1,5 +1,5 @@
 /** Reads from a run's notes which replicas of its replica sets existed at which time. */
-import { groupBy, valuesOf } from "../../../base/index.ts";
+import { formatInstant, groupBy, valuesOf } from "../../../base/index.ts";
 import type { Cluster, NodeId, ReplicaPhase } from "../../../runtime/index.ts";
 
 /** In microseconds. */
@@ -64,6 +64,31 @@ export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): S
     }
   }
   return gaps;
+}
+
+/**
+ * Describes a replica set in `names` that was scaled down within `span`, and then grew by several replicas to at least
+ * twice that size. Under a constant load, this is a cycle that can repeat indefinitely.
+ */
+export function findOscillation(
+  { notes }: Cluster,
+  names: ReadonlySet<string>,
+  span: Span,
+): string | undefined {
+  const changes = valuesOf(notes).filter(
+    ({ kind, text, timeUs }) => kind === "desired-replicas" && names.has(text) && timeUs <= span.toUs,
+  );
+  for (const [system, own] of groupBy(changes, ({ text }) => text)) {
+    let lowest: (typeof own)[number] | undefined;
+    for (const [index, change] of own.entries()) {
+      const { value, timeUs } = change;
+      if (lowest !== undefined && value >= Math.max(2 * lowest.value, lowest.value + 2))
+        return `the size of "${system}" oscillates: it was scaled down to ${lowest.value} at ${formatInstant(lowest.timeUs)}, and up to ${value} at ${formatInstant(timeUs)}`;
+      if (timeUs > span.fromUs && value < Math.min(own[index - 1]?.value ?? 0, lowest?.value ?? Infinity))
+        lowest = change;
+    }
+  }
+  return undefined;
 }
 
 /** Returns the nodes whose replicas were past their start and not yet deleted at some time of `span`. */

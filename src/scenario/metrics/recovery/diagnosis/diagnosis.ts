@@ -74,7 +74,7 @@ import {
 import { describeFaults, labelsOf } from "./fault-labels.ts";
 import type { Resource } from "./relief.ts";
 import { phaseSpansOf, startedIn } from "../replica-history.ts";
-import { withRestarts } from "./restarts.ts";
+import { describeRestart, withRestarts } from "./restarts.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {
@@ -423,6 +423,7 @@ function diagnosePart(
         describeLateResponses(system.components, final) ??
         describeInjected(system.components, final) ??
         describeBlocking(groups, lasting) ??
+        describeRestart(system, final) ??
         describeLoss(evidenceOf(final))));
   const sender = groups.find(({ nodes }) => nodes.some((node) => saturatedDevice(node, final) === "network"));
   const burst =

@@ -13,7 +13,7 @@ import { idsOf, successRatio, weightedSuccessRatio, type ControlRuns } from "./c
 import { MARGIN } from "./demand.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { describeFaults } from "./fault-labels.ts";
-import type { MeasuredSystem } from "./load-window.ts";
+import type { LoadWindow, MeasuredSystem } from "./load-window.ts";
 import { shareOf, type PhaseSpan } from "../replica-history.ts";
 
 /**
@@ -89,4 +89,20 @@ export function withRestarts(
     loop: isCause ? "probes" : "unknown",
     retrying: [],
   };
+}
+
+/** Names the latest restart in a window of a replica that failing clients need. It loses its requests, however brief it is. */
+export function describeRestart(
+  { components, phases }: MeasuredSystem,
+  window: LoadWindow,
+): string | undefined {
+  const needed = Array.from(requiredByFailingClients(components, window));
+  const ids = idsOf(needed);
+  const last = phases.findLast(
+    ({ node, phase, fromUs }) =>
+      phase === "restarting" && fromUs >= window.fromUs && fromUs < window.toUs && ids.has(node),
+  );
+  if (last?.reason === undefined) return undefined;
+  const { name } = needed.find((one) => idsOf([one]).has(last.node))!;
+  return `a replica of ${name} restarted at ${formatInstant(last.fromUs)}: ${last.reason}`;
 }
