@@ -26,6 +26,10 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   KiB: 1_024,
   MiB: 1_048_576,
   GiB: 1_073_741_824,
+  // The spellings of Kubernetes.
+  Ki: 1_024,
+  Mi: 1_048_576,
+  Gi: 1_073_741_824,
 };
 
 /** Matches a number and a unit. The pattern is unambiguous, so long inputs are rejected in linear time. */

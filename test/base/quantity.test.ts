@@ -74,6 +74,7 @@ describe("other quantities", () => {
     expect(parseRate("20/s")).toEqual({ ok: true, value: 20 / 1e6 });
     expect(parseRate("7/5s")).toEqual({ ok: true, value: 7 / 5e6 });
     expect(parseBytes("64KiB")).toEqual({ ok: true, value: 65_536 });
+    expect(parseBytes("512Mi")).toEqual({ ok: true, value: 536_870_912 });
     expect(parseBandwidth("8Mbit/s")).toEqual({ ok: true, value: 1 });
     expect(parseBandwidth("1MB/s")).toEqual({ ok: true, value: 1 });
   });

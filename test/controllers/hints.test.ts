@@ -18,3 +18,13 @@ clients: { p: { calls: s, rate: 1/s } }
 run: { until: 1s }`;
   expect(() => open(text)).toThrow('"maxReplicas" belongs one level up, next to "autoscale"');
 });
+
+it("points to the `load` fault for a change of the rate", () => {
+  const text = `lightcone: 2
+title: T
+services: { s: {} }
+clients: { p: { calls: s, rate: 1/s } }
+faults: [{ at: 1s, reconfigure: p, to: { rate: 2/s } }]
+run: { until: 2s }`;
+  expect(() => open(text)).toThrow('use a "load" fault');
+});

@@ -102,6 +102,8 @@ function unknownKey(path: Path, data: unknown): Diagnostic {
       ...unknown,
       problem: `${problem}: to end a "reconfigure", add a second one with the original values`,
     };
+  if (key === "rate" && reconfigureTargets("clients", map, data) !== undefined)
+    return { ...unknown, getHint: () => 'to change the rate of clients, use a "load" fault' };
   const fault = map.length === 2 && map[0] === "faults" ? GUESSES_FOR_TO.get(key) : undefined;
   if (fault !== undefined && valueAtPath(data, [...map, fault]) !== undefined)
     return { ...unknown, nearest: "to" };
