@@ -240,7 +240,8 @@ export interface RunInfo {
    * periodic records per second.
    */
   readonly isCounted: boolean;
-  readonly keywords: readonly string[];
+  /** The names of the metrics that the scenario reports, without their clauses. */
+  readonly metricNames: readonly string[];
   /** The per-node time series. Empty if no system is a service. */
   readonly measures: readonly MeasureInfo[];
   /** Node positions from the scenario, by name, as fractions of the topology view's width and height. */

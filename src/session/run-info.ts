@@ -111,7 +111,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     tags: tagsOf(cluster),
     faults: faultsOf(branch),
     isCounted: scenario.document.run.record === "metrics",
-    keywords: scenario.document.keywords ?? [],
+    metricNames: scenario.metrics.map(({ name }) => name),
     params: scenario.params,
     searches: applicableSearches(scenario),
     claimsElsewhere: scenario.variantClaims,

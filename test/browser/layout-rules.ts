@@ -1,7 +1,8 @@
 /**
  * Runs in the page, so it cannot use anything outside its body. Returns one line for each violation of the layout rules:
- * no text overlaps other text, no label is cut to fewer than 12 characters, the page does not scroll sideways, and every
- * chart has marks, axes and a unit. In projector mode, the text of a lesson's topology is at least 20 px high.
+ * no text overlaps other text, no label is cut to fewer than 12 characters, the title is visible, neither the page nor
+ * a lesson scrolls sideways, and every chart has marks, axes and a unit. In projector mode, the text of a lesson's
+ * topology is at least 20 px high.
  */
 export function findLayoutProblems(): string[] {
   const MIN_NAME_LENGTH = 12;
@@ -79,6 +80,10 @@ export function findLayoutProblems(): string[] {
         problems.push(`"${a.text}" overlaps "${b.text}"`);
 
   if (document.documentElement.scrollWidth > innerWidth) problems.push("the page scrolls sideways");
+  for (const text of document.querySelectorAll(".lesson-text"))
+    if (text.scrollWidth > text.clientWidth) problems.push("the lesson's text scrolls sideways");
+  for (const title of document.querySelectorAll(".workspace-title h1"))
+    if (title.clientWidth === 0) problems.push("the title is hidden");
 
   for (const figure of document.querySelectorAll(".key-figure"))
     if (figure.querySelector(".plot") === null) problems.push("the key figure has no chart");

@@ -57,6 +57,12 @@ for (const { name, hasLesson } of scenarios.filter((one) => isThorough || SAMPLE
       await selectFromMenu(page, "Projector mode");
       try {
         found.push(...(await check(page, name, "projector")));
+        const toTry = page.getByRole("button", { name: "Next: Try" });
+        if ((await toTry.count()) > 0) {
+          await toTry.click();
+          found.push(...(await check(page, name, "projector-try")));
+          await page.getByRole("button", { name: "Back", exact: true }).click();
+        }
       } finally {
         await selectFromMenu(page, "Projector mode");
       }

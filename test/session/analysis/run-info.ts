@@ -6,7 +6,7 @@ export function infoOf(names: readonly string[], change: Partial<RunInfo> = {}):
     title: "A run",
     file: "run.yaml",
     concept: "",
-    keywords: [],
+    metricNames: [],
     seed: "1",
     engine: "0",
     untilUs: 100,

@@ -472,14 +472,22 @@ export class RunLoad {
     return nodes.filter((node) => this.replicaPhaseOf(node, timeUs) !== "gone");
   }
 
-  /** Returns the number of replicas that the controllers of some nodes want at a time. */
+  /**
+   * Returns the number of replicas that the controllers of some nodes want at a time. Until its first note, a
+   * controller wants its initial replicas.
+   */
   desiredReplicas(nodes: readonly number[], timeUs: number): number {
     const notes = this.#data.notesOf("desired-replicas");
     const controllers = new Set(nodes.flatMap((node) => this.#info.nodes[node]!.slot?.controller ?? []));
     return sum(
       Array.from(
         controllers,
-        (id) => notes.findLast((note) => note.node === id && note.timeUs <= timeUs)?.value ?? 0,
+        (id) =>
+          notes.findLast((note) => note.node === id && note.timeUs <= timeUs)?.value ??
+          this.existing(
+            nodes.filter((node) => this.#info.nodes[node]!.slot?.controller === id),
+            0,
+          ).length,
       ),
     );
   }

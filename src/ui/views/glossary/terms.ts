@@ -532,7 +532,7 @@ export const terms: readonly Term[] = [
     lesson: "services/deployment-strategies",
   },
   {
-    names: ["blue-green deployment"],
+    names: ["blue/green deployment", "blue-green deployment"],
     description:
       "Starting a full set of new replicas next to the old ones, and then switching all traffic at once.",
     lesson: "services/deployment-strategies",

@@ -38,9 +38,9 @@ export function LessonTab(): ReactNode {
 export function Picture({ hasTools }: { readonly hasTools: boolean }): ReactNode {
   const pair = useRun((state) => state.info?.pair);
   const hasFigure = !useIsHidden("views");
-  // A lesson about resharding shows where the keys are, instead of the topology, once its router has seen some.
+  // A figure of moved keys comes with the shard map instead of the topology, once the router has seen some keys.
   const router = useRun(({ info, frame }) =>
-    !hasTools && frame !== undefined && info?.keywords.includes("resharding") === true
+    !hasTools && frame !== undefined && info?.figure?.series?.some((one) => /^keys-moved\b/.test(one))
       ? frame.nodes.findIndex(({ shards }) => shards?.some(({ keys }) => keys.length > 0))
       : -1,
   );

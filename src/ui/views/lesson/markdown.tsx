@@ -1,6 +1,7 @@
 import { marked, type MarkedToken, type Token, type Tokens } from "marked";
-import { createElement, Fragment, type ReactNode } from "react";
+import { createElement, Fragment, isValidElement, type ReactNode } from "react";
 import { gallery } from "virtual:gallery";
+import { keepUnits } from "../../shared/format/time.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
 import { GlossaryTerm } from "../glossary/glossary-term.tsx";
@@ -42,7 +43,27 @@ function renderAll(tokens: readonly Token[], context: Context, tag?: string): Re
   return createElement(
     tag ?? Fragment,
     null,
-    ...tokens.map((token) => render(token as MarkedToken, context)),
+    ...attachPunctuation(tokens.flatMap<ReactNode>((token) => render(token as MarkedToken, context))),
+  );
+}
+
+/** Keeps punctuation on the line of the button before it. Browsers allow a line break after every button. */
+function attachPunctuation(nodes: ReactNode[]): ReactNode[] {
+  for (const [index, node] of nodes.entries()) {
+    const next = nodes[index + 1];
+    const marks = typeof next === "string" && /^([.,:;!?)]+)(.*)/s.exec(next);
+    if (!marks || !isButton(node)) continue;
+    nodes[index] = createElement("span", { className: "punctuated" }, node, marks[1]);
+    nodes[index + 1] = marks[2];
+  }
+  return nodes;
+}
+
+/** Returns whether a node is a button, possibly emphasized. All components within a text are buttons. */
+function isButton(node: ReactNode): boolean {
+  return (
+    isValidElement<{ children?: ReactNode }>(node) &&
+    (typeof node.type === "function" || isButton(node.props.children))
   );
 }
 
@@ -121,9 +142,9 @@ const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", quot: '"'
 
 function renderText(source: string, { hasGlossary, explained, text: whole }: Context): ReactNode {
   const text = source.replace(/&(lt|gt|quot|#39|amp);/g, (_, name: string) => ENTITIES[name]!);
-  if (hasGlossary === false) return text;
-  const pieces = findTerms(text, explained, whole).map((piece) =>
-    typeof piece === "string" ? piece : createElement(GlossaryTerm, { term: piece.term }, piece.text),
+  return (hasGlossary === false ? [text] : findTerms(text, explained, whole)).map((piece) =>
+    typeof piece === "string"
+      ? keepUnits(piece)
+      : createElement(GlossaryTerm, { term: piece.term }, piece.text),
   );
-  return createElement(Fragment, null, ...pieces);
 }

@@ -85,14 +85,26 @@ function replicaFacts(load: RunLoad, { nodes }: CallGroup, timeUs: number): Fact
 
 const MAX_DECISIONS = 6;
 
-/** Lists the latest decisions of a rule or of a replica set's controller, newest first. */
+/**
+ * Lists the latest decisions of a rule or of a replica set's controller, newest first. If it has since found no reason
+ * to act, its latest observation comes first.
+ */
 function Decisions({ load, group, timeUs }: GroupProps): ReactNode {
   const data = useRun((state) => state.data);
   const [controller] = load.group(group.controller ?? group.name)!.nodes;
-  const events = (data?.notesOf("decision") ?? [])
-    .filter((note) => note.node === controller && note.timeUs <= timeUs)
-    .slice(-MAX_DECISIONS)
-    .map((note) => ({ kind: "load" as const, timeUs: note.timeUs, text: note.text }));
+  const latest = (kind: string, count: number) =>
+    (data?.notesOf(kind) ?? [])
+      .filter((note) => note.node === controller && note.timeUs <= timeUs)
+      .slice(-count);
+  const decisions = latest("decision", MAX_DECISIONS);
+  const observations = latest("observation", 1).filter(
+    ({ event }) => event > (decisions.at(-1)?.event ?? -1),
+  );
+  const events = [...decisions, ...observations].map((note) => ({
+    kind: "load" as const,
+    timeUs: note.timeUs,
+    text: note.text,
+  }));
   if (events.length === 0) return null;
   return (
     <>

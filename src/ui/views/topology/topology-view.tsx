@@ -95,12 +95,13 @@ export function TopologyView({
 }
 
 /**
- * Returns whether the retry loop is the best picture of a lesson. The keyword keeps the picture when the reader turns
- * retries off. Behind a load balancer, the point is usually how the replicas differ.
+ * Returns whether the retry loop is the best picture of a lesson. A parameter for the attempts keeps the picture when
+ * the reader turns retries off. Behind a load balancer, the point is usually how the replicas differ.
  */
-function isAboutRetries({ keywords, nodes }: RunInfo, { clients }: RetryChain): boolean {
+function isAboutRetries({ metricNames, params, nodes }: RunInfo, { clients }: RetryChain): boolean {
   return (
-    keywords.includes("retry storm") ||
+    metricNames.includes("wasted-work") ||
+    params.some(({ path }) => /^(clients|workload)\..*\.maxAttempts$/.test(path)) ||
     (clients.through.size === 0 && nodes[clients.nodes[0]!]!.policy!.maxAttempts > 1)
   );
 }

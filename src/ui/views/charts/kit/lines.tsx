@@ -96,10 +96,7 @@ export function layoutLabels(
     (name) => textWidth(name, textSize) + (SWATCH_EM + (hasValues ? VALUE_EM : 0) + GAP_EM) * textSize,
   );
   const widest = Math.max(0, ...widths);
-  const fits = names.length * LINE_HEIGHT_EM * textSize <= height - 4 * textSize;
   const margin = { right: textSize, top: 0, cells: [] };
-  if (fits && names.length > 0 && widest < 0.3 * width && width >= 44 * textSize)
-    return { ...margin, place: "beside", right: widest + 8 };
   if (names.length === 0) return { ...margin, place: "above" };
   let [x, y] = [0, textSize];
   const cells = widths.map((size) => {
@@ -107,6 +104,11 @@ export function layoutLabels(
     x += size;
     return [x - size, y] as const;
   });
+  // Several rows would take much of a low plot's height, so a tight column is better.
+  const [minWidthEm, marginEm] = y > textSize ? [36, 2] : [44, 4];
+  const fits =
+    names.length * LINE_HEIGHT_EM + marginEm <= height / textSize && width >= minWidthEm * textSize;
+  if (fits && widest < 0.3 * width) return { ...margin, place: "beside", right: widest + 8 };
   return { ...margin, place: "above", top: y + textSize / 2, cells };
 }
 
