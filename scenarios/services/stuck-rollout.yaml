@@ -40,5 +40,5 @@ view:
     kind: time-series
     title: CPU use during a stuck rollout
     series: [cpu-utilization of shop as Ready replicas, autoscaler-utilization of shop as Autoscaler's mean of all]
-    limits: { Autoscaler's target: 70 }
+    limits: { Target: 70 }
     interval: 5s

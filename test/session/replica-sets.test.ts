@@ -1,6 +1,8 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
 import { loadOf, narratedKinds, timeSeriesOf } from "../../src/session/index.ts";
+import { RunData } from "../../src/session/analysis/run-data.ts";
+import { RunLoad } from "../../src/session/analysis/load/run-load.ts";
 import { runToEnd } from "./small-run.ts";
 
 /** One replica is replaced every 2 s from 1.5 s, and an old one drains for 1 s. */
@@ -60,6 +62,12 @@ it("charts the desired replicas, and the ready replicas of each version", async 
     [0, 0, 0, 1, 1, 2, 2, 2, 2, 3, 2],
     [2, 3, 3, 3, 3, 2, 2, 3, 3, 3, 3],
   ]);
+});
+
+it("desires the initial replicas before any part of the run has arrived", async () => {
+  const { info } = await runToEnd(text);
+  const load = new RunLoad(info, new RunData(info));
+  expect(load.desiredReplicas(load.group("shop")!.nodes, 0)).toBe(2);
 });
 
 it("charts the mean that the autoscaler compares with its target", async () => {

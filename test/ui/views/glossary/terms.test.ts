@@ -18,7 +18,7 @@ test("defines each term once, in at most two sentences, with a link to an existi
 });
 
 test("names only existing invariants", () => {
-  const invariants = terms.flatMap(({ names }) => names.filter((name) => name.includes("/")));
+  const invariants = terms.flatMap(({ names }) => names.filter((name) => /^\S+\/\S+$/.test(name)));
   expect(invariants.length).toBeGreaterThan(0);
   expect(describeChecks().map(([name]) => name)).toEqual(expect.arrayContaining(invariants));
 });

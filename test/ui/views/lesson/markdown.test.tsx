@@ -32,3 +32,10 @@ test("does not put the button of a glossary term inside a link", () => {
   const html = rendered("[a quorum](#/learn/replication) and a quorum");
   expect(html).toContain('<a href="#/learn/replication">a quorum</a> and a <button');
 });
+
+test("keeps punctuation with the button before it, and a unit with its number", () => {
+  expect(rendered("A **quorum**, or a quorum.")).toMatch(
+    /A <span class="punctuated"><strong><button[^>]*>quorum<\/button><\/strong>,<\/span> or a quorum\.<\/p>/,
+  );
+  expect(rendered("It takes 25 s.")).toContain("25\u00A0s.");
+});
