@@ -124,6 +124,33 @@ describe("the recovery verdict of a replica set", () => {
     });
   });
 
+  it("is inconclusive if a restart loop keeps a rollout from finishing", () => {
+    const { recovery } = analyze("livenessProbe: { interval: 5s }, versions: { v2: { startupTime: 30s } }", {
+      faults: "{ at: 20s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }",
+      until: "900s",
+    });
+    expect(recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("shop-v2-1 is in a restart loop"),
+    });
+  });
+
+  it.each([1, 5])("is inconclusive at %d requests per second if the reserved nodes run out", (rate) => {
+    // Zone c has two of the six reserved nodes.
+    const { recovery, cluster } = analyze("zones: [a]", {
+      shop: "replicas: 3, concurrency: 1, serviceTime: 500ms, zones: [a, b, c], replacementDelay: 2s",
+      users: users(rate),
+      faults: "{ at: 20s, crash: [zone.a, zone.b] }",
+    });
+    expect(recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringContaining("no free reserved node"),
+    });
+    expect(
+      valuesOf(cluster.notes).filter(({ text }) => text.startsWith("cannot start 1 replica")),
+    ).toHaveLength(1);
+  });
+
   it("names the deployment from which it measures", () => {
     const { recovery } = analyze("startupTime: 5s, versions: { v2: {} }", {
       faults: "{ at: 20s, deploy: shop, version: v2, recreate: {} }",

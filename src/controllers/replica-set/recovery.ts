@@ -29,6 +29,8 @@ function pendingChange(state: ControllerState): string | undefined {
   const recommended = history.recommendations.at(-1)?.replicas ?? desired;
   if (replicas.some(({ process }) => process === "failed"))
     return `a failed replica of "${system}" has not been replaced yet`;
+  if (state.sets.some((set) => set.ready > 0 && set.nodes.length < set.desired))
+    return `"${system}" has no free reserved node for its missing replicas (a higher maxReplicas reserves more)`;
   if (settling.some(({ phase }) => phase === "restarting")) return `a replica of "${system}" is restarting`;
   if (state.trial.isInconclusive)
     return `the canary of "${system}" is stuck, because its analysis gets no data`;

@@ -90,6 +90,13 @@ function place(controller: Controller, set: VersionSet): void {
     else cold++;
     boot(controller, replica, isWarm);
   }
+  const isBlocked = set.nodes.length < set.desired;
+  if (isBlocked && !set.isBlocked)
+    explain(
+      controller,
+      `cannot start ${pluralize(set.desired - set.nodes.length, "replica")} of ${set.version}: all ${options.nodesPerVersion} nodes that \`maxReplicas\` reserves are in use, down or unreachable`,
+    );
+  set.isBlocked = isBlocked;
   if (warm > 0) state.triggered.add("warmPool");
   if (options.warmPool !== undefined && warm + cold > 0)
     explain(

@@ -71,6 +71,8 @@ export interface VersionSet {
   readonly zoneSizes: number[];
   /** All nodes of the version before this index have a replica. */
   firstFree: number;
+  /** Whether the latest placement found too few nodes. */
+  isBlocked: boolean;
   ready: number;
   /** Whether a blue/green deployment keeps traffic away from the set. */
   isStandby: boolean;
@@ -178,6 +180,7 @@ export function createSet(version: string, { zones }: ControllerOptions): Versio
     nodes: [],
     zoneSizes,
     firstFree: 0,
+    isBlocked: false,
     ready: 0,
     isStandby: false,
     keptUntilUs: 0,

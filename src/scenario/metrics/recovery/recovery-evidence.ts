@@ -70,7 +70,7 @@ import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
 import { reachableStores } from "../../topology/stores.ts";
 import { findOutages, isIn, neededNodesIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
-import { findOscillation, gapsInReadiness } from "./replica-history.ts";
+import { findOscillation, findRestartLoop, gapsInReadiness } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
 /**
@@ -78,11 +78,6 @@ import { requestLog } from "../request-log.ts";
  * run, so the recovery time is not computed for a run that has more.
  */
 const MAX_STAGES = 100;
-
-const DAMPEN_SCALING = {
-  text: "Raise the minimum size or limit the scale-down, or state the acceptable backlog or latency in a claim",
-  needsLongerRun: false,
-};
 
 /**
  * Collects the input to the recovery analysis for the client groups and systems in `names`, which form a connected
@@ -251,7 +246,7 @@ function collectEvidence(
     (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
       ? deferredFlush(cluster, names, faultEndUs)
       : undefined);
-  const oscillation = findOscillation(cluster, names, { fromUs: Math.max(faultEndUs, latest(timed)), toUs });
+  const unstable = unstableFleet(cluster, names, Math.max(faultEndUs, latest(timed)), toUs);
   const evidence: RecoveryEvidence = {
     names,
     // If the user set a start time for the measurement (`fromUs`), measure the recovery of the systems in `names` even
@@ -305,16 +300,31 @@ function collectEvidence(
           description:
             "a rule has changed the load, so the run does not show how the system handles the original load",
         }
-      : oscillation !== undefined
-        ? { description: oscillation, advice: DAMPEN_SCALING }
-        : delayed !== undefined
+      : (unstable ??
+        (delayed !== undefined
           ? { description: delayed }
           : effects.hasLastingFault
             ? maskOf(cluster, names, groups, faultEndUs, toUs)
-            : undefined,
+            : undefined)),
     outages: (next ?? change) === undefined ? findOutages(cluster.nodes, names, groups) : new Map(),
   };
   return { evidence, disturbances, relief };
+}
+
+/** Describes a replica set that does not settle, although its clients may not notice that yet. */
+function unstableFleet(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  fromUs: number,
+  toUs: number,
+): RecoveryEvidence["mask"] {
+  const oscillation = findOscillation(cluster, names, { fromUs, toUs });
+  const description = oscillation ?? findRestartLoop(cluster, names, toUs);
+  const text =
+    oscillation === undefined
+      ? "See the decisions of its controller for the cause"
+      : "Limit the scale-down, or state the acceptable backlog or latency in a claim";
+  return description === undefined ? undefined : { description, advice: { text, needsLongerRun: false } };
 }
 
 function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {

@@ -67,7 +67,7 @@ export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): S
 }
 
 /**
- * Describes a replica set in `names` that was scaled down within `span`, and then grew by several replicas to at least
+ * Describes a replica set in `names` that was scaled down in the second half of `span`, and then grew by several replicas to at least
  * twice that size. Under a constant load, this is a cycle that can repeat indefinitely.
  */
 export function findOscillation(
@@ -84,9 +84,31 @@ export function findOscillation(
       const { value, timeUs } = change;
       if (lowest !== undefined && value >= Math.max(2 * lowest.value, lowest.value + 2))
         return `the size of "${system}" oscillates: it was scaled down to ${lowest.value} at ${formatInstant(lowest.timeUs)}, and up to ${value} at ${formatInstant(timeUs)}`;
-      if (timeUs > span.fromUs && value < Math.min(own[index - 1]?.value ?? 0, lowest?.value ?? Infinity))
+      if (
+        timeUs > (span.fromUs + span.toUs) / 2 &&
+        value < Math.min(own[index - 1]?.value ?? 0, lowest?.value ?? Infinity)
+      )
         lowest = change;
     }
+  }
+  return undefined;
+}
+
+/** A replica that has restarted this often without becoming ready is in a restart loop. */
+const MIN_LOOP_RESTARTS = 3;
+
+/** Describes a replica in `names` that is in a restart loop at `toUs`. */
+export function findRestartLoop(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  toUs: number,
+): string | undefined {
+  const phases = phaseSpansOf(cluster).filter(({ fromUs }) => fromUs <= toUs);
+  for (const [id, own] of groupBy(phases, ({ node }) => node)) {
+    const { name, spec } = cluster.nodes[id]!;
+    const restarts = own.length - 1 - own.findLastIndex(({ phase }) => phase !== "restarting");
+    if (restarts >= MIN_LOOP_RESTARTS && own.at(-1)!.toUs > toUs && names.has(spec.group!))
+      return `${name} is in a restart loop, and has not become ready after ${restarts} restarts`;
   }
   return undefined;
 }
