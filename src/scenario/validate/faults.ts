@@ -68,7 +68,9 @@ function checkNemesisCount(nemesis: Nemesis, untilUs: number): Diagnostic[] {
 function checkFailureCount(systems: readonly System[], untilUs: number): Diagnostic[] {
   const system = findExcessFailures(systems, untilUs);
   if (system === undefined) return [];
-  const problem = `the run would have more than ${MAX_FAILURES} random failures; raise "mtbf", or shorten the run`;
+  const reserved =
+    system.settings.replicaSet === undefined ? "" : ' lower "maxReplicas" (reserved nodes count too),';
+  const problem = `the run would have more than ${MAX_FAILURES} random failures; raise "mtbf",${reserved} or shorten the run`;
   return [{ path: [...system.path, "failures", "mtbf"], problem }];
 }
 
