@@ -17,6 +17,18 @@ test("docs/scenario-format.md is up to date", async () => {
   await expect(scenarioReference()).toMatchFileSnapshot("../../docs/scenario-format.md");
 });
 
+test("the reference describes every key of the schema", () => {
+  const reference = scenarioReference();
+  const missing = new Set<string>();
+  JSON.parse(serializeScenarioSchema(), (key, value: unknown) => {
+    if (key === "properties")
+      for (const name of Object.keys(value as object))
+        if (!reference.includes(`\`${name}\``)) missing.add(name);
+    return value;
+  });
+  expect(Array.from(missing)).toEqual([]);
+});
+
 test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
   const groups = new Map<string, string[]>();
   for (const metric of commonMetrics) {

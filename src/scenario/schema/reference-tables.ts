@@ -3,46 +3,39 @@ import type { JsonSchema } from "./schema-walk.ts";
 
 const HEADER = ["key", "description", "syntax", "default"];
 
+/** The heading under which each map has been described, by its JSON. A map that occurs again refers to that heading. */
+export type Described = Map<string, string>;
+
 /** Renders one top-level key as Markdown. The text is generated from the JSON Schema, so it cannot become outdated. */
-export function describeSection(name: string, schema: JsonSchema, required: boolean): string[] {
+export function describeSection(
+  name: string,
+  schema: JsonSchema,
+  required: boolean,
+  described: Described,
+): string[] {
   const intro = `${capitalize(schema.description ?? "")}${required ? " Required." : ""}`;
   const forms = formsOf(schema);
   const written =
     forms.length === 0 ? [`Syntax: ${describeSyntax(schema)}.${formatDefault(schema)}`, ""] : [];
-  return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
+  return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms, described)];
 }
 
-/** Renders the reference table for the `shards` key of a system. */
-export function describeShards({ properties = {}, required = [] }: JsonSchema): string[] {
-  const { policy } = properties;
-  const form = {
-    required,
-    properties: { ...properties, policy: { description: policy!.description!, title: "a policy" } },
-  };
-  const intro = "Any entry of `services` can have `shards`. See [Sharding](sharding.md).";
-  return ["## Shards", "", intro, "", ...describeKeys("shards", form, Object.keys(properties))];
-}
-
-/** Renders the reference table for a step. Does not expand the keys of `policy`, which have their own table. */
-export function describeStep({ properties = {} }: JsonSchema): string[] {
-  const { policy, ...others } = properties;
-  const form = {
-    properties: { ...others, policy: { description: policy!.description!, title: "a policy" } },
-  };
-  return [
-    "## Steps",
-    "",
-    "A step has one action and any number of modifiers. A name alone, such as `stock.reserve`, is short for `{ call: stock.reserve }`. See [Endpoints](endpoints.md).",
-    "",
-    ...describeKeys("step", form, Object.keys(properties)),
-  ];
+/** Renders the keys of a map, except for those in `omitted`, and a section for each nested map. */
+export function describeMap(
+  path: string,
+  form: JsonSchema,
+  described: Described,
+  omitted: readonly string[] = [],
+): string[] {
+  const keys = Object.keys(form.properties ?? {}).filter((key) => !omitted.includes(key));
+  return describeKeys(path, form, keys, described);
 }
 
 /**
  * Returns the distinct object schemas that a schema describes: the schema itself, or else those of its list items,
  * record values or union members.
  */
-function formsOf(schema: JsonSchema): readonly JsonSchema[] {
+export function formsOf(schema: JsonSchema): readonly JsonSchema[] {
   const members = schema.oneOf ?? schema.anyOf;
   if (members !== undefined)
     return [...new Map(members.flatMap(formsOf).map((form) => [JSON.stringify(form), form])).values()];
@@ -51,15 +44,18 @@ function formsOf(schema: JsonSchema): readonly JsonSchema[] {
   return typeof schema.additionalProperties === "object" ? formsOf(schema.additionalProperties) : [];
 }
 
-function describeForms(path: string, forms: readonly JsonSchema[]): string[] {
-  if (forms.length <= 1)
-    return forms.flatMap((form) => describeKeys(path, form, Object.keys(form.properties ?? {})));
+function describeForms(path: string, forms: readonly JsonSchema[], described: Described): string[] {
+  if (forms.length <= 1) return forms.flatMap((form) => describeMap(path, form, described));
   const shared = sharedKeys(forms);
   const isDiscriminated = (form: JsonSchema): boolean =>
     Object.values(form.properties ?? {}).some((value) => value.const !== undefined);
-  const sharedLines = shared.length === 0 ? [] : describeKeys(path, forms[0]!, shared);
-  if (!forms.every(isDiscriminated)) return [...sharedLines, ...describeKeyedForms(forms, shared)];
-  return [...sharedLines, ...forms.flatMap((form) => describeDiscriminatedForm(path, form, shared))];
+  const sharedLines = shared.length === 0 ? [] : describeKeys(path, forms[0]!, shared, described);
+  if (!forms.every(isDiscriminated))
+    return [...sharedLines, ...describeKeyedForms(path, forms, shared, described)];
+  return [
+    ...sharedLines,
+    ...forms.flatMap((form) => describeDiscriminatedForm(path, form, shared, described)),
+  ];
 }
 
 /** Returns the keys that have the same schema in every union member. */
@@ -71,23 +67,46 @@ function sharedKeys(forms: readonly JsonSchema[]): string[] {
   return [...texts[0]!.keys()].filter((key) => texts.every((text) => text.get(key) === texts[0]!.get(key)));
 }
 
-function describeKeys(path: string, form: JsonSchema, keys: readonly string[]): string[] {
+function describeKeys(
+  path: string,
+  form: JsonSchema,
+  keys: readonly string[],
+  described: Described,
+): string[] {
   const properties = form.properties ?? {};
   const rows = keys.map((key) => keyRow(key, properties[key]!, form.required?.includes(key) === true));
-  const nested = keys.flatMap((key) => {
-    const forms = formsOf(properties[key]!);
-    return forms.length === 0
-      ? []
-      : [`### ${code(`${path}.${key}`)}`, "", ...describeForms(`${path}.${key}`, forms)];
-  });
+  const nested = keys.flatMap((key) => describeNested(`${path}.${key}`, properties[key]!, described));
   return [...table(HEADER, rows), ...nested];
+}
+
+/** Renders the section for a value that is or contains a map, and nothing for any other value. */
+function describeNested(path: string, schema: JsonSchema, described: Described, condition = ""): string[] {
+  const forms = formsOf(schema);
+  if (forms.length === 0) return [];
+  const heading = `${code(path)}${condition}`;
+  const identity = JSON.stringify(forms.map(({ properties, required }) => [properties, required]));
+  const earlier = described.get(identity);
+  if (earlier !== undefined) {
+    const anchor = earlier
+      .toLowerCase()
+      .replaceAll(" ", "-")
+      .replaceAll(/[^\w-]/g, "");
+    return [`### ${heading}`, "", `The same keys as [${earlier}](#${anchor}).`, ""];
+  }
+  described.set(identity, heading);
+  return [`### ${heading}`, "", ...describeForms(path, forms, described)];
 }
 
 /**
  * Renders a member of a discriminated union, such as `program: raft`: one table of its keys, then a section for each
  * nested map.
  */
-function describeDiscriminatedForm(path: string, form: JsonSchema, shared: readonly string[]): string[] {
+function describeDiscriminatedForm(
+  path: string,
+  form: JsonSchema,
+  shared: readonly string[],
+  described: Described,
+): string[] {
   const own = Object.entries(form.properties ?? {}).filter(([key]) => !shared.includes(key));
   const [key, constant] = own.find(([, value]) => value.const !== undefined)!;
   const condition = `with ${code(`${key}: ${String(constant.const)}`)}`;
@@ -98,27 +117,33 @@ function describeDiscriminatedForm(path: string, form: JsonSchema, shared: reado
     others.length === maps.length ? [] : [`### ${code(path)} ${condition}`, "", ...table(HEADER, rows)];
   return [
     ...tableLines,
-    ...maps.flatMap(([name, value]) => [
-      `### ${code(`${path}.${name}`)} ${condition}`,
-      "",
-      ...describeForms(`${path}.${name}`, formsOf(value)),
-    ]),
+    ...maps.flatMap(([name, value]) => describeNested(`${path}.${name}`, value, described, ` ${condition}`)),
   ];
 }
 
 /** Renders union members that are identified by a distinct key, such as faults, with one row each. */
-function describeKeyedForms(forms: readonly JsonSchema[], shared: readonly string[]): string[] {
+function describeKeyedForms(
+  path: string,
+  forms: readonly JsonSchema[],
+  shared: readonly string[],
+  described: Described,
+): string[] {
+  const ownKeys = (form: JsonSchema) =>
+    Object.entries(form.properties ?? {}).filter(([key]) => !shared.includes(key));
   const rows = forms.map((form) => {
-    const own = Object.entries(form.properties ?? {}).filter(([key]) => !shared.includes(key));
+    const own = ownKeys(form);
     const [name, schema] = own.find(([key]) => form.required?.includes(key) === true)!;
     const others = own
       .filter(([key]) => key !== name)
       .map(([key, value]) =>
-        `${code(key)}${form.required?.includes(key) === true ? " (required)" : ""}: ${value.description ?? ""}`.trim(),
+        `${code(key)}${form.required?.includes(key) === true ? " (required)" : ""}: ${value.description ?? ""}${formatDefault(value)}`.trim(),
       );
     return [code(name), capitalize(schema.description ?? ""), describeSyntax(schema), others.join(" ")];
   });
-  return table(["one of", "description", "syntax", "other keys"], rows);
+  const nested = forms
+    .flatMap(ownKeys)
+    .flatMap(([key, value]) => describeNested(`${path}.${key}`, value, described));
+  return [...table(["one of", "description", "syntax", "other keys"], rows), ...nested];
 }
 
 function keyRow(key: string, schema: JsonSchema, isRequired: boolean): string[] {

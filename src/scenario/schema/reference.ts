@@ -3,12 +3,13 @@ import { describeChecks } from "./describe-checks.ts";
 import { claimFunctions } from "../claims/functions.ts";
 import { ENGINE } from "../engine.ts";
 import { SERIES } from "../figure/series.ts";
-import { documentJsonSchema, schemasAt } from "./json-schema.ts";
+import { documentJsonSchema } from "./json-schema.ts";
+import type { JsonSchema } from "./schema-walk.ts";
 import { allMetrics } from "../metrics/registry.ts";
 import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { nameable } from "./scenario-schema.ts";
 import { programs } from "../programs.ts";
-import { code, describeSection, describeShards, describeStep, table } from "./reference-tables.ts";
+import { code, describeMap, describeSection, formsOf, table, type Described } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
 import { FAILURES, failureOf, matchesFailure } from "../../rpc/index.ts";
 import { ERRORS, type ErrorCode, type Program } from "../../runtime/index.ts";
@@ -61,11 +62,15 @@ const TOKENS = {
 
 /** Renders the scenario format reference, `docs/scenario-format.md`. */
 export function scenarioReference(): string {
+  const described: Described = new Map();
   return [
     ...head(),
-    ...sectionsPart(),
-    ...describeStep(documentJsonSchema().$defs!["step"]!),
-    ...describeShards(schemasAt(["services", "db", "shards"], { services: { db: {} } })[0]!),
+    ...sectionsPart(described),
+    "## Steps",
+    "",
+    "A step has one action and any number of modifiers. A name alone, such as `stock.reserve`, is short for `{ call: stock.reserve }`. See [Endpoints](endpoints.md).",
+    "",
+    ...describeMap("step", documentJsonSchema().$defs!["step"]!, described),
     ...errorsPart(),
     ...clientsPart(),
     ...settingsPart(),
@@ -117,26 +122,36 @@ function seriesPart(): string[] {
   ];
 }
 
-function sectionsPart(): string[] {
+function sectionsPart(described: Described): string[] {
   const { properties = {}, required = [] } = documentJsonSchema();
   return Object.entries(properties).flatMap(([name, schema]) => {
-    const crossReference = SECTION_CROSS_REFERENCES[name];
-    return crossReference === undefined
-      ? describeSection(name, schema, required.includes(name))
-      : [`## ${code(name)}`, "", schema.description ?? "", "", crossReference, ""];
+    const heading = [`## ${code(name)}`, "", schema.description ?? "", ""];
+    if (name === "services") return [...heading, ...servicesPart(properties["cluster"]!, schema, described)];
+    if (name !== "clients") return describeSection(name, schema, required.includes(name), described);
+    const intro =
+      "A map of names to client groups. Each has the keys of `workload` except `clients`, and these:";
+    const inherited = keysOf(formsOf(properties["workload"]!));
+    return [...heading, intro, "", ...describeMap(name, formsOf(schema)[0]!, described, inherited)];
   });
 }
 
-/**
- * Text that the reference prints instead of a table of keys, for sections that would repeat another section's table.
- * For example, each entry of `services` has the same keys as `cluster`.
- */
-const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
-  services: "A map of names to systems, each with the keys of `cluster`; at most 30,000 nodes in total.",
-  clients:
-    "A map of names to client groups. Each has the keys of `workload` except `clients`, and three more: `calls` (required) is the " +
-    "system or endpoint that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",
-};
+/** Renders the keys that a named system has in addition to those of `cluster`. */
+function servicesPart(cluster: JsonSchema, services: JsonSchema, described: Described): string[] {
+  const serviceIn = (schema: JsonSchema): JsonSchema =>
+    formsOf(schema).find(({ properties }) => properties!["program"]!.const === "service")!;
+  const inherited = keysOf([serviceIn(cluster), serviceIn(cluster).properties!["options"]!]);
+  return [
+    "A map of names to systems; at most 30,000 nodes in total. Each has a `program`, the keys of `cluster`, and `shards` (see [Sharding](sharding.md)).",
+    "A service, load balancer, cache, queue, stream or registry has `replicas` instead of `nodes`, and its `options` directly in its map.",
+    "The other keys below apply only to `program: service`, which is the default. See [Replica sets](replica-sets.md).",
+    "",
+    ...describeMap("services", serviceIn(services), described, inherited),
+  ];
+}
+
+function keysOf(forms: readonly JsonSchema[]): string[] {
+  return forms.flatMap(({ properties }) => Object.keys(properties ?? {}));
+}
 
 function errorsPart(): string[] {
   const rows = Object.entries(ERRORS).map(([name, { definite, retryable }]) => {
