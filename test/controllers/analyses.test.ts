@@ -131,7 +131,7 @@ describe("the recovery verdict of a replica set", () => {
     });
     expect(recovery).toMatchObject({
       kind: "inconclusive",
-      reason: expect.stringContaining("shop-v2-1 is in a restart loop"),
+      reason: expect.stringMatching(/shop-v2-1 is in a restart loop.*3 liveness probes failed/),
     });
   });
 
@@ -149,6 +149,66 @@ describe("the recovery verdict of a replica set", () => {
     expect(
       valuesOf(cluster.notes).filter(({ text }) => text.startsWith("cannot start 1 replica")),
     ).toHaveLength(1);
+  });
+
+  it.each([
+    ["zones: [a]", 2, undefined],
+    ["zones: [a]", 3, true],
+    ["autoscale: { target: 30%, minReplicas: 2 }", 2, true],
+  ])("with %s, scaling from 2 to 0 to %i replicas is a lasting change: %s", (keys, to, isLasting) => {
+    const { recovery } = analyze(`maxReplicas: 3, ${keys}`, {
+      faults: `{ at: 20s, scale: shop, to: 0 }, { at: 30s, scale: shop, to: ${to} }`,
+      until: "120s",
+    });
+    expect(recovery?.kind === "recovered" && recovery.hasLastingFault).toBe(isLasting);
+  });
+
+  it.each([
+    ["db-c", "not-recovered", "of the requests"],
+    // No request needs db-b, but the router must list its keys.
+    ["db-b", "inconclusive", 'blocked, because its commands to "db-b" fail'],
+  ])("does not wait for a resharding that %s blocks", (shard, kind, reason) => {
+    const { recovery } = analyze("zones: [a]", {
+      shop: "concurrency: 100, calls: db",
+      others:
+        "db: { program: single-node, shards: { count: 2, maxCount: 3, by: directory, directory: { x: a } } }",
+      users: `calls: shop, rate: 20/s, keys: ${shard === "db-c" ? 100 : "[x]"}, mix: { write: 1 }`,
+      faults: `{ at: 10s, crash: ${shard} }, { at: 12s, reshard: db, to: 3, directory: { x: a } }`,
+    });
+    expect(recovery).toMatchObject({ kind, reason: expect.stringContaining(reason) });
+    expect(recovery).not.toHaveProperty("needsLongerRun", true);
+  });
+
+  it("does not count the producers' requests as successes of a failing consumer", () => {
+    const { diagnosis } = analyze("zones: [a]", {
+      shop: "replicas: 2, concurrency: 1, serviceTime: 100ms",
+      others: "jobs: { program: queue, consumer: shop }",
+      users: "calls: jobs, rate: 10/s, mix: { write: 1 }",
+      faults: "{ at: 20s, reconfigure: shop, to: { errorRate: 100% } }",
+    });
+    expect(diagnosis?.detail).toMatch(
+      /without redeliveries, shop keeps up \S+ a load of \S+ req\/s, but 100% of its responses are errors/,
+    );
+  });
+
+  it("names a zone as the fault does", () => {
+    const { recovery } = analyze("zones: [a]", {
+      shop: "replicas: 4, zones: [a, b], concurrency: 4, versions: { v2: {} }",
+      faults: "{ at: 20s, pause: zone.a, for: 5s }, { at: 10s, deploy: shop, version: v2 }",
+      users: users(10),
+    });
+    expect(JSON.stringify(recovery)).toContain("pause zone.a");
+  });
+
+  it("diagnoses an overload that a rule has ended", () => {
+    const { diagnosis } = analyze("maxReplicas: 8", {
+      users: users(6),
+      rules: "grow: { when: metric(utilization of shop) > 80%, delay: 20s, do: { scale: shop, to: 8 } }",
+      until: "200s",
+    });
+    expect(diagnosis?.headline).toMatch(
+      /^The load exceeded the capacity of shop before the automatic change/,
+    );
   });
 
   it("names the deployment from which it measures", () => {

@@ -28,12 +28,13 @@ export function planReplicaSet(
   const { versions = {} } = config;
   const maxReplicas = Math.max(replicas, config.maxReplicas ?? replicas);
   const count = maxReplicas + Math.min(maxReplicas, MAX_SPARE_NODES);
+  const isAutoscaled = config.autoscale !== undefined;
   const names: string[] = [];
   const slots: ReplicaSlot[] = [];
   for (const version of versionNames(config)) {
     const prefix = version === FIRST_VERSION ? system : `${system}-${version}-`;
     const slotIn = (isInitial: boolean) =>
-      memoize((zone: string | undefined) => ({ version, zone, isInitial }));
+      memoize((zone: string | undefined) => ({ version, zone, isInitial, isAutoscaled }));
     const [initial, later] = [slotIn(version === FIRST_VERSION), slotIn(false)];
     for (let index = 0; index < count; index++) {
       names.push(`${prefix}${index + 1}`);

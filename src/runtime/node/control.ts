@@ -30,6 +30,7 @@ export interface ReplicaSlot {
   readonly zone: string | undefined;
   /** Whether the node has a ready replica at the start of the run. */
   readonly isInitial: boolean;
+  readonly isAutoscaled: boolean;
 }
 
 /** The replicas that callers of a system use. Immutable. */

@@ -113,9 +113,10 @@ export interface RecoveryCapability<S, O> {
   isAdaptive?(state: S): boolean;
   /**
    * Describes, as a clause, a change that a controller has begun and not finished, such as a rollout. Until it ends, a
-   * healthy system can still degrade, and a degraded one can still recover.
+   * healthy system can still degrade, and a degraded one can still recover. If a fault keeps the change from making
+   * progress, so that it cannot bring a recovery, returns the clause as `blocked`, and an imperative sentence as `remedy`.
    */
-  pendingChange?(state: S): string | undefined;
+  pendingChange?(state: S): PendingChange | undefined;
   /**
    * Describes the node as part of a plain queueing network, which lets a search end a run as soon as the outcome is
    * established. Returns undefined if the node has anything besides a FIFO queue, light-tailed delays, timeouts and
@@ -451,3 +452,5 @@ export interface Saturation {
   sent?: number;
   rateLimited?: number;
 }
+
+export type PendingChange = string | { readonly blocked: string; readonly remedy: string };

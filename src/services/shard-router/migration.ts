@@ -7,7 +7,7 @@
  * source's keys again.
  */
 import { callDownstream, type CallResult } from "../../rpc/index.ts";
-import type { Durable, Value } from "../../runtime/index.ts";
+import type { Durable, PendingChange, Value } from "../../runtime/index.ts";
 import { layoutOf, type Layout, type Reshard } from "./options.ts";
 import { shardOf } from "./placement.ts";
 import { releaseHeld } from "./requests.ts";
@@ -113,9 +113,9 @@ function batchSize(perUs: number): number {
 
 function sendCommand(router: Router): void {
   const { state, ctx } = router;
-  const { step, source, remaining, batch, exported } = state.migration!;
+  const { step, batch, exported } = state.migration!;
   const keys = Array.from(batch);
-  const shard = step === "import" ? remaining.get(keys[0]!)! : source;
+  const shard = addresseeOf(state.migration!);
   state.epoch = Math.max(state.epoch + 1, ctx.monotonicTime());
   const command = {
     f: `${step}-keys`,
@@ -126,10 +126,24 @@ function sendCommand(router: Router): void {
   callDownstream(router, state.options.systems.length + shard, 0, command, undefined);
 }
 
+function addresseeOf({ step, source, remaining, batch: [key] }: Migration): number {
+  return step === "import" ? remaining.get(key!)! : source;
+}
+
+export function describeMigration({ options, migration }: RouterState): PendingChange | undefined {
+  if (migration?.hasFailed !== true) return migration && "a resharding is in progress";
+  const shard = options.systems[addresseeOf(migration)]!;
+  return {
+    blocked: `a resharding is blocked, because its commands to "${shard}" fail`,
+    remedy: "End the fault at that shard to let it continue",
+  };
+}
+
 export function onCommandResult(router: Router, { type, value }: CallResult): void {
   const { state, ctx } = router;
   const migration = state.migration!;
-  if (type !== "ok") ctx.setTimer("migrate", RETRY_US);
+  migration.hasFailed = type !== "ok";
+  if (migration.hasFailed) ctx.setTimer("migrate", RETRY_US);
   else if (migration.step === "export" || migration.step === "import") {
     migration.exported = migration.step === "export" ? value : null;
     migration.step = migration.step === "export" ? "import" : "drop";

@@ -28,7 +28,14 @@ import {
   type ShardView,
 } from "../../runtime/index.ts";
 import { inParallel } from "../parallel-demand.ts";
-import { onCommandResult, onMigrationTimer, onReshard, onSaved, restore } from "./migration.ts";
+import {
+  describeMigration,
+  onCommandResult,
+  onMigrationTimer,
+  onReshard,
+  onSaved,
+  restore,
+} from "./migration.ts";
 import {
   planShards,
   RESHARD,
@@ -119,7 +126,7 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
     measureDown: () => [0, 0, 0, 0, 0, 0],
   },
   recovery: {
-    pendingChange: ({ migration }) => migration && "a resharding is in progress",
+    pendingChange: describeMigration,
     isAdaptive: (state) => requestEdges(state).some(isAdaptiveCaller),
     cooldowns: (state, nowUs) => requestEdges(state).flatMap((edge) => cooldownsOf(edge, nowUs)),
     reactions: (state) => requestEdges(state).flatMap(reactionsOf),

@@ -66,6 +66,8 @@ export interface Migration extends Progress {
   exported: Value;
   /** The earliest start of the next batch, in microseconds. */
   nextBatchUs: number;
+  /** Whether the current command has failed, with all of its attempts. */
+  hasFailed?: boolean;
 }
 
 export interface Router extends Caller {

@@ -583,9 +583,15 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
       const replicas = nodes
         .filter(({ spec }) => spec.group === fault.system)
         .filter((node, at) => at === 0 || !node.isUnused);
-      // A rollback undoes a deployment. No `scale` restores an earlier state, because an autoscaler can act in between.
-      const value = fault.do === "deploy" ? fault.version : `${fault.replicas} by fault ${id}`;
-      const initial = replicas[0]!.spec.slot!.version;
+      // A rollback undoes a deployment, and a `scale` undoes another unless an autoscaler can act in between.
+      const { version, isAutoscaled } = replicas[0]!.spec.slot!;
+      const [initial, value] =
+        fault.do === "deploy"
+          ? [version, fault.version]
+          : [
+              `${replicas.filter(({ spec }) => spec.slot!.isInitial).length}`,
+              `${fault.replicas}${isAutoscaled ? ` by fault ${id}` : ""}`,
+            ];
       return replicas.map((node): Step => ({ ...common, node: node.id, setting: fault.do, initial, value }));
     }
     if (fault.do === "reshard")

@@ -26,6 +26,7 @@ import {
   type Node,
   type PlannedFault,
   type Sample,
+  type PendingChange,
 } from "../../../runtime/index.ts";
 import {
   countInFlight,
@@ -234,7 +235,6 @@ function collectEvidence(
   );
   const change = toUs >= cluster.nowUs ? pendingChange(cluster, names) : undefined;
   const delayed =
-    change ??
     latentCooldown(cluster, names, toUs - faultEndUs) ??
     // After a `slow-link` fault has ended, look for messages that it delayed and that have not arrived yet. They will
     // add to the load, so the fault's full effect may still be ahead.
@@ -301,6 +301,7 @@ function collectEvidence(
             "a rule has changed the load, so the run does not show how the system handles the original load",
         }
       : (unstable ??
+        maskOfChange(change) ??
         (delayed !== undefined
           ? { description: delayed }
           : effects.hasLastingFault
@@ -322,7 +323,7 @@ function unstableFleet(
   const description = oscillation ?? findRestartLoop(cluster, names, toUs);
   const text =
     oscillation === undefined
-      ? "See the decisions of its controller for the cause"
+      ? "Compare its startupTime and its load with its probes and its memory limit"
       : "Limit the scale-down, or state the acceptable backlog or latency in a claim";
   return description === undefined ? undefined : { description, advice: { text, needsLongerRun: false } };
 }
@@ -436,7 +437,9 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
   const subjects =
     commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
-  const names = formatLinkEnds(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
+  const names =
+    formatLinkEnds(one, cluster)?.join(" ") ??
+    formatList(replicaSelectorsOf(one, cluster) ?? namesOf(nodes, cluster), " ");
   // In the text for the user, say "load change" instead of naming a `load` fault. The change may also come from a
   // `rate` curve or from a client group that starts late.
   const event =
@@ -462,6 +465,13 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
     isClientPause: kind === "pause" && nodes.every((id) => !cluster.nodes[id]!.isReplica),
     ...withoutUndo,
   };
+}
+
+/** Returns the zones or versions that a fault selects. Their nodes would include replicas that start later. */
+function replicaSelectorsOf({ fault, nodes }: Disturbance, cluster: Cluster): readonly string[] | undefined {
+  if (fault === undefined || !("nodes" in fault) || nodes.length < 2) return undefined;
+  const isReplicaSet = nodes.every((id) => cluster.nodes[id]!.spec.slot !== undefined);
+  return isReplicaSet && fault.nodes.every((name) => name.includes(".")) ? fault.nodes : undefined;
 }
 
 /** Formats the direction of a link fault or the sides of a partition. Returns undefined for other faults. */
@@ -1175,7 +1185,8 @@ export function pendingReaction(
   // Check for a mechanism that blocks traffic, such as an open circuit breaker, before checking for pending timers. The
   // mechanism directly explains why the system has not recovered. A long-pending timer, such as the TTL of a queued
   // message, may be a result of the outage rather than its cause.
-  const cooldown = pendingChange(cluster, names) ?? pendingCooldown(cluster, observedUs, names);
+  const change = pendingChange(cluster, names);
+  const cooldown = typeof change === "string" ? change : pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
   // Look for a long-pending timer that could still bring about a recovery when it fires. A request timeout qualifies
   // only if the request started before the fault ended: the fault may have lost the request, so its caller is blocked
@@ -1189,10 +1200,21 @@ export function pendingReaction(
 }
 
 /** Describes a change that a running controller has not finished, such as a rollout. */
-function pendingChange({ nodes }: Cluster, names: ReadonlySet<string> | undefined): string | undefined {
-  return nodesIn(nodes, names).flatMap(
+function pendingChange(
+  { nodes }: Cluster,
+  names: ReadonlySet<string> | undefined,
+): PendingChange | undefined {
+  const changes = nodesIn(nodes, names).flatMap(
     ({ status, program, state }) => (status === "up" && program.recovery?.pendingChange?.(state)) || [],
-  )[0];
+  );
+  return changes.find((one) => typeof one === "string") ?? changes[0];
+}
+
+function maskOfChange(change: PendingChange | undefined): RecoveryEvidence["mask"] {
+  if (change === undefined) return undefined;
+  return typeof change === "string"
+    ? { description: change }
+    : { description: change.blocked, advice: { text: change.remedy, needsLongerRun: false } };
 }
 
 /** Returns whether a controller is waiting to act, as an autoscaler does during its stabilization window. */

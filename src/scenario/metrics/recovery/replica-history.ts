@@ -107,8 +107,9 @@ export function findRestartLoop(
   for (const [id, own] of groupBy(phases, ({ node }) => node)) {
     const { name, spec } = cluster.nodes[id]!;
     const restarts = own.length - 1 - own.findLastIndex(({ phase }) => phase !== "restarting");
+    const { reason } = own.at(-1)!;
     if (restarts >= MIN_LOOP_RESTARTS && own.at(-1)!.toUs > toUs && names.has(spec.group!))
-      return `${name} is in a restart loop, and has not become ready after ${restarts} restarts`;
+      return `${name} is in a restart loop, and has not become ready after ${restarts} restarts${reason === undefined ? "" : ` (${reason})`}`;
   }
   return undefined;
 }

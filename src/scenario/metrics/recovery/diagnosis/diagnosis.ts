@@ -261,6 +261,8 @@ function diagnosePart(
   const recoveredUs =
     drain === undefined ? 0 : (drain.lastRecoveryUs ?? drain.faultEndUs + drain.recoveryTimeUs);
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
+  const sinceLastChange = (toUs: number) =>
+    secondHalf(Math.max(firstStartUs, ...changesUs.filter((us) => us < toUs)), toUs);
   const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
   const stableUs = (Math.max(firstStartUs, lastChangeUs, recoveredUs) + endUs) / 2;
   // Loads and capacities cannot be averaged across a change in the number of replicas or the action of a rule.
@@ -372,8 +374,12 @@ function diagnosePart(
           ...drops
             .slice(-MAX_FAULTS)
             .toReversed()
-            .map(({ fromUs }) =>
-              examine(secondHalf(Math.max(firstStartUs, ...changesUs.filter((us) => us < fromUs)), fromUs)),
+            .map(({ fromUs }) => examine(sinceLastChange(fromUs))),
+          // An autoscaler or a rule can end an overload that no fault caused.
+          ...system.automaticChangesUs
+            .slice(0, faults.length === 0 ? 1 : 0)
+            .map((us) =>
+              examineBefore(`the automatic change at ${formatInstant(us)}`, sinceLastChange(us - 1)),
             ),
         ]));
   if (found !== undefined || !hasServices(cluster.nodes))
@@ -1655,11 +1661,8 @@ function describeFeedback(
 }
 
 /** Reports what a control run measured in the same time span. */
-function describeControl(
-  mechanism: string,
-  { path }: Limit,
-  { outcome, fromUs, nodes, offered, capacity, succeeded }: Counterfactual,
-): string {
+function describeControl(mechanism: string, { path }: Limit, control: Counterfactual): string {
+  const { outcome, fromUs, nodes, offered, capacity } = control;
   const name = labelOf(path.at(-1)!, nodes);
   const state: Record<Counterfactual["outcome"], string> = {
     fits: capacity === undefined ? "keeps up" : "is draining its backlog",
@@ -1671,10 +1674,25 @@ function describeControl(
     unclear: "may still be saturated",
   };
   const load = offered === undefined ? "" : ` at a load of ${formatNumber(offered)} req/s`;
-  const successes =
-    succeeded === undefined ? "" : `, and ${formatPercent(succeeded, 0)} of the requests succeed`;
   const since = fromUs === 0 ? "" : ` from ${formatInstant(fromUs)} on`;
-  return `In a control run without ${mechanism}${since}, ${name} ${state[outcome]}${load}${successes}.`;
+  return `In a control run without ${mechanism}${since}, ${name} ${state[outcome]}${load}${describeOutcomes(path.at(-1)!, control)}.`;
+}
+
+/** Says how the requests end in a control run. Clients behind a queue or stream do not see whether `bottleneck` fails. */
+function describeOutcomes(bottleneck: Component, { window, nodes, succeeded }: Counterfactual): string {
+  if (succeeded === undefined) return "";
+  const waiting = reachable([bottleneck], ({ callers }) => callers.filter((one) => !isAsync(one)));
+  const groups = Array.from(waiting).filter(({ kind }) => kind === "clients");
+  if (groups.length === 0) {
+    const errors = errorRatio(nodes, window);
+    return errors < MARGIN ? "" : `, but ${formatPercent(errors, 0)} of its responses are errors`;
+  }
+  const ratio = successRatio(groups, window);
+  if (ratio === undefined) return "";
+  // Requests in flight at either end of a short time span make the ratio differ from 1 without any failure.
+  return ratio >= 1 - 2 * MARGIN && failureRatio(groups, window) === 0
+    ? ", and no request fails"
+    : `, and ${formatPercent(ratio, 0)} of the requests succeed`;
 }
 
 function namesOf(repeaters: readonly Repeater[]): string[] {
