@@ -5,7 +5,7 @@ summary: Four shards hold equal ranges of keys, but the popular keys are all in 
 keywords: [sharding, hot partition, range partitioning, Zipf, skew]
 services:
   catalog:
-    serviceTime: exponential(20ms)
+    serviceTime: 20ms
     maxInFlight: 20
     shards:
       count: 4

@@ -28,7 +28,7 @@ predict:
 claims:
   - { description: "With consistent hashing, about a quarter of the keys move.", expect: "metric(keys-moved) >= 10 and metric(keys-moved) <= 20" }
   - { description: "The history stays linearizable despite the crash.", expect: "check(linearizable) == valid" }
-  - { description: "With the hash modulo the number of shards, about three quarters of the keys move.", with: { by: hash }, expect: "metric(keys-moved) >= 38 and metric(keys-moved) <= 52" }
+  - { description: "With the hash modulo the number of shards, most keys move: three quarters on average.", with: { by: hash }, expect: "metric(keys-moved) >= 38 and metric(keys-moved) <= 52" }
 lesson: ./resharding.md
 next: services/strangler-migration
 view:

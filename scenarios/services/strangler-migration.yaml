@@ -54,5 +54,5 @@ claims:
 lesson: ./strangler-migration.md
 next: services/api-sunset
 view:
-  result: "{availability of buyers from 20s} succeed in stage 3"
+  result: "{availability of buyers from 20s} of orders succeed from 20 s on"
   figure: { kind: time-series, title: "Failed orders as checkout gets copies, then 10%, then all", series: [server-errors of checkout as In checkout, errors of buyers as Seen by buyers], interval: 2s }

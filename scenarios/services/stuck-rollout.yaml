@@ -39,6 +39,6 @@ view:
   figure:
     kind: time-series
     title: CPU use during a stuck rollout
-    series: [cpu-utilization of shop as Ready replicas, autoscaler-utilization of shop as Autoscaler's mean of all]
+    series: [cpu-utilization of shop as CPU of ready replicas, autoscaler-utilization of shop as Autoscaler's mean CPU]
     limits: { Target: 70 }
     interval: 5s

@@ -40,7 +40,16 @@ export function faultSpansOf(
   const endsUs = new Map<number | undefined, number>();
   const extend = (id: number | undefined, us: number): unknown =>
     endsUs.set(id, Math.max(endsUs.get(id) ?? 0, us));
-  for (const { id, kind, toUs, isLasting, entries } of disturbancesOf(cluster, Infinity)) {
+  // A change that a permanent one replaces is a step toward it, such as a stage of a migration, and was never undone.
+  const permanentUs = new Set<number>();
+  for (const { id, kind, fault, fromUs, toUs, isLasting, entries } of disturbancesOf(
+    cluster,
+    Infinity,
+  ).toSorted((a, b) => b.fromUs - a.fromUs)) {
+    if (fault?.do === "reconfigure" && (isLasting || permanentUs.has(toUs))) {
+      permanentUs.add(fromUs);
+      continue;
+    }
     if (isLasting && SETTINGS.includes(kind)) continue;
     if (entries === undefined) extend(id, isLasting ? Infinity : toUs);
     else for (const { note, endUs } of entries) extend(note.value, endUs);

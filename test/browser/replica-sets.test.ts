@@ -45,7 +45,7 @@ browserTest.for([
 ] as const)("shows the replicas of a rollout: %s", async ([colorScheme, width, height], { visit }) => {
   const { page, problems } = await openAt(visit, 7_000_000, { colorScheme, viewport: { width, height } });
   await mark(page, /^shop-controller, 3 ready, 3 desired, 1 draining, 1 starting/).waitFor();
-  await mark(page, /^shop, .*3 v1, 2 v2/).waitFor();
+  await mark(page, /^shop, .*2 v1, 1 v2 ready/).waitFor();
   const marks = await page
     .locator(".call-group .replica-pip")
     .evaluateAll((all) => all.map((one) => one.classList[2]));

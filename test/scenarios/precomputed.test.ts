@@ -40,6 +40,7 @@ import { loadRunSource } from "../../src/ui/run/worker-pool/run-source.ts";
 import type { WorkerPool } from "../../src/ui/run/worker-pool/worker-pool.ts";
 import { findScenario } from "../../src/ui/shared/catalog/scenarios.ts";
 import { EXPERIMENT_TOOLS } from "../../src/ui/shared/catalog/tools.ts";
+import { variantCharts } from "../../src/ui/views/charts/stored-charts.ts";
 import { countIn, parseSweepUrl, parseThresholdUrl } from "../../src/ui/views/experiments/experiment-urls.ts";
 import { isThorough } from "../thorough.ts";
 import { createInlineWorkerPool } from "../ui/pages/sweep/inline-worker-pool.ts";
@@ -93,12 +94,17 @@ const EXAMPLES: Readonly<Record<string, (pool: WorkerPool) => Promise<unknown>>>
   matrix: (pool) => runExperiment(fixedExperiment([matrixJobs("1")]), pool.executor(MATRIX_JOBS)),
 };
 
-/** The scenarios whose key figure is a curve or a heat map, by the name of their table. An example can share it. */
-const SWEEP_FIGURES = new Map(
-  readdirSync("scenarios", { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".yaml") && /kind: (curve|heat-map)/.test(readFileSync(`scenarios/${file}`, "utf8")))
-    .map((file) => [`run-${basename(file, ".yaml")}`, file.replace(/\.yaml$/, "").replaceAll("\\", "/")]),
-);
+/** Returns the scenarios whose text matches a pattern, by the name of their table. */
+const scenariosMatching = (pattern: RegExp, prefix: string): Map<string, string> =>
+  new Map(
+    readdirSync("scenarios", { recursive: true, encoding: "utf8" })
+      .filter((file) => file.endsWith(".yaml") && pattern.test(readFileSync(`scenarios/${file}`, "utf8")))
+      .map((file) => [`${prefix}-${basename(file, ".yaml")}`, file.replace(/\.yaml$/, "").replaceAll("\\", "/")]),
+  );
+
+/** The scenarios whose key figure is a curve or a heat map. An example can share the table. */
+const SWEEP_FIGURES = scenariosMatching(/kind: (curve|heat-map)/, "run");
+const VARIANT_FIGURES = scenariosMatching(/^ +variants:/m, "variants");
 
 const JOB_TABLES = [...new Set([...Object.keys(EXAMPLES), ...SWEEP_FIGURES.keys()])];
 
@@ -120,8 +126,20 @@ test.each(concepts.map(({ name }) => name))("precomputed/concept-%s.js is up to 
   await expectFile(`concept-${name}`, table);
 });
 
+test.each([...VARIANT_FIGURES])("precomputed/%s.js is up to date", async (name, scenario) => {
+  const table = await openSample(name);
+  const { source } = unwrap(await loadRunSource({ of: scenario }));
+  const info = unwrap(await createSession(() => 0).open(source));
+  const charts = variantCharts(info, source.text, startInlineEngine, async (opened) => {
+    expect(opened).toBe(name);
+    return table;
+  });
+  for await (const chart of charts) expect(chart).toBeDefined();
+  await expectFile(name, table);
+});
+
 test("precomputed/ has no other files", () => {
-  const names = [...JOB_TABLES, ...concepts.map(({ name }) => `concept-${name}`)];
+  const names = [...JOB_TABLES, ...VARIANT_FIGURES.keys(), ...concepts.map(({ name }) => `concept-${name}`)];
   expect(readdirSync("precomputed").filter((file) => !names.includes(file.replace(/\.js$/, "")))).toEqual([]);
 });
 

@@ -80,6 +80,10 @@ export function formatFaultName(description: string): string {
   const [, kind = "", target = ""] = /^(\S+) (.*?)(?:: .*| for \S+)?$/.exec(text) ?? [];
   if (kind === "load")
     return `Load ${target.includes(" over ") ? "ramps to " : ""}${/ to (\S+)/.exec(target)?.[1] ?? "change"}`;
+  // A table without a default route rejects the requests that it does not list.
+  const [, routes, fallback] = /^reconfigure \S+: routes (.+?)(; \* → .*)?$/.exec(text) ?? [];
+  if (routes !== undefined)
+    return fallback !== undefined || routes.startsWith("*") ? routes : `Only ${routes}`;
   if (Object.hasOwn(FAULT_NAMES, kind))
     return FAULT_NAMES[kind]!.replace("$", () => target.replaceAll(" ", ", "));
   const label = formatFaultLabel(text);

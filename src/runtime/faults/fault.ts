@@ -290,6 +290,8 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
     return Object.entries(value as Records)
       .map(([key, record]) => `${key} → ${typeof record === "string" ? record : `[${record.join(", ")}]`}`)
       .join(", ");
+  if (name === "routes")
+    return `routes ${(value as readonly DescribedRoute[]).map(describeRoute).join("; ")}`;
   if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
   if (name === "flags")
     return Object.entries(value as Record<string, number>)
@@ -303,6 +305,21 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
   if (setting.kind !== undefined) return `${name} ${setting.kind}(…)`;
   const { calls, perUs } = setting;
   return perUs === undefined ? name : `${name} ${calls!}/${perUs === 1e6 ? "s" : formatDuration(perUs)}`;
+}
+
+interface DescribedRoute {
+  readonly match: Readonly<Record<string, readonly string[] | undefined>>;
+  readonly to: Readonly<Record<string, number>>;
+  readonly mirror: Readonly<Record<string, number>>;
+}
+
+/** Formats a route, such as `order → old 90%, new 10%`. A route that matches every request starts with `*`. */
+function describeRoute({ match, to, mirror }: DescribedRoute): string {
+  const list = (shares: DescribedRoute["to"]): string[] =>
+    Object.entries(shares).map(([name, share]) => (share === 1 ? name : `${name} ${formatPercent(share)}`));
+  const matched = Object.values(match).flatMap((names) => names?.join("|") ?? []);
+  const destinations = [...list(to), ...list(mirror).map((text) => `copy to ${text}`)];
+  return `${matched.join(" ") || "*"} → ${destinations.join(", ")}`;
 }
 
 /**

@@ -13,7 +13,7 @@ import { onDemand } from "../../shared/components/on-demand.tsx";
 import type { Clock } from "./kit/axes.tsx";
 import { HistoryChart } from "./kit/history-chart.tsx";
 import { TimeSeriesChart } from "./kit/time-series-chart.tsx";
-import { computeChart, useVariantCharts } from "./variant-charts.ts";
+import { useVariantCharts } from "./variant-charts.ts";
 import "./charts.css";
 
 const SweepFigure = onDemand(async () => (await import("./sweep-figure.tsx")).SweepFigure);
@@ -55,15 +55,16 @@ function TimeFigure({ run, figure, seenUs, checks, loadText, minTop = 0, ...rest
   const key = JSON.stringify([file, seed, info.isEdited && info.text, sets, axes]);
   const { charts, error } = useVariantCharts(key, async function* (getEngine) {
     if (sets.length === 0) return;
-    const engine = getEngine();
-    const text = (await loadText?.()) ?? info.text;
-    for (const set of sets) yield computeChart(engine, { file, seed, text, set }, axes);
+    const { variantCharts } = await import("./stored-charts.ts");
+    yield* variantCharts(info, (await loadText?.()) ?? info.text, getEngine);
   });
   const hasVariants = sets.length > 0 && checks !== undefined;
   const own = runChartOf({ ...run, checks }, figure, seenUs);
-  const chart = hasVariants ? overlayVariants(own, declaredVariants(run, own, charts)) : own;
+  const variants = declaredVariants(run, own, charts);
+  const chart = hasVariants ? overlayVariants(own, variants) : own;
   if ("lanes" in chart) return <HistoryChart {...chart} {...rest} />;
-  const progress = charts.length < sets.length ? `Simulating: ${charts.length} of ${sets.length} runs` : "";
+  const pending = variants.filter((one) => one.chart === undefined).map(({ label }) => label);
+  const progress = pending.length > 0 ? `Simulating: ${pending.join(", ")}` : "";
   const note = error === undefined ? progress : `The other runs cannot be computed: ${error}`;
   const top = Math.max(minTop, chart.top ?? 0);
   return <TimeSeriesChart {...chart} {...rest} top={top} note={hasVariants ? note : undefined} />;

@@ -39,8 +39,13 @@ export function useVariantCharts(
       if (isActive) setState({ key, charts, error });
       stop();
     };
+    const getEngine = (): Engine => {
+      // A worker that starts after `stop` would never be stopped.
+      if (!isActive) throw new Error("the figure is closed");
+      return (engine ??= startEngine(fail));
+    };
     const work = async (): Promise<void> => {
-      for await (const chart of load(() => (engine ??= startEngine(fail)))) {
+      for await (const chart of load(getEngine)) {
         if (!isActive) return;
         charts.push(chart);
         setState({ key, charts: [...charts] });

@@ -30,7 +30,7 @@ import { Markdown } from "./markdown.tsx";
 import { openHandout } from "./open-handout.ts";
 import { PREDICTION_FORM, PredictionForm, PredictionResult, submitPrediction } from "./prediction.tsx";
 import { Violations } from "../common/question.tsx";
-import { goToStep, useStepPlayback, useSteps, type Steps } from "./steps.ts";
+import { goToStep, showsShardMap, useStepPlayback, useSteps, type Steps } from "./steps.ts";
 import { TryStep } from "./try-step.tsx";
 
 const MORE_LESSONS = { href: "#/learn", text: "More lessons" };
@@ -122,7 +122,9 @@ function StepContent({ sections, step }: Steps): ReactNode {
   const predict = useLesson((state) => state.predict);
   const isLoading = useLesson((state) => state.status === "loading");
   const title = useRun((state) => state.info?.title);
-  const success = useRun(({ info }) => info && defineSuccess(info));
+  const success = useRun(({ info }) =>
+    info === undefined || showsShardMap(info) ? undefined : defineSuccess(info),
+  );
   const claims = useRun((state) => state.report?.claims);
   const facts = claims?.filter((claim) => claim.verdict === "valid" && claim.isForOtherSettings !== true);
   if (step === "predict") return <PredictionForm />;

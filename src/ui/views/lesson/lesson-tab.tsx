@@ -8,6 +8,7 @@ import { useExerciseName } from "../common/exercise-state.ts";
 import { Computing, PlaybackBar } from "../playback/playback-bar.tsx";
 import { TopologyView } from "../topology/topology-view.tsx";
 import { LessonColumn } from "./lesson-column.tsx";
+import { showsShardMap } from "./steps.ts";
 import { useQuestionLimit } from "./use-question-limit.ts";
 import "./lesson.css";
 
@@ -38,9 +39,9 @@ export function LessonTab(): ReactNode {
 export function Picture({ hasTools }: { readonly hasTools: boolean }): ReactNode {
   const pair = useRun((state) => state.info?.pair);
   const hasFigure = !useIsHidden("views");
-  // A figure of moved keys comes with the shard map instead of the topology, once the router has seen some keys.
+  // The shard map is empty until the router has seen some keys.
   const router = useRun(({ info, frame }) =>
-    !hasTools && frame !== undefined && info?.figure?.series?.some((one) => /^keys-moved\b/.test(one))
+    !hasTools && frame !== undefined && info !== undefined && showsShardMap(info)
       ? frame.nodes.findIndex(({ shards }) => shards?.some(({ keys }) => keys.length > 0))
       : -1,
   );

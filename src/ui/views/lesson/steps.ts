@@ -1,4 +1,5 @@
 import { useEffect, useMemo } from "react";
+import type { RunInfo } from "../../../session/index.ts";
 import { askedAtUs, isWithheld, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { pauseAt, play, revealRun } from "../../run/state/player.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
@@ -39,6 +40,11 @@ export function useSteps(): Steps {
     isUnanswered ? LESSON_STEPS.indexOf("predict") : Infinity,
   );
   return { sections, steps, step: steps.findLast((name) => LESSON_STEPS.indexOf(name) <= limit)! };
+}
+
+/** Returns whether the lesson shows the shard map instead of the topology, as it does with a figure of moved keys. */
+export function showsShardMap({ figure }: RunInfo): boolean {
+  return figure?.series?.some((one) => /^keys-moved\b/.test(one)) === true;
 }
 
 /** Shows a step and moves the run to the time that belongs to it. */

@@ -68,6 +68,8 @@ export interface LineLabel {
   readonly style: LineStyle;
   /** The y coordinate at which the line ends. */
   readonly y: number;
+  /** The point that has the value, if that is not the end of the line. */
+  readonly point?: { readonly x: number; readonly y: number };
 }
 
 const LINE_HEIGHT_EM = 1.25;
@@ -118,13 +120,24 @@ interface LineLabelsProps {
   readonly plot: Plot;
 }
 
-/** Names each line next to a sample of its stroke. Labels are moved apart so that they never overlap. */
+/**
+ * Names each line next to a sample of its stroke. Labels are moved apart so that they never overlap. Beside the plot,
+ * the height of a label reads as a value, so the value of an earlier point is written at that point instead.
+ */
 export function LineLabels({ labels, layout: { place, cells, right }, plot }: LineLabelsProps): ReactNode {
   const { textSize } = plot;
   const size = LINE_HEIGHT_EM * textSize;
   const wishes = labels.map(({ y }) => ({ at: y, size }));
   const centers = spread(wishes, plot.top - size / 2, plot.bottom + size / 2);
-  return labels.map(({ name, value, style }, index) => {
+  const marked = labels.filter(({ point }) => point !== undefined);
+  // A value goes just above its line, which would otherwise cross it out.
+  const valueCenters = spread(
+    marked.map(({ point }) => ({ at: point!.y - size / 2, size })),
+    plot.top,
+    plot.bottom,
+  );
+  return labels.map((label, index) => {
+    const { name, value, style, point } = label;
     const [x, y] = cells[index] ?? [plot.right + 8, centers[index]! + textSize / 3];
     const className = `plot-label tone-${style.tone}`;
     const text = `${name} ${value}`.trim();
@@ -134,7 +147,10 @@ export function LineLabels({ labels, layout: { place, cells, right }, plot }: Li
         <text className={className} x={x + SWATCH_EM * textSize} y={y}>
           {place === "above" ? text : name}
         </text>
-        {place === "beside" && value !== "" && (
+        {place === "beside" && point !== undefined && (
+          <PointValue {...{ label, plot }} y={valueCenters[marked.indexOf(label)]! + textSize / 3} />
+        )}
+        {place === "beside" && point === undefined && value !== "" && (
           <text className={`${className} end`} x={plot.right + right} y={y}>
             {value}
           </text>
@@ -142,6 +158,21 @@ export function LineLabels({ labels, layout: { place, cells, right }, plot }: Li
       </g>
     );
   });
+}
+
+/** Marks the point of a label, and writes its value on the side that has space. */
+function PointValue({ label, plot, y }: { label: LineLabel; plot: Plot; y: number }): ReactNode {
+  const { x, y: cy } = label.point!;
+  const side = x + VALUE_EM * plot.textSize > plot.right ? -1 : 1;
+  const className = `plot-label halo tone-${label.style.tone}${side < 0 ? " end" : ""}`;
+  return (
+    <>
+      <circle className={`plot-point tone-${label.style.tone}`} cx={x} cy={cy} r="3" />
+      <text className={className} x={x + side * GAP_EM * plot.textSize} y={y}>
+        {label.value}
+      </text>
+    </>
+  );
 }
 
 /** Returns the largest value that a series draws. */

@@ -117,9 +117,11 @@ function Drawing(props: DrawingProps): ReactNode {
   const { surface, series, timesUs, faults = [], playhead, format, point, pointed, onPoint, onSeek } = props;
   const { fromUs = 0, untilUs = timesUs.at(-1) ?? 1, isLogarithmic = false } = props;
   const { width, height, textSize } = surface;
-  const lines = series.flatMap((one, at) =>
-    linesOf(one, at).map((line) => ({ ...line, isLimit: one.isLimit })),
-  );
+  const known = Math.max(0, ...series.map((one) => (one.isLimit === true ? 0 : one.values.length)));
+  // The label of a line that is still being computed would read as a value of zero.
+  const lines = series
+    .flatMap((one, at) => linesOf(one, at).map((line) => ({ ...line, isLimit: one.isLimit })))
+    .filter((line) => line.values.length > 0 || known === 0);
   const names = lines.map(({ name }) => name);
   const layout = layoutLabels(names, surface, true);
   // A small chart keeps its height for the plot.
@@ -141,19 +143,18 @@ function Drawing(props: DrawingProps): ReactNode {
   const x = scaleLinear([fromUs, untilUs], [plot.left, plot.right]);
   const xs = timesUs.map(x);
   const hidesValues = props.hidesLastValues === true && pointed === undefined;
-  const labels = lines.map((line) => ({
-    ...line,
-    value:
-      line.values[point] === undefined || (hidesValues && line.isLimit !== true)
-        ? ""
-        : format(line.values[point]),
-    y: y(Math.max(low, line.values.findLast((value) => value !== undefined) ?? low)),
-  }));
+  const isEarlier = point >= 0 && point < known - 1;
+  const labels = lines.map((line) => {
+    const value = hidesValues && line.isLimit !== true ? undefined : line.values[point];
+    const last = line.values.findLast((one) => one !== undefined) ?? low;
+    const label = { ...line, value: value === undefined ? "" : format(value), y: y(Math.max(low, last)) };
+    if (!isEarlier || value === undefined || (line.isLimit === true && value === last)) return label;
+    return { ...label, point: { x: xs[point]!, y: Math.max(plot.top, y(Math.max(low, value))) } };
+  });
   const yTicks = ticks.map((tick, at) => ({
     at: y(tick),
     label: format(hasZeroTick && at === 0 ? 0 : tick),
   }));
-  const isEarlier = point >= 0 && point < (lines[0]?.values.length ?? 0) - 1;
   const pointAt = (event: MouseEvent<SVGElement>): number => bisectCenter(xs, pointOf(event).x);
   return (
     <>

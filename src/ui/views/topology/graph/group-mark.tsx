@@ -1,5 +1,5 @@
 import { useContext, type ReactNode } from "react";
-import { pluralize } from "../../../../base/index.ts";
+import { groupBy, pluralize } from "../../../../base/index.ts";
 import { sumResources, type CallGroup } from "../../../../session/index.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { crossPath } from "../../../shared/components/glyphs.ts";
@@ -248,20 +248,40 @@ interface ReplicasProps extends Pick<GroupState, "nodes"> {
   readonly y: number;
 }
 
-/** Draws a small square per replica of a service, in the color of its version. Only a ready replica is filled. */
+/** A longer name of a zone does not fit between the squares, and leaves only a gap. */
+const MAX_ZONE_NAME = 1;
+
+/**
+ * Draws a small square per replica of a service, in the color of its version and after the name of its zone. Only a
+ * ready replica is filled, unless it fails most of its requests.
+ */
 function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
-  if (nodes.length > max) return <Lines lines={[[pluralize(nodes.length, "replica"), "t2"]]} y={y + 9} />;
-  const pitch = Math.min(12, width / nodes.length);
-  return nodes.map(({ id, status, version }, index) => (
-    <rect
-      key={id}
-      className={`pip replica-pip ${status}`}
-      x={(index - nodes.length / 2) * pitch + 1.5}
-      y={y}
-      width={pitch - 3}
-      style={{ color: VERSION_COLORS[version % VERSION_COLORS.length] }}
-      height="9"
-      rx="2"
-    />
-  ));
+  if (nodes.length > max) {
+    const started = nodes.filter(({ status }) => status !== "starting").length;
+    const text = started < nodes.length ? `${formatInteger(started)} started` : pluralize(started, "replica");
+    return <Lines lines={[[text, "t2"]]} y={y + 9} />;
+  }
+  const zones = groupBy(nodes, ({ zone }) => zone);
+  const hasZones = zones.size > 1 && nodes.length + zones.size <= max;
+  const cells = hasZones ? [...zones].flatMap(([zone = "", members]) => [zone, ...members]) : nodes;
+  const pitch = Math.min(12, width / cells.length);
+  return cells.map((cell, index) => {
+    const x = (index - cells.length / 2) * pitch;
+    return typeof cell === "string" ? (
+      <text key={`zone ${cell}`} className="mid t2" x={x + pitch / 2 + 1} y={y + 8}>
+        {cell.length <= MAX_ZONE_NAME && cell}
+      </text>
+    ) : (
+      <rect
+        key={cell.id}
+        className={`pip replica-pip ${cell.status}`}
+        x={x + 1.5}
+        y={y}
+        width={pitch - 3}
+        style={{ color: VERSION_COLORS[cell.version % VERSION_COLORS.length] }}
+        height="9"
+        rx="2"
+      />
+    );
+  });
 }

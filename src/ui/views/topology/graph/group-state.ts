@@ -2,6 +2,7 @@ import { formatInstant, pluralize } from "../../../../base/index.ts";
 import {
   exchangeOf,
   isActiveLeader,
+  nodeRates,
   onlyEnqueues,
   phaseAt,
   queueLoad,
@@ -20,7 +21,7 @@ import { systemAt } from "../../services/data/system-state.ts";
 import type { LoadNow } from "../../services/data/use-load.ts";
 import type { Line } from "../label.tsx";
 
-type NodeMark = NodeStatus | NonNullable<NodePhase["replica"]> | "ejected" | "leader";
+type NodeMark = NodeStatus | NonNullable<NodePhase["replica"]> | "ejected" | "failing" | "leader";
 
 /** What the mark of a group shows at one metrics sample. */
 export interface GroupState {
@@ -36,6 +37,7 @@ export interface GroupState {
     readonly id: number;
     readonly status: NodeMark;
     readonly version: number;
+    readonly zone: string | undefined;
   }[];
   /** Most important first. */
   readonly captions: readonly Line[];
@@ -63,7 +65,12 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
     const phase = phaseAt(data, node, timeUs);
     if (phase?.status === "down" || phase?.status === "paused") return phase.status;
     if (phase?.replica !== undefined && phase.replica !== "ready") return phase.replica;
-    return load.isEjected(node, row) ? "ejected" : isActiveLeader(phase) ? "leader" : "up";
+    if (load.isEjected(node, row)) return "ejected";
+    if (group.controller !== undefined) {
+      const { offered = 0, errors = 0 } = nodeRates(load, node, load.rowsOf(row, window)) ?? {};
+      if (errors > offered / 2) return "failing";
+    }
+    return isActiveLeader(phase) ? "leader" : "up";
   };
   const versionOf = (node: number): string | undefined => info.nodes[node]!.slot?.version;
   const versions = [...new Set(group.nodes.map(versionOf))];
@@ -71,8 +78,12 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
     id,
     status: markOf(id),
     version: versions.indexOf(versionOf(id)),
+    zone: info.nodes[id]!.slot?.zone,
   }));
-  const byVersion = versions.length > 1 ? formatCounts(nodes.map(({ id }) => versionOf(id))).join(", ") : "";
+  // Only ready replicas get requests, so a count of all would overstate the progress of a rollout.
+  const ready = nodes.filter(({ id }) => load.replicaPhaseOf(id, timeUs) === "ready");
+  const counts = versions.length > 1 ? formatCounts(ready.map(({ id }) => versionOf(id))).join(", ") : "";
+  const byVersion = counts !== "" && ready.length < nodes.length ? `${counts} ready` : counts;
   const stopped = describeStopped(load, group.nodes, timeUs).map((text): Line => [text, "tf tb"]);
   // The last sample does not describe a node that has stopped or resumed since.
   const isStale = data.samples !== undefined && load.isStale(group.nodes, timeUs);
