@@ -253,7 +253,7 @@ const MAX_ZONE_NAME = 1;
 
 /**
  * Draws a small square per replica of a service, in the color of its version and after the name of its zone. Only a
- * ready replica is filled, unless it fails most of its requests.
+ * ready replica is filled, unless it fails nearly all of its requests.
  */
 function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
   if (nodes.length > max) {

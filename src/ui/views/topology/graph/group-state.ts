@@ -48,6 +48,8 @@ export interface GroupState {
 /** A shorter queue is omitted, so that the mark does not flicker under normal load. */
 const MIN_QUEUE = 5;
 const SATURATED = 0.9;
+/** A replica that fails more than this fraction of its requests is marked. A lower one would mark replicas by chance. */
+const FAILING = 0.9;
 
 export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: string): GroupState {
   const { load, row, window, timeUs } = now;
@@ -68,7 +70,7 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
     if (load.isEjected(node, row)) return "ejected";
     if (group.controller !== undefined) {
       const { offered = 0, errors = 0 } = nodeRates(load, node, load.rowsOf(row, window)) ?? {};
-      if (errors > offered / 2) return "failing";
+      if (errors > FAILING * offered) return "failing";
     }
     return isActiveLeader(phase) ? "leader" : "up";
   };
