@@ -3,7 +3,7 @@ import { browserTest } from "./browser.ts";
 
 const explain = (name: string): string => `#/lesson/services/${name}?step=explain`;
 
-browserTest("draws the variants of a key figure without simulating them", async ({ visit }) => {
+browserTest("draws a value for each variant of a key figure", async ({ visit }) => {
   const { page, problems } = await visit(explain("deployment-strategies"));
   await page.locator(".plot-label", { hasText: "Recreate" }).waitFor();
   await page.getByText("Values at 35 s").waitFor();
