@@ -102,6 +102,8 @@ browserTest("a step that the user chooses while a link is being restored stays",
   await waitForStep(page, "Watch");
   release();
   await until("the URL has the step", async () => hashOf(page).includes("step=watch"));
+  // Closing the page disposes of the response that the route handler may still be reading.
+  await page.unrouteAll({ behavior: "wait" });
 });
 
 browserTest(

@@ -1,10 +1,11 @@
 import { ArrowUpIcon } from "lucide-react";
-import { useState, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { asRecord, isDeepEqual, isRecord } from "../../../base/index.ts";
 import { declaredAt, keysAt, parseSettingValue, schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../common/exercise-state.ts";
 import { namesFor } from "../editor/names.ts";
 import { literalsOf, useScenarioSchema } from "../editor/scenario-schema.ts";
+import { useDrafts } from "./drafts.ts";
 import { applyBuilderEdit, EditError } from "./edits.tsx";
 import {
   mapAt,
@@ -36,22 +37,11 @@ const VERSION_KEYS = ["errorRate", "serviceTime", "concurrency", "maxInFlight"];
 export function SettingsTree({ data, component }: { data: Data; component: Component }): ReactNode {
   const root = useScenarioSchema();
   const { name, kind, settings } = component;
-  // The settings that the user changed, each with the scenario's value at that time.
-  const [drafts, setDrafts] = useState<Readonly<Record<string, { base: unknown; value: unknown }>>>({});
+  const { shown, edited, setDrafts, clear } = useDrafts(settings);
   if (root === undefined) return null;
-  const isApplied = (key: string): boolean => isDeepEqual(withoutBlanks(drafts[key]!.value), settings[key]);
-  // Any other change to a setting, such as an undo, ends its draft.
-  const edited = Object.keys(drafts).filter(
-    (key) => isApplied(key) || isDeepEqual(drafts[key]!.base, settings[key]),
-  );
-  if (edited.length < Object.keys(drafts).length || edited.some((key) => drafts[key]!.base !== settings[key]))
-    setDrafts(Object.fromEntries(edited.map((key) => [key, { ...drafts[key]!, base: settings[key] }])));
-  const shown = edited.reduce((all, key) => withKey(all, key, drafts[key]!.value), settings);
+  const isApplied = (key: string): boolean => isDeepEqual(withoutBlanks(shown[key]), settings[key]);
   const change = (changes: Data): void => {
-    const added = Object.entries(changes).map(
-      ([key, value]) => [key, { base: settings[key], value }] as const,
-    );
-    setDrafts({ ...drafts, ...Object.fromEntries(added) });
+    setDrafts(changes);
     const complete = [...edited, ...Object.keys(changes)].map(
       (one) => [one, withoutBlanks(one in changes ? changes[one] : shown[one])] as const,
     );
@@ -62,7 +52,7 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
     );
   };
   const discard = (): void => {
-    setDrafts({});
+    clear();
     void applyBuilderEdit("settings", (now) => now, "");
   };
   const path = [sectionOf(kind), name];
@@ -113,14 +103,11 @@ export function SettingsTree({ data, component }: { data: Data; component: Compo
 /** Form for the scenario's `controllers`. As in `SettingsTree`, a rejected change stays until it is completed. */
 export function RulesTree({ data, isOpen = false }: { data: Data; isOpen?: boolean }): ReactNode {
   const root = useScenarioSchema();
-  const [draft, setDraft] = useState<{ base: unknown; value: unknown }>();
+  const { shown: drafted, setDrafts } = useDrafts(data);
   if (root === undefined) return null;
-  const { controllers: applied } = data;
-  const isApplied = (one: unknown): boolean => isDeepEqual(one, applied);
-  const shown =
-    draft && (isApplied(draft.base) || isApplied(withoutBlanks(draft.value))) ? draft.value : applied;
+  const shown = drafted["controllers"];
   const change = (value: unknown): void => {
-    setDraft({ base: applied, value });
+    setDrafts({ controllers: value });
     void applyBuilderEdit(
       "rules",
       (now) => withKey(now, "controllers", withoutBlanks(value)),
