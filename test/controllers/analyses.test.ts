@@ -191,6 +191,25 @@ describe("the recovery verdict of a replica set", () => {
     );
   });
 
+  it("does not report a recovery before a rule that counts over a long window triggers", () => {
+    const { recovery } = analyze("zones: [a]", {
+      faults: "{ at: 10s, pause: shop1, for: 1s }",
+      rules: "stop: { when: metric(server-requests of shop) > 100, window: 5min, do: { crash: shop } }",
+    });
+    expect(recovery).toMatchObject({ kind: "inconclusive", reason: expect.stringContaining("continues") });
+  });
+
+  it("does not report a recovery while a probe keeps restarting replicas that become ready", () => {
+    const { recovery } = analyze("livenessProbe: { initialDelay: 2min, timeout: 5ms }", {
+      faults: "{ at: 10s, crash: shop1, for: 2s }",
+      until: "600s",
+    });
+    expect(recovery).toMatchObject({
+      kind: "inconclusive",
+      reason: expect.stringMatching(/was restarted \d times.*3 liveness probes failed/),
+    });
+  });
+
   it("names a zone as the fault does", () => {
     const { recovery } = analyze("zones: [a]", {
       shop: "replicas: 4, zones: [a, b], concurrency: 4, versions: { v2: {} }",

@@ -424,3 +424,17 @@ it.each([
   expect(parsed.ok || formatInputError(parsed.error[0]!)).toMatch(/^shop\.yaml:[35]:\d+/);
   expect(parsed.ok || formatInputError(parsed.error[0]!)).toContain(expected);
 });
+
+it.each([
+  ["request-rate", "10/s"],
+  ["utilization", "25%"],
+])("scales on %s without counting the load of a new replica twice", (metric, target) => {
+  // 100 requests per second of 100 ms each keep 10 of the 40 slots of 10 replicas busy.
+  const { metrics } = simulate({
+    shop: `replicas: 5, maxReplicas: 40, concurrency: 4, serviceTime: 100ms, startupTime: 14s, autoscale: { metric: ${metric}, target: ${target} }`,
+    users: "calls: shop, rate: 99/s, arrivals: constant",
+    until: "100s",
+    metrics: ["desired-replicas max"],
+  });
+  expect(metrics).toEqual([10]);
+});

@@ -50,8 +50,12 @@ function observeQueue(
   };
 }
 
-/** Returns a counter and an elapsed time. The autoscaler's metric is the ratio of their increases. */
-export function readCounter({ state, ctx }: Controller, node: NodeId): [counter: number, timeUs: number] {
+/** Reads the two counters whose increases give the autoscaler's metric as their ratio. */
+export function readCounter(controller: Controller, node: NodeId): NonNullable<Replica["reading"]> {
+  return [...countersOf(controller, node), controller.ctx.monotonicTime()];
+}
+
+function countersOf({ state, ctx }: Controller, node: NodeId): [counter: number, timeUs: number] {
   const autoscale = state.options.autoscale!;
   const read = (...names: string[]): number[] => ctx.control.measure(node, names);
   if (autoscale.metric === "request-rate") return [read("arrived")[0]!, ctx.monotonicTime()];
@@ -66,19 +70,21 @@ function readReplicas(controller: Controller): ReplicaReading[] {
   const { state, ctx } = controller;
   const [fromUs, nowUs] = [state.readUs, ctx.monotonicTime()];
   state.readUs = nowUs;
+  const { metric = "cpu-utilization" } = state.options.autoscale!;
+  const isCpu = metric === "cpu-utilization";
   const readOne = (replica: Replica): ReplicaReading => {
     const { node, phase, process, readyUs, createdUs, reading: before } = replica;
     const after =
       process === "running" && ctx.control.canReach(node) ? readCounter(controller, node) : undefined;
     replica.reading = after ?? before;
     const hasSample = before !== undefined && after !== undefined && after[1] > before[1];
-    const mean = hasSample ? (after[0] - before[0]) / (after[1] - before[1]) : undefined;
+    // A new replica served nothing before it started. The others carried its share, which must not count twice.
+    // For CPU utilization, Kubernetes sets such a replica aside instead.
+    const share = hasSample && !isCpu ? Math.min(1, (nowUs - before[2]) / (nowUs - fromUs)) : 1;
+    const mean = hasSample ? (share * (after[0] - before[0])) / (after[1] - before[1]) : undefined;
     return {
       // Kubernetes rounds CPU use up to millicores. Otherwise, a saturated replica would count as 99% busy.
-      value:
-        mean === undefined || state.options.autoscale!.metric === "request-rate"
-          ? mean
-          : Math.ceil(10 * mean) / 10,
+      value: mean === undefined || metric === "request-rate" ? mean : Math.ceil(10 * mean) / 10,
       isPending: before === undefined,
       isReady: phase === "ready" && readyUs! <= fromUs,
       wasEverReady: readyUs !== undefined,

@@ -108,8 +108,8 @@ export interface Replica {
   hasPassedStartup: boolean;
   passesReadiness: boolean;
   isGateOpen: boolean;
-  /** The counter and the clock at the autoscaler's previous reading. Undefined until the process first runs. */
-  reading: readonly [counter: number, timeUs: number] | undefined;
+  /** The counters and the time of the autoscaler's previous reading. Undefined until the process first runs. */
+  reading: readonly [counter: number, timeUs: number, atUs: number] | undefined;
 }
 
 /** The state and context with which a controller handles one event. */
@@ -130,7 +130,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     readyUs: -Infinity,
     hasPassedStartup: true,
     passesReadiness: true,
-    reading: [0, 0],
+    reading: [0, 0, 0],
   });
   const first = { ...createSet(FIRST_VERSION, options), desired: replicas, nodes, ready: replicas };
   for (let index = 0; index < replicas; index++) first.zoneSizes[index % first.zoneSizes.length]!++;

@@ -71,7 +71,12 @@ import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
 import { reachableStores } from "../../topology/stores.ts";
 import { findOutages, isIn, neededNodesIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
-import { findOscillation, findRestartLoop, gapsInReadiness } from "./replica-history.ts";
+import {
+  findOscillation,
+  findRecurringRestarts,
+  findRestartLoop,
+  gapsInReadiness,
+} from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
 /**
@@ -312,6 +317,8 @@ function collectEvidence(
   return { evidence, disturbances, relief };
 }
 
+const PROBE_ADVICE = "Compare its startupTime and its load with its probes and its memory limit";
+
 /** Describes a replica set that does not settle, although its clients may not notice that yet. */
 function unstableFleet(
   cluster: Cluster,
@@ -323,9 +330,16 @@ function unstableFleet(
   const description = oscillation ?? findRestartLoop(cluster, names, toUs);
   const text =
     oscillation === undefined
-      ? "Compare its startupTime and its load with its probes and its memory limit"
+      ? PROBE_ADVICE
       : "Limit the scale-down, or state the acceptable backlog or latency in a claim";
-  return description === undefined ? undefined : { description, advice: { text, needsLongerRun: false } };
+  if (description !== undefined) return { description, advice: { text, needsLongerRun: false } };
+  const restarts = findRecurringRestarts(cluster, names, { fromUs, toUs });
+  return restarts === undefined
+    ? undefined
+    : {
+        description: restarts,
+        advice: { text: `${PROBE_ADVICE}, or increase run.until`, needsLongerRun: true },
+      };
 }
 
 function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
@@ -1215,13 +1229,6 @@ function maskOfChange(change: PendingChange | undefined): RecoveryEvidence["mask
   return typeof change === "string"
     ? { description: change }
     : { description: change.blocked, advice: { text: change.remedy, needsLongerRun: false } };
-}
-
-/** Returns whether a controller is waiting to act, as an autoscaler does during its stabilization window. */
-export function isControllerWaiting(cluster: Cluster, names: ReadonlySet<string>): boolean {
-  return nodesIn(cluster.nodes, names).some(
-    ({ id, program }) => program.controller !== undefined && countdownsAt(cluster, id).length > 0,
-  );
 }
 
 /**

@@ -53,7 +53,6 @@ import {
   clientGroups,
   faultEndIn,
   hangingCalls,
-  isControllerWaiting,
   laterRateChange,
   MAY_BE_UNRELATED,
   pendingTimer,
@@ -782,7 +781,8 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
       evidence.hasUnusedFault ||
       unconfirmedRequests(evidence) !== undefined ||
       pendingAction !== undefined ||
-      isControllerWaiting(cluster, evidence.names) ||
+      // A rule, a probe or an autoscaler can act long after all signals have become normal.
+      nodesIn(cluster.nodes, evidence.names).some(({ program }) => program.display.kind === "controller") ||
       laterRateChange(cluster, evidence) !== undefined ||
       stuckCalls(cluster, evidence) !== undefined ||
       hasHangingRequest(evidence) ||

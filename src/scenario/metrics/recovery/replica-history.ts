@@ -114,6 +114,24 @@ export function findRestartLoop(
   return undefined;
 }
 
+/** Describes a replica in `names` that becomes ready between its restarts, but still restarts in the second half of `span`. */
+export function findRecurringRestarts(
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+  { fromUs, toUs }: Span,
+): string | undefined {
+  const restarts = phaseSpansOf(cluster).filter(
+    (one) => one.phase === "restarting" && one.fromUs > fromUs && one.fromUs <= toUs,
+  );
+  for (const [id, own] of groupBy(restarts, ({ node }) => node)) {
+    const { name, spec } = cluster.nodes[id]!;
+    const { fromUs: lastUs, reason } = own.at(-1)!;
+    if (own.length >= MIN_LOOP_RESTARTS && lastUs > (fromUs + toUs) / 2 && names.has(spec.group!))
+      return `${name} was restarted ${own.length} times, most recently at ${formatInstant(lastUs)}${reason === undefined ? "" : ` (${reason})`}`;
+  }
+  return undefined;
+}
+
 /** Returns the nodes whose replicas were past their start and not yet deleted at some time of `span`. */
 export function startedIn(phases: readonly PhaseSpan[], span: Span): ReadonlySet<NodeId> {
   return new Set(

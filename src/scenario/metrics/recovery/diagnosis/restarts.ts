@@ -65,7 +65,7 @@ export function withRestarts(
     ...(relieved === undefined
       ? []
       : [
-          `In a control run without probes, ${formatPercent(relieved, 0)} of the requests succeed instead of ${formatPercent(succeeded, 0)}.`,
+          `In a control run without probes, ${formatPercent(relieved, 0)} of the requests succeed${Math.abs(relieved - succeeded) < 0.01 ? ", as in this run" : ` instead of ${formatPercent(succeeded, 0)}`}.`,
         ]),
   ].join(" ");
   if (found?.bottleneck !== undefined && !isCause)
