@@ -38,14 +38,12 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
   const cause = queue.cause[slot]!;
   const payload = queue.payload[slot];
   queue.release(slot);
-  cluster.samples.gauges?.beforeEvent(kind === EventKind.fault ? undefined : nodeId, queue.nowUs);
   if (kind === EventKind.fault) {
-    cluster.samples.markAllChanged();
     cluster.kernel.record(kind, nodeId, peer, tag, cause, payload);
     applyFault(cluster, payload as FaultPayload);
     return true;
   }
-  cluster.samples.markChanged(nodeId);
+  cluster.samples.beforeChange(nodeId, queue.nowUs);
   cluster.lastNode = nodeId;
   // Fast path for the most common event, a message that can be delivered immediately. It is about 10% faster than the
   // general path below.

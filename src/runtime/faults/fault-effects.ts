@@ -27,6 +27,10 @@ export type Effect =
  * that timelines can draw the span.
  */
 export function applyFault(cluster: Cluster, payload: FaultPayload): void {
+  for (const { id, spec } of nodesChangedBy(cluster, payload)) {
+    cluster.samples.beforeChange(id, cluster.nowUs);
+    if (spec.slot !== undefined) cluster.samples.beforeChange(spec.slot.controller, cluster.nowUs);
+  }
   if (payload.planned === undefined) {
     for (const effect of payload.effects ?? []) undo(cluster, effect);
     cluster.recorder.note(NO_NODE, "fault-end", payload.text, payload.id);
@@ -47,6 +51,15 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   if ("forUs" in fault && fault.forUs !== undefined && undoEffects.length > 0) {
     scheduleCausedFault(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoEffects, id });
   }
+}
+
+/** Returns all nodes, except for the crash of one named node or the end of outages. A large fleet has thousands of those. */
+function nodesChangedBy(cluster: Cluster, { planned, effects }: FaultPayload): readonly Node[] {
+  if (effects?.every((effect) => effect.do === "release"))
+    return effects.map(({ node }) => cluster.nodes[node]!);
+  const names = planned?.fault.do === "crash" ? planned.fault.nodes : [];
+  const named = names.length === 1 ? cluster.nodeNamed(names[0]!) : undefined;
+  return named === undefined ? cluster.nodes : [named];
 }
 
 /** The effect of a fault at the time it starts. */

@@ -231,8 +231,7 @@ export class Control {
   /** Returns a node that is about to change outside of its own events. */
   #change(id: NodeId): Node {
     const { samples, nodes, nowUs } = this.#cluster;
-    samples.gauges?.beforeEvent(undefined, nowUs);
-    samples.markChanged(id);
+    samples.beforeChange(id, nowUs);
     return nodes[id]!;
   }
 }

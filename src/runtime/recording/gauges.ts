@@ -90,7 +90,7 @@ export class GaugeTracker {
    */
   readonly #all: readonly number[];
   readonly #byNode: readonly number[][];
-  #affected: readonly number[] = [];
+  readonly #affected: number[] = [];
 
   constructor(probes: readonly Probe[], nodeCount: number) {
     this.probes = probes;
@@ -110,16 +110,17 @@ export class GaugeTracker {
   /**
    * Brings the recorded maximum (or first time in range) of a node's gauges up to date before an event changes them.
    * This is needed because a gauge, such as the age of a message, can also change between events.
-   *
-   * @param node - The event's node. Undefined for a fault, which can affect any node.
+   * Call it for each node that the event can change.
    */
-  beforeEvent(node: NodeId | undefined, nowUs: number): void {
-    this.#affected = node === undefined ? this.#all : this.#byNode[node]!;
-    for (const index of this.#affected) this.#results[index] = this.#resultUntil(index, nowUs, nowUs - 1);
+  beforeChange(node: NodeId, nowUs: number): void {
+    for (const index of this.#byNode[node]!) {
+      this.#results[index] = this.#resultUntil(index, nowUs, nowUs - 1);
+      this.#affected.push(index);
+    }
   }
 
   afterEvent(nowUs: number): void {
-    for (const index of this.#affected) {
+    for (let index = this.#affected.pop(); index !== undefined; index = this.#affected.pop()) {
       const value = this.#read(index, nowUs);
       const { range } = this.probes[index]!;
       if (range === undefined) this.#results[index] = Math.max(this.#results[index]!, value);

@@ -192,7 +192,7 @@ export class Samples {
       2 * this.#plans.reduce((max, { names }) => Math.max(max, names.length), 0),
     );
     this.#due = new Uint8Array(nodes.length);
-    this.markAllChanged();
+    for (const { id } of nodes) this.markChanged(id);
     const probes = (isMeasured ? tracked : []).flatMap((gauge) =>
       nodes
         .filter(({ id }) => this.#plans[id]!.names.includes(gauge.measure))
@@ -288,8 +288,10 @@ export class Samples {
     this.#due[node] = POLL.regular | POLL.offGrid;
   }
 
-  markAllChanged(): void {
-    for (let node = 0; node < this.#due.length; node++) this.markChanged(node);
+  /** Must be called before the current event changes a node's state. */
+  beforeChange(node: NodeId, nowUs: number): void {
+    this.gauges?.beforeChange(node, nowUs);
+    this.markChanged(node);
   }
 
   /**
