@@ -29,7 +29,13 @@ export { scenarioJsonSchema, serializeScenarioSchema } from "./schema/editor-sch
 export { forwardedUpdates } from "./evaluate/forwarded-updates.ts";
 export { scenarioReference } from "./schema/reference.ts";
 export { findKeyEvent, type RunPosition } from "./evaluate/key-events.ts";
-export { countOperations, isDone, evaluateRun, type EvaluateOptions } from "./evaluate/evaluate-run.ts";
+export {
+  countOperations,
+  describeStop,
+  isDone,
+  evaluateRun,
+  type EvaluateOptions,
+} from "./evaluate/evaluate-run.ts";
 export { faultMessagePairs } from "./run/fault-coverage.ts";
 export { callTotalsOf, type EdgeTotals, type EndpointTotals } from "./metrics/call-totals.ts";
 export type { Unit } from "./metrics/metric.ts";

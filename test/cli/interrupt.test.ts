@@ -118,6 +118,11 @@ it("run reports the totals of all events if it has no time to evaluate them", ()
   ]);
 });
 
+it("run does not limit the invariants to a time if only the evaluation was interrupted", () => {
+  const { out } = runAfter(INTERRUPT_EVALUATION, "run", "consensus/leader-partition");
+  expect(out).toContain("raft/election-safety: it held after every event");
+});
+
 it.each([
   ["stops", signalDuringRun()],
   ["reports its totals", signalDuringRun() + INTERRUPT_EVALUATION],

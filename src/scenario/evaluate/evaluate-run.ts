@@ -180,6 +180,11 @@ export interface EvaluateOptions {
   readonly onProgress?: ExtraRunOptions["onProgress"];
 }
 
+/** Returns the prefix of the explanation of a check that is valid in a run that stopped early. */
+export function describeStop(atUs: number): string {
+  return `up to ${formatInstant(atUs)}, when the run stopped: `;
+}
+
 export function evaluateRun(scenario: Scenario, cluster: Cluster, options: EvaluateOptions = {}): RunReport {
   const done = options.pausedAtUs === undefined && isDone(cluster);
   const history = valuesOf(cluster.history);
@@ -217,7 +222,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     )
     .map((check) =>
       !done && options.pausedAtUs === undefined && check.verdict === "valid"
-        ? { ...check, why: `up to ${formatInstant(untilUs)}, when the run stopped: ${check.why}` }
+        ? { ...check, why: describeStop(untilUs) + check.why }
         : check,
     )
     .map((check) => {

@@ -19,6 +19,7 @@ import {
   isDeclaredVariant,
   HEAP_LIMIT,
   LIVELOCK_LIMIT,
+  describeStop,
   summarizeRun,
   untriggeredSettings,
   WALL_TIME,
@@ -261,7 +262,9 @@ function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolea
       return { ...check, ...expected, verdict: "invalid", why: found.message, event: found.event };
     // A name with a slash is an invariant. Invariants are checked during the simulation, so their verdicts stand
     // despite the interruption. All other checks need the evaluation that was skipped, so they become `unknown`.
-    return check.name.includes("/") ? check : { ...check, verdict: "unknown", why };
+    if (!check.name.includes("/")) return { ...check, verdict: "unknown", why };
+    const reached = isSimulated ? "" : describeStop(reachedUs);
+    return { ...check, why: check.why.replace(describeStop(0), reached) };
   });
   const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
   const names = Object.keys(empty.metrics);

@@ -1,5 +1,6 @@
 import { groupBy } from "../../../../base/index.ts";
 import type { Fact } from "../../../shared/components/facts.tsx";
+import { formatInteger } from "../../../shared/format/time.ts";
 import { RunLoad } from "../../../../session/index.ts";
 import type { Firing } from "../../../../metrics/index.ts";
 
@@ -23,7 +24,7 @@ export function describeStopped(load: RunLoad, all: readonly number[], timeUs: n
 /** Counts the replicas of a replica set by a property, such as `3 v1` and `1 v2`. Undefined values are left out. */
 export function formatCounts(values: readonly (string | undefined)[]): string[] {
   return Array.from(groupBy(values, (value) => value)).flatMap(([value, { length }]) =>
-    value === undefined ? [] : `${length} ${value}`,
+    value === undefined ? [] : `${formatInteger(length)} ${value}`,
   );
 }
 

@@ -257,8 +257,10 @@ const MAX_ZONE_NAME = 1;
  */
 function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
   if (nodes.length > max) {
-    const started = nodes.filter(({ status }) => status !== "starting").length;
-    const text = started < nodes.length ? `${formatInteger(started)} started` : pluralize(started, "replica");
+    // As in the metric `replicas`, a draining replica no longer counts.
+    const kept = nodes.filter(({ status }) => status !== "draining");
+    const started = kept.filter(({ status }) => status !== "starting").length;
+    const text = started < kept.length ? `${formatInteger(started)} started` : pluralize(started, "replica");
     return <Lines lines={[[text, "t2"]]} y={y + 9} />;
   }
   const zones = groupBy(nodes, ({ zone }) => zone);
