@@ -48,6 +48,8 @@ export interface Observation {
   readonly holds: boolean | undefined;
   /** The value of each metric, as text. */
   readonly inputs: string;
+  /** Whether the window lacks the requests of a node that was unreachable. */
+  readonly isPartial: boolean;
 }
 
 interface Window {
@@ -210,5 +212,6 @@ export function observeCondition(observer: Observer, ctx: Context): Observation 
     return value;
   };
   const holds = evaluate(condition, { read }) as boolean | undefined;
-  return { holds, inputs: Array.from(new Set(inputs)).join(" and ") };
+  const isPartial = intervals.some(({ readings }) => readings.some((one) => one.isPartial === true));
+  return { holds, inputs: Array.from(new Set(inputs)).join(" and "), isPartial };
 }

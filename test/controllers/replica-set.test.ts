@@ -438,3 +438,31 @@ it.each([
   });
   expect(metrics).toEqual([10]);
 });
+
+it.each(["cpu-utilization, target: 25%", "request-rate, target: 2.5/s"])(
+  "does not count the copies of a shadow deployment as load, with the metric %s",
+  (metric) => {
+    const { metrics } = simulate({
+      shop: `replicas: 4, maxReplicas: 40, concurrency: 1, serviceTime: 100ms, autoscale: { metric: ${metric} }, versions: { v2: {} }`,
+      others: "lb: { program: load-balancer, calls: shop }",
+      users: "calls: lb, rate: 9/s, arrivals: constant",
+      faults: "{ at: 60s, deploy: shop, version: v2, shadow: {} }",
+      until: "5min",
+      metrics: ["desired-replicas max", "replicas max"],
+    });
+    expect(metrics).toEqual([4, 8]);
+  },
+);
+
+it("repeats a canary step of which the controller has missed a part", () => {
+  const { notes } = simulate({
+    shop: "replicas: 2, startupTime: 2s, versions: { v2: {} }",
+    users: "calls: shop, rate: 20/s",
+    faults: `{ at: 10s, deploy: shop, version: v2, canary: { steps: [20%], pause: 20s, rollbackIf: metric(server-error-rate of shop.v2) > 2% } },
+      { at: 15s, partition: [[shop-controller], [shop.v2]], for: 60s }, { at: 16s, reconfigure: shop.v2, to: { errorRate: 100% } }`,
+    until: "120s",
+  });
+  // The steps end every 20 s from 32 s on, and the one that ends at 92 s is the first with a failure in sight.
+  const decisions = notes("decision").filter(({ text }) => /^(passes|rolls back)/.test(text));
+  expect(decisions).toMatchObject([{ at: 92, text: expect.stringMatching(/^rolls back/) }]);
+});

@@ -1,7 +1,7 @@
 /** The steps of a canary or shadow deployment. A canary follows Argo Rollouts with traffic routing. */
 import { formatPercent } from "../../base/index.ts";
 import type { TrafficSplit } from "../../runtime/index.ts";
-import { createObserver, observeCondition } from "../observer.ts";
+import { createObserver, observeCondition, type Observation } from "../observer.ts";
 import { explain, type Controller, type ControllerState, type VersionSet } from "./state.ts";
 
 /** Returns the current step's share of the traffic. Undefined after the last step, and for other strategies. */
@@ -35,9 +35,7 @@ export function analyze(controller: Controller): boolean {
   const { trial, version, strategy } = state;
   const { canary } = strategy;
   if (canary === undefined || trial.endUs === undefined) return false;
-  const { holds, inputs } = trial.observer
-    ? observeCondition(trial.observer, ctx)
-    : { holds: false, inputs: "" };
+  const { holds, inputs } = evaluateStep(controller);
   if (holds === true) {
     explain(controller, `rolls back ${version}: ${inputs}`);
     return true;
@@ -57,6 +55,15 @@ export function analyze(controller: Controller): boolean {
   });
   ctx.setTimer("reconcile", 0);
   return false;
+}
+
+/** A step can fail on a part of its requests, but passes only on all of them. */
+function evaluateStep({ state: { trial }, ctx }: Controller): Omit<Observation, "isPartial"> {
+  if (trial.observer === undefined) return { holds: false, inputs: "" };
+  const { holds, inputs, isPartial } = observeCondition(trial.observer, ctx);
+  return isPartial && holds !== true
+    ? { holds: undefined, inputs: `${inputs}, but some nodes were unreachable` }
+    : { holds, inputs };
 }
 
 /** Repeats a paused or inconclusive step with new readings. `inputs` is set if the analysis was inconclusive. */

@@ -33,7 +33,7 @@ function pendingChange(state: ControllerState): string | undefined {
     return `"${system}" has no free reserved node for its missing replicas (a higher maxReplicas reserves more)`;
   if (settling.some(({ phase }) => phase === "restarting")) return `a replica of "${system}" is restarting`;
   if (state.trial.isInconclusive)
-    return `the canary of "${system}" is stuck, because its analysis gets no data`;
+    return `the canary of "${system}" is stuck, because its analysis lacks data`;
   const isShadowing = state.strategy.shadow !== undefined && state.trial.share > 0;
   if (state.isRollingOut && !state.isPaused && !isShadowing && !replicas.some(isLooping))
     return `the rollout of ${version} to "${system}" is in progress`;

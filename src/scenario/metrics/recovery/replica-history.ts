@@ -94,6 +94,10 @@ export function findOscillation(
   return undefined;
 }
 
+function describeReason(reason: string | undefined): string {
+  return reason === undefined ? "" : ` (the last time, ${reason.replace(/^OOM/, "it was OOM")})`;
+}
+
 /** A replica that has restarted this often without becoming ready is in a restart loop. */
 const MIN_LOOP_RESTARTS = 3;
 
@@ -109,7 +113,7 @@ export function findRestartLoop(
     const restarts = own.length - 1 - own.findLastIndex(({ phase }) => phase !== "restarting");
     const { reason } = own.at(-1)!;
     if (restarts >= MIN_LOOP_RESTARTS && own.at(-1)!.toUs > toUs && names.has(spec.group!))
-      return `${name} is in a restart loop, and has not become ready after ${restarts} restarts${reason === undefined ? "" : ` (${reason})`}`;
+      return `${name} is in a restart loop, and has not become ready after ${restarts} restarts${describeReason(reason)}`;
   }
   return undefined;
 }
@@ -127,7 +131,7 @@ export function findRecurringRestarts(
     const { name, spec } = cluster.nodes[id]!;
     const { fromUs: lastUs, reason } = own.at(-1)!;
     if (own.length >= MIN_LOOP_RESTARTS && lastUs > (fromUs + toUs) / 2 && names.has(spec.group!))
-      return `${name} was restarted ${own.length} times, most recently at ${formatInstant(lastUs)}${reason === undefined ? "" : ` (${reason})`}`;
+      return `${name} was restarted ${own.length} times, most recently at ${formatInstant(lastUs)}${describeReason(reason)}`;
   }
   return undefined;
 }
