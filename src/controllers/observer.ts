@@ -20,6 +20,9 @@ import {
   type Signal,
 } from "../runtime/index.ts";
 
+/** The longest time that a reading may cover, in intervals. It exceeds 1 because a busy node's timers fire late. */
+export const MAX_LATENESS = 1.1;
+
 /** The measurement of one signal over one interval. */
 interface Reading {
   /** The requests that ended in the interval. */
@@ -129,9 +132,12 @@ const highest = (values: number[]): number => values.reduce((a, b) => Math.max(a
 const utilization = (resource: string): SignalKind => ({
   read(nodes, ctx, counters) {
     let [value, total] = [0, 0];
+    // A node that misses a reading starts again, because its next increase would cover more than an interval.
+    const previous = new Map(counters);
+    counters.clear();
     for (const node of nodes) {
       const now = ctx.control.measure(node, [`busy-${resource}-time`, `available-${resource}-time`]);
-      const before = counters.get(node) ?? now;
+      const before = previous.get(node) ?? now;
       counters.set(node, now);
       if (!ctx.control.isInUse(node)) continue;
       value += now[0]! - before[0]!;

@@ -466,3 +466,46 @@ it("repeats a canary step of which the controller has missed a part", () => {
   const decisions = notes("decision").filter(({ text }) => /^(passes|rolls back)/.test(text));
   expect(decisions).toMatchObject([{ at: 92, text: expect.stringMatching(/^rolls back/) }]);
 });
+
+describe("after missed readings", () => {
+  /** The CPU utilization is 80% from 20 s to 140 s, and 5% at other times. */
+  const surge = {
+    users: "calls: shop, rate: 2/s, arrivals: constant",
+    load: "{ at: 20s, load: users, to: 32/s, for: 120s }",
+    shop: "replicas: 4, maxReplicas: 20, concurrency: 1, serviceTime: 100ms",
+  };
+
+  it.each(["crash", "pause", "isolate"])("the autoscaler ignores a surge that ended during a %s", (fault) => {
+    const { metrics } = simulate({
+      shop: `${surge.shop}, autoscale: { target: 30% }`,
+      users: surge.users,
+      faults: `{ at: 19s, ${fault}: shop-controller, for: 180s }, ${surge.load}`,
+      until: "260s",
+      metrics: ["desired-replicas max"],
+    });
+    expect(metrics).toEqual([4]);
+  });
+
+  it("the autoscaler acts one interval after its controller restarts", () => {
+    const { notes } = simulate({
+      shop: `${surge.shop}, autoscale: { target: 50% }`,
+      users: surge.users,
+      faults: `{ at: 5s, crash: shop-controller, for: 95s }, ${surge.load}`,
+      until: "120s",
+    });
+    // ceil(4 × 80 / 50)
+    expect(notes("desired-replicas").at(-1)).toMatchObject({ at: 115, value: 7 });
+  });
+
+  it("a rule ignores a surge that ended while it was isolated", () => {
+    const { metrics } = simulate({
+      shop: surge.shop,
+      users: surge.users,
+      rules: "grow: { when: metric(cpu-utilization of shop) > 40%, do: { scale: shop, to: 8 } }",
+      faults: `{ at: 15s, isolate: grow, for: 190s }, ${surge.load}`,
+      until: "260s",
+      metrics: ["rule-triggers"],
+    });
+    expect(metrics).toEqual([0]);
+  });
+});

@@ -19,7 +19,7 @@ import { analyze } from "./canary.ts";
 import { publish, updateMembers } from "./members.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
-import { observe } from "./readings.ts";
+import { observe, readReplicas } from "./readings.ts";
 import { recovery } from "./recovery.ts";
 import {
   adopt,
@@ -101,7 +101,10 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     ctx.setTimer("publish", 0);
     // Restart the canary step that the crash interrupted, if any.
     state.trial.endUs = undefined;
-    return start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
+    const restarted = start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
+    // Begin the autoscaler's first interval.
+    if (options.autoscale !== undefined) readReplicas({ state: restarted, rpc: restarted.rpc, ctx });
+    return restarted;
   },
   onMessage: (state, from, message, ctx) =>
     handle(state, ctx, (controller) => onResponse(controller, from, message)),

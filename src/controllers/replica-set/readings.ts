@@ -1,6 +1,7 @@
 /** Reads the metric of an autoscaler from the replicas or from a queue. */
 import { formatNumber, pluralize, sum } from "../../base/index.ts";
 import type { NodeId } from "../../runtime/index.ts";
+import { MAX_LATENESS } from "../observer.ts";
 import { INITIALIZATION_PERIOD_US, recommend, recommendForTotal, type ReplicaReading } from "./autoscaler.ts";
 import type { Controller, ControllerState, Replica, VersionSet } from "./state.ts";
 
@@ -69,18 +70,20 @@ function countersOf({ state, ctx }: Controller, node: NodeId): [counter: number,
 }
 
 /** Returns a reading of each replica that is not draining, and starts the next interval. */
-function readReplicas(controller: Controller): ReplicaReading[] {
+export function readReplicas(controller: Controller): ReplicaReading[] {
   const { state, ctx } = controller;
   const [fromUs, nowUs] = [state.readUs, ctx.monotonicTime()];
   state.readUs = nowUs;
-  const { metric = "cpu-utilization" } = state.options.autoscale!;
+  const { metric = "cpu-utilization", interval } = state.options.autoscale!;
   const isCpu = metric === "cpu-utilization";
   const readOne = (replica: Replica): ReplicaReading => {
     const { node, phase, process, readyUs, createdUs, reading: before } = replica;
     const after =
       process === "running" && ctx.control.canReach(node) ? readCounter(controller, node) : undefined;
     replica.reading = after ?? before;
-    const hasSample = before !== undefined && after !== undefined && after[1] > before[1];
+    // After a missed reading, the increase would include load that has long ended.
+    const isRecent = before !== undefined && nowUs - before[2] <= MAX_LATENESS * interval;
+    const hasSample = isRecent && after !== undefined && after[1] > before[1];
     // A new replica served nothing before it started. The others carried its share, which must not count twice.
     // For CPU utilization, Kubernetes sets such a replica aside instead.
     const share = hasSample && !isCpu ? Math.min(1, (nowUs - before[2]) / (nowUs - fromUs)) : 1;

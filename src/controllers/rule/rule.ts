@@ -4,7 +4,13 @@
  */
 import { formatDuration } from "../../base/index.ts";
 import { createProgramEntry, type Context, type Message, type Program } from "../../runtime/index.ts";
-import { createObserver, OBSERVABLE_METRICS, observeCondition, type Observer } from "../observer.ts";
+import {
+  createObserver,
+  MAX_LATENESS,
+  OBSERVABLE_METRICS,
+  observeCondition,
+  type Observer,
+} from "../observer.ts";
 import { intervalOf, ruleProblems, ruleSchema, type RuleOptions } from "./options.ts";
 
 interface RuleState {
@@ -22,9 +28,6 @@ interface RuleState {
   /** The latest readings, as text. */
   inputs: string;
 }
-
-/** The longest time that a reading may cover, in intervals. It exceeds 1 because a busy node's timers fire late. */
-const MAX_LATENESS = 1.1;
 
 export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   name: "rule",
