@@ -509,3 +509,42 @@ describe("after missed readings", () => {
     expect(metrics).toEqual([0]);
   });
 });
+
+it("keeps a probe's initial delay when the controller restarts", () => {
+  const { metrics } = simulate({
+    shop: "maxReplicas: 2, startupTime: 40s, livenessProbe: { interval: 2s, initialDelay: 45s }",
+    faults: "{ at: 5s, scale: shop, to: 2 }, { at: 10s, crash: shop-controller, for: 1s }",
+    until: "60s",
+    metrics: ["restarts", "ready-replicas min from 45s"],
+  });
+  expect(metrics).toEqual([0, 2]);
+});
+
+it.each([
+  ["shadow: { share: 50% }", 2],
+  ["canary: { steps: [25%], pause: 10min }", 1],
+])("continues with %s after scaling to zero and back", (strategy, replicas) => {
+  const { metrics } = simulate({
+    shop: "replicas: 4, versions: { v2: {} }",
+    others: "lb: { program: load-balancer, calls: shop }",
+    users: "calls: lb, rate: 1/s",
+    faults: `{ at: 5s, deploy: shop, version: v2, ${strategy} }, { at: 10s, scale: shop, to: 0 }, { at: 20s, scale: shop, to: 4 }`,
+    until: "90s",
+    metrics: ["ready-replicas min of shop.v1 from 30s", "ready-replicas max of shop.v2 from 30s"],
+  });
+  expect(metrics).toEqual([4, replicas]);
+});
+
+it("a registry that restarts does not answer with a record that was replaced long ago", () => {
+  const { metrics } = simulate({
+    shop: "concurrency: 8",
+    others:
+      "standby: { concurrency: 8 }, dns: { program: registry, records: { shop: shop }, ttl: 1s, propagationDelay: 10s }",
+    users: "calls: shop, discovery: dns, rate: 10/s",
+    faults:
+      "{ at: 5s, reconfigure: dns, to: { records: { shop: standby } } }, { at: 30s, crash: dns, for: 100ms }",
+    until: "50s",
+    metrics: ["requests of shop from 17s"],
+  });
+  expect(metrics).toEqual([0]);
+});

@@ -125,12 +125,17 @@ function boot(controller: Controller, replica: Replica, isWarm = false): void {
   }
 }
 
-/** Sets the timers of a replica that already exists when the controller starts. Each probe starts at a random offset. */
-export function adopt({ state: { options }, ctx }: Controller, { node, dueUs }: Replica): void {
+/**
+ * Sets the timers of a replica that already exists when the controller starts. Each probe starts at a random offset,
+ * but not before its `initialDelay`.
+ */
+export function adopt({ state: { options }, ctx }: Controller, { node, dueUs, bootedUs }: Replica): void {
   if (dueUs < Infinity) ctx.setTimer("lifecycle", Math.max(0, dueUs - ctx.monotonicTime()), node);
   for (const name of PROBES) {
     const probe = options[name];
-    if (probe !== undefined) ctx.setTimer(name, Math.floor(ctx.random() * probe.interval), node);
+    if (probe === undefined) continue;
+    const offsetUs = Math.floor(ctx.random() * probe.interval);
+    ctx.setTimer(name, Math.max(offsetUs, bootedUs + probe.initialDelay - ctx.monotonicTime()), node);
   }
 }
 

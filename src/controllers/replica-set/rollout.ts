@@ -22,14 +22,18 @@ export function deploy({ state, ctx }: Controller, version: string, strategy: St
   state.version = version;
   state.strategy = Object.keys(strategy).length === 0 ? DEFAULT_STRATEGY : strategy;
   state.hasMembersChanged ||= state.trial.share > 0;
-  state.trial = createTrial();
+  state.trial = createTrial(state.sets.findLastIndex(isServing));
   state.isRollingOut = true;
   ctx.setTimer("reconcile", 0);
 }
 
+function isServing({ isStandby, desired }: VersionSet): boolean {
+  return !isStandby && desired > 0;
+}
+
 /** Aborts a canary deployment, and returns all traffic to the newest stable version. */
-export function abort({ state: { sets, options }, ctx }: Controller): void {
-  const stable = sets.findLast(({ isStandby, desired }) => !isStandby && desired > 0);
+export function abort({ state: { sets, trial, options }, ctx }: Controller): void {
+  const stable = sets[trial.stable];
   if (stable === undefined) return;
   // Inject the rollback as an action, so that it appears in the timeline and the recovery analysis sees the
   // deployment end.
@@ -52,7 +56,7 @@ function distribute(controller: Controller): void {
   const { state } = controller;
   const { desired, distributed: before, isPaused, strategy } = state;
   state.distributed = desired;
-  const active = state.sets.filter((set) => set.desired > 0 && !set.isStandby);
+  const active = state.sets.filter(isServing);
   const newest = state.sets.find(({ version }) => version === state.version);
   if (active.length <= 1) {
     if (active.length === 1 || isPaused)
@@ -163,7 +167,13 @@ function switchWhenReady(
 ): void {
   const { state, ctx } = controller;
   const nowUs = ctx.monotonicTime();
-  const serving = old.filter(({ isStandby, desired }) => !isStandby && desired > 0);
+  const serving = old.filter(isServing);
+  const stable = state.sets[state.trial.stable];
+  // Scaling to zero and back must not promote a canary or a shadow.
+  if (serving.length === 0 && stable !== undefined && stepShareOf(state) !== undefined) {
+    resize(controller, stable, state.desired);
+    serving.push(stable);
+  }
   if (serving.length === 0 || newest.desired === 0) setStandby(state, newest, serving.length > 0);
   const share = newest.isStandby ? stepShareOf(state) : undefined;
   // Subtract a tolerance for floating-point error: 100 * 0.07 is slightly above 7, and would round up to 8.

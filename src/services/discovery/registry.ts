@@ -43,6 +43,7 @@ import { DEFAULT_TTL_US, registryOptions, registryProblems, type RegistryOptions
 
 interface RegistryState {
   options: RegistryOptions;
+  readonly restartedUs?: number;
   /** The current answer for each name in `records`. */
   readonly answers: Map<string, Members>;
   /** The changes that wait for the `propagationDelay`, oldest first. */
@@ -96,7 +97,7 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
   messages: { Lookup: { family: "other" }, Answer: { family: "other", reply: true } },
   timers: ["work", "propagate", ...RESOLVER_TIMERS],
   init,
-  onRestart: (_durable, ctx, options) => init(options, ctx),
+  onRestart: (_durable, ctx, options) => ({ ...init(options, ctx), restartedUs: ctx.monotonicTime() }),
   onMessage(state, from, message, ctx) {
     if (message.kind === "Lookup") {
       onLookup(state, { from, lookup: message }, ctx);
@@ -127,7 +128,10 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
       const before = state.options.records;
       state.options = { ...state.options, ...to };
       for (const [name, record] of Object.entries(state.options.records ?? {}))
-        if (JSON.stringify(record) !== JSON.stringify(before![name])) publish(state, name, ctx);
+        // A restart repeats all earlier changes, which must not propagate again.
+        if (state.restartedUs === ctx.monotonicTime())
+          state.answers.set(name, membersOf(state.options, name, ctx));
+        else if (JSON.stringify(record) !== JSON.stringify(before![name])) publish(state, name, ctx);
     },
     untriggeredOptions: (state) => ({
       concurrency: !state.hadOverlap && "no two lookups overlapped",
