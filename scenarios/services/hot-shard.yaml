@@ -29,5 +29,5 @@ claims:
 lesson: ./hot-shard.md
 next: services/resharding
 view:
-  result: "{utilization of catalog-a} utilization in shard a, {utilization of catalog-b} in shard b"
+  result: "{availability} of requests succeed"
   figure: { kind: time-series, title: Load of each shard, series: [offered-load of catalog-a as Shard a, offered-load of catalog-b as Shard b, offered-load of catalog-c as Shard c, offered-load of catalog-d as Shard d], limits: { Capacity: 50 }, interval: 2s }

@@ -25,12 +25,12 @@ metrics: [desired-replicas max, availability from 3min, cpu-utilization from 3mi
 predict:
   question: "Eight old replicas serve, and five new ones are stuck. The load is about to double. What does the autoscaler do?"
   at: 59s
-  choices: ["It adds replicas until the load fits", "It keeps ten replicas", "It rolls the deployment back"]
+  choices: ["It adds replicas until the load fits", "It asks for no more replicas", "It rolls the deployment back"]
   answer: 2
   revealAt: 3min
   explanation: "Eight replicas at 100% and five at an assumed 0% average 61%, which is below the target."
 claims:
-  - { description: "The autoscaler keeps 10 replicas, although the ready ones are saturated and a third of the requests fail.", expect: "metric(desired-replicas max) == 10 and metric(cpu-utilization from 3min) > 0.99 and metric(availability from 3min) < 0.72" }
+  - { description: "The autoscaler still asks for 10 replicas, although the ready ones are saturated and a third of the requests fail.", expect: "metric(desired-replicas max) == 10 and metric(cpu-utilization from 3min) > 0.99 and metric(availability from 3min) < 0.72" }
   - { description: "If the new version starts, the autoscaler adds replicas and the requests succeed.", with: { startup: 10s }, expect: "metric(desired-replicas max) >= 16 and metric(availability from 3min) > 0.99" }
 lesson: ./stuck-rollout.md
 next: services/autoscaling-lag

@@ -54,3 +54,16 @@ browserTest("names each stage of a migration, and shades none as a temporary fau
   await expect.poll(widths).toEqual(["h2", "h2"]);
   expect(problems).toEqual([]);
 });
+
+browserTest("explains the colors of versions", async ({ visit }) => {
+  const { page } = await visit(explain("deployment-strategies"));
+  await page.locator(".graph-legend", { hasText: "Version v2" }).waitFor();
+});
+
+browserTest("prints a chart only once it has data, and separates names from values", async ({ visit }) => {
+  const { page } = await visit("#/handout/services/resharding");
+  await page.getByText("How many of the 60 keys move?").waitFor();
+  expect(await page.locator(".sheet-figure").count()).toBe(0);
+  await page.getByRole("checkbox", { name: "With answers" }).check();
+  await page.locator(".plot-label", { hasText: "All keys: 60" }).waitFor();
+});

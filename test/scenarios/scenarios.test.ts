@@ -5,7 +5,7 @@ import * as z from "zod";
 import { formatInputError } from "../../src/base/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
-import { compile, createRun, ENGINE, parseScenario, programs, warningsOf, type CheckResult, type Scenario } from "../../src/scenario/index.ts";
+import { compile, createRun, ENGINE, hasOtherSettings, parseScenario, programs, warningsOf, type CheckResult, type Scenario } from "../../src/scenario/index.ts";
 import { splitLesson } from "../../src/ui/views/lesson/lesson-sections.ts";
 import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/entries.ts";
 import { isThorough, sample } from "../thorough.ts";
@@ -183,6 +183,15 @@ describe.each(files)("%s", (file) => {
     }
     for (const quote of quotes)
       expect(variantClaims.filter(({ description }) => description.includes(quote)), quote).toHaveLength(1);
+  });
+
+  it.runIf(scenario.lesson !== undefined)("recognizes the run of each button to try as a changed run", () => {
+    for (const { description, set } of scenario.variantClaims.filter((claim) => claim.set.length > 0))
+      expect(hasOtherSettings(open(file, set).written, scenario.written), description).toBe(true);
+  });
+
+  it.runIf(scenario.lesson !== undefined)("has a Setup that a handout can print without the app's picture", () => {
+    expect(splitLesson(scenario.lesson!, true).setup.text).not.toMatch(/\bpicture\b|shown here/);
   });
 
   it.runIf(scenario.document.pair !== undefined)("has a claim about the second side of its pair", () => {

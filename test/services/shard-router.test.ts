@@ -163,6 +163,22 @@ describe("resharding", () => {
   const split = { at: "3s", reshard: "s", to: 2, ranges: [{ to: "k11" }, { from: "k11" }], rate: "20/s" };
   const run = { until: "8s" };
 
+  it.each([[[]], [[{ at: "4s", crash: "s", for: "100ms" }]]])(
+    "shows as moved only the keys that it counts, with %j",
+    (crashes) => {
+      const more = { faults: [split, ...crashes], run, metrics: ["keys-moved"] };
+      const simulation = createRun(scenarioOf({ ...STORE, shards }, more, { mix: { read: 95, write: 5 } }));
+      simulation.advance();
+      const { nodes, nowUs } = simulation.cluster;
+      const { program, state } = nodes.find((node) => node.program.name === "shard-router")!;
+      const keys = program.display.describe(state, String, nowUs).shards!.flatMap((shard) => shard.keys);
+      const copied = keys.filter(({ isCopied }) => isCopied).length;
+      expect(keys.filter(({ origin }) => origin !== undefined)).toHaveLength(40);
+      expect(copied).toBeLessThan(40);
+      expect(simulation.result().metrics).toEqual({ "keys-moved": copied });
+    },
+  );
+
   it("moves exactly the keys of the new range, at the given rate", () => {
     const metrics = ["keys-moved", "keys-moved from 3s to 4s"];
     expect(metricsOf({ ...STORE, shards }, { faults: [split], run, metrics })).toEqual({

@@ -387,6 +387,8 @@ export interface ShardView {
     readonly target?: number;
     /** The index of the key's shard at the start of the run, if that is another one. */
     readonly origin?: number;
+    /** Whether data of the key was copied to another shard, which is what the metric `keys-moved` counts. */
+    readonly isCopied: boolean;
   }[];
 }
 

@@ -83,6 +83,7 @@ const MODEL_SECTIONS = [
   "workload",
   "clients",
   "faults",
+  "controllers",
   "nemesis",
 ] as const;
 
@@ -116,8 +117,8 @@ function isForOtherSettings(
 }
 
 /**
- * Returns whether two scenarios differ in the run's duration or in what they simulate: systems, network, clients or
- * faults. Differences at the `ignored` paths do not count.
+ * Returns whether two scenarios differ in the run's duration or in what they simulate: systems, network, clients,
+ * faults or controllers. Differences at the `ignored` paths do not count.
  */
 export function hasOtherSettings(
   data: unknown,

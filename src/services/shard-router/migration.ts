@@ -151,11 +151,13 @@ export function onCommandResult(router: Router, { type, value }: CallResult): vo
   } else {
     if (migration.step === "list") {
       addLeavingKeys(state, migration, value);
-      state.moved += state.unconfirmed.filter((key) => !migration.remaining.has(key)).length;
+      for (const key of state.unconfirmed) if (!migration.remaining.has(key)) countMove(state, key);
       state.unconfirmed = [];
     }
-    for (const key of migration.batch) migration.remaining.delete(key);
-    state.moved += migration.batch.size;
+    for (const key of migration.batch) {
+      migration.remaining.delete(key);
+      countMove(state, key);
+    }
     migration.batch = new Set();
     migration.step = "wait";
     const { layout, perUs, source, nextBatchUs } = migration;
@@ -163,6 +165,11 @@ export function onCommandResult(router: Router, { type, value }: CallResult): vo
     else ctx.setTimer("migrate", Math.max(0, nextBatchUs - ctx.monotonicTime()));
     releaseHeld(router);
   }
+}
+
+function countMove(state: RouterState, key: string): void {
+  state.moved++;
+  if (state.sample.has(key)) state.sample.set(key, true);
 }
 
 function addLeavingKeys({ options, layout }: RouterState, migration: Migration, listed: Value): void {

@@ -44,7 +44,10 @@ export function onRequest(router: Router, client: NodeId, request: ClientRequest
     response: undefined,
     wasRerouted: false,
   };
-  if (state.sample.size < SAMPLE_SIZE) state.sample.add(keyOf(router, pending));
+  if (state.sample.size < SAMPLE_SIZE) {
+    const key = keyOf(router, pending);
+    if (!state.sample.has(key)) state.sample.set(key, false);
+  }
   route(router, slabInsert(state.pending, pending));
 }
 

@@ -54,9 +54,11 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
   messages: CLIENT_MESSAGES,
   timers: ["migrate", ...RPC_TIMERS],
   init: createRouter,
-  onRestart(durable, ctx, options, unconfirmed = []) {
+  onRestart(durable, ctx, options, accounting = [[], []]) {
     const state = createRouter(options, ctx);
-    state.unconfirmed = unconfirmed as string[];
+    const [unconfirmed, sample] = accounting as [string[], [string, boolean][]];
+    state.unconfirmed = unconfirmed;
+    state.sample = new Map(sample);
     handle(state, ctx, (router) => restore(router, durable));
     return state;
   },
@@ -121,8 +123,10 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
       arrived - responded - held.length,
     ],
     isSteady: () => true,
-    saveAccounting: ({ migration, unconfirmed }) =>
+    saveAccounting: ({ migration, unconfirmed, sample }) => [
       migration?.step === "drop" ? Array.from(migration.batch) : unconfirmed,
+      Array.from(sample),
+    ],
     measureDown: () => [0, 0, 0, 0, 0, 0],
   },
   recovery: {
@@ -214,12 +218,19 @@ function shardViews(state: RouterState): ShardView[] {
   const { options, layout, migration, routed, sample } = state;
   const order = options.by === "range" ? sortKey : hashText;
   const keys = Array.from(sample)
-    .sort((one, other) => (order(one) < order(other) ? -1 : 1))
-    .map((key, rank) => {
+    .sort(([one], [other]) => (order(one) < order(other) ? -1 : 1))
+    .map(([key, isCopied], rank) => {
       const shard = locate(state, key) ?? shardOf(options, layout, key);
       const target = shardOf(options, migration?.layout ?? layout, key);
       const origin = shardOf(options, options, key);
-      return { key, rank, shard, ...(target !== shard && { target }), ...(origin !== shard && { origin }) };
+      return {
+        key,
+        rank,
+        shard,
+        isCopied,
+        ...(target !== shard && { target }),
+        ...(origin !== shard && { origin }),
+      };
     });
   return options.systems.map((name, index) => ({
     name,

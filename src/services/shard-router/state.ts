@@ -27,8 +27,8 @@ export interface RouterState {
   epoch: number;
   /** The number of requests that were routed to each shard. */
   readonly routed: number[];
-  /** The first keys that this process has routed, for display. */
-  readonly sample: Set<string>;
+  /** The first keys that were routed, and whether `moved` has counted each. For display only. */
+  sample: Map<string, boolean>;
   arrived: number;
   repeated: number;
   responded: number;
@@ -98,7 +98,7 @@ export function createRouter(options: RouterOptions, ctx: Context): RouterState 
     generation: 0,
     epoch: ctx.monotonicTime(),
     routed: systems.map(() => 0),
-    sample: new Set(),
+    sample: new Map(),
     arrived: 0,
     repeated: 0,
     responded: 0,

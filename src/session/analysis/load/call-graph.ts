@@ -25,6 +25,8 @@ export interface CallGroup {
   readonly through: ReadonlyMap<string, string>;
   /** For a replica set, the name of its controller. */
   readonly controller?: string;
+  /** For a replica set, the versions that its replicas can have. */
+  readonly versions?: readonly string[];
 }
 
 /** Returns all groups of a run in scenario order. As in the node list, clients come last. */
@@ -61,7 +63,10 @@ export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
       name,
       kind,
       nodes: own,
-      ...(slot && { controller: nodes[slot.controller]!.group! }),
+      ...(slot && {
+        controller: nodes[slot.controller]!.group!,
+        versions: [...new Set(own.map((id) => nodes[id]!.slot!.version))],
+      }),
       users: nodes[own[0]!]!.users,
       calls: called.flatMap(({ to }) => (members.has(to) ? [to] : [])),
       through: new Map(called.flatMap(({ to, by }) => (by === undefined ? [] : [[to, by]]))),

@@ -2,6 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import {
   figureOf,
   figureUntil,
+  runChartOf,
   toLessonRun,
   type RunReport,
   type RunSoFar,
@@ -184,6 +185,15 @@ function SheetFigure({ run, name, questionUs, hasAnswers }: FigureProps): ReactN
   const whole = figureOf(run.info);
   const figure = questionUs === undefined ? whole : figureUntil(run, whole, questionUs);
   if (figure === undefined) return null;
+  if (questionUs !== undefined) {
+    // Lines that are still at zero tell the reader nothing.
+    const chart = runChartOf(run, figure, questionUs);
+    if (
+      "series" in chart &&
+      !chart.series.some(({ values, isLimit }) => isLimit !== true && values.some(Boolean))
+    )
+      return null;
+  }
   const { checks, summary, lessonResult } = run.report;
   return (
     <section className={name === undefined ? "sheet-figure" : "sheet-figure of-pair"}>

@@ -11,13 +11,14 @@ export interface Term {
 export const terms: readonly Term[] = [
   {
     names: ["replica"],
-    description: "One of several servers that store a copy of the same data.",
+    description:
+      "One of several servers that run the same service. In a data store, each has a copy of the same data.",
     lesson: "replication/synchronous-replication",
   },
   {
     names: ["primary"],
     description:
-      "The replica that accepts all writes and replicates them to the other replicas, its backups.",
+      "The server in charge, which a standby or backup replaces if it fails. In a data store, it accepts all writes and replicates them to the backups.",
     lesson: "replication/synchronous-replication",
   },
   {

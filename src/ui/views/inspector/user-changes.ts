@@ -16,7 +16,7 @@ export function describeUserChanges(
     .flatMap(([path, value]) => {
       const param = params.find((one) => one.path === path) ?? findParam(params, path);
       if (param !== undefined && unchangedParams?.includes(param.name) === true) return [];
-      const name = param?.label === undefined ? `the ${param?.name ?? path}` : `“${param.label}”`;
+      const name = param?.label === undefined ? describePath(param?.name ?? path) : `“${param.label}”`;
       return /^[[{]/.test(value) ? name : `${name} to ${value}`;
     });
   const edits: string[] = [];
@@ -30,6 +30,28 @@ export function describeUserChanges(
   }
   const isOtherSeed = originalSeed === undefined ? seed !== branches[0]?.seed : seed !== originalSeed;
   return Array.from(new Set([...values, ...(isOtherSeed ? ["the seed"] : []), ...edits]));
+}
+
+/** Names a setting by its last key and its owner: `services.shop.warmPool` is `“warm pool” of shop`. */
+function describePath(path: string): string {
+  const [section = "", ...keys] = path.match(/[^.[\]]+/g) ?? [];
+  const toWords = (key: string): string => key.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  let owner = `the ${toWords(section)}`;
+  if (section === "faults" && keys.length > 0) owner = `fault ${Number(keys.shift()) + 1}`;
+  else if (["services", "clients", "controllers"].includes(section)) owner = keys.shift() ?? owner;
+  const key = keys.findLast((one) => !/^\d+$/.test(one));
+  return key === undefined ? owner : `“${toWords(key)}” of ${owner}`;
+}
+
+/** Returns the label of the button in a lesson's text whose settings are the only changes to a run, if there is one. */
+export function findTriedLabel(info: RunInfo, lesson: string, originalSeed?: string): string | undefined {
+  if (describeUserChanges({ ...info, set: [] }, originalSeed).length > 0) return undefined;
+  const keyOf = (set: RunInfo["set"]): string =>
+    JSON.stringify(set.map(([name, value]) => [findParam(info.params, name)?.path ?? name, value]));
+  const tried = info.thingsToTry?.filter(({ set }) => keyOf(set) === keyOf(info.set)) ?? [];
+  return Array.from(lesson.matchAll(/\[([^\]]+)\]\(claim: "(.+?)"\)/g)).find(([, , quote]) =>
+    tried.some(({ description }) => description.includes(quote!)),
+  )?.[1];
 }
 
 /**

@@ -7,19 +7,24 @@ import { TextButton } from "../../shared/components/controls.tsx";
 import { formatWordList } from "../../shared/format/list.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { describeUserChanges } from "../inspector/user-changes.ts";
+import { describeUserChanges, findTriedLabel } from "../inspector/user-changes.ts";
 import { differsFromLesson, showLessonRun } from "../common/lesson-run.ts";
 
 /** Warns that the lesson's text was written for another run, and offers that run. */
 export function ChangedRunNotice(): ReactNode {
   const info = useRun((state) => state.info);
   const isOpening = useLesson((state) => state.isOpening);
+  const text = useLesson((state) => state.text);
   const { entry } = currentRunOrigin();
   if (info === undefined || !differsFromLesson(info)) return null;
+  const tried = findTriedLabel(info, text, entry?.seed);
   return (
     <p className="lesson-changed" role="note">
-      This text describes the original run. The run shown changes{" "}
-      {formatWordList(describeUserChanges(info, entry?.seed))}.{" "}
+      This text describes the original run. The run shown{" "}
+      {tried === undefined
+        ? `changes ${formatWordList(describeUserChanges(info, entry?.seed))}`
+        : `is the result of “${tried}”`}
+      .{" "}
       <TextButton disabled={isOpening} onClick={() => void showOriginalRun()}>
         Show the original run
       </TextButton>

@@ -19,7 +19,8 @@ export function ShardMap({ node, rowHeight = 22 }: Props): ReactNode {
   const shards = all.slice(0, MAX_SHARDS);
   const keys = all.flatMap((shard, row) => shard.keys.map((key) => ({ ...key, row })));
   const moving = keys.filter(({ target }) => target !== undefined).length;
-  const moved = keys.filter(({ origin }) => origin !== undefined).length;
+  const moved = keys.filter(({ isCopied }) => isCopied).length;
+  const reassigned = keys.filter(({ origin, isCopied }) => origin !== undefined && !isCopied).length;
   const height = shards.length * rowHeight;
   const yOf = (row: number): number => (row + 0.5) * rowHeight;
   return (
@@ -45,7 +46,7 @@ export function ShardMap({ node, rowHeight = 22 }: Props): ReactNode {
           {shards.map(({ name }, row) => (
             <line key={name} x2="100%" y1={yOf(row)} y2={yOf(row)} />
           ))}
-          {keys.map(({ key, rank, row, target, origin }) => {
+          {keys.map(({ key, rank, row, target, origin, isCopied }) => {
             const x = `${(100 * (rank + 0.5)) / keys.length}%`;
             return (
               <g key={key}>
@@ -56,7 +57,7 @@ export function ShardMap({ node, rowHeight = 22 }: Props): ReactNode {
                     <circle cx={x} cy={yOf(target)} r={2.5} />
                   </g>
                 )}
-                <g className={origin === undefined ? undefined : "shard-moved"}>
+                <g className={isCopied ? "shard-moved" : "shard-key"}>
                   {origin !== undefined && <line x1={x} x2={x} y1={yOf(origin)} y2={yOf(row)} />}
                   <circle cx={x} cy={yOf(row)} r={3} />
                 </g>
@@ -72,7 +73,8 @@ export function ShardMap({ node, rowHeight = 22 }: Props): ReactNode {
       </div>
       <p className="second">
         The first {keys.length} keys seen, in the order of the ranges or of their hashes.
-        {moved > 0 && ` ${moved} moved along a blue line.`}
+        {moved > 0 && ` ${moved} of them moved along a blue line.`}
+        {reassigned > 0 && ` ${reassigned} changed shard along a gray line, with no data to move.`}
         {moving > 0 && ` ${moving} will move to a hollow dot.`}
         {all.length > MAX_SHARDS && ` ${formatInteger(all.length - MAX_SHARDS)} more shards are not shown.`}
       </p>

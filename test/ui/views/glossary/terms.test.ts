@@ -52,3 +52,9 @@ test('does not explain "sync" as a disk flush, because it also names synchronous
   const pieces = findTerms("With sync, it waits for both backups to call fsync.", new Set());
   expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.text))).toEqual(["fsync"]);
 });
+
+test.each(["replica", "primary"])('defines "%s" for stateless services too', (name) => {
+  const [general, forStores] = termNamed(name)!.description.split(". ");
+  expect(general).not.toMatch(/data|write/);
+  expect(forStores).toMatch(/^In a data store/);
+});

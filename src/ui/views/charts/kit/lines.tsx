@@ -140,7 +140,7 @@ export function LineLabels({ labels, layout: { place, cells, right }, plot }: Li
     const { name, value, style, point } = label;
     const [x, y] = cells[index] ?? [plot.right + 8, centers[index]! + textSize / 3];
     const className = `plot-label tone-${style.tone}`;
-    const text = `${name} ${value}`.trim();
+    const text = value === "" ? name : `${name}: ${value}`;
     return (
       <g key={name}>
         <path className={lineClass(style)} d={`M${x + 1} ${y - textSize / 3}h${textSize}`} />

@@ -32,7 +32,7 @@ import {
   type GraphLayout,
 } from "./graph-layout.ts";
 import { pathOf, type Route } from "./graph-routes.ts";
-import { GroupMark } from "./group-mark.tsx";
+import { GroupMark, versionColor } from "./group-mark.tsx";
 import { groupState, type GroupState } from "./group-state.ts";
 import { abridgeGroups } from "./shown-groups.ts";
 import "./graph.css";
@@ -292,6 +292,14 @@ function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNo
   const legend = legendOf(groups);
   const transform = `translate(0 ${height}) scale(${legendScale}) translate(24 ${12 - legend.height})`;
   const repeats = info.nodes.some(({ isHedging }) => isHedging) ? "Retries, hedges" : "Retries";
+  const renderReplica = (status: string, text: string, x: number, y: number, version: number): ReactNode => (
+    <g key={text} transform={`translate(${x} ${y})`} style={{ color: versionColor(version) }}>
+      <rect className={`pip replica-pip ${status}`} x="7" y="-9" width="9" height="9" rx="2" />
+      <text className="t3" x="22">
+        {text}
+      </text>
+    </g>
+  );
   return (
     <g className="graph-legend" transform={transform} aria-hidden="true">
       <path className="ring-working" d="M0 -4h16" strokeWidth="6" />
@@ -303,15 +311,8 @@ function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNo
           {text}
         </text>
       ))}
-      {legend.hasReplicas &&
-        REPLICA_LEGEND.map(([status, text, x]) => (
-          <g key={status} transform={`translate(${x} 36)`}>
-            <rect className={`pip replica-pip ${status}`} x="7" y="-9" width="9" height="9" rx="2" />
-            <text className="t3" x="22">
-              {text}
-            </text>
-          </g>
-        ))}
+      {legend.hasReplicas && REPLICA_LEGEND.map(([status, text, x]) => renderReplica(status, text, x, 36, 0))}
+      {legend.versions.map((name, index) => renderReplica("up", `Version ${name}`, 104 * index, 54, index))}
     </g>
   );
 }

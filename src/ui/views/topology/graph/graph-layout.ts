@@ -10,7 +10,10 @@ import { LINE_HEIGHT, meshOf, type Place, type Scene, type Wall } from "../scene
 import { coverRoutes, type Route } from "./graph-routes.ts";
 import { LabelSpace } from "./label-space.ts";
 
-export interface GraphGroup extends Pick<CallGroup, "name" | "kind" | "nodes" | "users" | "controller"> {
+export interface GraphGroup extends Pick<
+  CallGroup,
+  "name" | "kind" | "nodes" | "users" | "controller" | "versions"
+> {
   /** The name to show. */
   readonly title: string;
   /** Whether the group shows its nodes. */
@@ -230,10 +233,20 @@ function captionsOf({ controller }: GraphGroup, { captions }: Style): number {
   return Math.max(captions, controller === undefined ? 0 : 1);
 }
 
-/** Returns the size of the legend, which has a third row if the graph draws the replicas of a replica set. */
-export function legendOf(groups: readonly GroupPlace[]): Size & { hasReplicas: boolean } {
-  const hasReplicas = groups.some(({ group }) => group.controller !== undefined && !group.isExpanded);
-  return hasReplicas ? { width: 275, height: 56, hasReplicas } : { width: 250, height: 38, hasReplicas };
+/**
+ * Returns the size of the legend. It has a third row if the graph draws the replicas of a replica set, and a fourth if
+ * they differ in version. `versions` has a label for each color.
+ */
+export function legendOf(groups: readonly GroupPlace[]): Size & { hasReplicas: boolean; versions: string[] } {
+  const sets = groups.flatMap(({ group }) =>
+    group.controller === undefined || group.isExpanded ? [] : [group.versions ?? []],
+  );
+  if (sets.length === 0) return { width: 250, height: 38, hasReplicas: false, versions: [] };
+  const count = Math.max(...sets.map(({ length }) => length));
+  const versions = Array.from({ length: count > 1 ? count : 0 }, (_, index) =>
+    [...new Set(sets.flatMap((names) => names[index] ?? []))].join(", "),
+  );
+  return { width: Math.max(275, 104 * count), height: count > 1 ? 74 : 56, hasReplicas: true, versions };
 }
 
 function sizeOf(group: GraphGroup, style: Style): Size {

@@ -241,6 +241,11 @@ function Queue({ state, place: { y, r, group } }: Pick<Props, "state" | "place">
 
 const VERSION_COLORS = ["var(--ink-2)", "var(--leader)", "var(--ok)", "var(--accent)"];
 
+/** Returns the CSS color for an index into the versions of a replica set. */
+export function versionColor(index: number): string {
+  return VERSION_COLORS[index % VERSION_COLORS.length]!;
+}
+
 interface ReplicasProps extends Pick<GroupState, "nodes"> {
   /** More replicas are counted instead of drawn. */
   readonly max: number;
@@ -260,7 +265,10 @@ function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
     // As in the metric `replicas`, a draining replica no longer counts.
     const kept = nodes.filter(({ status }) => status !== "draining");
     const started = kept.filter(({ status }) => status !== "starting").length;
-    const text = started < kept.length ? `${formatInteger(started)} started` : pluralize(started, "replica");
+    const text =
+      started < kept.length
+        ? `${formatInteger(started)} of ${formatInteger(kept.length)} started`
+        : pluralize(started, "replica");
     return <Lines lines={[[text, "t2"]]} y={y + 9} />;
   }
   const zones = groupBy(nodes, ({ zone }) => zone);
@@ -280,7 +288,7 @@ function Replicas({ nodes, max, width, y }: ReplicasProps): ReactNode {
         x={x + 1.5}
         y={y}
         width={pitch - 3}
-        style={{ color: VERSION_COLORS[cell.version % VERSION_COLORS.length] }}
+        style={{ color: versionColor(cell.version) }}
         height="9"
         rx="2"
       />

@@ -74,8 +74,8 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
     }
     return isActiveLeader(phase) ? "leader" : "up";
   };
-  const versionOf = (node: number): string | undefined => info.nodes[node]!.slot?.version;
-  const versions = [...new Set(group.nodes.map(versionOf))];
+  const versionOf = (node: number): string => info.nodes[node]!.slot?.version ?? "";
+  const { versions = [""] } = group;
   const nodes = load.existing(group.nodes, timeUs).map((id) => ({
     id,
     status: markOf(id),
