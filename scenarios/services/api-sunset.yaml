@@ -37,7 +37,7 @@ predict:
   explanation: "Each period halves the rest: one half, one quarter, one eighth. A single run varies around these averages."
 claims:
   - { description: "No request fails before the sunset. Right after it, about one in eight does.", expect: "metric(availability to 39s) == 1 and metric(availability from 40s to 43s) > 0.8 and metric(availability from 40s to 43s) < 0.94" }
-  - { description: "With an early sunset, about half of the requests fail at first.", with: { sunset: 20s }, expect: "metric(availability from 20s to 22s) > 0.4 and metric(availability from 20s to 22s) < 0.65" }
+  - { description: "With an early sunset, about half of the requests fail at first.", with: { sunset: 20s }, expect: "metric(availability from 20s to 24s) > 0.4 and metric(availability from 20s to 24s) < 0.65" }
   - { description: "With a late sunset, fewer than 3% of the requests fail after it.", with: { sunset: 80s }, expect: "metric(availability from 80s) > 0.97" }
 lesson: ./api-sunset.md
 next: services/cells
