@@ -14,7 +14,7 @@ services:
 clients:
   people: { calls: catalog, rate: 100/s, keys: 1000, keyDistribution: zipf(0.99), mix: { read: 100 }, policy: { timeout: 2s } }
 run: { until: 30s }
-metrics: [availability, utilization of catalog-a, utilization of catalog-b, utilization of catalog-d]
+metrics: [availability, operations-fail, utilization of catalog-a, utilization of catalog-b, utilization of catalog-d]
 predict:
   question: "Each of four shards can serve 50 requests per second. Together, they get 100. How many requests succeed?"
   at: 1s
@@ -29,5 +29,5 @@ claims:
 lesson: ./hot-shard.md
 next: services/resharding
 view:
-  result: "{availability} of requests succeed"
+  result: "{operations-fail} requests failed"
   figure: { kind: time-series, title: Load of each shard, series: [offered-load of catalog-a as Shard a, offered-load of catalog-b as Shard b, offered-load of catalog-c as Shard c, offered-load of catalog-d as Shard d], limits: { Capacity: 50 }, interval: 2s }

@@ -57,7 +57,12 @@ browserTest("names each stage of a migration, and shades none as a temporary fau
 
 browserTest("explains the colors of versions", async ({ visit }) => {
   const { page } = await visit(explain("deployment-strategies"));
-  await page.locator(".graph-legend", { hasText: "Version v2" }).waitFor();
+  const swatch = page.locator(".graph-legend g", { hasText: "Version v2" }).locator("rect");
+  const replica = page.locator(".call-group .replica-pip").last();
+  const colorOf = (mark: typeof swatch): Promise<string> =>
+    mark.evaluate((one) => getComputedStyle(one).color);
+  await page.getByText("10 v1, 10 v2").waitFor();
+  expect(await colorOf(swatch)).toBe(await colorOf(replica));
 });
 
 browserTest("prints a chart only once it has data, and separates names from values", async ({ visit }) => {

@@ -293,8 +293,16 @@ function Legend({ info, layout }: Pick<GroupsProps, "info" | "layout">): ReactNo
   const transform = `translate(0 ${height}) scale(${legendScale}) translate(24 ${12 - legend.height})`;
   const repeats = info.nodes.some(({ isHedging }) => isHedging) ? "Retries, hedges" : "Retries";
   const renderReplica = (status: string, text: string, x: number, y: number, version: number): ReactNode => (
-    <g key={text} transform={`translate(${x} ${y})`} style={{ color: versionColor(version) }}>
-      <rect className={`pip replica-pip ${status}`} x="7" y="-9" width="9" height="9" rx="2" />
+    <g key={text} transform={`translate(${x} ${y})`}>
+      <rect
+        className={`pip replica-pip ${status}`}
+        x="7"
+        y="-9"
+        width="9"
+        height="9"
+        rx="2"
+        style={{ color: versionColor(version) }}
+      />
       <text className="t3" x="22">
         {text}
       </text>
