@@ -30,7 +30,7 @@ browserTest("shows the keys that have yet to move during a resharding", async ({
 
 browserTest("the lesson on resharding draws the keys that have moved", async ({ visit }) => {
   const { page, problems } = await visit("#/lesson/services/resharding?step=explain");
-  await page.getByText(/17 moved along/).waitFor();
+  await page.getByText(/17 of them moved along/).waitFor();
   expect(await page.locator(".shard-moved").count()).toBe(17);
   expect(await axeFindings(page.locator(".lesson-shards"))).toEqual([]);
   expect(problems).toEqual([]);
