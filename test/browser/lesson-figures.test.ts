@@ -61,12 +61,14 @@ browserTest("explains the colors of versions", async ({ visit }) => {
   const replica = page.locator(".call-group .replica-pip").last();
   const colorOf = (mark: typeof swatch): Promise<string> =>
     mark.evaluate((one) => getComputedStyle(one).color);
-  await page.getByText("10 v1, 10 v2").waitFor();
+  await page.locator(".call-group", { hasText: "10 v1, 10 v2" }).waitFor();
   expect(await colorOf(swatch)).toBe(await colorOf(replica));
 });
 
 browserTest("prints a chart only once it has data, and separates names from values", async ({ visit }) => {
   const { page } = await visit("#/handout/services/resharding");
+  // A narrow chart has its labels above it.
+  await page.setViewportSize({ width: 400, height: 800 });
   await page.getByText("How many of the 60 keys move?").waitFor();
   expect(await page.locator(".sheet-figure").count()).toBe(0);
   await page.getByRole("checkbox", { name: "With answers" }).check();
