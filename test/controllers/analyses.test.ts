@@ -210,6 +210,26 @@ describe("the recovery verdict of a replica set", () => {
     });
   });
 
+  it("does not end a deployment with a rollback that a rule's pause blocks", () => {
+    const { recovery } = analyze("startupTime: 15s, versions: { v2: { serviceTime: 700ms } }", {
+      faults:
+        "{ at: 10s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } }, { at: 50s, deploy: shop, version: v1 }",
+      rules: "hold: { at: 30s, do: { admin: shop-controller, command: pause-rollout } }",
+      until: "400s",
+    });
+    expect(recovery).toMatchObject({ kind: "recovered", hasLastingFault: true });
+    expect(JSON.stringify(recovery)).not.toContain("the end of");
+  });
+
+  it("does not wait for a rule that was down at its time", () => {
+    const { recovery } = analyze("maxReplicas: 3", {
+      faults: "{ at: 15s, crash: grow, for: 10s }, { at: 16s, pause: shop1, for: 1s }",
+      rules: "grow: { at: 20s, do: { scale: shop, to: 3 } }",
+      until: "120s",
+    });
+    expect(recovery).toMatchObject({ kind: "recovered" });
+  });
+
   it("names a zone as the fault does", () => {
     const { recovery } = analyze("zones: [a]", {
       shop: "replicas: 4, zones: [a, b], concurrency: 4, versions: { v2: {} }",

@@ -17,6 +17,8 @@ interface RuleState {
   readonly options: RuleOptions;
   /** Undefined for a rule that begins at a fixed time. */
   observer: Observer | undefined;
+  /** Whether the fixed time of the rule is still ahead. */
+  isScheduled: boolean;
   isEnabled: boolean;
   triggers: number;
   /** The time since which the condition has held at every evaluation. */
@@ -33,20 +35,19 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   name: "rule",
   messages: {},
   timers: ["evaluate", "begin", "act"],
-  init(options, ctx) {
-    if (options.at !== undefined) ctx.setTimer("begin", options.at);
-    return start(options, ctx, { isEnabled: true, triggers: 0 });
-  },
+  init: (options, ctx) => start(options, ctx, { isEnabled: true, triggers: 0 }, options.at),
   onRestart(_durable, ctx, options, saved = { isEnabled: true, triggers: 0 }) {
     const leftUs = (options.at ?? 0) - ctx.monotonicTime();
-    if (leftUs > 0) ctx.setTimer("begin", leftUs);
-    return start(options, ctx, saved as RuleState);
+    return start(options, ctx, saved as RuleState, leftUs > 0 ? leftUs : undefined);
   },
   onMessage() {},
   onTimer(state, name, ctx) {
     if (name === "evaluate") evaluateRule(state, ctx);
     else if (name === "act") act(state, ctx);
-    else if (state.isEnabled) trigger(state, "the scheduled time was reached", ctx);
+    else {
+      state.isScheduled = false;
+      if (state.isEnabled) trigger(state, "the scheduled time was reached", ctx);
+    }
   },
   timing: { ignoresWallClock: true },
   admin: {
@@ -74,9 +75,9 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   },
   recovery: {
     isAdaptive: () => true,
-    pendingChange({ options: { at }, isEnabled, triggers, step, heldSinceUs, mutedUntilUs }) {
+    pendingChange({ isScheduled, isEnabled, step, heldSinceUs, mutedUntilUs }) {
       if (step !== undefined) return "a rule has outstanding actions";
-      const isDue = at === undefined ? heldSinceUs !== undefined && mutedUntilUs < Infinity : triggers === 0;
+      const isDue = isScheduled || (heldSinceUs !== undefined && mutedUntilUs < Infinity);
       return isEnabled && isDue ? "a rule is waiting to trigger" : undefined;
     },
   },
@@ -124,7 +125,9 @@ function start(
   options: RuleOptions,
   ctx: Context,
   { isEnabled, triggers }: Pick<RuleState, "isEnabled" | "triggers">,
+  beginUs: number | undefined,
 ): RuleState {
+  if (beginUs !== undefined) ctx.setTimer("begin", beginUs);
   const { when, window, conditions } = options;
   const intervalUs = intervalOf(options);
   if (when !== undefined) ctx.setTimer("evaluate", intervalUs);
@@ -135,6 +138,7 @@ function start(
   return {
     options,
     observer,
+    isScheduled: beginUs !== undefined,
     isEnabled,
     triggers,
     heldSinceUs: undefined,

@@ -114,7 +114,7 @@ export interface RecoveryCapability<S, O> {
   /**
    * Describes, as a clause, a change that a controller has begun and not finished, such as a rollout. Until it ends, a
    * healthy system can still degrade, and a degraded one can still recover. If a fault keeps the change from making
-   * progress, so that it cannot bring a recovery, returns the clause as `blocked`, and an imperative sentence as `remedy`.
+   * progress, so that it cannot bring a recovery, returns the clause as `blocked`, and an imperative sentence as `advice`.
    */
   pendingChange?(state: S): PendingChange | undefined;
   /**
@@ -455,4 +455,4 @@ export interface Saturation {
   rateLimited?: number;
 }
 
-export type PendingChange = string | { readonly blocked: string; readonly remedy: string };
+export type PendingChange = string | { readonly blocked: string; readonly advice: string };

@@ -135,7 +135,7 @@ export function describeMigration({ options, migration }: RouterState): PendingC
   const shard = options.systems[addresseeOf(migration)]!;
   return {
     blocked: `a resharding is blocked, because its commands to "${shard}" fail`,
-    remedy: "End the fault at that shard to let it continue",
+    advice: "End the fault at that shard to let it continue",
   };
 }
 

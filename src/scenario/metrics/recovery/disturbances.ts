@@ -566,7 +566,10 @@ interface Step {
   readonly isUnapplied?: boolean;
 }
 
-function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
+function changeSteps({ nodes, members }: Cluster, notes: readonly Note[]): Step[] {
+  const lastDeployments = new Map(
+    notes.flatMap(({ fault, value }) => (fault!.fault.do === "deploy" ? [[fault!.fault.system, value]] : [])),
+  );
   return notes.flatMap(({ fault: note, value: id, timeUs }) => {
     const { fault, nodes: targets } = note!;
     const isAutomatic = note!.issuer !== undefined;
@@ -585,9 +588,14 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
         .filter((node, at) => at === 0 || !node.isUnused);
       // A rollback undoes a deployment, and a `scale` undoes another unless an autoscaler can act in between.
       const { version, isAutoscaled } = replicas[0]!.spec.slot!;
+      // A rollback that is paused or stuck restores nothing.
+      const isPartial =
+        fault.do === "deploy" &&
+        lastDeployments.get(fault.system) === id &&
+        members.get(fault.system)!.nodes.some((node) => nodes[node]!.spec.slot!.version !== fault.version);
       const [initial, value] =
         fault.do === "deploy"
-          ? [version, fault.version]
+          ? [version, `${fault.version}${isPartial ? " in part" : ""}`]
           : [
               `${replicas.filter(({ spec }) => spec.slot!.isInitial).length}`,
               `${fault.replicas}${isAutoscaled ? ` by fault ${id}` : ""}`,

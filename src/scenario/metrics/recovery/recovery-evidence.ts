@@ -1228,7 +1228,7 @@ function maskOfChange(change: PendingChange | undefined): RecoveryEvidence["mask
   if (change === undefined) return undefined;
   return typeof change === "string"
     ? { description: change }
-    : { description: change.blocked, advice: { text: change.remedy, needsLongerRun: false } };
+    : { description: change.blocked, advice: { text: change.advice, needsLongerRun: false } };
 }
 
 /**

@@ -1687,12 +1687,12 @@ function describeOutcomes(bottleneck: Component, { window, nodes, succeeded }: C
     const errors = errorRatio(nodes, window);
     return errors < MARGIN ? "" : `, but ${formatPercent(errors, 0)} of its responses are errors`;
   }
-  const ratio = successRatio(groups, window);
-  if (ratio === undefined) return "";
+  const share = successRatio(groups, window);
+  if (share === undefined) return "";
   // Requests in flight at either end of a short time span make the ratio differ from 1 without any failure.
-  return ratio >= 1 - 2 * MARGIN && failureRatio(groups, window) === 0
+  return share >= 1 - 2 * MARGIN && failureRatio(groups, window) === 0
     ? ", and no request fails"
-    : `, and ${formatPercent(ratio, 0)} of the requests succeed`;
+    : `, and ${formatPercent(share, 0)} of the requests succeed`;
 }
 
 function namesOf(repeaters: readonly Repeater[]): string[] {
