@@ -57,6 +57,19 @@ it("does not count reserved nodes as idle consumers of a stream", () => {
   expect(warningsOf(scenarioOf("maxReplicas: 4", setup)).join()).not.toContain("idle");
 });
 
+it("reports only the limit if the versions reserve too many nodes", () => {
+  const parsed = parseScenario(
+    textOf({
+      shop: "replicas: 10000, versions: { v2: {}, v3: {} }",
+      faults: "{ at: 5s, deploy: shop, version: v2 }",
+      until: "10s",
+      metrics: ["requests of shop.v2"],
+    }),
+    "a.yaml",
+  );
+  expect(parsed).toMatchObject({ error: [{ problem: expect.stringContaining("reserve 30300 nodes") }] });
+});
+
 describe("the recovery verdict of a replica set", () => {
   it.each([
     [
@@ -144,7 +157,8 @@ describe("the recovery verdict of a replica set", () => {
     });
     expect(recovery).toMatchObject({
       kind: "inconclusive",
-      reason: expect.stringContaining("no free reserved node"),
+      reason: expect.stringMatching(/no free reserved node.*Raise maxReplicas/),
+      needsLongerRun: false,
     });
     expect(
       valuesOf(cluster.notes).filter(({ text }) => text.startsWith("cannot start 1 replica")),

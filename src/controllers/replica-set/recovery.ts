@@ -1,5 +1,5 @@
 /** Reports a controller's pending changes to the recovery analysis. */
-import type { Program } from "../../runtime/index.ts";
+import type { PendingChange, Program } from "../../runtime/index.ts";
 import { restartBackoffUs } from "./replicas.ts";
 import type { ControllerState, Replica } from "./state.ts";
 
@@ -16,7 +16,7 @@ export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
   },
 };
 
-function pendingChange(state: ControllerState): string | undefined {
+function pendingChange(state: ControllerState): PendingChange | undefined {
   const { options, desired, version, history } = state;
   const { system, maxReplicas, restartBackoff, autoscale } = options;
   const replicas = Array.from(state.replicas.values()).filter(({ phase }) => phase !== "draining");
@@ -30,7 +30,11 @@ function pendingChange(state: ControllerState): string | undefined {
   if (replicas.some(({ process }) => process === "failed"))
     return `a failed replica of "${system}" has not been replaced yet`;
   if (state.sets.some((set) => set.ready > 0 && set.nodes.length < set.desired))
-    return `"${system}" has no free reserved node for its missing replicas (a higher maxReplicas reserves more)`;
+    return {
+      description: `"${system}" has no free reserved node for its missing replicas`,
+      advice: "Raise maxReplicas to reserve more nodes",
+      isBlocked: false,
+    };
   if (settling.some(({ phase }) => phase === "restarting")) return `a replica of "${system}" is restarting`;
   if (state.trial.isInconclusive)
     return `the canary of "${system}" is stuck, because its analysis lacks data`;

@@ -532,7 +532,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   );
   const cause = describeOutage(blamed?.outage);
   if (!isBlocked && pendingAction !== undefined)
-    return inconclusive(evidence, `${[...cause, symptoms[0]!].join("; ")}, but ${pendingAction}`);
+    return inconclusive(
+      evidence,
+      `${[...cause, symptoms[0]!].join("; ")}, but ${pendingAction}`,
+      evidence.pendingAdvice,
+    );
   return {
     kind: "not-recovered",
     faultEndUs,

@@ -95,6 +95,8 @@ export interface RecoveryEvidence extends LastingEffects {
    * is a timer, a scheduled fault, or a waiting period such as that of an open circuit breaker.
    */
   readonly pendingAction: string | undefined;
+  /** What to do about `pendingAction`, if a longer run does not help. */
+  readonly pendingAdvice?: Advice | undefined;
   /**
    * The longest window, in microseconds, of any rate limiter whose limit is exceeded at the end of the run. Such a
    * limiter admits and then rejects requests in each window. So failures must stop for at least a full window to show a

@@ -113,8 +113,7 @@ export interface RecoveryCapability<S, O> {
   isAdaptive?(state: S): boolean;
   /**
    * Describes, as a clause, a change that a controller has begun and not finished, such as a rollout. Until it ends, a
-   * healthy system can still degrade, and a degraded one can still recover. If a fault keeps the change from making
-   * progress, so that it cannot bring a recovery, returns the clause as `blocked`, and an imperative sentence as `advice`.
+   * healthy system can still degrade, and a degraded one can still recover.
    */
   pendingChange?(state: S): PendingChange | undefined;
   /**
@@ -455,4 +454,12 @@ export interface Saturation {
   rateLimited?: number;
 }
 
-export type PendingChange = string | { readonly blocked: string; readonly advice: string };
+export type PendingChange =
+  | string
+  | {
+      readonly description: string;
+      /** An imperative sentence that says what ends the change, if more time does not. */
+      readonly advice: string;
+      /** Whether a simulated fault keeps the change from making progress, so that it cannot bring a recovery. */
+      readonly isBlocked: boolean;
+    };

@@ -49,6 +49,10 @@ export function validateScenarioData(
 ): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
   const linked = serviceSupport?.expandAndLink(written, yaml.data) ?? withoutServices(written);
+  // Without the nodes of a replica set, every reference to its versions and zones would be a further error.
+  const systems = Object.values<ClusterSettings>(linked.values.services ?? {});
+  if (systems.some(({ managedBy, replicaSet }) => managedBy !== undefined && replicaSet === undefined))
+    return { problems: withoutRepeats([...problems, ...linked.problems]) };
   const values = expandRegions(linked.values);
   // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
   const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;

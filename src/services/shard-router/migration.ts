@@ -134,8 +134,9 @@ export function describeMigration({ options, migration }: RouterState): PendingC
   if (migration?.hasFailed !== true) return migration && "a resharding is in progress";
   const shard = options.systems[addresseeOf(migration)]!;
   return {
-    blocked: `a resharding is blocked, because its commands to "${shard}" fail`,
+    description: `a resharding is blocked, because its commands to "${shard}" fail`,
     advice: "End the fault at that shard to let it continue",
+    isBlocked: true,
   };
 }
 

@@ -26,7 +26,6 @@ import {
   type Node,
   type PlannedFault,
   type Sample,
-  type PendingChange,
 } from "../../../runtime/index.ts";
 import {
   countInFlight,
@@ -300,13 +299,14 @@ function collectEvidence(
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
         : describeScheduled(next),
+    ...(next === undefined && change?.isBlocked === false && { pendingAdvice: change.advice }),
     mask: isThrottled
       ? {
           description:
             "a rule has changed the load, so the run does not show how the system handles the original load",
         }
       : (unstable ??
-        maskOfChange(change) ??
+        change ??
         (delayed !== undefined
           ? { description: delayed }
           : effects.hasLastingFault
@@ -1200,7 +1200,8 @@ export function pendingReaction(
   // mechanism directly explains why the system has not recovered. A long-pending timer, such as the TTL of a queued
   // message, may be a result of the outage rather than its cause.
   const change = pendingChange(cluster, names);
-  const cooldown = typeof change === "string" ? change : pendingCooldown(cluster, observedUs, names);
+  const cooldown =
+    change?.isBlocked === false ? change.description : pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
   // Look for a long-pending timer that could still bring about a recovery when it fires. A request timeout qualifies
   // only if the request started before the fault ended: the fault may have lost the request, so its caller is blocked
@@ -1217,18 +1218,17 @@ export function pendingReaction(
 function pendingChange(
   { nodes }: Cluster,
   names: ReadonlySet<string> | undefined,
-): PendingChange | undefined {
-  const changes = nodesIn(nodes, names).flatMap(
-    ({ status, program, state }) => (status === "up" && program.recovery?.pendingChange?.(state)) || [],
-  );
-  return changes.find((one) => typeof one === "string") ?? changes[0];
-}
-
-function maskOfChange(change: PendingChange | undefined): RecoveryEvidence["mask"] {
-  if (change === undefined) return undefined;
-  return typeof change === "string"
-    ? { description: change }
-    : { description: change.blocked, advice: { text: change.advice, needsLongerRun: false } };
+): (NonNullable<RecoveryEvidence["mask"]> & { readonly isBlocked: boolean }) | undefined {
+  const changes = nodesIn(nodes, names)
+    .flatMap(
+      ({ status, program, state }) => (status === "up" && program.recovery?.pendingChange?.(state)) || [],
+    )
+    .map((one) =>
+      typeof one === "string"
+        ? { description: one, isBlocked: false }
+        : { ...one, advice: { text: one.advice, needsLongerRun: false } },
+    );
+  return changes.find(({ isBlocked }) => !isBlocked) ?? changes[0];
 }
 
 /**

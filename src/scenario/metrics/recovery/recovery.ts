@@ -650,7 +650,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
     return inconclusive(
       evidence,
       `${presumed.reason}; a signal is still outside its limits if the run continues to ${formatHorizon(cluster, latest.endUs)}, but ${latest.pendingAction!}`,
-      {
+      latest.pendingAdvice ?? {
         text: "Increase run.until",
         needsLongerRun: true,
       },

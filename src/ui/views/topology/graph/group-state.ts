@@ -14,7 +14,7 @@ import {
   type RunData,
   type RunInfo,
 } from "../../../../session/index.ts";
-import { formatMean, formatRate } from "../../../shared/format/time.ts";
+import { formatInteger, formatMean, formatRate } from "../../../shared/format/time.ts";
 import { describeStopped, formatCounts } from "../../services/data/load-labels.ts";
 import { formatSystemLabels, formatWholePercent } from "../../services/data/system-labels.ts";
 import { systemAt } from "../../services/data/system-state.ts";
@@ -158,7 +158,7 @@ function captionsOf(
       load.desiredReplicas(managed, timeUs),
     ];
     return [
-      [`${ready} ready, ${desired} desired`, ready < desired ? "tc tb" : "t2"],
+      [`${formatInteger(ready)} ready, ${formatInteger(desired)} desired`, ready < desired ? "tc tb" : "t2"],
       ...formatCounts(phases.filter((one) => one !== "ready")).map((text): Line => [text, "t2"]),
     ];
   }
