@@ -244,6 +244,40 @@ describe("the recovery verdict of a replica set", () => {
     expect(recovery).toMatchObject({ kind: "recovered" });
   });
 
+  it.each([
+    [
+      "readinessProbe: { interval: 1min, failureThreshold: 12 }",
+      "reconfigure: shop, to: { serviceTime: 1100ms }",
+    ],
+    ["livenessProbe: { interval: 4min }", "reconfigure: shop, to: { serviceTime: 1100ms }"],
+    ["livenessProbe: { interval: 4min }", "pause: shop1"],
+    ["readinessProbe: { interval: 1h }", "pause: shop1"],
+  ])("is inconclusive with %s after %s, whose threshold lies beyond the lookahead", (probe, fault) => {
+    const { recovery } = analyze("zones: [a]", {
+      shop: `replicas: 2, concurrency: 40, serviceTime: 900ms, ${probe}`,
+      users: users(10),
+      faults: `{ at: 10s, ${fault} }`,
+    });
+    expect(recovery).toMatchObject({ kind: "inconclusive", reason: expect.stringContaining("Probe") });
+  });
+
+  it("is inconclusive if a rule's count can reach its limit after the lookahead", () => {
+    const { recovery } = analyze("versions: { v2: { errorRate: 50% } }", {
+      faults: "{ at: 10s, deploy: shop, version: v2 }",
+      rules:
+        "undo: { when: metric(server-errors of shop) > 400, window: 30min, do: { deploy: shop, version: v1 } }",
+    });
+    expect(recovery).toMatchObject({ kind: "inconclusive", reason: expect.stringContaining("its window") });
+  });
+
+  it("does not diagnose the abandoned queue of a paused replica that is no longer ready", () => {
+    const { diagnosis } = analyze("readinessProbe: {}", {
+      faults: "{ at: 10s, pause: shop1 }",
+      until: "180s",
+    });
+    expect(diagnosis).toMatchObject({ isOngoing: false });
+  });
+
   it("names a zone as the fault does", () => {
     const { recovery } = analyze("zones: [a]", {
       shop: "replicas: 4, zones: [a, b], concurrency: 4, versions: { v2: {} }",

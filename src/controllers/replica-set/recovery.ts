@@ -1,20 +1,40 @@
 /** Reports a controller's pending changes to the recovery analysis. */
-import type { PendingChange, Program } from "../../runtime/index.ts";
+import type { Countdown, PendingChange, Program } from "../../runtime/index.ts";
 import { restartBackoffUs } from "./replicas.ts";
-import type { ControllerState, Replica } from "./state.ts";
+import { PROBES, type ControllerState, type Replica } from "./state.ts";
 
 export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
   isAdaptive: () => true,
   pendingChange,
-  countdowns({ options: { autoscale, system }, history: { recommendations }, desired, readUs }) {
-    if (autoscale === undefined || desired <= autoscale.minReplicas) return [];
-    if (autoscale.behavior?.scaleDown.selectPolicy === "disabled") return [];
-    const lower = recommendations[recommendations.findLastIndex(({ replicas }) => replicas >= desired) + 1];
-    if (lower === undefined) return [];
-    const elapsedUs = readUs - lower.atUs + autoscale.interval;
-    return [{ name: `end of the stabilization window, after which "${system}" is scaled down`, elapsedUs }];
-  },
+  countdowns: (state) => [...scaleDownCountdowns(state), ...probeCountdowns(state)],
 };
+
+function scaleDownCountdowns({ options, history, desired, readUs }: ControllerState): Countdown[] {
+  const { autoscale, system } = options;
+  const { recommendations } = history;
+  if (autoscale === undefined || desired <= autoscale.minReplicas) return [];
+  if (autoscale.behavior?.scaleDown.selectPolicy === "disabled") return [];
+  const lower = recommendations[recommendations.findLastIndex(({ replicas }) => replicas >= desired) + 1];
+  if (lower === undefined) return [];
+  const elapsedUs = readUs - lower.atUs + autoscale.interval;
+  return [{ name: `end of the stabilization window, after which "${system}" is scaled down`, elapsedUs }];
+}
+
+/** Reports how long each kind of probe has been on its way to a threshold. */
+function probeCountdowns({ options, replicas }: ControllerState): Countdown[] {
+  return PROBES.flatMap((name, at) => {
+    const probe = options[name];
+    if (probe === undefined) return [];
+    // A probe with a long interval may not have seen the fault yet.
+    let count = name === "startupProbe" ? 0 : 0.5;
+    for (const { process, streaks, passesReadiness, phase } of replicas.values()) {
+      if (process !== "running" || phase === "draining") continue;
+      const streak = streaks[at]!;
+      count = Math.max(count, name === "readinessProbe" && !passesReadiness ? streak : -streak);
+    }
+    return { name: `threshold of the ${name} of "${options.system}"`, elapsedUs: count * probe.interval };
+  });
+}
 
 function pendingChange(state: ControllerState): PendingChange | undefined {
   const { options, desired, version, history } = state;

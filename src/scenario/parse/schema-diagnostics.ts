@@ -13,7 +13,10 @@ const RESIZE_HINT = 'use a "scale" fault, and set "maxReplicas" on the service';
 
 /** Hints for features that users know from other tools, but that Lightcone has neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
-  ["autoscale", 'set "autoscale" and "maxReplicas" on a service under "services"'],
+  [
+    "autoscale",
+    'set "autoscale" and "maxReplicas" on a service under "services"; they cannot change during a run',
+  ],
   [
     "errorRate",
     'set "errorRate" on a service or an endpoint step, or use a "reconfigure" fault to change the error rate of a service during a run',

@@ -169,7 +169,8 @@ export function congestionOf(nodes: readonly Node[], window: LoadWindow): number
   return mean(window.backlog(nodes)) + window.rate(nodes, ...REJECTIONS);
 }
 
-function isCongested({ nodes }: Component, window: LoadWindow): boolean {
+function isCongested(component: Component, window: LoadWindow): boolean {
+  const nodes = withoutAbandoned(component, window);
   const isPersistent = (backlog: readonly number[]): boolean =>
     backlog.filter((length) => length > 0).length >= SATURATED * backlog.length;
   const hasLastingQueue = (): boolean =>
@@ -186,6 +187,14 @@ function isCongested({ nodes }: Component, window: LoadWindow): boolean {
     (isPersistent(total) && (mean(total) >= LONG_QUEUE * slots || hasLastingQueue())) ||
     nodes.some((node) => saturatedDevice(node, window) !== undefined)
   );
+}
+
+/** Returns the nodes of a component, except for paused ones to which callers have stopped sending while they use others. */
+function withoutAbandoned(component: Component, window: LoadWindow): readonly Node[] {
+  const { nodes } = component;
+  if (isAsync(component) || nodes.every(({ status }) => status !== "paused")) return nodes;
+  const used = nodes.filter((node) => node.status !== "paused" || window.rate([node], "offered") > 0);
+  return used.length > 0 && window.rate(used, "offered") > 0 ? used : nodes;
 }
 
 /**
