@@ -18,7 +18,7 @@ services:
   old-api: { concurrency: 10, serviceTime: 5ms }
   new-api: { concurrency: 10, serviceTime: 5ms }
 clients:
-  people: { calls: app, rate: 30/s, mix: { read: 100 }, policy: { timeout: 2s } }
+  people: { calls: app, rate: 160/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 2s } }
 faults:
   - { at: 10s, deploy: app, version: v2, rolling: { maxSurge: 100%, maxUnavailable: 0 } }
   - { at: 40s, reconfigure: gateway, to: { routes: [{ match: { caller: app.v2 }, to: new-api }] } }
@@ -33,14 +33,14 @@ predict:
   question: "Half of the apps upgrade within 10 s of the release. About how many still use the old API after 30 s?"
   choices: ["None", "One in eight", "One in three"]
   answer: 2
-  revealAt: 40s
+  revealAt: 42s
   explanation: "Each period halves the rest: one half, one quarter, one eighth. A single run varies around these averages."
 claims:
   - { description: "No request fails before the sunset. Right after it, about one in eight does.", expect: "metric(availability to 39s) == 1 and metric(availability from 40s to 43s) > 0.8 and metric(availability from 40s to 43s) < 0.94" }
-  - { description: "With an early sunset, about half of the requests fail at first.", with: { sunset: 20s }, expect: "metric(availability from 20s to 24s) > 0.4 and metric(availability from 20s to 24s) < 0.65" }
+  - { description: "With an early sunset, about half of the requests fail at first.", with: { sunset: 20s }, expect: "metric(availability from 20s to 22s) > 0.4 and metric(availability from 20s to 22s) < 0.65" }
   - { description: "With a late sunset, fewer than 3% of the requests fail after it.", with: { sunset: 80s }, expect: "metric(availability from 80s) > 0.97" }
 lesson: ./api-sunset.md
 next: services/cells
 view:
   result: "{unrouted-requests} requests rejected after the sunset"
-  figure: { kind: time-series, title: Installed apps by version, series: [ready-replicas of app.v1 as Old app (v1), ready-replicas of app.v2 as New app (v2)], interval: 1s }
+  figure: { kind: time-series, title: Requests as apps upgrade and the old API is removed, series: [throughput of old-api as Old API, throughput of new-api as New API, errors as Rejected old apps], interval: 2s }

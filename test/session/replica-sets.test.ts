@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { loadOf, narratedKinds, timeSeriesOf } from "../../src/session/index.ts";
+import { faultMarksOf, loadOf, narratedKinds, timeSeriesOf } from "../../src/session/index.ts";
 import { RunData } from "../../src/session/analysis/run-data.ts";
 import { RunLoad } from "../../src/session/analysis/load/run-load.ts";
 import { runToEnd } from "./small-run.ts";
@@ -32,6 +32,12 @@ it("tells a replica that its controller stops from one that crashes", async () =
   expect(info.nodes.filter((_, id) => nodes[id]!.status === "down")).toMatchObject([{ name: "shop-v2-1" }]);
   const exported = await (await session.exportRun("perfetto")).content.text();
   expect(exported.match(/"name":"down"/g)).toHaveLength(1);
+});
+
+it("does not draw a fault beyond the time that has been computed", async () => {
+  const { info, data } = await runToEnd(text);
+  const crash = faultMarksOf({ info, data, computedUs: 10.7e6, done: false }).at(-1);
+  expect(crash).toMatchObject({ fromUs: 10.5e6, toUs: 10.7e6 });
 });
 
 it.each(["perfetto", "shiviz"] as const)("leaves nodes that never ran out of a %s export", async (format) => {

@@ -82,10 +82,10 @@ export function nodesNamed({ nodes }: RunInfo, target: string): readonly number[
 /** A repair shows as the end of the span that it repairs. */
 const REPAIRS = ["heal", "restart", "resume"];
 
-export function faultMarksOf({ info, data }: RunSoFar): FaultMark[] {
+export function faultMarksOf({ data, computedUs }: RunSoFar): FaultMark[] {
   const marks = data.faults.spans
     .filter(({ kind }) => !REPAIRS.includes(kind))
-    .map(({ text, startUs, endUs = info.untilUs }) => ({
+    .map(({ text, startUs, endUs = computedUs }) => ({
       label: formatFaultName(text),
       fromUs: startUs,
       toUs: endUs,
