@@ -42,4 +42,4 @@ view:
     interval: 2s
     variants:
       - { name: Restart after 3 failed probes }
-      - { name: After 24 failed probes, with: { failures: 24 } }
+      - { name: Restart after 24 failed probes, with: { failures: 24 } }

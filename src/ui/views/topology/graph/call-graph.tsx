@@ -187,16 +187,18 @@ const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProp
   const states = new Map(
     layout.groups.map(({ group }) => [group.name, groupState(info, data, now, group.name)]),
   );
+  const saturated = new Set(
+    [diagnosis, ...(diagnosis?.others ?? [])].flatMap((one) => one?.bottleneck?.nodes ?? []),
+  );
   const isDiagnosed = (nodes: readonly number[]): boolean =>
-    nodes.some((node) => diagnosis?.bottleneck?.nodes.includes(info.nodes[node]!.name));
+    nodes.some((node) => saturated.has(info.nodes[node]!.name));
   // The diagnosis describes one time span. At other times, its bottleneck is marked only while it is saturated.
   const isCurrent = diagnosis !== undefined && now.timeUs >= diagnosis.fromUs && now.timeUs <= diagnosis.toUs;
-  const bottleneck = layout.groups.find(
-    ({ group }) =>
-      !isQuestionPending && isDiagnosed(group.nodes) && (isCurrent || states.get(group.name)!.isSaturated),
-  )?.group.name;
+  const bottlenecks = layout.groups.flatMap(({ group: { name, nodes } }) =>
+    !isQuestionPending && isDiagnosed(nodes) && (isCurrent || states.get(name)!.isSaturated) ? name : [],
+  );
   // The path to the bottleneck leads through the services that are blocked on it.
-  const path = new Set(bottleneck === undefined ? [] : [bottleneck]);
+  const path = new Set(bottlenecks);
   for (const name of path)
     for (const { from, to } of layout.routes)
       if (to === name && states.get(from)!.blocked > 0.5) path.add(from);
@@ -233,7 +235,7 @@ const Groups = memo(function Groups({ info, data, layout, onToggle }: GroupsProp
           key={place.group.name}
           place={place}
           state={states.get(place.group.name)!}
-          isBottleneck={place.group.name === bottleneck}
+          isBottleneck={bottlenecks.includes(place.group.name)}
           sceneWidth={layout.width}
           onToggle={onToggle}
         />

@@ -228,9 +228,9 @@ function measure(ranks: readonly Slot[][], style: Style): Size {
 
 const MAX_LABELED_NODES = 12;
 
-/** A replica set keeps one line for its replicas in any style. */
+/** A replica set keeps one line for its replicas in any style, and another for its failures if other groups have a line. */
 function captionsOf({ controller }: GraphGroup, { captions }: Style): number {
-  return Math.max(captions, controller === undefined ? 0 : 1);
+  return Math.max(captions, controller === undefined ? 0 : Math.min(2, captions + 1));
 }
 
 /**

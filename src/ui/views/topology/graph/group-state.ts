@@ -101,6 +101,8 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
     group.kind === "service"
       ? working >= SATURATED
       : info.nodes[group.nodes[0]!]!.cpuPerEventUs !== undefined && backlog >= 4 * MIN_QUEUE;
+  const figures = isStale ? [["no current counts", "t3"] as const] : captionsOf(info, data, now, group);
+  const isFailure = ([, className]: Line): boolean => byVersion !== "" && className === "tf";
   return {
     working,
     blocked,
@@ -113,8 +115,10 @@ export function groupState(info: RunInfo, data: RunData, now: LoadNow, name: str
       : [
           ...stopped,
           ...(nodes.length === 0 ? [["no replicas", "tf tb"] as const] : []),
+          // A small picture has space for only one line, which must show the failures.
+          ...figures.filter(isFailure),
           ...(byVersion === "" ? [] : [[byVersion, "t2"] as const]),
-          ...(isStale ? [["no current counts", "t3"] as const] : captionsOf(info, data, now, group)),
+          ...figures.filter((line) => !isFailure(line)),
         ],
   };
 }
@@ -178,10 +182,19 @@ function captionsOf(
   }
   if (kind === "load-balancer") {
     const backend = load.group(info.calls.find(({ from }) => from === name)?.to ?? "");
-    // A load balancer does not know the replicas that are not ready.
-    const known = backend?.nodes.filter(
-      (node) => (load.replicaPhaseOf(node, load.timeAt(row)) ?? "ready") === "ready",
-    );
+    const isStandby = ({ controller, version }: { controller: number; version: string }): boolean =>
+      data
+        .notesOf("standby")
+        .findLast(
+          (note) => note.node === controller && note.text === version && note.timeUs <= load.timeAt(row),
+        )?.value === 1;
+    // A load balancer does not know the replicas that are not ready, or are on standby.
+    const known = backend?.nodes.filter((node) => {
+      const { slot } = info.nodes[node]!;
+      return (
+        slot === undefined || (load.replicaPhaseOf(node, load.timeAt(row)) === "ready" && !isStandby(slot))
+      );
+    });
     const [healthy, all] = [load.serversInUse(name, row), known?.length ?? 0];
     const title = nodes.length > 1 ? `${nodes.length} balancers` : "Load balancer";
     return [...when(row < 0 ? 0 : all - healthy, `${healthy} of ${all} in use`), [title, "t2"]];
