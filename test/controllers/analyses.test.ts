@@ -57,6 +57,21 @@ it("does not count reserved nodes as idle consumers of a stream", () => {
   expect(warningsOf(scenarioOf("maxReplicas: 4", setup)).join()).not.toContain("idle");
 });
 
+it.each([
+  ["errorRate: 20%, versions: { v2: { errorRate: 100% } }", 2, /error rate of shop is (1[5-9]|2[0-5])%/],
+  ["versions: { v2: { serviceTime: 1ms } }", 3, /busiest service is shop, at 7[4-6]% utilization/],
+  ["versions: { v2: {} }", 6, /^The load exceeds the capacity of shop\. (?!.*replicas)/],
+  ["versions: { v2: { serviceTime: 5s } }", 2, /shop\.v2/],
+])("keeps a shadow apart from the replicas that serve callers: %s", (keys, rate, expected) => {
+  const { diagnosis } = analyze(keys, {
+    others: "lb: { program: load-balancer, calls: shop }",
+    users: `calls: lb, rate: ${rate}/s, arrivals: constant`,
+    faults: "{ at: 5s, deploy: shop, version: v2, shadow: {} }",
+    until: "300s",
+  });
+  expect(`${diagnosis!.headline}. ${diagnosis!.detail}`).toMatch(expected);
+});
+
 it("reports only the limit if the versions reserve too many nodes", () => {
   const parsed = parseScenario(
     textOf({

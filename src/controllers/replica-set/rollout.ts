@@ -94,8 +94,18 @@ export function reconcile(controller: Controller): void {
     advance(controller, newestSet(state));
     if (state.isRollingOut) explainProgress(controller, before);
   }
-  for (const set of state.sets) resize(controller, set, set.desired);
+  for (const set of state.sets) {
+    resize(controller, set, set.desired);
+    noteStandby(controller, set);
+  }
   refillWarmPool(controller);
+}
+
+function noteStandby({ state, ctx }: Controller, set: VersionSet): void {
+  const isCanary = state.strategy.canary !== undefined && set.version === state.version;
+  const isIdle = set.isStandby && set.desired > 0 && !isCanary;
+  if (isIdle !== set.isIdle) ctx.annotate("standby", set.version, Number(isIdle));
+  set.isIdle = isIdle;
 }
 
 function newestSet(state: ControllerState): VersionSet {

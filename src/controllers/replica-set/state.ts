@@ -78,6 +78,8 @@ export interface VersionSet {
   ready: number;
   /** Whether a blue/green deployment keeps traffic away from the set. */
   isStandby: boolean;
+  /** Whether the set has replicas that serve no caller, as of the latest `standby` note. A canary does serve callers. */
+  isIdle: boolean;
   /** For a standby set that a blue/green deployment has replaced, the time until which it keeps its replicas. */
   keptUntilUs: number;
 }
@@ -185,6 +187,7 @@ export function createSet(version: string, { zones }: ControllerOptions): Versio
     isBlocked: false,
     ready: 0,
     isStandby: false,
+    isIdle: false,
     keptUntilUs: 0,
   };
 }

@@ -1,5 +1,5 @@
 /** Reads from a run's notes which replicas of its replica sets existed at which time. */
-import { formatInstant, groupBy, valuesOf } from "../../../base/index.ts";
+import { formatInstant, groupBy, sum, valuesOf } from "../../../base/index.ts";
 import type { Cluster, NodeId, ReplicaPhase } from "../../../runtime/index.ts";
 
 /** In microseconds. */
@@ -18,8 +18,8 @@ export interface PhaseSpan extends Span {
   readonly isResize: boolean;
 }
 
-/** The notes that a run must record for `phaseSpansOf`, apart from the reasons. */
-export const PHASE_NOTES: ReadonlySet<string> = new Set(["replica"]);
+/** The notes that a run must record for `phaseSpansOf` and `servingIn`, apart from the reasons. */
+export const PHASE_NOTES: ReadonlySet<string> = new Set(["replica", "standby"]);
 
 /** Returns the phases of all replicas, in the order of their start. */
 export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
@@ -143,6 +143,28 @@ export function startedIn(phases: readonly PhaseSpan[], span: Span): ReadonlySet
       .filter((one) => one.phase !== "starting" && one.phase !== "draining" && shareOf(one, span) > 0)
       .map(({ node }) => node),
   );
+}
+
+/** Like `startedIn`, but without the shadow and blue/green replicas that served no caller for most of `span`. */
+export function servingIn(
+  { nodes, notes }: Cluster,
+  phases: readonly PhaseSpan[],
+  span: Span,
+): ReadonlySet<NodeId> {
+  const changes = valuesOf(notes).filter(({ kind }) => kind === "standby");
+  const idle = new Set<string>();
+  for (const [set, own] of groupBy(changes, ({ node, text }) => `${node} ${text}`)) {
+    const shares = own.map(
+      ({ timeUs, value }, at) =>
+        value * shareOf({ fromUs: timeUs, toUs: own[at + 1]?.timeUs ?? Infinity }, span),
+    );
+    if (sum(shares) > 0.5) idle.add(set);
+  }
+  const isServing = (id: NodeId): boolean => {
+    const { controller, version } = nodes[id]!.spec.slot!;
+    return !idle.has(`${controller} ${version}`);
+  };
+  return new Set(Array.from(startedIn(phases, span)).filter(isServing));
 }
 
 /** Returns the fraction of `whole` that `span` covers. */

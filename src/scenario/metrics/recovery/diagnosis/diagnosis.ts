@@ -73,7 +73,7 @@ import {
 } from "./load-window.ts";
 import { describeFaults, labelsOf } from "./fault-labels.ts";
 import type { Resource } from "./relief.ts";
-import { phaseSpansOf, startedIn } from "../replica-history.ts";
+import { phaseSpansOf, servingIn } from "../replica-history.ts";
 import { describeRestart, withRestarts } from "./restarts.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
@@ -178,7 +178,10 @@ export function diagnose(
 }
 
 function withReplicas(found: Diagnosis, cluster: Cluster): Diagnosis {
-  const started = Array.from(startedIn(phaseSpansOf(cluster), found), (id) => cluster.nodes[id]!.spec.group);
+  const started = Array.from(
+    servingIn(cluster, phaseSpansOf(cluster), found),
+    (id) => cluster.nodes[id]!.spec.group,
+  );
   const counts = Array.from(
     cluster.members.keys(),
     (name) => [name, started.filter((one) => one === name).length] as const,
@@ -291,7 +294,12 @@ function diagnosePart(
     const window = whole.toUs === final?.toUs ? whole : withoutChanges(system, whole);
     const evidence = evidenceOf(window);
     const before = baselineOf(system, faults, window);
-    const current = system.during(window);
+    const serving = system.during(window);
+    // A shadow can be the only thing that is overloaded.
+    const isCalm = serving !== system && findQueues(serving.components, window).length === 0;
+    const withStandby = isCalm ? system.during(window, true) : undefined;
+    const current =
+      withStandby && findQueues(withStandby.components, window).length > 0 ? withStandby : serving;
     const queues = findQueues(current.components, window).slice(0, MAX_QUEUES);
     const all = bottlenecksAt(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
     return withRestarts(combine(withCauseFirst(all, current, window, controls)), current, evidence, controls);
@@ -426,8 +434,8 @@ function diagnosePart(
       : (describeUnsent(system.components, final, "unrouted") ??
         ejected ??
         describeUnsent(system.components, final, "no-backend") ??
-        describeLateResponses(system.components, final) ??
-        describeInjected(system.components, final) ??
+        describeLateResponses(atFinal.components, final) ??
+        describeInjected(atFinal.components, final) ??
         describeBlocking(groups, lasting) ??
         describeRestart(system, final) ??
         describeLoss(evidenceOf(final))));
@@ -1527,6 +1535,14 @@ function toBottleneck({ limit, demand, repeaters, control }: Load, window: LoadW
 function labelOf({ name, nodes: all }: Component, nodes: Limit["nodes"]): string {
   if (nodes.length === 1 && (name === UNNAMED.replica || all.length > 1)) return nodes[0]!.name;
   const whole = name === UNNAMED.replica ? "the cluster" : name;
+  const version = nodes[0]?.spec.slot?.version;
+  const ofVersion = all.filter(({ spec }) => version !== undefined && spec.slot?.version === version);
+  if (
+    nodes.length < all.length &&
+    ofVersion.length === nodes.length &&
+    nodes.every(({ spec }) => spec.slot!.version === version)
+  )
+    return `${name}.${version!}`;
   return nodes.length === all.length ? whole : `part of ${whole} (${nodes.length} of ${all.length} replicas)`;
 }
 

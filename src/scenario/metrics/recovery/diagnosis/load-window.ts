@@ -3,7 +3,7 @@ import { groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
 import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
-import { phaseSpansOf, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
+import { phaseSpansOf, servingIn, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
 
 /** A system or a client group. */
 export interface Component {
@@ -31,11 +31,13 @@ export class MeasuredSystem {
   /**
    * @param part - The IDs of the nodes to cover. Default: all but controllers.
    * @param span - The time whose replicas make up the components. Default: the whole run.
+   * @param includesStandby - Whether those include shadow and blue/green replicas that serve no caller.
    */
   constructor(
     cluster: Cluster,
     part?: ReadonlySet<NodeId>,
     span: Span = { fromUs: 0, toUs: cluster.spec.untilUs },
+    includesStandby = true,
   ) {
     const { nodes, samples, spec } = cluster;
     this.#cluster = cluster;
@@ -51,7 +53,7 @@ export class MeasuredSystem {
       ...this.phases.flatMap(({ isResize, fromUs }) => (isResize ? fromUs : [])),
       ...actions.map(({ timeUs }) => timeUs),
     ].sort((a, b) => a - b);
-    const started = startedIn(this.phases, span);
+    const started = includesStandby ? startedIn(this.phases, span) : servingIn(cluster, this.phases, span);
     const replicasIn = (members: readonly Node[]): readonly Node[] => {
       const own = members.filter((node) => node.spec.slot === undefined || started.has(node.id));
       return own.length > 0 ? own : members.slice(0, 1);
@@ -92,9 +94,11 @@ export class MeasuredSystem {
     };
   }
 
-  /** Returns the system with only those replicas of its replica sets that had started in a time span. */
-  during(span: Span): MeasuredSystem {
-    return this.phases.length === 0 ? this : new MeasuredSystem(this.#cluster, this.#part, span);
+  /** Returns the system with only those replicas of its replica sets that served callers in a time span. */
+  during(span: Span, includesStandby = false): MeasuredSystem {
+    return this.phases.length === 0
+      ? this
+      : new MeasuredSystem(this.#cluster, this.#part, span, includesStandby);
   }
 
   /** Returns the samples of a time span, or undefined if there are too few to average. */
