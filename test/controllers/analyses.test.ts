@@ -293,6 +293,27 @@ describe("the recovery verdict of a replica set", () => {
     expect(diagnosis).toMatchObject({ isOngoing: false });
   });
 
+  it.each(["pause: shop", "pause: shop, for: 10min"])("ends %s when a probe kills the replicas", (fault) => {
+    const hang = (probe: string) =>
+      analyze(`startupTime: 5s, livenessProbe: { interval: 2s${probe} }`, {
+        faults: `{ at: 10s, ${fault} }`,
+        until: "180s",
+      });
+    const { recovery } = hang(", initialDelay: 10s");
+    // The replicas need their startup time after the kill.
+    expect(recovery).toMatchObject({
+      kind: "recovered",
+      recoveryTimeUs: expect.toSatisfy((us) => us >= 3e6),
+    });
+    expect(recovery).not.toHaveProperty("hasLastingFault");
+    // The third probe comes 4 s after each restart, before the replica has started.
+    const { diagnosis } = hang("");
+    expect(diagnosis).toMatchObject({
+      loop: "probes",
+      detail: expect.not.stringContaining("Faults in effect"),
+    });
+  });
+
   it("names a zone as the fault does", () => {
     const { recovery } = analyze("zones: [a]", {
       shop: "replicas: 4, zones: [a, b], concurrency: 4, versions: { v2: {} }",

@@ -109,12 +109,13 @@ export function faultPeriods(
   const tracksLinks = faults.some(
     ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
   );
+  const stopped = findStoppedTargets(cluster, notes);
   const states = new Map<string, Hold[]>();
   const periods = new Map<Note, Map<string, FaultPeriod & { targets: Target[]; entries: Release[] }>>();
   const counts = new Map<Note, number>();
   for (const note of faults) {
     const { fault } = note.fault!;
-    const targets = targetsOf(note, tracksLinks);
+    const targets = targetsOf(note, tracksLinks).filter(([node]) => stopped.get(note)?.has(node) !== true);
     periods.set(note, new Map());
     counts.set(note, targets.length);
     for (const target of targets.length > 0 ? targets : [undefined]) {
@@ -149,6 +150,22 @@ export function faultPeriods(
       .map((one) => (one.targets.length === counts.get(one.note) ? one : { ...one, isWholeEntry: false })),
     cluster,
   );
+}
+
+/** Returns the nodes of replica sets that a pause of several nodes does not affect, because they have no process. */
+function findStoppedTargets({ nodes }: Cluster, notes: readonly Note[]): Map<Note, ReadonlySet<number>> {
+  const statuses = new Map<number, string>();
+  const found = new Map<Note, ReadonlySet<number>>();
+  for (const note of notes) {
+    if (note.kind === "status") statuses.set(note.node, note.text);
+    if (note.fault?.fault.do !== "pause") continue;
+    const stopped = note.fault.nodes.filter((id) => {
+      const { slot } = nodes[id]!.spec;
+      return slot !== undefined && (statuses.get(id) ?? (slot.isInitial ? "up" : "down")) === "down";
+    });
+    if (stopped.length < note.fault.nodes.length) found.set(note, new Set(stopped));
+  }
+  return found;
 }
 
 const BLOCKING: ReadonlySet<Fault["do"]> = new Set(["cut", "isolate", "partition"]);
@@ -364,6 +381,8 @@ function findEnds(
   notes.forEach((note, index) => {
     const add = (event: string): void => addToGroup(events, event, index);
     if (note.kind === "status") add(`${note.text} ${note.node}`);
+    if (note.kind === "replica" && (note.text === "restarting" || note.text === "gone"))
+      add(`killed ${note.node}`);
     if (note.fault === undefined) return;
     indexes.set(note, index);
     const { fault, commands = [] } = note.fault;
@@ -383,6 +402,8 @@ function findEnds(
       return Math.min(
         nextUs(`up ${target![0]}`),
         nextUs(`${fault.do === "crash" ? "restart" : "resume"} ${target![0]}`),
+        // The next process of a replica may never start.
+        fault.do === "pause" ? nextUs(`killed ${target![0]}`) : Infinity,
       );
     if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
     if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;

@@ -5,6 +5,7 @@
 import { reachable, sum, withoutKeys } from "../../../../base/index.ts";
 import type { Cluster, ClusterSpec, Mechanism, NodeId, Suppression } from "../../../../runtime/index.ts";
 import { createControl } from "../control-run.ts";
+import type { Disturbance } from "../disturbances.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
 import {
@@ -80,8 +81,15 @@ export class ControlRuns {
     return spec && this.#simulate(key, "the bottleneck", spec, span);
   }
 
-  /** Like `measure`, for a run in which the controller of a replica set sends no probes. */
-  measureUnprobed({ name, reserved }: Component, span: Span): MeasuredSystem | Stop {
+  /**
+   * Like `measure`, for a run in which the controller of a replica set sends no probes. The `pauses` still end
+   * when they did, although it may have been a probe that ended them.
+   */
+  measureUnprobed(
+    { name, reserved }: Component,
+    pauses: readonly Disturbance[],
+    span: Span,
+  ): MeasuredSystem | Stop {
     const { spec } = this.#cluster;
     const id = reserved[0]!.spec.slot!.controller;
     const options = withoutKeys(spec.nodes[id]!.options as Record<string, unknown>, [
@@ -90,7 +98,12 @@ export class ControlRuns {
       "livenessProbe",
     ]);
     const nodes = spec.nodes.with(id, { ...spec.nodes[id]!, options });
-    return this.#simulate(`probes of ${name}`, "probes", { ...spec, nodes }, span);
+    const resumes = pauses.map(({ toUs, nodes: ids }) => ({
+      atUs: toUs,
+      fault: { do: "resume", nodes: ids.map((one) => this.#cluster.nameOf(one)) } as const,
+    }));
+    const faults = [...spec.faults, ...resumes];
+    return this.#simulate(`probes of ${name}`, "probes", { ...spec, nodes, faults }, span);
   }
 
   #simulate(key: string, omitted: string, spec: ClusterSpec, span: Span): MeasuredSystem | Stop {

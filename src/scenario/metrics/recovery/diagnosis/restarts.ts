@@ -25,7 +25,7 @@ import { shareOf, type PhaseSpan } from "../replica-history.ts";
 export function withRestarts(
   found: Diagnosis | undefined,
   { components, phases }: MeasuredSystem,
-  { window, isFinal, active }: Evidence,
+  { window, isFinal, active, faults }: Evidence,
   controls: ControlRuns,
 ): Diagnosis | undefined {
   if (phases.length === 0) return found;
@@ -50,7 +50,16 @@ export function withRestarts(
   const verb = !isFinal ? "kept" : cause === "a restart loop" ? "keeps" : "keep";
   const clause = `${cause} ${verb} replicas of ${service.name} unavailable`;
   const ready = meanOf(own.filter((one) => one.phase === "ready"));
-  const control = reason!.includes("probe") ? controls.measureUnprobed(service, window) : undefined;
+  // A restart that ends a pause is a repair. If the replica then keeps restarting, the pause is no longer the reason.
+  const killedPauses = (isLoop ? faults : []).filter(
+    ({ kind, isLasting, toUs, nodes }) =>
+      kind === "pause" &&
+      !isLasting &&
+      own.some((one) => one.phase === "restarting" && one.fromUs === toUs && nodes.includes(one.node)),
+  );
+  const control = reason!.includes("probe")
+    ? controls.measureUnprobed(service, killedPauses, window)
+    : undefined;
   const succeeded = successRatio(components, window) ?? 1;
   const relieved =
     control === undefined || "reason" in control
@@ -65,7 +74,7 @@ export function withRestarts(
     ...(relieved === undefined
       ? []
       : [
-          `In a control run without probes, ${formatPercent(relieved, 0)} of the requests succeed${Math.abs(relieved - succeeded) < 0.01 ? ", as in this run" : ` instead of ${formatPercent(succeeded, 0)}`}.`,
+          `In a control run without probes${killedPauses.length === 0 ? "" : ", in which the pauses end at the same times"}, ${formatPercent(relieved, 0)} of the requests succeed${Math.abs(relieved - succeeded) < 0.01 ? ", as in this run" : ` instead of ${formatPercent(succeeded, 0)}`}.`,
         ]),
   ].join(" ");
   if (found?.bottleneck !== undefined && !isCause)
