@@ -314,6 +314,30 @@ describe("the recovery verdict of a replica set", () => {
     });
   });
 
+  it("does not wait for the abandoned backlog of a canary that was rolled back", () => {
+    const { recovery } = analyze("versions: { v2: { serviceTime: 20s } }", {
+      users: users(2),
+      faults:
+        "{ at: 20s, deploy: shop, version: v2, canary: { steps: [25%], pause: 30s, rollbackIf: metric(availability) < 99% } }",
+      until: "240s",
+    });
+    // The grace period is 30 s, and the last request to the canary times out after 5 s.
+    expect(recovery).toMatchObject({
+      kind: "recovered",
+      recoveryTimeUs: expect.toSatisfy((us) => us <= 5e6),
+    });
+  });
+
+  it("does not suspect a service that no route uses any more", () => {
+    const { diagnosis } = analyze("zones: [a]", {
+      others:
+        "old: { concurrency: 8, maxReplicas: 1 }, lb: { program: load-balancer, routes: [{ to: { old: 100%, shop: 0% } }] }",
+      users: "calls: lb, rate: 6/s",
+      faults: "{ at: 10s, scale: old, to: 0 }, { at: 11s, reconfigure: lb, to: { routes: [{ to: shop }] } }",
+    });
+    expect(diagnosis?.headline).toBe("The load exceeds the capacity of shop");
+  });
+
   it("names a zone as the fault does", () => {
     const { recovery } = analyze("zones: [a]", {
       shop: "replicas: 4, zones: [a, b], concurrency: 4, versions: { v2: {} }",

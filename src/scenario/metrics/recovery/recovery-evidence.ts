@@ -74,6 +74,7 @@ import {
   findOscillation,
   findRecurringRestarts,
   findRestartLoop,
+  phaseSpansOf,
   gapsInReadiness,
 } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
@@ -895,11 +896,23 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
 }
 
 function collectSystemEvidence(
-  { nodes, samples, network }: Cluster,
+  cluster: Cluster,
   taken: readonly Sample[],
   abandoned?: ReadonlyMap<number, number>,
   names?: ReadonlySet<string>,
 ): SystemEvidence[] {
+  const { nodes, samples, network } = cluster;
+  // No new request waits behind the backlog of a deleted replica. Its own requests show up at their callers.
+  const lastPhases = new Map(phaseSpansOf(cluster).map((one) => [one.node, one]));
+  const beforeDeletion = (node: number): readonly Sample[] => {
+    const { phase, fromUs = 0 } = lastPhases.get(node) ?? {};
+    return phase === "draining"
+      ? taken.slice(
+          0,
+          countLeading(taken.length, (row) => taken[row]!.timeUs < fromUs),
+        )
+      : taken;
+  };
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
   const waits = waitsByNode(taken, nodes);
@@ -994,7 +1007,12 @@ function collectSystemEvidence(
     const pausedRow = (fleet === undefined ? abandoned?.get(node) : undefined) ?? taken.length;
     const quarter = taken[Math.floor((pausedRow + 3 * taken.length) / 4)];
     const [before, atEnd] = quarter === undefined ? [] : samples.sumOf([column], [quarter, taken.at(-1)!]);
-    const counted = quarter !== undefined && before === atEnd ? taken.slice(0, pausedRow) : taken;
+    const counted =
+      quarter !== undefined && before === atEnd
+        ? taken.slice(0, pausedRow)
+        : fleet === undefined
+          ? beforeDeletion(node)
+          : taken;
     const others = offGridOf(sums);
     if (counted === taken) {
       addToGroup(summed, sums, column);

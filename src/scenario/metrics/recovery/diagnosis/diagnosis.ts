@@ -932,7 +932,9 @@ function withOtherCauses(
     if (isMild) return found;
     // A diagnosis that says "unavailable" has named its own systems already.
     const named = found.bottleneck.kind === "unavailable" ? found.path : [];
-    const down = components.filter((one) => isDown(one) && !named.includes(one.name));
+    const down = components.filter(
+      (one) => isDown(one) && !named.includes(one.name) && !isBypassed(one, evidence.window),
+    );
     const suspect =
       (found.isOngoing && found.bottleneck.kind === "unavailable" ? undefined : describeStopped(down)) ??
       (found.isOngoing ? undefined : describeLocalRejections(components, evidence.window));
@@ -1725,4 +1727,13 @@ function uncapitalize(sentence: string): string {
 
 function formatSpan({ fromUs, toUs }: LoadWindow): string {
   return `from ${formatInstant(fromUs)} to ${formatInstant(toUs)}`;
+}
+
+/** Returns whether only load balancers call a system, and they have sent their requests elsewhere. */
+function isBypassed({ callers, reserved }: Component, window: LoadWindow): boolean {
+  return (
+    callers.length > 0 &&
+    callers.every(({ kind, nodes }) => kind === "load-balancer" && window.rate(nodes, "no-backend") === 0) &&
+    window.rate(reserved, "offered") === 0
+  );
 }
