@@ -72,6 +72,22 @@ it.each([
   expect(`${diagnosis!.headline}. ${diagnosis!.detail}`).toMatch(expected);
 });
 
+it("lifts a limit that a rule sets in the control run", () => {
+  const { diagnosis } = analyze("zones: [a]", {
+    shop: "replicas: 2, concurrency: 4, serviceTime: 500ms",
+    users: users(6),
+    rules: "push: { at: 20s, do: { reconfigure: shop, to: { concurrency: 1 } } }",
+    until: "120s",
+  });
+  expect(diagnosis?.headline).toBe("The load exceeds the capacity of shop");
+});
+
+it("does not warn that the cores of an autoscaled service have no effect", () => {
+  const warnings = (keys: string) => warningsOf(scenarioOf(`cores: 8, maxReplicas: 4${keys}`)).join();
+  expect(warnings("")).toContain("cores");
+  expect(warnings(", autoscale: { target: 50% }")).not.toContain("cores");
+});
+
 it("reports only the limit if the versions reserve too many nodes", () => {
   const parsed = parseScenario(
     textOf({

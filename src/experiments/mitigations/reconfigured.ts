@@ -31,17 +31,38 @@ interface Replacement {
   readonly isInForce: boolean;
 }
 
+interface RuleAction {
+  readonly reconfigure?: string | readonly string[];
+  readonly to?: object;
+}
+
 /** The settings from whose values mitigations are derived. */
 const DERIVED = ["policy", "concurrency"];
 
 export class Reconfigurations {
   /** In order of time. */
   readonly #replacements: readonly Replacement[];
+  /** The settings that rules replace. A mitigation leaves the actions of a rule unchanged. */
+  readonly #byRules: readonly { readonly rule: string; readonly path: string }[];
 
   /** @param atUs - The time whose settings the mitigations address. */
   constructor(scenario: Scenario, seed: string, atUs: number) {
     const topology = new Topology(scenario);
     const planned = plannedFaults(scenario, seed);
+    this.#byRules = Object.entries(scenario.document.controllers ?? {}).flatMap(([rule, config]) =>
+      [(config as { readonly do: RuleAction | readonly RuleAction[] }).do]
+        .flat()
+        .flatMap(({ reconfigure, to }) =>
+          reconfigure === undefined
+            ? []
+            : topology.ownersOf([reconfigure].flat()).flatMap((owner) =>
+                Object.keys(to!).map((key) => ({
+                  rule,
+                  path: formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), key]),
+                })),
+              ),
+        ),
+    );
     this.#replacements = scenario.document.faults
       .flatMap((fault, index): Replacement[] => {
         const fromUs = planned.find(({ entry }) => entry === index)?.atUs;
@@ -100,6 +121,9 @@ export class Reconfigurations {
       const other = relevant.find((one) => !changed.includes(one));
       if (!isFromStart) notes.add(`from the reconfiguration at ${formatTime(current!.atUs)}`);
       if (other !== undefined) notes.add(`except after the reconfiguration at ${formatTime(other.atUs)}`);
+      for (const one of this.#byRules)
+        if (`${path}.`.startsWith(`${one.path}.`))
+          notes.add(`until the rule "${one.rule}" replaces this setting`);
       const paths = changed.map((one) => one.faultPath + path.slice(one.path.length));
       return (isFromStart ? [path, ...paths] : paths).map((one) => [one, value] as const);
     });

@@ -138,11 +138,11 @@ function systemFindings(
   // wrong, so the warning uses the weaker wording "never applies".
   const timersUseCpu = !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
   // Setting `cores` or `concurrency` higher than the load needs does not change the run, but it lowers the reported
-  // utilization. So do not warn that these options have no effect if the scenario requests a utilization metric that
+  // utilization. So do not warn that these options have no effect if the scenario reads a utilization metric that
   // depends on them.
   const isMeasured = (option: string): boolean =>
     isService(system) &&
-    requestedMetrics(topology.scenario).some(({ name }) =>
+    utilizationsRead(topology, system).some((name) =>
       name === "cpu-utilization"
         ? option === "cores" || option === "concurrency"
         : name === "utilization" && option === "concurrency",
@@ -918,5 +918,16 @@ function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
       ["network"],
       { clients: topology.groups.length === 0 && "there are no clients", ...Object.fromEntries(unusedLinks) },
     ],
+  ];
+}
+
+/** Returns the names of the metrics that the scenario reports, and of the utilizations on which its controllers act. */
+function utilizationsRead({ scenario }: Topology, { settings }: System): string[] {
+  const { autoscale } = (settings.managedBy ?? {}) as { autoscale?: { metric?: string } };
+  const { controllers, faults } = scenario.document;
+  return [
+    ...requestedMetrics(scenario).map(({ name }) => name),
+    ...(autoscale === undefined ? [] : [autoscale.metric ?? "cpu-utilization"]),
+    ...(JSON.stringify([controllers, faults]).match(/(cpu-)?utilization/g) ?? []),
   ];
 }

@@ -2,11 +2,13 @@
  * Tests a bottleneck by experiment. It explains an outage only if the requests succeed in a control run in which its
  * limit is lifted. Otherwise, that run shows what else stands in their way.
  */
+import { withoutKeys } from "../../../../base/index.ts";
 import {
   isRandom,
   resolveNodes,
   type Cluster,
   type ClusterSpec,
+  type Fault,
   type NodeSpec,
 } from "../../../../runtime/index.ts";
 import type { BottleneckKind } from "./bottleneck.ts";
@@ -25,11 +27,11 @@ const UNLIMITED = 100_000;
 
 /**
  * Returns the run without the limits on some resources. Undefined if a limit cannot be lifted, as with a lock, or if a
- * fault sets it together with that of another system.
+ * fault or rule sets it together with that of another system.
  */
 export function withoutLimits(cluster: Cluster, resources: readonly Resource[]): ClusterSpec | undefined {
   const nodes = [...cluster.spec.nodes];
-  const faults = [...cluster.spec.faults];
+  let { faults } = cluster.spec;
   for (const one of resources) {
     const lifted = new Set<string>();
     for (const { id, spec } of one.system.reserved) {
@@ -42,15 +44,25 @@ export function withoutLimits(cluster: Cluster, resources: readonly Resource[]):
         ...(one.kind === "cpu" && { costUs: 0 }),
       };
     }
-    for (const [at, { fault, ...planned }] of faults.entries()) {
-      if (fault.do !== "reconfigure" || !Object.keys(fault.settings).some((key) => lifted.has(key))) continue;
-      if (fault.nodes.some(isRandom)) return undefined;
-      const isOwn = resolveNodes(cluster, fault.nodes).map((node) => one.system.reserved.includes(node));
-      if (!isOwn.includes(true)) continue;
-      if (isOwn.includes(false)) return undefined;
-      const settings = Object.fromEntries(Object.entries(fault.settings).filter(([key]) => !lifted.has(key)));
-      faults[at] = { ...planned, fault: { ...fault, settings } };
+    let isShared = false;
+    const withoutLifted = (fault: Fault): Fault => {
+      if (fault.do !== "reconfigure" || !Object.keys(fault.settings).some((key) => lifted.has(key)))
+        return fault;
+      const isOwn = fault.nodes.some(isRandom)
+        ? [true, false]
+        : resolveNodes(cluster, fault.nodes).map((node) => one.system.reserved.includes(node));
+      if (!isOwn.includes(true)) return fault;
+      isShared ||= isOwn.includes(false);
+      return { ...fault, settings: withoutKeys(fault.settings, Array.from(lifted)) };
+    };
+    faults = faults.map((planned) => ({ ...planned, fault: withoutLifted(planned.fault) }));
+    for (const { id, program } of cluster.nodes) {
+      if (program.display.kind !== "controller") continue;
+      const options = nodes[id]!.options as { readonly steps?: readonly (Fault | number)[] };
+      const steps = options.steps?.map((step) => (typeof step === "number" ? step : withoutLifted(step)));
+      if (steps !== undefined) nodes[id] = { ...nodes[id]!, options: { ...options, steps } };
     }
+    if (isShared) return undefined;
   }
   return { ...cluster.spec, nodes, faults };
 }
