@@ -448,10 +448,16 @@ describe("the diagnosis of a replica set", () => {
       faults: "{ at: 20s, pause: shop1 }",
       until: "120s",
     });
-    expect(diagnosis!.headline).toBe(
-      "Replicas of shop failed their probes, but the probes are not the main cause of the failed requests",
-    );
-    expect(diagnosis!.detail).toContain("Faults in effect: pause shop1");
+    expect(diagnosis!.headline).toBe("Requests waited for shop1, which was unavailable");
+  });
+
+  it("does not report probes as the cause if the requests would fail without them", () => {
+    const { diagnosis } = analyze("readinessProbe: { interval: 5s }", {
+      faults: "{ at: 20s, slow-node: shop, factor: 20 }",
+      until: "120s",
+    });
+    expect(diagnosis!.loop).not.toBe("probes");
+    expect(diagnosis!.detail).toContain("without probes, 0% of the requests succeed, as in this run");
   });
 });
 
