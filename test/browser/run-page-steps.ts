@@ -222,27 +222,26 @@ export const inspector = (page: Page): Locator => page.getByRole("complementary"
 export const waitForClock = (page: Page, at: number): Promise<void> =>
   until(`the clock stands at ${at}`, async () => Math.abs((await clock(page)) - at) < 0.0011);
 
-/** Places the editor's cursor after the first visible `text`, and waits for the selection change event. */
+/**
+ * Places the editor's cursor after the first visible `text`, with a click that leaves the mouse where it is. The editor
+ * handles a click at once, whereas it may overwrite a DOM selection before it has read it.
+ */
 export async function placeCursorAfter(page: Page, text: string): Promise<void> {
   await page.locator(".cm-content").focus();
-  await page.evaluate(async (wanted) => {
+  await page.evaluate((wanted) => {
     const line = [...document.querySelectorAll(".cm-line")].find((one) => one.textContent.includes(wanted))!;
     const walker = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
     let left = line.textContent.indexOf(wanted) + wanted.length;
     while (walker.nextNode() !== null && left > walker.currentNode.textContent!.length)
       left -= walker.currentNode.textContent!.length;
-    const selection = getSelection()!;
-    if (
-      selection.isCollapsed &&
-      selection.anchorNode === walker.currentNode &&
-      selection.anchorOffset === left
-    )
-      return;
-    const notified = new Promise((resolve) =>
-      document.addEventListener("selectionchange", resolve, { once: true }),
-    );
-    selection.collapse(walker.currentNode, left);
-    await notified;
+    const lastCharacter = new Range();
+    lastCharacter.setStart(walker.currentNode, left - 1);
+    lastCharacter.setEnd(walker.currentNode, left);
+    const { right, top, height } = lastCharacter.getBoundingClientRect();
+    for (const type of ["mousedown", "mouseup"])
+      line.dispatchEvent(
+        new MouseEvent(type, { bubbles: true, detail: 1, clientX: right - 1, clientY: top + height / 2 }),
+      );
   }, text);
 }
 
