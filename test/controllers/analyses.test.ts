@@ -344,6 +344,29 @@ describe("the recovery verdict of a replica set", () => {
     });
   });
 
+  it.each([
+    ["zone.a", "lb", "reconfigure: lb, to: { routes: [{ to: shop.zone.b }] }"],
+    ["shop", "lb", "reconfigure: lb, to: { routes: [{ to: standby }] }"],
+    ["shop", "shop, discovery: dns", "reconfigure: dns, to: { records: { shop: standby } }"],
+  ])(
+    "does not wait for the backlog of %s after the callers of %s have failed over",
+    (slow, calls, change) => {
+      const { recovery, diagnosis } = analyze("zones: [a, b]", {
+        shop: "replicas: 2, zones: [a, b], serviceTime: 10ms",
+        others: `standby: { serviceTime: 10ms }, ${
+          calls === "lb"
+            ? "lb: { program: load-balancer, routes: [{ to: { shop: 100%, standby: 0% } }] }"
+            : "dns: { program: registry, records: { shop: shop }, ttl: 100ms }"
+        }`,
+        users: `calls: ${calls}, rate: 20/s, arrivals: constant`,
+        faults: `{ at: 20s, slow-node: ${slow}, factor: 200 }, { at: 30s, ${change} }`,
+      });
+      expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: expect.closeTo(10e6, -6) });
+      expect(recovery).not.toMatchObject({ lastSignal: expect.stringContaining("backlog") });
+      expect(diagnosis).toMatchObject({ isOngoing: false });
+    },
+  );
+
   it("does not suspect a service that no route uses any more", () => {
     const { diagnosis } = analyze("zones: [a]", {
       others:

@@ -666,7 +666,12 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
  * `normalUs`, if there is one. If a backlog and a latency both do, returns the backlog, because it causes the latency.
  */
 export function findSignalNormalAt(evidence: RecoveryEvidence, normalUs: number): string | undefined {
-  return checkSignals(evidence).findLast(({ normalFromUs }) => normalFromUs === normalUs)?.signal;
+  // A backlog that only stops counting has not returned to normal.
+  const systems = evidence.systems.filter(({ retiredUs = [] }) =>
+    retiredUs.every((us) => Math.abs(us - normalUs) > 1_000_000),
+  );
+  return checkSignals({ ...evidence, systems }).findLast(({ normalFromUs }) => normalFromUs === normalUs)
+    ?.signal;
 }
 
 function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence): number {

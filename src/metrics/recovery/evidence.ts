@@ -337,6 +337,8 @@ export interface SystemEvidence {
    */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];
+  /** The times from which `backlog` omits a replica that gets no more requests, in microseconds. */
+  readonly retiredUs?: readonly number[];
   /** The age of the oldest pending work, as the maximum over the replicas, µs. */
   readonly lag: readonly number[];
   readonly inFlight: readonly number[];

@@ -53,6 +53,7 @@ import {
 } from "../../../metrics/index.ts";
 import type { ClientOptions, ClientState } from "../../../workloads/index.ts";
 import { copiesOf, copiesWith } from "../../evaluate/copies.ts";
+import { bypassedReplicas } from "./bypassed-replicas.ts";
 import { poolGroups } from "./client-pools.ts";
 import {
   beforeUndo,
@@ -902,20 +903,20 @@ function collectSystemEvidence(
   names?: ReadonlySet<string>,
 ): SystemEvidence[] {
   const { nodes, samples, network } = cluster;
-  // No new request waits behind the backlog of a deleted replica. Its own requests show up at their callers.
-  const lastPhases = new Map(phaseSpansOf(cluster).map((one) => [one.node, one]));
-  const beforeDeletion = (node: number): readonly Sample[] => {
-    const { phase, fromUs = 0 } = lastPhases.get(node) ?? {};
-    return phase === "draining"
+  // No new request waits behind the backlog of a deleted or bypassed replica. Its own requests show up at their callers.
+  const retiredUs = bypassedReplicas(cluster);
+  for (const { node, phase, fromUs } of new Map(phaseSpansOf(cluster).map((one) => [one.node, one])).values())
+    if (phase === "draining") retiredUs.set(node, fromUs);
+  const whileInUse = (node: number): readonly Sample[] =>
+    retiredUs.has(node)
       ? taken.slice(
           0,
-          countLeading(taken.length, (row) => taken[row]!.timeUs < fromUs),
+          countLeading(taken.length, (row) => taken[row]!.timeUs < retiredUs.get(node)!),
         )
       : taken;
-  };
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
-  const waits = waitsByNode(taken, nodes);
+  const waits = waitsByNode(taken, nodes, retiredUs);
   const zeros = (): number[] => taken.map(() => 0);
   const byName = new Map<
     string,
@@ -933,6 +934,7 @@ function collectSystemEvidence(
         number[]
       > & {
         waits: Waits;
+        retiredUs: number[];
         droppedByOutcome: Map<string, number[]>;
         unconfirmed?: number[];
       }
@@ -967,7 +969,9 @@ function collectSystemEvidence(
         injected: zeros(),
         droppedByOutcome: new Map(),
         waits: [],
+        retiredUs: [],
       });
+    if (retiredUs.has(id)) byName.get(name)!.retiredUs.push(retiredUs.get(id)!);
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
   }
   const offGridSums = new Map<number[], number[]>();
@@ -1011,7 +1015,7 @@ function collectSystemEvidence(
       quarter !== undefined && before === atEnd
         ? taken.slice(0, pausedRow)
         : fleet === undefined
-          ? beforeDeletion(node)
+          ? whileInUse(node)
           : taken;
     const others = offGridOf(sums);
     if (counted === taken) {
@@ -1164,7 +1168,11 @@ type Waits = SystemEvidence["waits"][number][];
  * Returns, by node, how long work had to wait for a resource, such as the CPU or the network, at each sample. Includes
  * only resources that are busy in the last sample or had a long wait earlier.
  */
-function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
+function waitsByNode(
+  taken: readonly Sample[],
+  nodes: readonly Node[],
+  retiredUs: ReadonlyMap<number, number>,
+): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
   // A CPU or network link can be busy in the last sample just because it is handling a few slow requests or messages.
   // Treat it as a possible backlog only if work has piled up. All waiting work takes the form of pending simulator
@@ -1185,9 +1193,10 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     const label = `the ${resource} backlog of ${nodes[node]!.name}`;
     addToGroup(byNode, node, { label, waitsUs, mayGrow: busy.has(wait) });
   }
-  taken.forEach(({ waits }, row) => {
+  taken.forEach(({ waits, timeUs }, row) => {
     for (const { node, resource, waitUs } of waits)
-      series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
+      if (timeUs < (retiredUs.get(node) ?? Infinity))
+        series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
   // Fill in the gaps that pauses leave in the CPU wait times. A paused node reports a wait of 0 although its work is
   // still waiting. So treat zeros between two similar long waits as a pause, and replace them with the earlier wait.

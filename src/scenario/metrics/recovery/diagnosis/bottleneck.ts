@@ -171,6 +171,7 @@ export function congestionOf(nodes: readonly Node[], window: LoadWindow): number
 
 function isCongested(component: Component, window: LoadWindow): boolean {
   const nodes = withoutAbandoned(component, window);
+  if (nodes.length === 0) return false;
   const isPersistent = (backlog: readonly number[]): boolean =>
     backlog.filter((length) => length > 0).length >= SATURATED * backlog.length;
   const hasLastingQueue = (): boolean =>
@@ -189,9 +190,9 @@ function isCongested(component: Component, window: LoadWindow): boolean {
   );
 }
 
-/** Returns the nodes of a component, except for paused ones to which callers have stopped sending while they use others. */
+/** Returns the nodes of a component, except for bypassed or paused ones to which callers have stopped sending. */
 function withoutAbandoned(component: Component, window: LoadWindow): readonly Node[] {
-  const { nodes } = component;
+  const nodes = component.nodes.filter((node) => !window.bypasses(node));
   if (isAsync(component) || nodes.every(({ status }) => status !== "paused")) return nodes;
   const used = nodes.filter((node) => node.status !== "paused" || window.rate([node], "offered") > 0);
   return used.length > 0 && window.rate(used, "offered") > 0 ? used : nodes;

@@ -3,6 +3,7 @@ import { groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
 import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
+import { bypassedReplicas } from "../bypassed-replicas.ts";
 import { phaseSpansOf, servingIn, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
 
 /** A system or a client group. */
@@ -84,6 +85,7 @@ export class MeasuredSystem {
     this.#samples = valuesOf(samples.taken);
     const isLossy = canLoseMessages(spec);
     this.#series = {
+      bypassedUs: bypassedReplicas(cluster),
       sumOf: (columns, rows) => samples.sumOf(columns, rows),
       // The offered load includes the requests that the network loses, but those put no load on their receiver.
       columnsOf(id, name) {
@@ -108,7 +110,9 @@ export class MeasuredSystem {
   }
 }
 
-type Series = Pick<Cluster["samples"], "columnsOf" | "sumOf">;
+type Series = Pick<Cluster["samples"], "columnsOf" | "sumOf"> & {
+  readonly bypassedUs: ReadonlyMap<NodeId, number>;
+};
 
 const MIN_SAMPLES = 5;
 
@@ -150,6 +154,11 @@ export class LoadWindow {
   /** Returns the samples from index `first` to index `last`, inclusive. */
   slice(first: number, last: number): LoadWindow {
     return new LoadWindow(this.samples.slice(first, last + 1), this.#series);
+  }
+
+  /** Returns whether a change of routing has left a replica without traffic by the start of the window. */
+  bypasses({ id }: Node): boolean {
+    return (this.#series.bypassedUs.get(id) ?? Infinity) <= this.fromUs;
   }
 
   has(nodes: readonly Node[], measure: string): boolean {
