@@ -156,7 +156,7 @@ export class Samples {
   /** For each node, the polls that it still needs, as a mask of `POLL` bits. */
   readonly #due: Uint8Array;
   /** The nodes that have any bit set in `#due`, in no particular order. */
-  readonly #active: NodeId[] = [];
+  #active: NodeId[] = [];
   /** The buffer that is passed to `SeriesTable.record`. */
   readonly #fields: Float64Array;
   /** The estimated memory use of `#taken`, in bytes. */
@@ -390,9 +390,7 @@ export class Samples {
   }
 
   #dropSettled(): void {
-    let count = 0;
-    for (const id of this.#active) if (this.#due[id] !== 0) this.#active[count++] = id;
-    this.#active.length = count;
+    this.#active = this.#active.filter((id) => this.#due[id] !== 0);
   }
 
   /** Packs the samples to save memory, including those that earlier checkpoints of the run share. */
