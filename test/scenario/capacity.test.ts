@@ -172,6 +172,16 @@ function simulated(services: string, clients: string): CapacityEstimate {
   return withSimulatedValues(estimateCapacity(scenario), run.cluster, run.advance() === "done");
 }
 
+it("does not divide the deliveries to a scaled consumer by its initial replicas", () => {
+  const { resources } = simulated(
+    "q: { program: queue, consumer: w }, w: { maxReplicas: 8, concurrency: 1, serviceTime: 100ms, autoscale: { target: 30%, interval: 1s } }",
+    "users: { calls: q, rate: 40/s, mix: { write: 1 } }",
+  );
+  expect(Object.keys(resources.find(({ resource }) => resource === "prefetch")!.simulated!)).toEqual([
+    "load",
+  ]);
+});
+
 const STEADY = "rate: 20/s, arrivals: constant, keys: 1000";
 const RAFT =
   "program: raft, nodes: 3, cpuPerEvent: 1ms, options: { initialLeader: s1, heartbeatInterval: 30s, electionTimeout: 60s..90s";

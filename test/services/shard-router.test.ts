@@ -26,6 +26,13 @@ function metricsOf(...args: Parameters<typeof scenarioOf>): RunResult["metrics"]
 
 const STORE = { program: "single-node", nodes: 1 };
 
+it("has no leaderless time for a shard that is never in use", () => {
+  const more = { metrics: ["leaderless of s-b"] };
+  expect(metricsOf({ program: "raft", nodes: 3, shards: { count: 1, maxCount: 2 } }, more)).toEqual({
+    "leaderless of s-b": null,
+  });
+});
+
 describe("placement", () => {
   it("names shards like spreadsheet columns", () => {
     expect([0, 25, 26, 701, 702].map(shardLabel)).toEqual(["a", "z", "aa", "zz", "aaa"]);

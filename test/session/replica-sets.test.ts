@@ -34,6 +34,19 @@ it("tells a replica that its controller stops from one that crashes", async () =
   expect(exported.match(/"name":"down"/g)).toHaveLength(1);
 });
 
+it("shows a replica as starting once its crash has ended", async () => {
+  const { info, data, session } = await runToEnd(
+    text.replace("at: 10500ms, crash: shop-v2-1", "at: 8s, crash: shop-v2-1, for: 500ms"),
+  );
+  const phases = data.nodes.phases(info.nodes.findIndex(({ name }) => name === "shop-v2-1"));
+  expect(phases.findLast(({ timeUs }) => timeUs <= 9e6)).toMatchObject({
+    replica: "starting",
+    status: "stopped",
+  });
+  const exported = await (await session.exportRun("perfetto")).content.text();
+  expect(exported).toContain('"ts":8500000,"name":"starting"');
+});
+
 it("does not draw a fault beyond the time that has been computed", async () => {
   const { info, data } = await runToEnd(text);
   const crash = faultMarksOf({ info, data, computedUs: 10.7e6, done: false }).at(-1);

@@ -164,7 +164,7 @@ export function runReactiveTrial(
     onObserve: (cluster) => nemesis.observe(cluster),
     observeInterval: REACTIVE_OBSERVE_INTERVAL,
   });
-  return { data: { ...data, faults: nemesis.faults }, run };
+  return { data: { ...data, faults: [...(data["faults"] as RawScenario[]), ...nemesis.faults] }, run };
 }
 
 /** A checkpoint in a fuzz run (a trial), from which another trial can continue with different faults. */

@@ -3,7 +3,13 @@ import { parsePath, withValueAt } from "../../scenario/index.ts";
 import { drawFaults, type FaultKind, type FaultProfile } from "./draw-faults.ts";
 import { roundToMs, type FuzzRandom } from "./random.ts";
 import { PROGRESS_CLAIM, progressBy } from "./run-trial.ts";
-import { highestClientIn, type FuzzTarget, type FuzzWorkload, type RawScenario } from "./fuzz-target.ts";
+import {
+  highestClientIn,
+  isRerouting,
+  type FuzzTarget,
+  type FuzzWorkload,
+  type RawScenario,
+} from "./fuzz-target.ts";
 
 /**
  * The configuration shared by one batch of fuzz runs (trials). Each campaign enables a random subset of fault kinds,
@@ -72,8 +78,13 @@ export function drawTrial(
     ...fuzzTarget.preserved,
     title: "A trial",
     ...(workload === undefined ? {} : { workload: workload.data }),
-    faults: drawFaults(faultProfile, context, 0, faultPeriodUs, rng),
-    run: { until: formatDuration(faultPeriodUs + RECOVERY_US + PROBE_WAIT_US) },
+    faults: [
+      ...drawReroutings(fuzzTarget, faultPeriodUs, rng),
+      ...drawFaults(faultProfile, context, 0, faultPeriodUs, rng),
+    ],
+    run: {
+      until: formatDuration(Math.max(fuzzTarget.minUntilUs, faultPeriodUs + RECOVERY_US + PROBE_WAIT_US)),
+    },
     seed,
     checks: fuzzTarget.requiredChecks,
     ...(workload === undefined
@@ -84,6 +95,11 @@ export function drawTrial(
     (changed, [path, value]) => withValueAt(changed, parsePath(path)!, value) as RawScenario,
     data,
   );
+}
+
+function drawReroutings({ reroutings }: FuzzTarget, untilUs: number, rng: FuzzRandom): RawScenario[] {
+  const timesUs = reroutings.map(() => roundToMs(rng.below(untilUs))).sort((a, b) => a - b);
+  return reroutings.map((fault, index) => ({ at: formatDuration(timesUs[index]!), ...fault }));
 }
 
 /**
@@ -97,7 +113,9 @@ export function branchTrial(
   { faultProfile, faultPeriodUs }: Campaign,
   rng: FuzzRandom,
 ): RawScenario {
-  const before = (data["faults"] as readonly RawScenario[]).filter((fault) => timeOf(fault) <= atUs);
+  const before = (data["faults"] as readonly RawScenario[]).filter(
+    (fault) => timeOf(fault) <= atUs || isRerouting(fault),
+  );
   const fromUs = 1_000 * Math.floor(atUs / 1_000 + 1);
   const { script = [] } = (data["workload"] ?? {}) as { readonly script?: readonly RawScenario[] };
   const instants = [fromUs, ...script.map(timeOf)];

@@ -1,4 +1,4 @@
-import { withoutKeys } from "../../base/index.ts";
+import { parseDuration, withoutKeys } from "../../base/index.ts";
 import {
   dataOf,
   formatFlowYaml,
@@ -28,6 +28,11 @@ export interface FuzzTarget {
     readonly versions: readonly string[];
   }[];
   /**
+   * The scenario's own reshardings and changes of `records` or `routes`, in time order and without their times. Every
+   * trial repeats them at random times, because their destinations would otherwise be unused.
+   */
+  readonly reroutings: readonly RawScenario[];
+  /**
    * The scenario under test, reduced to three replicas. Present only if the scenario has more and stays valid with
    * three. A smaller cluster needs fewer faults to expose a bug.
    */
@@ -41,6 +46,8 @@ export interface FuzzTarget {
   readonly skippedChecks: readonly (readonly [name: string, why: string])[];
   /** Length of the period in which faults can occur. */
   readonly faultPeriodUs: number;
+  /** The minimum length of a trial, in microseconds. Scripted `clients` need the whole run. */
+  readonly minUntilUs: number;
   readonly params: readonly VariedParam[];
 }
 
@@ -60,7 +67,7 @@ export interface VariedParam {
   readonly values: readonly unknown[];
 }
 
-const PRESERVED_SECTIONS = ["lightcone", "cluster", "services", "network", "clients"];
+const PRESERVED_SECTIONS = ["lightcone", "cluster", "services", "network", "clients", "controllers"];
 
 /**
  * The keys of the scenario's `workload` section that fuzzing drops, because they control which client operations are
@@ -129,13 +136,34 @@ export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
             versions: Array.from(new Set(replicaSet.slots.map(({ version }) => version))),
           },
     ),
+    reroutings: reroutingsOf(data),
     hasLeader: storeCapabilities(scenario).hasRoles,
     workload,
     requiredChecks: checks.filter((name) => !skippedChecks.some(([one]) => one === name)),
     skippedChecks,
     faultPeriodUs: Math.min(MAX_FAULT_PERIOD_US, Math.max(MIN_FAULT_PERIOD_US, untilUs)),
+    minUntilUs: Object.values(data["clients"] ?? {}).some((group: object) => "script" in group) ? untilUs : 0,
     params: variedParams(scenario),
   };
+}
+
+/** Returns `FuzzTarget.reroutings`. Entries with a random time keep their place in the list. */
+function reroutingsOf(data: RawScenario): RawScenario[] {
+  const startUs = ({ at }: RawScenario): number => {
+    const us = parseDuration(String(at));
+    return us.ok ? us.value : NaN;
+  };
+  return ((data["faults"] ?? []) as readonly RawScenario[])
+    .filter(isRerouting)
+    .sort((a, b) => startUs(a) - startUs(b) || 0)
+    .map((fault) => pickKeys(fault, REROUTING_KEYS));
+}
+
+const REROUTING_KEYS = ["reshard", "reconfigure", "to", "rate", "ranges", "directory", "disabled"];
+
+export function isRerouting(fault: RawScenario): boolean {
+  const settings = "reconfigure" in fault ? Object.keys(fault["to"] as object) : [];
+  return "reshard" in fault || settings.includes("records") || settings.includes("routes");
 }
 
 const SMALL_CLUSTER_SIZE = 3;
@@ -236,6 +264,7 @@ const KEY_ORDER = [
   "clients",
   "workload",
   "faults",
+  "controllers",
 ];
 
 /** Formats scenario data as readable YAML. Values that fit on one line use flow style. */

@@ -73,7 +73,10 @@ export class ReactiveNemesis {
     const { hasLeader, replicas } = this.#target;
     const node = hasLeader && this.#rng.chance(0.7) ? "leader" : this.#rng.pick(replicas);
     const forUs = this.#rng.logUniformUs(MIN_DURATION_US, maxUs);
-    cluster.addFault({ atUs, fault: { do: kind, nodes: [node], forUs } }, this.#faults.length);
+    cluster.addFault(
+      { atUs, fault: { do: kind, nodes: [node], forUs } },
+      cluster.spec.faults.length + this.#faults.length,
+    );
     this.#faults.push({ at: formatDuration(atUs), [kind]: node, for: formatDuration(forUs) });
   }
 }

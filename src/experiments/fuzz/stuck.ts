@@ -66,7 +66,12 @@ function requiredGapUs(data: RawScenario): number {
   const { script: _, ...clients } = (data["workload"] ?? {}) as RawScenario;
   // Find every duration in these sections, because any of them could be a timeout or delay that slows recovery. Search
   // the text, so as to include durations inside ranges and distributions, such as `30s..60s` and `uniform(1s, 2min)`.
-  const quantities = JSON.stringify([data["cluster"], data["network"], clients]).matchAll(QUANTITY);
+  const quantities = JSON.stringify([
+    data["cluster"],
+    data["network"],
+    data["controllers"],
+    clients,
+  ]).matchAll(QUANTITY);
   return Array.from(quantities).reduce((gapUs, [text]) => Math.max(gapUs, 2 * timeOf(text)), MIN_GAP_US);
 }
 

@@ -31,11 +31,11 @@ export function withSimulatedValues(
       const isShared = estimate.resources.some(
         (one) => one.system === row.system && one !== row && one.resource !== CPU,
       );
-      return isShared ? undefined : deliveriesInFlight(cluster, row.system, untilUs) / units;
+      const consumers = Array.from(cluster.recorder.calls?.edges.get(row.system)?.keys() ?? []);
+      const isUnknown = isShared || consumers.some((name) => wasResized(systems.get(name) ?? []));
+      return isUnknown ? undefined : deliveriesInFlight(cluster, row.system, untilUs) / units;
     }
-    // The other measurements divide by the estimate's `units`, which cover only the initial replicas.
-    const isResized = nodes.some(({ spec, offered }) => spec.slot?.isInitial === false && offered > 0);
-    if (isResized && [CPU, "maxInFlight", "rateLimit"].includes(resource)) return undefined;
+    if (wasResized(nodes) && [CPU, "maxInFlight", "rateLimit"].includes(resource)) return undefined;
     switch (resource) {
       case CPU: {
         const usedUs = nodes.map(({ cpuUsedUs }) => cpuUsedUs);
@@ -70,6 +70,13 @@ export function withSimulatedValues(
     ...(bottleneck && { bottleneck }),
     simulated: { untilUs, isComplete: isDone },
   };
+}
+
+/** Returns whether a system has gained or lost a replica. The `units` of an estimate cover only the initial replicas. */
+function wasResized(nodes: readonly Node[]): boolean {
+  return nodes.some(({ spec: { slot }, phase, offered }) =>
+    slot?.isInitial === true ? phase === "gone" || phase === "draining" : slot !== undefined && offered > 0,
+  );
 }
 
 /** Returns the mean number of a broker's deliveries in flight, by Little's law, or NaN if some of their durations are unknown. */

@@ -208,7 +208,7 @@ function* roleSlices({ cluster }: ExportInput): Generator<SliceLine> {
     if (note.kind === "replica") {
       roles[note.node] = note.text === "gone" ? undefined : note.text;
       if (stopsProcess(note.text)) stopped.add(note.node);
-      else if (shown[note.node] === "down") continue;
+      else if (shown[note.node] === "down" && note.text !== "starting") continue;
     } else if (note.text === "up") stopped.delete(note.node);
     else if (stopped.has(note.node)) continue;
     if (note.kind === "role") roles[note.node] = `${note.text}, term ${note.value}`;

@@ -85,3 +85,23 @@ it("skips checks that the scenario expects to be violated", () => {
   expect(requiredChecks).toEqual([]);
   expect(search(text, { runs: 50 }).failures).toEqual([]);
 });
+
+it.each([
+  "faults: [{ at: 2s, reshard: db, to: 2, directory: { x: b } }]",
+  "controllers: { move: { at: 2s, do: { reshard: db, to: 2, directory: { x: b } } } }",
+])("finds a bug in the resharding of %s", (change) => {
+  const text = `lightcone: 2
+title: T
+services:
+  db: { program: single-node, nodes: 1, shards: { count: 1, maxCount: 2, by: directory, directory: { x: a }, bug: skip-freeze } }
+network: { latency: 10ms }
+clients:
+  people: { calls: db, count: 3, thinkTime: 10ms, keys: 1, mix: { read: 50, write: 50 } }
+${change}
+run: { until: 3s }
+checks: [linearizable]
+`;
+  const [failure] = search(text, { runs: 64 }).failures;
+  expect(failure!.properties).toEqual(["linearizable"]);
+  expect(resultOf(open(formatScenarioYaml(failure!.data))).checks[0]).toMatchObject({ verdict: "invalid" });
+});

@@ -380,7 +380,8 @@ function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number |
     const { inUse = [{ fromUs: 0, toUs: Infinity }] } = view.cluster.nodes[first!]!;
     return { replicas, inUse, leading: new Set<NodeId>() };
   });
-  if (systems.length === 0) return null;
+  if (!systems.some(({ inUse }) => inUse.some((one) => one.fromUs <= untilUs && one.toUs > fromUs)))
+    return null;
   let totalUs = 0;
   let sinceUs = fromUs;
   // A shard counts only while it is in use.

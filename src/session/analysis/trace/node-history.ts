@@ -47,7 +47,9 @@ export class NodeHistory {
     if (note.kind === "role") phases.push({ ...at, role: firstWord(note.text), term: note.value });
     else if (note.kind === "replica") {
       const replica = note.text as ReplicaPhase;
-      phases.push({ ...at, replica, status: stopsProcess(replica) ? "stopped" : last.status });
+      // A replica that starts after a crash is no longer down, although its process is not up yet.
+      const isStopped = stopsProcess(replica) || (replica === "starting" && last.status === "down");
+      phases.push({ ...at, replica, status: isStopped ? "stopped" : last.status });
     } else if (note.text === "down" && last.status === "stopped") return;
     else phases.push({ ...at, status: note.text as NodeStatus });
     this.all.push(phases.at(-1)!);

@@ -43,8 +43,11 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   }
   if (target.kind === "system") {
     const nodes = info?.nodes ?? [];
+    // The name of a sharded system includes its shards.
+    const whole = nodes.find(({ group }) => group === target.name)?.shardOf;
     const groups = groupsOf(nodes).filter(
-      ({ name, calls }) => name !== target.name && (calls ?? target.name) === target.name,
+      ({ name, calls = target.name, nodes: [first] }) =>
+        ![name, nodes[first!]!.shardOf].includes(target.name) && name !== whole && calls === target.name,
     );
     const hasRoles = nodes.some(
       ({ group }, id) => group === target.name && data?.nodes.at(id, playheadNow().event).role,
