@@ -199,8 +199,12 @@ function readAll({ condition, counters }: Observer, ctx: Context): Reading[] {
   });
 }
 
-/** Takes a reading of each signal, and evaluates the condition over the window that ends now. */
-export function observeCondition(observer: Observer, ctx: Context): Observation {
+/**
+ * Takes a reading of each signal, and evaluates the condition over the window that ends now.
+ *
+ * @param isLast - Whether a window that only grows is now full.
+ */
+export function observeCondition(observer: Observer, ctx: Context, isLast = false): Observation {
   const { condition, size, intervals } = observer;
   intervals.push({ fromUs: observer.readUs, readings: readAll(observer, ctx) });
   observer.readUs = ctx.monotonicTime();
@@ -211,7 +215,7 @@ export function observeCondition(observer: Observer, ctx: Context): Observation 
   const read = ({ target: { name, text } }: { readonly target: Signal }): ExpressionValue => {
     const { valueOf, format } = SIGNALS.get(name)!;
     const readings = intervals.map((one) => one.readings[inputs.length]!);
-    const value = valueOf({ readings, spanUs, isFull: intervals.length === size || size === Infinity });
+    const value = valueOf({ readings, spanUs, isFull: intervals.length === size || isLast });
     const known = isInterval(value) ? value.low : value;
     const prefix = isInterval(value) ? "at least " : "";
     inputs.push(`${text} is ${typeof known === "number" ? prefix + format(known) : "unknown"}`);

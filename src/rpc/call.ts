@@ -107,8 +107,10 @@ export interface Edge {
   hint: NodeId | undefined;
   /** The version number of the latest accepted discovery announcement. */
   configuration: number;
-  /** With the target `sticky`, the index of the replica to call. It advances when that replica does not respond. */
+  /** With the target `sticky`, the index of the home replica, modulo their number. It advances after a timeout. */
   home: number;
+  /** The home replica, once it is chosen. Like an open connection, it stays the same while other replicas come and go. */
+  homeNode: NodeId | undefined;
   /**
    * Set if the edge uses a registry. The edges to one system share it. `waiting` has the slots of the calls that may be
    * waiting for a lookup.

@@ -43,7 +43,6 @@ import {
 import type { CallPolicy } from "./policy/call-policy.ts";
 import { createPolicyState } from "./policy/layers.ts";
 import { createResolver } from "./resolver.ts";
-import { replicasOf } from "./target.ts";
 import { resetUserPolicies } from "./users.ts";
 import { traceBulkhead } from "./waits.ts";
 import { sendRequest } from "./wire.ts";
@@ -98,10 +97,8 @@ export function createEdge(options: EdgeOptions, ctx: Context, discovery?: Edge[
     idle: [],
     hint: undefined,
     configuration: 0,
-    home:
-      discovery === undefined
-        ? options.ordinal % Math.max(1, replicasOf({ options, discovery }, ctx).length)
-        : options.ordinal,
+    home: options.ordinal,
+    homeNode: undefined,
     discovery,
   };
 }

@@ -59,17 +59,20 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none
   return nextNode(edge, call, replicas, random, [...excluded, ...(call.hedges?.nodes ?? [])]);
 }
 
-function firstNode(
-  { home, hint }: Edge,
-  target: Target,
-  replicas: readonly NodeId[],
-  random: number,
-): NodeId {
+function firstNode(edge: Edge, target: Target, replicas: readonly NodeId[], random: number): NodeId {
   if (typeof target === "number") return target;
-  if (target === "sticky") return replicas[home % replicas.length]!;
+  if (target === "sticky") return homeOf(edge, replicas)!;
+  const { hint } = edge;
   if (target === "named") return hint ?? replicas[0]!;
   const randomReplica = replicas[Math.floor(random * replicas.length)]!;
   return target === "random" ? randomReplica : (hint ?? randomReplica);
+}
+
+/** Returns the home replica, and chooses another if it has left the list. Undefined if there are no replicas. */
+function homeOf(edge: Edge, replicas: readonly NodeId[]): NodeId | undefined {
+  if (edge.homeNode === undefined || positionOf(replicas, edge.homeNode) < 0)
+    edge.homeNode = replicas[edge.home % replicas.length];
+  return edge.homeNode;
 }
 
 /**
@@ -118,7 +121,9 @@ export function setLeaderHint(edge: Edge, node: NodeId | undefined): void {
 export function forgetNode(edge: Edge, node: NodeId, ctx: Context): void {
   const replicas = replicasOf(edge, ctx);
   if (edge.hint === node) setLeaderHint(edge, undefined);
-  if (replicas[edge.home % replicas.length] === node) edge.home = (edge.home + 1) % replicas.length;
+  if (homeOf(edge, replicas) !== node) return;
+  edge.home++;
+  edge.homeNode = replicas[(positionOf(replicas, node) + 1) % replicas.length];
 }
 
 function targetOf({ options: { target, reads } }: Edge, { isReadOnly }: Call): Target {

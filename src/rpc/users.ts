@@ -11,8 +11,6 @@ export interface Users {
   readonly count: number;
   /** The ID of the first session of user 0. The first sessions of the others follow it. */
   readonly firstSession: number;
-  /** The number of replicas that the edge calls. */
-  readonly replicas: number;
   current: number;
   /** The time at which the edge's policy took effect, in microseconds. */
   policySinceUs: number;
@@ -20,15 +18,15 @@ export interface Users {
   readonly saved: (User | undefined)[];
 }
 
-interface User extends Pick<Edge, "idle" | "hint" | "home">, Pick<RpcClient, "nextSession"> {
+interface User extends Pick<Edge, "idle" | "hint" | "home" | "homeNode">, Pick<RpcClient, "nextSession"> {
   /** Undefined if the policy has no state, or the user has not used it yet. */
   layers: PolicyState | undefined;
 }
 
 /** Shares a new RPC client among `count` users. Its `sessionStep` must be at least `count`. */
-export function shareClient(rpc: RpcClient, count: number, replicas: number, nowUs: number): void {
+export function shareClient(rpc: RpcClient, count: number, nowUs: number): void {
   const saved = new Array<undefined>(count).fill(undefined);
-  rpc.users = { count, firstSession: rpc.nextSession, replicas, current: 0, policySinceUs: nowUs, saved };
+  rpc.users = { count, firstSession: rpc.nextSession, current: 0, policySinceUs: nowUs, saved };
 }
 
 /** Returns the user that made a call, or 0 if the client is not shared. */
@@ -47,6 +45,7 @@ export function selectUser(rpc: RpcClient, user: number): void {
   previous.idle = edge.idle;
   previous.hint = edge.hint;
   previous.home = edge.home;
+  previous.homeNode = edge.homeNode;
   previous.nextSession = rpc.nextSession;
   previous.layers = isStateful ? layers : undefined;
   const next = (users.saved[user] ??= createUser(users, user, edge));
@@ -54,6 +53,7 @@ export function selectUser(rpc: RpcClient, user: number): void {
   edge.idle = next.idle;
   edge.hint = next.hint;
   edge.home = next.home;
+  edge.homeNode = next.homeNode;
   rpc.nextSession = next.nextSession;
   if (!isStateful) return;
   edge.layers = next.layers ?? createPolicyState(options.policy, users.policySinceUs);
@@ -81,9 +81,16 @@ export function userPolicies({ users, edges }: RpcClient): Pick<Edge, "options" 
   });
 }
 
-function createUser({ firstSession, replicas }: Users, user: number, { options }: Edge): User {
-  const home = (options.ordinal + user) % replicas;
-  return { idle: [], hint: undefined, home, nextSession: firstSession + user, layers: undefined };
+function createUser({ firstSession }: Users, user: number, { options }: Edge): User {
+  const home = options.ordinal + user;
+  return {
+    idle: [],
+    hint: undefined,
+    home,
+    homeNode: undefined,
+    nextSession: firstSession + user,
+    layers: undefined,
+  };
 }
 
 /** Returns the layers of a policy that keep state between calls, by their key. */

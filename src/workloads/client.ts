@@ -294,7 +294,7 @@ class Client {
       requests: { started: 0, succeeded: 0, failed: 0, unknown: 0, attempts: 0, degraded: 0, slow: 0 },
       time: createLatencyBreakdown(),
     };
-    if (users > 1) shareClient(state.rpc, users, ctx.replicas.length, startUs);
+    if (users > 1) shareClient(state.rpc, users, startUs);
     if (this.#workload.generator.freshValue !== undefined) state.updates = new DenseMap();
     if (options.directory !== undefined) this.#subscribe(options.directory, ctx);
     this.#workload.steps.forEach((step, position) => {

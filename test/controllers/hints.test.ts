@@ -28,3 +28,21 @@ faults: [{ at: 1s, reconfigure: p, to: { rate: 2/s } }]
 run: { until: 2s }`;
   expect(() => open(text)).toThrow('use a "load" fault');
 });
+
+it("does not offer a description of the accepted values as a name", () => {
+  const text = `lightcone: 2
+title: T
+services: { s: { preStopDelay: 10s, terminationGracePeriod: 1s } }
+clients: { p: { calls: s, rate: 1/s } }
+run: { until: 1s }`;
+  expect(() => open(text)).toThrow("found: 10s\n  expected: at most 1s");
+});
+
+it("suggests the active health check for `activeHealthCheck`", () => {
+  const text = `lightcone: 2
+title: T
+services: { lb: { program: load-balancer, calls: s, activeHealthCheck: {} }, s: {} }
+clients: { p: { calls: lb, rate: 1/s } }
+run: { until: 1s }`;
+  expect(() => open(text)).toThrow('did you mean "healthCheck"?');
+});

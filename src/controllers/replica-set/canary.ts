@@ -60,7 +60,11 @@ export function analyze(controller: Controller): boolean {
 /** A step can fail on a part of its requests, but passes only on all of them. */
 function evaluateStep({ state: { trial }, ctx }: Controller): Omit<Observation, "isPartial"> {
   if (trial.observer === undefined) return { holds: false, inputs: "" };
-  const { holds, inputs, isPartial } = observeCondition(trial.observer, ctx);
+  const { holds, inputs, isPartial } = observeCondition(
+    trial.observer,
+    ctx,
+    ctx.monotonicTime() >= trial.endUs!,
+  );
   return isPartial && holds !== true
     ? { holds: undefined, inputs: `${inputs}, but some nodes were unreachable` }
     : { holds, inputs };

@@ -30,7 +30,7 @@ import {
   UNREACHABLE_RETRY_US,
   updateReadiness,
 } from "./replicas.ts";
-import { abort, deploy, reconcile, scale, totalOf } from "./rollout.ts";
+import { abort, deploy, isServing, reconcile, resumeRollout, scale, totalOf } from "./rollout.ts";
 import {
   createProber,
   createState,
@@ -99,11 +99,11 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     const state = saved === undefined ? createState(options, ctx) : clone(saved as ControllerState);
     ctx.setTimer("reconcile", 0);
     ctx.setTimer("publish", 0);
-    // Restart the canary step that the crash interrupted, if any.
-    state.trial.endUs = undefined;
     const restarted = start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
+    const controller = { state: restarted, rpc: restarted.rpc, ctx };
+    resumeRollout(controller);
     // Begin the autoscaler's first interval.
-    if (options.autoscale !== undefined) readReplicas({ state: restarted, rpc: restarted.rpc, ctx });
+    if (options.autoscale !== undefined) readReplicas(controller);
     return restarted;
   },
   onMessage: (state, from, message, ctx) =>
@@ -226,10 +226,10 @@ function onAction(controller: Controller, action: ControllerAction): string | un
   } else {
     if (action.version === state.version && !state.isRollingOut)
       return `${action.version} is already deployed`;
-    const serves = state.sets.some(
-      (set) => set.version === action.version && set.desired > 0 && !set.isStandby,
-    );
-    if (("canary" in action.strategy || "shadow" in action.strategy) && (serves || state.desired === 0))
+    const serving = state.sets.filter(isServing);
+    const serves = serving.some(({ version }) => version === action.version);
+    const needsStable = "canary" in action.strategy || "shadow" in action.strategy;
+    if (needsStable && (serves || serving.length === 0 || state.desired === 0))
       return serves ? `${action.version} already serves traffic` : "no other version serves traffic";
     deploy(controller, action.version, action.strategy);
   }

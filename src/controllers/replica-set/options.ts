@@ -215,6 +215,8 @@ export type ControllerOptions = Omit<ReplicaSetConfig, keyof typeof DEFAULTS> &
     readonly maxReplicas: number;
     /** The number of nodes that each version reserves. They are consecutive, in the order of `versionNames`. */
     readonly nodesPerVersion: number;
+    /** Whether callers may have cached the addresses of deleted replicas, so that new ones should get other nodes. */
+    readonly avoidsReuse: boolean;
     /** The parsed `rollbackIf` conditions of the deployments, by their text. */
     readonly conditions?: Readonly<Record<string, Condition>>;
   };

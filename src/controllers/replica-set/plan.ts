@@ -24,6 +24,7 @@ export function planReplicaSet(
   system: string,
   replicas: number,
   queues: readonly string[],
+  hasRegistry: boolean,
 ): ReplicaSetPlan {
   const { versions = {} } = config;
   const maxReplicas = Math.max(replicas, config.maxReplicas ?? replicas);
@@ -48,6 +49,7 @@ export function planReplicaSet(
     replicas,
     maxReplicas,
     nodesPerVersion: count,
+    avoidsReuse: hasRegistry,
   } as ControllerOptions;
   const overrides = Object.entries(versions).map(
     ([version, own]) => [version, withoutKeys(own, ["startupTime"])] as const,

@@ -3,7 +3,7 @@ import { formatNumber, pluralize, sum } from "../../base/index.ts";
 import type { NodeId } from "../../runtime/index.ts";
 import { MAX_LATENESS } from "../observer.ts";
 import { INITIALIZATION_PERIOD_US, recommend, recommendForTotal, type ReplicaReading } from "./autoscaler.ts";
-import type { Controller, ControllerState, Replica, VersionSet } from "./state.ts";
+import type { Controller, Replica } from "./state.ts";
 
 /** A recommended number of replicas, and a description of the readings on which it is based. */
 export interface ScalingReading {
@@ -44,10 +44,7 @@ function observeQueue(
     else if (ctx.control.isInUse(node)) return undefined;
   }
   if (lengths.length === 0) return undefined;
-  const [total, existing] = [
-    sum(lengths),
-    sum(state.sets.map((set) => (isShadow(state, set) ? 0 : set.desired))),
-  ];
+  const [total, existing] = [sum(lengths), sum(state.sets.map((set) => (set.isIdle ? 0 : set.desired)))];
   return {
     replicas: recommendForTotal(total, target, existing),
     inputs: `queue-length of ${source} is ${total} for ${pluralize(existing, "replica")}, and the target is ${target} per replica`,
@@ -100,12 +97,8 @@ export function readReplicas(controller: Controller): ReplicaReading[] {
   const unplaced = { value: undefined, isPending: true, isReady: false, wasEverReady: false, isYoung: true };
   return state.sets.flatMap((set) => {
     const readings = set.nodes.map((node) => readOne(state.replicas.get(node)!));
-    if (isShadow(state, set)) return [];
+    // A shadow version, or the idle side of a blue/green deployment, is sized after the version that serves callers.
+    if (set.isIdle) return [];
     return [...readings, ...Array.from({ length: set.desired - set.nodes.length }, () => unplaced)];
   });
-}
-
-/** A shadow version only repeats the load of the others, and is sized after them. */
-function isShadow({ strategy }: ControllerState, { isStandby }: VersionSet): boolean {
-  return isStandby && strategy.shadow !== undefined;
 }

@@ -44,20 +44,28 @@ function firstNodeOf({ state: { options }, ctx }: Controller, { version }: Versi
   return ctx.resolve(options.system)[versionNames(options).indexOf(version) * options.nodesPerVersion]!;
 }
 
-/** Creates a set's missing replicas. Each is placed in the zone with the fewest replicas that has an available node. */
+/**
+ * Creates a set's missing replicas. Each is placed in the zone with the fewest replicas that has an available node. A
+ * node in `vacated` is taken only if its zone has no other.
+ */
 function place(controller: Controller, set: VersionSet): void {
   const { state, ctx } = controller;
   const { options, replicas } = state;
   const { control } = ctx;
-  const { zoneSizes } = set;
+  const { zoneSizes, vacated } = set;
   const first = firstNodeOf(controller, set);
   const end = first + options.nodesPerVersion;
   const isAvailable = (node: NodeId): boolean =>
     !replicas.has(node) && !control.hasFailed(node) && control.canReach(node);
   const nextInZone = (from: NodeId): NodeId => {
     let node = from;
-    while (node < end && !isAvailable(node)) node += zoneSizes.length;
+    while (node < end && (vacated.has(node) || !isAvailable(node))) node += zoneSizes.length;
     return node;
+  };
+  const vacatedInZone = (index: number): NodeId | undefined => {
+    for (const node of vacated)
+      if ((node - first) % zoneSizes.length === index && isAvailable(node)) return node;
+    return undefined;
   };
   while (first + set.firstFree < end && replicas.has(first + set.firstFree)) set.firstFree++;
   const zones = zoneSizes
@@ -66,15 +74,16 @@ function place(controller: Controller, set: VersionSet): void {
       next: nextInZone(first + set.firstFree + offset),
     }))
     .sort((a, b) => a.next - b.next);
-  let [warm, cold] = [0, 0];
+  let [warm, cold, reused] = [0, 0, 0];
   while (set.nodes.length < set.desired) {
     for (const zone of zones) zone.next = nextInZone(zone.next);
     const [zone] = zones
-      .filter(({ next }) => next < end)
+      .filter(({ index, next }) => next < end || vacatedInZone(index) !== undefined)
       .sort((a, b) => zoneSizes[a.index]! - zoneSizes[b.index]!);
     if (zone === undefined) break;
     zoneSizes[zone.index]!++;
-    const node = zone.next;
+    const node = zone.next < end ? zone.next : vacatedInZone(zone.index)!;
+    if (vacated.delete(node)) reused++;
     const replica = createReplica(
       node,
       state.sets.indexOf(set),
@@ -97,6 +106,11 @@ function place(controller: Controller, set: VersionSet): void {
       `cannot start ${pluralize(set.desired - set.nodes.length, "replica")} of ${set.version}: all ${options.nodesPerVersion} nodes that \`maxReplicas\` reserves are in use, down or unreachable`,
     );
   set.isBlocked = isBlocked;
+  if (reused > 0)
+    explain(
+      controller,
+      `reuses the addresses of deleted replicas for ${pluralize(reused, "replica")} of ${set.version}, so an outdated answer of a registry can reach them: all ${options.nodesPerVersion} nodes that \`maxReplicas\` reserves have been used`,
+    );
   if (warm > 0) state.triggered.add("warmPool");
   if (options.warmPool !== undefined && warm + cold > 0)
     explain(
@@ -113,6 +127,7 @@ function boot(controller: Controller, replica: Replica, isWarm = false): void {
   replica.process = "booting";
   replica.bootedUs = ctx.monotonicTime();
   replica.streaks = [0, 0, 0];
+  replica.probing = {};
   replica.hasPassedStartup = options.startupProbe === undefined;
   replica.passesReadiness = options.readinessProbe === undefined;
   const startupTime = isWarm
@@ -129,7 +144,9 @@ function boot(controller: Controller, replica: Replica, isWarm = false): void {
  * Sets the timers of a replica that already exists when the controller starts. Each probe starts at a random offset,
  * but not before its `initialDelay`.
  */
-export function adopt({ state: { options }, ctx }: Controller, { node, dueUs, bootedUs }: Replica): void {
+export function adopt({ state: { options }, ctx }: Controller, replica: Replica): void {
+  const { node, dueUs, bootedUs } = replica;
+  replica.probing = {};
   if (dueUs < Infinity) ctx.setTimer("lifecycle", Math.max(0, dueUs - ctx.monotonicTime()), node);
   for (const name of PROBES) {
     const probe = options[name];
@@ -222,16 +239,25 @@ function restart(controller: Controller, replica: Replica, reason: string): void
 
 /** Sends a probe if it is enabled in the replica's current state, and schedules the next probe. */
 export function onProbeTimer(controller: Controller, replica: Replica, name: ProbeName): void {
-  const { state, ctx } = controller;
-  const { node, process, hasPassedStartup } = replica;
-  const isStartup = name === "startupProbe";
-  if (replica.phase === "draining" || process === "backoff" || process === "failed") return;
-  if (isStartup && hasPassedStartup) return;
-  ctx.setTimer(name, state.options[name]!.interval, node);
-  if ((!isStartup && !hasPassedStartup) || !ctx.control.canReach(node)) return;
+  if (!isProbed(replica, name)) return;
+  controller.ctx.setTimer(name, controller.state.options[name]!.interval, replica.node);
+  sendProbe(controller, replica, name);
+}
+
+function isProbed({ phase, process, hasPassedStartup }: Replica, name: ProbeName): boolean {
+  const isAlive = phase !== "draining" && (process === "booting" || process === "running");
+  return isAlive && !(name === "startupProbe" && hasPassedStartup);
+}
+
+/** As in a kubelet, a probe that is due waits for the previous one of its kind to end. */
+function sendProbe(controller: Controller, replica: Replica, name: ProbeName): void {
+  const { node, process, hasPassedStartup, probing } = replica;
+  if ((name !== "startupProbe" && !hasPassedStartup) || !controller.ctx.control.canReach(node)) return;
   // A process that does not listen yet refuses the connection.
   if (process === "booting") recordProbe(controller, replica, name, false);
+  else if (probing[name] !== undefined) probing[name] = "overdue";
   else {
+    probing[name] = "sent";
     const options = {
       handle: node,
       isReadOnly: true,
@@ -248,8 +274,12 @@ export function onProbeResult(controller: Controller, { call, type }: CallResult
   const replica = controller.state.replicas.get(call.handle);
   const isCurrent =
     replica?.process === "running" && replica.phase !== "draining" && call.sinceUs >= replica.bootedUs;
-  if (isCurrent && controller.ctx.control.canReach(call.handle))
-    recordProbe(controller, replica, PROBES[call.edge]!, type === "ok");
+  if (!isCurrent) return;
+  const name = PROBES[call.edge]!;
+  const isOverdue = replica.probing[name] === "overdue";
+  replica.probing[name] = undefined;
+  if (controller.ctx.control.canReach(call.handle)) recordProbe(controller, replica, name, type === "ok");
+  if (isOverdue && isProbed(replica, name)) sendProbe(controller, replica, name);
 }
 
 function recordProbe(controller: Controller, replica: Replica, name: ProbeName, hasPassed: boolean): void {
@@ -289,7 +319,8 @@ function setPhase(controller: Controller, replica: Replica, phase: ReplicaPhase)
   if (phase === "draining" || phase === "gone") {
     const index = replica.node - firstNodeOf(controller, set);
     if (replica.phase !== "draining") set.zoneSizes[index % set.zoneSizes.length]!--;
-    if (phase === "gone") set.firstFree = Math.min(set.firstFree, index);
+    if (phase === "gone" && state.options.avoidsReuse) set.vacated.add(replica.node);
+    else if (phase === "gone") set.firstFree = Math.min(set.firstFree, index);
   }
   state.changedNodes.add(replica.node);
   const change = Number(phase === "ready") - Number(replica.phase === "ready");

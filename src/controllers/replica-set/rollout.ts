@@ -27,8 +27,21 @@ export function deploy({ state, ctx }: Controller, version: string, strategy: St
   ctx.setTimer("reconcile", 0);
 }
 
-function isServing({ isStandby, desired }: VersionSet): boolean {
+export function isServing({ isStandby, desired }: VersionSet): boolean {
   return !isStandby && desired > 0;
+}
+
+/** Sets the timers of a rollout again after the controller has restarted. An interrupted canary step begins again. */
+export function resumeRollout(controller: Controller): void {
+  const { state, ctx } = controller;
+  for (const set of state.sets) if (set.keptUntilUs > ctx.monotonicTime()) scheduleScaleDown(controller, set);
+  if (state.trial.endUs === undefined) return;
+  state.trial.endUs = undefined;
+  beginStep(controller, newestSet(state));
+}
+
+function scheduleScaleDown({ state, ctx }: Controller, set: VersionSet): void {
+  ctx.setTimer("reconcile", set.keptUntilUs - ctx.monotonicTime(), 1 + state.sets.indexOf(set));
 }
 
 /** Aborts a canary deployment, and returns all traffic to the newest stable version. */
@@ -59,8 +72,10 @@ function distribute(controller: Controller): void {
   const active = state.sets.filter(isServing);
   const newest = state.sets.find(({ version }) => version === state.version);
   if (active.length <= 1) {
+    // A paused deployment must not grow a version that is still on trial.
+    const resumed = newest?.isStandby === true ? state.sets[state.trial.stable] : newest;
     if (active.length === 1 || isPaused)
-      resize(controller, active[0] ?? newest ?? state.sets.at(-1)!, desired);
+      resize(controller, active[0] ?? resumed ?? state.sets.at(-1)!, desired);
   } else if (before !== desired) scaleProportionally(controller, active, before);
   else if (newest?.isStandby === false && newest.desired === desired && newest.ready === desired)
     for (const set of active) resize(controller, set, set === newest ? desired : 0);
@@ -201,7 +216,7 @@ function switchWhenReady(
     for (const set of serving) {
       setStandby(state, set, true);
       set.keptUntilUs = nowUs + delayUs;
-      ctx.setTimer("reconcile", delayUs, 1 + state.sets.indexOf(set));
+      scheduleScaleDown(controller, set);
     }
   }
   for (const set of old) if (set.isStandby && set.keptUntilUs <= nowUs) resize(controller, set, 0);
@@ -226,7 +241,8 @@ function explainProgress(controller: Controller, before: readonly number[]): voi
       controller,
       `scales ${changes.join(" and ")}, which leaves ${ready} of ${desired} desired replicas ready`,
     );
-  if (totalOf(sets, "desired") > desired || newestSet(state).ready < desired) return;
+  const newest = newestSet(state);
+  if (totalOf(sets, "desired") > desired || newest.ready < desired || newest.isStandby) return;
   state.isRollingOut = false;
   explain(controller, `completes the rollout of ${version}`);
 }

@@ -71,8 +71,10 @@ export interface VersionSet {
   readonly nodes: NodeId[];
   /** The number of `nodes` in each zone. A service without zones has one. */
   readonly zoneSizes: number[];
-  /** All nodes of the version before this index have a replica. */
+  /** All nodes of the version before this index have a replica, or are in `vacated`. */
   firstFree: number;
+  /** With `avoidsReuse`, the free nodes that have had a replica, in the order in which they lost it. */
+  readonly vacated: Set<NodeId>;
   /** Whether the latest placement found too few nodes. */
   isBlocked: boolean;
   ready: number;
@@ -109,6 +111,8 @@ export interface Replica {
   restarts: number;
   /** Consecutive results of each of `PROBES`: positive for successes, negative for failures. */
   streaks: [number, number, number];
+  /** The probes that are in flight, and whether the next one of the same kind is already due. */
+  probing: Partial<Record<ProbeName, "sent" | "overdue" | undefined>>;
   hasPassedStartup: boolean;
   passesReadiness: boolean;
   isGateOpen: boolean;
@@ -184,6 +188,7 @@ export function createSet(version: string, { zones }: ControllerOptions): Versio
     nodes: [],
     zoneSizes,
     firstFree: 0,
+    vacated: new Set(),
     isBlocked: false,
     ready: 0,
     isStandby: false,
@@ -205,6 +210,7 @@ export function createReplica(node: NodeId, set: number, createdUs: number, isGa
     killUs: Infinity,
     restarts: 0,
     streaks: [0, 0, 0],
+    probing: {},
     hasPassedStartup: false,
     passesReadiness: false,
     isGateOpen,

@@ -20,6 +20,7 @@ interface RuleState {
   /** Whether the fixed time of the rule is still ahead. */
   isScheduled: boolean;
   isEnabled: boolean;
+  /** The triggers since the process started. */
   triggers: number;
   /** The time since which the condition has held at every evaluation. */
   heldSinceUs: number | undefined;
@@ -35,10 +36,10 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
   name: "rule",
   messages: {},
   timers: ["evaluate", "begin", "act"],
-  init: (options, ctx) => start(options, ctx, { isEnabled: true, triggers: 0 }, options.at),
-  onRestart(_durable, ctx, options, saved = { isEnabled: true, triggers: 0 }) {
+  init: (options, ctx) => start(options, ctx, true, options.at),
+  onRestart(_durable, ctx, options, isEnabled = true) {
     const leftUs = (options.at ?? 0) - ctx.monotonicTime();
-    return start(options, ctx, saved as RuleState, leftUs > 0 ? leftUs : undefined);
+    return start(options, ctx, isEnabled as boolean, leftUs > 0 ? leftUs : undefined);
   },
   onMessage() {},
   onTimer(state, name, ctx) {
@@ -70,8 +71,8 @@ export const ruleProgram: Program<RuleState, Message, RuleOptions> = {
     measures: { triggers: { kind: "counter", description: "times that the rule triggered" } },
     measure: ({ triggers }) => [triggers],
     isSteady: () => true,
-    saveAccounting: ({ isEnabled, triggers }) => ({ isEnabled, triggers }),
-    measureDown: (saved) => [(saved as RuleState).triggers],
+    saveAccounting: ({ isEnabled }) => isEnabled,
+    measureDown: () => [0],
   },
   recovery: {
     isAdaptive: () => true,
@@ -127,7 +128,7 @@ export const entry = createProgramEntry({
 function start(
   options: RuleOptions,
   ctx: Context,
-  { isEnabled, triggers }: Pick<RuleState, "isEnabled" | "triggers">,
+  isEnabled: boolean,
   beginUs: number | undefined,
 ): RuleState {
   if (beginUs !== undefined) ctx.setTimer("begin", beginUs);
@@ -143,7 +144,7 @@ function start(
     observer,
     isScheduled: beginUs !== undefined,
     isEnabled,
-    triggers,
+    triggers: 0,
     heldSinceUs: undefined,
     mutedUntilUs: 0,
     step: undefined,

@@ -27,7 +27,7 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
  * something other than a fault.
  */
 export function explainSkippedFault(
-  { recorder, network, spec }: Cluster,
+  { recorder, network, spec, nodes }: Cluster,
   { fault: note, value: id, timeUs }: Note,
 ): string | undefined {
   if (note === undefined || note.missed !== undefined) return note?.missed;
@@ -38,6 +38,9 @@ export function explainSkippedFault(
   const { fault } = note;
   if ("probability" in fault && fault.probability === 0) return "the probability is 0";
   const idle = `no message crossed these links${spec.faults.length > 1 ? ", or another fault blocked them" : ""}`;
+  const isPartial = fault.do === "slow-link" || ("probability" in fault && fault.probability < 1);
+  if (isPartial && note.nodes.some((node) => nodes[node]!.program.display.kind === "controller"))
+    return `${idle}; only a partition, a cut or 100% loss affects a controller's readings and commands`;
   if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
   if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
   return fault.do === "slow-link" && fault.addUs === 0

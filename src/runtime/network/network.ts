@@ -150,6 +150,8 @@ export class Network {
    */
   readonly #columns: readonly number[];
   readonly #isLarge: boolean;
+  /** Whether some link loses every message even without faults. */
+  readonly #hasDeadLinks: boolean;
   /**
    * The latency of every link, if the cluster is large, has no overrides, and its links only add delay. Routing then
    * needs no link lookup.
@@ -178,6 +180,7 @@ export class Network {
       link,
     }));
     this.#isLarge = names.length > MAX_NODES_WITH_LINK_STREAMS;
+    this.#hasDeadLinks = spec.defaults.loss === 1 || spec.overrides.some(({ link }) => link.loss === 1);
     this.#links = new Array<Link[]>(names.length);
     this.#columns = this.#isLarge ? receiverClasses(spec, names.length) : Array.from(names.keys());
     if (!this.#isLarge || spec.overrides.length > 0 || !onlyDelays(spec.defaults, spec.defaults)) return;
@@ -280,6 +283,19 @@ export class Network {
       from !== to &&
       this.conditions.some((condition) => isBlocking(condition) && hasLink(condition.links, from, to))
     );
+  }
+
+  /**
+   * Returns whether messages can pass between two nodes in both directions, however slowly. Marks only the faults that
+   * prevent this as having had an effect.
+   */
+  canExchange(one: NodeId, other: NodeId): boolean {
+    return !this.#isSevered(one, other) && !this.#isSevered(other, one);
+  }
+
+  #isSevered(from: NodeId, to: NodeId): boolean {
+    if (this.isCutOff(from, to)) return this.dropsEverything(from, to);
+    return this.#hasDeadLinks && from !== to && this.#baseLinkOf(from, to).loss === 1;
   }
 
   /**
@@ -413,9 +429,13 @@ export class Network {
 
   /** Returns the link between two nodes, with the active conditions applied. */
   #linkOf(from: NodeId, to: NodeId): Link {
-    const link = this.#links[from]?.[this.#columns[to]!] ?? this.#createLink(from, to);
+    const link = this.#baseLinkOf(from, to);
     // Faults never affect a node's link to itself.
     return this.conditions.length === 0 || from === to ? link : this.#underConditions(link, from, to);
+  }
+
+  #baseLinkOf(from: NodeId, to: NodeId): Link {
+    return this.#links[from]?.[this.#columns[to]!] ?? this.#createLink(from, to);
   }
 
   #underConditions(link: Link, from: NodeId, to: NodeId): Link {

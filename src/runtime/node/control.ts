@@ -77,10 +77,9 @@ export class Control {
     this.#self = self;
   }
 
-  /** Returns false if a partition or a cut link separates this node from another, in either direction. */
+  /** Returns false if a partition, a cut link or total packet loss separates this node from another, in either direction. */
   canReach(id: NodeId): boolean {
-    const { network } = this.#cluster;
-    return !network.isBlocked(this.#self, id) && !network.isBlocked(id, this.#self);
+    return this.#cluster.network.canExchange(this.#self, id);
   }
 
   /** Returns whether a fault keeps a node down, so that `start` would not start its process. */
@@ -208,16 +207,16 @@ export class Control {
    */
   inject(fault: Fault): void {
     const cluster = this.#cluster;
-    const selector = "nodes" in fault ? fault.nodes : [];
+    const selector = "nodes" in fault && fault.do !== "isolate" ? fault.nodes : [];
     // A random term stands for its whole system, so that this check draws no number.
     const all = resolveNodes(
       cluster,
       selector.map((term) => (isRandom(term) ? term.slice(0, -".random".length) || "all" : term)),
     );
-    const reachable = all.filter(({ id }) => this.canReach(id));
-    const isSkipped = all.length > 0 && reachable.length === 0;
-    const isWhole = isSkipped || reachable.length === all.length || selector.some(isRandom);
-    const own = isWhole ? fault : { ...fault, nodes: reachable.map(({ name }) => name) };
+    const isReachable = ({ id }: Node): boolean => this.canReach(id);
+    const some = all.every(isReachable) ? undefined : resolveNodes(cluster, selector).filter(isReachable);
+    const isSkipped = some?.length === 0;
+    const own = some === undefined || isSkipped ? fault : { ...fault, nodes: some.map(({ name }) => name) };
     const planned = { atUs: cluster.nowUs, fault: own };
     scheduleCausedFault(cluster, 0, {
       text: describeFault(own),

@@ -68,6 +68,7 @@ export interface ProgramEntry {
       system: string,
       replicas: number,
       queues: readonly string[],
+      hasRegistry: boolean,
     ) => ReplicaSetPlan;
   };
   /** For a controller, the metrics that its conditions can use. */

@@ -70,7 +70,7 @@ export class CallRecorder {
   /** By the controller's node. */
   subscriptions: Subscriptions = new Map();
   /** Decides whether the reports of a node reach a controller. */
-  network: { isBlocked(from: NodeId, to: NodeId): boolean } | undefined;
+  network: { canExchange(one: NodeId, other: NodeId): boolean } | undefined;
   readonly resources: ResourceRecorder;
   /** The number of latency histograms in `endpoints` and `edges`. */
   histogramCount = 0;
@@ -125,8 +125,8 @@ export class CallRecorder {
     for (const [controller, own] of this.subscriptions)
       for (const one of own)
         if (one.isServer === isServer && one.nodes?.has(node) !== false && (one.name ?? name) === name) {
-          if (this.network!.isBlocked(node, controller)) one.isPartial = true;
-          else addCall(one.counts, outcome, durationUs, 0);
+          if (this.network!.canExchange(node, controller)) addCall(one.counts, outcome, durationUs, 0);
+          else one.isPartial = true;
         }
   }
 

@@ -33,6 +33,7 @@ export function expandReplicaSets(sections: Sections): {
     programs[program]!.program.forwarding?.queueLength === undefined ? [] : [shardOf, name],
   );
   const queues = Array.from(new Set(queueNames));
+  const hasRegistry = Object.values(services).some(({ program }) => programs[program]!.records !== undefined);
   let reserved = 0;
   for (const [name, settings] of managed) {
     const { nodes, initiallyDown, managedBy = {} } = settings;
@@ -50,7 +51,7 @@ export function expandReplicaSets(sections: Sections): {
         problem: `"${controller}" is the name of the controller of "${name}"`,
       });
     if (typeof nodes !== "number" || controller in services) continue;
-    const replicaSet = manages.plan(managedBy, name, nodes, queues);
+    const replicaSet = manages.plan(managedBy, name, nodes, queues, hasRegistry);
     problems.push(...replicaSet.problems.map((problem) => optionProblem(problem, path)));
     reserved += replicaSet.slots.length;
     if (reserved > MAX_NODES) {

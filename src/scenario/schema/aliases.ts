@@ -46,6 +46,8 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   algorithm: ["eviction", "program"],
   strategy: ["algorithm", "eviction"],
   healthchecks: ["healthCheck"],
+  activehealthcheck: ["healthCheck"],
+  activehealthchecks: ["healthCheck"],
   unhealthythreshold: ["healthCheck.unhealthyThreshold"],
   healthythreshold: ["healthCheck.healthyThreshold"],
   interval: ["every"],

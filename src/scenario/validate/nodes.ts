@@ -163,12 +163,19 @@ export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): 
 const OPTIONS_PATH: Path = ["cluster", "options"];
 
 export function optionProblem(
-  { option, key, problem, found, accepted, names = accepted }: OptionProblem,
+  { option, key, problem, found, accepted, names }: OptionProblem,
   path: Path,
 ): Diagnostic {
   const at = path.concat(option);
   const location = key === undefined ? { path: at } : { path: [...at, key], atKey: true };
-  return { ...location, problem, found, accepted, names };
+  // Phrases such as "at most 1s" describe the accepted values, and cannot replace a misspelled one.
+  return {
+    ...location,
+    problem,
+    found,
+    accepted,
+    names: names ?? accepted.filter((one) => !one.includes(" ")),
+  };
 }
 
 /** Validates the node names in system settings and in `view`. */

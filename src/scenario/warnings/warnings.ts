@@ -302,8 +302,9 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   if (script.length > 0 || topology.faults.some((fault) => "operation" in fault)) return [];
   const count = typeof keys === "number" ? keys : keys.length;
   if (count >= partitions || (rate === undefined && thinkTime === undefined)) return [];
+  const [parts, items] = system.program.sharding ? ["shards", "requests"] : ["partitions", "messages"];
   return [
-    `With ${pluralize(count, "key")} in \`${group.path.join(".")}.keys\`, at least ${partitions - count} of the ${partitions} partitions of "${system.name}" will receive no messages.`,
+    `With ${pluralize(count, "key")} in \`${group.path.join(".")}.keys\`, at least ${partitions - count} of the ${partitions} ${parts} of "${system.name}" will receive no ${items}.`,
   ];
 }
 

@@ -180,7 +180,7 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
     assumptions: [
       "A registry receives every change to its records and their replicas, even while it is partitioned.",
       "A registry that restarts has the current records, and an empty cache.",
-      "A new replica that takes the node of a deleted one has the same address, so an outdated answer reaches it.",
+      "A new replica gets the address of a deleted one only after all reserved nodes of its version and zone have been used.",
       "Lookups are datagrams: a caller detects a lost or dropped lookup only when it times out.",
     ],
   },

@@ -44,6 +44,7 @@ export function onRequest(router: Router, client: NodeId, request: ClientRequest
     response: undefined,
     wasRerouted: false,
   };
+  state.hasScattered ||= pending.isScattered;
   if (state.sample.size < SAMPLE_SIZE) {
     const key = keyOf(router, pending);
     if (!state.sample.has(key)) state.sample.set(key, false);

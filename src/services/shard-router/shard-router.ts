@@ -83,13 +83,19 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
     shardOf: (state, key) => state.options.systems[locate(state, key) ?? -1],
   },
   config: {
-    untriggeredOptions: (state) =>
-      untriggeredLayers(
+    untriggeredOptions: (state) => ({
+      scatterGather: !state.hasScattered && "no read went to all shards",
+      ...untriggeredLayers(
         "policy",
         requestEdges(state).map(({ layers }) => layers),
       ),
+    }),
   },
-  server: { honors: ({ shardKey }) => (shardKey === "tenant" ? ["tenant", "deadline"] : ["deadline"]) },
+  server: {
+    honors: ({ shardKey }) => (shardKey === "tenant" ? ["tenant", "deadline"] : ["deadline"]),
+    partitions: ({ shardKey, scatterGather = 0, count }) =>
+      shardKey === "key" && scatterGather === 0 ? count : 1,
+  },
   forwarding: {
     pendingWrites: ({ pending }) => pending.items.flatMap((one) => one?.request ?? []),
     forwards: ["tenant", "priority", "deadline", "session"],

@@ -29,6 +29,7 @@ export interface RouterState {
   readonly routed: number[];
   /** The first keys that were routed, and whether `moved` has counted each. For display only. */
   sample: Map<string, boolean>;
+  hasScattered: boolean;
   arrived: number;
   repeated: number;
   responded: number;
@@ -99,6 +100,7 @@ export function createRouter(options: RouterOptions, ctx: Context): RouterState 
     epoch: ctx.monotonicTime(),
     routed: systems.map(() => 0),
     sample: new Map(),
+    hasScattered: false,
     arrived: 0,
     repeated: 0,
     responded: 0,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatInputError } from "../../../src/base/index.ts";
+import { formatInputError, valuesOf } from "../../../src/base/index.ts";
 import { createRun, estimateCapacity, parseScenario, warningsOf } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 
@@ -93,6 +93,23 @@ describe("a caller's cache", () => {
       { shop: "versions: { v2: {} }, preStopDelay: 0", faults: "{ at: 15.5s, deploy: shop, version: v2 }" },
       { "operations-fail": 7 },
     );
+  });
+
+  it("does not reach a new replica through the address of a deleted one", () => {
+    const faults = "{ at: 15.5s, scale: shop, to: 0 }, { at: 16.5s, scale: shop, to: 1 }";
+    // The answer from 12 s covers the requests up to 22 s.
+    expectMetrics({ shop: "preStopDelay: 0", faults }, { "operations-fail": 7, "requests of shop2": 38 });
+  });
+
+  it("reuses the address that has been free the longest, and reports it", () => {
+    const faults = [0, 1, 0, 1, 0, 1].map((to, index) => `{ at: ${index + 1}s, scale: shop, to: ${to} }`);
+    const run = createRun(open(textOf({ shop: "preStopDelay: 0", faults: faults.join(", ") })));
+    run.advance();
+    const notes = valuesOf(run.cluster.notes);
+    const started = notes.filter(({ text }) => text === "starting");
+    expect(started.map(({ node }) => run.cluster.nameOf(node))).toEqual(["shop2", "shop1", "shop2"]);
+    const reused = notes.filter(({ text }) => text.startsWith("reuses the addresses"));
+    expect(reused.map(({ timeUs }) => timeUs)).toEqual([4e6, 6e6]);
   });
 
   it("shares one lookup among 10,000 waiting requests", () => {

@@ -1,0 +1,202 @@
+import { describe, expect, it } from "vitest";
+import { createRun } from "../../src/scenario/index.ts";
+import { open } from "../scenario/open.ts";
+import { simulate, textOf, type Setup } from "./scenario.ts";
+
+const USERS = "calls: shop, rate: 10/s, arrivals: constant";
+
+function decisionsOf(setup: Setup, pattern: RegExp): number[] {
+  const decisions = simulate(setup).notes("decision");
+  return decisions.filter(({ text }) => pattern.test(text)).map(({ at }) => at);
+}
+
+describe.each([
+  ["a cut", (from: string, to: string) => `cut: [${from}, ${to}]`],
+  ["total loss", (from: string, to: string) => `packet-loss: [${from}, ${to}], probability: 100%`],
+])("%s", (_, faultOf) => {
+  const directions = (node: string): string[] => [faultOf(node, "shop"), faultOf("shop", node)];
+
+  it.each(directions("guard"))("hides the servers from a rule: %s", (fault) => {
+    const setup = (when: string): Setup => ({
+      shop: "errorRate: 100%",
+      users: USERS,
+      faults: `{ at: 0s, ${fault}, for: 25s }`,
+      rules: `guard: { when: ${when}, do: { heal: all }, delay: 1min }`,
+      until: "40s",
+    });
+    expect(decisionsOf(setup("metric(server-error-rate) > 50%"), /^triggers/)).toEqual([30]);
+    expect(decisionsOf(setup("up(shop) == 0"), /^triggers/)).toEqual([10]);
+  });
+
+  it.each(directions("shop-controller"))("keeps a controller from starting a replica: %s", (fault) => {
+    const { notes } = simulate({
+      shop: "maxReplicas: 2, startupTime: 5s",
+      faults: `{ at: 1s, scale: shop, to: 2 }, { at: 2s, ${fault}, for: 9.5s }`,
+      until: "20s",
+    });
+    // The controller tries again every second.
+    expect(notes("replica").at(-1)).toMatchObject({ at: 12, node: "shop2", text: "ready" });
+  });
+});
+
+describe("a rule", () => {
+  it("cannot reach a node over a link that always loses its messages", () => {
+    const text = textOf({
+      shop: "",
+      rules: "guard: { at: 1s, do: { crash: shop } }",
+      until: "2s",
+    });
+    const run = createRun(open(`${text}\nnetwork: { links: [{ from: guard, to: shop, loss: 100% }] }`));
+    run.advance();
+    expect(run.result().skippedFaults).toMatchObject([{ why: "guard1 cannot reach those nodes" }]);
+  });
+
+  it.each(["slow-link: [guard, shop], add: 1min", "packet-loss: [shop, guard], probability: 50%"])(
+    "reports that it ignores %s",
+    (fault) => {
+      const rules = "guard: { when: metric(server-requests) > 0, do: { crash: shop, for: 1s } }";
+      const run = createRun(
+        open(textOf({ shop: "", users: USERS, faults: `{ at: 1s, ${fault} }`, rules, until: "15s" })),
+      );
+      run.advance();
+      expect(run.result().skippedFaults).toMatchObject([{ why: expect.stringMatching(/only a partition/) }]);
+    },
+  );
+
+  it("can isolate a node that it cannot reach", () => {
+    const { metrics } = simulate({
+      shop: "",
+      others: "front: { calls: shop }",
+      users: USERS.replace("shop", "front"),
+      faults: "{ at: 1s, cut: [guard, shop] }",
+      rules: "guard: { at: 5s, do: { isolate: shop } }",
+      until: "10s",
+      metrics: ["server-requests of shop from 6s"],
+    });
+    expect(metrics).toEqual([0]);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6])("never crashes a random node that it cannot reach (seed %i)", (seed) => {
+    const { notes } = simulate({
+      shop: "replicas: 2",
+      faults: "{ at: 1s, cut: [guard, shop1] }",
+      rules: "guard: { at: 5s, do: { crash: shop.random } }",
+      until: "6s",
+      seed,
+    });
+    expect(notes("status").map(({ node }) => node)).not.toContain("shop1");
+  });
+
+  it("counts a trigger once, even if it crashes later", () => {
+    const { metrics } = simulate({
+      shop: "",
+      faults: "{ at: 10s, crash: guard, for: 1s }, { at: 20s, crash: guard }",
+      rules: "guard: { at: 5s, do: { crash: shop, for: 1s } }",
+      until: "30s",
+      metrics: ["rule-triggers"],
+    });
+    expect(metrics).toEqual([1]);
+  });
+});
+
+describe("a deployment", () => {
+  const shop = "replicas: 2, maxReplicas: 4, versions: { v2: { errorRate: 100% } }";
+  const deploy = (strategy: string): string => `{ at: 1s, deploy: shop, version: v2, ${strategy} }`;
+  const CRASH = "{ at: 5s, crash: shop-controller, for: 1s }";
+
+  it("removes the old replicas on time after a crash of the controller", () => {
+    const faults = `${deploy("blueGreen: { scaleDownDelay: 30s }")}, ${CRASH}`;
+    expect(decisionsOf({ shop, faults, until: "60s" }, /^completes/)).toEqual([31]);
+  });
+
+  it("keeps analyzing a paused canary after a crash of the controller", () => {
+    const canary = "canary: { steps: [50%], pause: 20s, rollbackIf: metric(availability) < 90% }";
+    const faults = `${deploy(canary)}, { at: 2s, admin: shop-controller, command: pause-rollout }, ${CRASH}`;
+    expect(decisionsOf({ shop, users: USERS, faults, until: "60s" }, /^rolls back/)).toEqual([26]);
+  });
+
+  it("does not roll a canary back for a count that its step has yet to reach", () => {
+    const rolledBack = (limit: number): number[] => {
+      const canary = `canary: { steps: [100%], pause: 20s, interval: 1s, rollbackIf: metric(server-requests of shop.v2) < ${limit} }`;
+      return decisionsOf({ shop, users: USERS, faults: deploy(canary), until: "30s" }, /^rolls back/);
+    };
+    expect([rolledBack(190), rolledBack(210)]).toEqual([[], [21]]);
+  });
+
+  it("can promote a shadow after the service was scaled to zero and back", () => {
+    const { metrics } = simulate({
+      shop,
+      others: "lb: { program: load-balancer, calls: shop }",
+      users: "calls: lb, rate: 1/s",
+      faults: `${deploy("shadow: {}")}, { at: 5s, scale: shop, to: 0 }, { at: 10s, scale: shop, to: 2 },
+        { at: 15s, deploy: shop, version: v2 }`,
+      until: "30s",
+      metrics: ["replicas max of shop.v1 from 20s"],
+    });
+    expect(metrics).toEqual([0]);
+  });
+
+  it("restores the stable version when a paused canary is scaled to zero and back", () => {
+    const { metrics } = simulate({
+      shop,
+      faults: `${deploy("canary: { steps: [10%] }")}, { at: 2s, admin: shop-controller, command: pause-rollout },
+        { at: 5s, scale: shop, to: 0 }, { at: 10s, scale: shop, to: 4 }`,
+      until: "20s",
+      metrics: ["ready-replicas min of shop.v1 from 11s", "replicas max of shop.v2"],
+    });
+    expect(metrics).toEqual([4, 1]);
+  });
+
+  it("skips a canary without a stable version, instead of giving it all traffic", () => {
+    const { metrics } = simulate({
+      shop,
+      faults: `{ at: 0.5s, scale: shop, to: 0 }, { at: 1s, scale: shop, to: 2 }, ${deploy("canary: { steps: [10%] }")}`,
+      until: "10s",
+      metrics: ["replicas max of shop.v2", "skipped-faults"],
+    });
+    expect(metrics).toEqual([0, 1]);
+  });
+
+  it("autoscales on the version that serves, while a blue/green deployment waits", () => {
+    const { notes } = simulate({
+      shop: "replicas: 4, maxReplicas: 20, concurrency: 10, readinessGate: true, versions: { v2: {} }, autoscale: { metric: request-rate, target: 5/s }",
+      users: "calls: shop, rate: 39/s, arrivals: constant",
+      faults: deploy("blueGreen: {}"),
+      until: "20s",
+    });
+    // ceil(39 / 5). With the four idle replicas, the mean would be within the tolerance.
+    expect(notes("desired-replicas").at(-1)).toMatchObject({ at: 15, value: 8 });
+  });
+});
+
+it("sends one probe at a time to a hung replica", () => {
+  const setup = {
+    shop: "maxReplicas: 2, livenessProbe: { interval: 1s, timeout: 5s }",
+    faults: "{ at: 1s, scale: shop, to: 2 }, { at: 9.5s, pause: shop2 }",
+    until: "40s",
+  };
+  // The probes at 10 s, 15 s and 20 s each take 5 s to fail.
+  expect(decisionsOf(setup, /^restarts/)).toEqual([25]);
+});
+
+describe("sticky clients", () => {
+  const served = (shop: string, faults: string, count: number): number[] =>
+    simulate({
+      shop: `concurrency: 100, serviceTime: 0, ${shop}`,
+      users: `calls: shop, count: ${count}, thinkTime: 1s, target: sticky`,
+      faults,
+      until: "15.5s",
+      metrics: [1, 2, 3].map((node) => `server-requests of shop${node} from 14.5s`),
+    }).metrics;
+
+  it("do not return to a replica that was removed", () => {
+    // The two clients of shop1 move to different replicas.
+    expect(served("replicas: 3, maxReplicas: 3", "{ at: 2.5s, crash: shop1, for: 5s }", 6)).toEqual([
+      0, 3, 3,
+    ]);
+  });
+
+  it("spread evenly, whatever the number of reserved nodes", () => {
+    expect(served("replicas: 3, maxReplicas: 4", "", 2_400)).toEqual([800, 800, 800]);
+  });
+});
