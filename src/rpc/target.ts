@@ -41,7 +41,9 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none
   if (split !== undefined && !split.isMirror && typeof target !== "number") {
     const share = replicas.length === 0 ? 1 : split.share;
     const draw = callRandom(call.jitter, edge.options.ordinal, call.id, SPLIT_DRAWS - call.attempts);
-    if (draw < share) return split.nodes[Math.floor((draw / share) * split.nodes.length)]!;
+    const nodes = draw < share ? untriedAmong(split.nodes, edge, call) : [];
+    if (nodes.length > 0) return nodes[Math.floor((draw / share) * nodes.length)]!;
+    if (replicas.length === 0) return split.nodes[Math.floor(draw * split.nodes.length)]!;
   }
   if (replicas.length === 0) return typeof target === "number" ? target : "none";
   if (edge.hint !== undefined && positionOf(replicas, edge.hint) < 0) setLeaderHint(edge, undefined);
@@ -57,6 +59,13 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none
     return hint;
   const random = callRandom(call.jitter, options.ordinal, call.id, -2 - call.attempts);
   return nextNode(edge, call, replicas, random, [...excluded, ...(call.hedges?.nodes ?? [])]);
+}
+
+/** Leaves out the nodes that have a copy of a hedged call and, with `retry.target: another`, those at which it failed. */
+function untriedAmong(nodes: readonly NodeId[], { options }: Edge, call: Call): readonly NodeId[] {
+  if (call.node === NO_NODE) return nodes;
+  const failed = options.policy.retry?.target === "another" ? retriesOf(call).failedNodes : [];
+  return nodes.filter((node) => !failed.includes(node) && call.hedges?.nodes.includes(node) !== true);
 }
 
 function firstNode(edge: Edge, target: Target, replicas: readonly NodeId[], random: number): NodeId {

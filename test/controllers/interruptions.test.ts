@@ -157,6 +157,28 @@ describe("a deployment", () => {
     expect(metrics).toEqual([0, 1]);
   });
 
+  it("serves the requests that are queued for a canary when it is promoted", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 1, serviceTime: 100ms, versions: { v2: {} }",
+      others: "lb: { program: load-balancer, calls: shop, connections: 1 }",
+      // About 20 requests are queued at 3 s.
+      users: "calls: lb, rate: 20/s, arrivals: constant, from: 1s, until: 2.99s",
+      faults: deploy("canary: { steps: [100%], pause: 2s }"),
+      until: "10s",
+      metrics: ["availability"],
+    });
+    expect(metrics).toEqual([1]);
+  });
+
+  it("does not retry at the canary that failed, with `target: another`", () => {
+    const faults = deploy("canary: { steps: [50%] }");
+    const text = textOf({ shop, users: USERS, faults, until: "20s", metrics: ["availability"] });
+    const retry = "retry: { maxAttempts: 2, retryOn: [error], target: another }";
+    const run = createRun(open(text.replace("timeout: 5s", `timeout: 5s, ${retry}`)));
+    run.advance();
+    expect(run.result().metrics["availability"]).toBe(1);
+  });
+
   it("autoscales on the version that serves, while a blue/green deployment waits", () => {
     const { notes } = simulate({
       shop: "replicas: 4, maxReplicas: 20, concurrency: 10, readinessGate: true, versions: { v2: {} }, autoscale: { metric: request-rate, target: 5/s }",

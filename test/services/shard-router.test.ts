@@ -1,7 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { whyNotCheckable } from "../../src/experiments/model-check/check-model.ts";
-import { createRun, estimateCapacity, warningsOf, type RunResult } from "../../src/scenario/index.ts";
+import {
+  createRun,
+  estimateCapacity,
+  untriggeredSettings,
+  warningsOf,
+  type RunResult,
+} from "../../src/scenario/index.ts";
 import { shardIndex, shardLabel, shardOf } from "../../src/services/shard-router/placement.ts";
 import { parse } from "../properties/components.ts";
 import type { Data } from "../properties/draw-value.ts";
@@ -25,6 +31,22 @@ function metricsOf(...args: Parameters<typeof scenarioOf>): RunResult["metrics"]
 }
 
 const STORE = { program: "single-node", nodes: 1 };
+
+it("warns if the clients have too few keys to use all shards", () => {
+  expect(warningsOf(scenarioOf({ shards: { count: 3 } }, {}, { keys: 1 }))).toEqual([
+    'With 1 key in `clients.users.keys`, at least 2 of the 3 shards of "s" will receive no requests.',
+  ]);
+});
+
+it("reports `scatterGather` if there are no reads", () => {
+  const scenario = scenarioOf({ shards: { count: 3, scatterGather: "100%" } }, {}, { mix: { write: 1 } });
+  const run = createRun(scenario);
+  run.advance();
+  expect(untriggeredSettings(scenario, run.cluster, [])).toContainEqual({
+    setting: "services.s.shards.scatterGather",
+    evidence: "no read went to all shards",
+  });
+});
 
 describe("placement", () => {
   it("names shards like spreadsheet columns", () => {

@@ -31,7 +31,7 @@ import { checkRate } from "../rate-limit.ts";
 import type { Backends } from "./backends.ts";
 import { destinationOf, edgeIndexOf, edgeKindOf, EDGES, type Destination } from "./destination.ts";
 import { MEMBERS, totalOf } from "./pool.ts";
-import { chooseDestination, drawSplit, isDrawn, matchRoute } from "./routes.ts";
+import { chooseDestination, drawSplit, isDrawn, matchRoute, updateListed } from "./routes.ts";
 import { onHealthCheckResult } from "./servers.ts";
 import type { Pending } from "./state.ts";
 
@@ -157,8 +157,11 @@ export function settle(backends: Backends): void {
   for (let result = takeResult(rpc); result !== undefined; result = takeResult(rpc)) {
     const { call, response } = result;
     const isPassed = response !== undefined && response.error !== "rejected";
+    const destination = destinationOf(state, call);
     if (edgeKindOf(call) !== EDGES.healthChecks) relay(backends, result);
-    else onHealthCheckResult(destinationOf(state, call), call.handle, isPassed, ctx);
+    else onHealthCheckResult(destination, call.handle, isPassed, ctx);
+    if (destination.isSplit && ctx.membersOf(destination.system)!.split === undefined)
+      updateListed(state, destination, ctx);
   }
   if (state.waiting === 0) return;
   for (const destination of state.destinations) if (destination.waiting > 0) backends.admit(destination);

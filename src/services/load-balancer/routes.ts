@@ -3,7 +3,7 @@ import { countLeading } from "../../base/index.ts";
 import { destinationsOf, splitDestination, type Incoming, type Route } from "../../rpc/index.ts";
 import { isProbe, isReadOnly, type Context } from "../../runtime/index.ts";
 import { tenantOf } from "../tenants.ts";
-import { addDestination, listedIn, type Destination } from "./destination.ts";
+import { addDestination, edgeIndexOf, EDGES, listedIn, type Destination } from "./destination.ts";
 import { rendezvousScore } from "./rendezvous.ts";
 import { setListed } from "./servers.ts";
 import type { BalancerState } from "./state.ts";
@@ -52,8 +52,23 @@ export function setRoutes(state: BalancerState, routes: readonly Route[], ctx: C
 /** Applies a change to the member list of a replica set. */
 export function onMembership(state: BalancerState, system: string, ctx: Context): void {
   for (const destination of state.destinations)
-    if (destination.system === system) setListed(destination, listedIn(destination, ctx)!, ctx);
+    if (destination.system === system) updateListed(state, destination, ctx);
   addSplits(state, ctx);
+}
+
+/**
+ * Lists the current members of a destination. When a canary is promoted, its destination keeps its nodes until its
+ * queued and retried requests have ended.
+ */
+export function updateListed({ rpc }: BalancerState, destination: Destination, ctx: Context): void {
+  const { isSplit, system, servers } = destination;
+  const { split, nodes } = ctx.membersOf(system)!;
+  const isFinishing =
+    isSplit && split === undefined && rpc.edges[edgeIndexOf(destination, EDGES.requests)]!.inFlight > 0;
+  const listed = isFinishing
+    ? servers.listed.filter((node) => nodes[countLeading(nodes.length, (at) => nodes[at]! < node)] === node)
+    : listedIn(destination, ctx)!;
+  setListed(destination, listed, ctx);
 }
 
 /** Gives each destination whose replica set has a traffic split a second destination, for the nodes of the split. */
