@@ -87,6 +87,18 @@ describe("a rule", () => {
     expect(notes("status").map(({ node }) => node)).not.toContain("shop1");
   });
 
+  it("leaves the options of an undeployed version alone, even if it reaches only some nodes", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 2, versions: { v2: { errorRate: 100% } }",
+      users: USERS,
+      faults: "{ at: 1s, cut: [guard, shop1] }, { at: 5s, deploy: shop, version: v2 }",
+      rules: "guard: { at: 2s, do: { reconfigure: shop, to: { errorRate: 1% } } }",
+      until: "10s",
+      metrics: ["server-error-rate of shop.v2"],
+    });
+    expect(metrics).toEqual([1]);
+  });
+
   it("counts a trigger once, even if it crashes later", () => {
     const { metrics } = simulate({
       shop: "",

@@ -134,7 +134,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
     case "reconfigure": {
       const found = resolveNodes(cluster, fault.nodes);
       if (found.length === 0) return { nodes: [], missed: explainNoMatch(cluster, fault.nodes) };
-      const settingsOf = settingsByNode(cluster, fault.nodes, fault.settings);
+      const settingsOf = settingsByNode(cluster, fault.written ?? fault.nodes, fault.settings);
       const nodes = found.filter((node) => node.phase !== "gone" || Object.keys(settingsOf(node)).length > 0);
       if (nodes.every((node) => hasSettings(node, settingsOf(node))))
         return { nodes: idsOf(nodes), missed: "the settings already have these values" };

@@ -87,6 +87,8 @@ export type Fault =
       readonly do: "reconfigure";
       readonly nodes: Selector;
       readonly settings: Readonly<Record<string, unknown>>;
+      /** The selector as written, if `nodes` lists only those of its nodes that a rule can reach. */
+      readonly written?: Selector;
     }
   | ({ readonly do: "operation"; readonly nodes: Selector } & Operation)
   /** Switches all later random numbers to a different seed. */

@@ -216,7 +216,9 @@ export class Control {
     const isReachable = ({ id }: Node): boolean => this.canReach(id);
     const some = all.every(isReachable) ? undefined : resolveNodes(cluster, selector).filter(isReachable);
     const isSkipped = some?.length === 0;
-    const own = some === undefined || isSkipped ? fault : { ...fault, nodes: some.map(({ name }) => name) };
+    const written = fault.do === "reconfigure" && { written: selector };
+    const own =
+      some === undefined || isSkipped ? fault : { ...fault, ...written, nodes: some.map(({ name }) => name) };
     const planned = { atUs: cluster.nowUs, fault: own };
     scheduleCausedFault(cluster, 0, {
       text: describeFault(own),

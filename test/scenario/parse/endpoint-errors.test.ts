@@ -144,7 +144,7 @@ describe("an error in a step", () => {
     ],
     [
       "{ call: db.read, repeat: 50, ^cache: { ttl: 1s, per: tenant } }",
-      "with `per: tenant`, all runs of `repeat` would share one cache entry; nest the steps to cache either the whole loop or each run → { cache: …, steps: { repeat: …, call: … } }",
+      "with `per: tenant`, all runs of `repeat` would share one cache entry; nest the steps to cache either the whole loop or each run",
     ],
     [
       "{ saga: o, steps: { call: stock.reserve, compensate: stock.release, ^repeat: 2 } }",
