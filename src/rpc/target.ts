@@ -41,7 +41,9 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none
   if (split !== undefined && !split.isMirror && typeof target !== "number") {
     const share = replicas.length === 0 ? 1 : split.share;
     const draw = callRandom(call.jitter, edge.options.ordinal, call.id, SPLIT_DRAWS - call.attempts);
-    if (draw < share) return split.nodes[Math.floor((draw / share) * split.nodes.length)]!;
+    const nodes = draw < share ? untriedAmong(split.nodes, edge, call) : [];
+    if (nodes.length > 0) return nodes[Math.floor((draw / share) * nodes.length)]!;
+    if (replicas.length === 0) return split.nodes[Math.floor(draw * split.nodes.length)]!;
   }
   if (replicas.length === 0) return typeof target === "number" ? target : "none";
   if (edge.hint !== undefined && positionOf(replicas, edge.hint) < 0) setLeaderHint(edge, undefined);
@@ -59,17 +61,27 @@ export function chooseNode(edge: Edge, call: Call, ctx: Context): NodeId | "none
   return nextNode(edge, call, replicas, random, [...excluded, ...(call.hedges?.nodes ?? [])]);
 }
 
-function firstNode(
-  { home, hint }: Edge,
-  target: Target,
-  replicas: readonly NodeId[],
-  random: number,
-): NodeId {
+/** Leaves out the nodes that have a copy of a hedged call and, with `retry.target: another`, those at which it failed. */
+function untriedAmong(nodes: readonly NodeId[], { options }: Edge, call: Call): readonly NodeId[] {
+  if (call.node === NO_NODE) return nodes;
+  const failed = options.policy.retry?.target === "another" ? retriesOf(call).failedNodes : [];
+  return nodes.filter((node) => !failed.includes(node) && call.hedges?.nodes.includes(node) !== true);
+}
+
+function firstNode(edge: Edge, target: Target, replicas: readonly NodeId[], random: number): NodeId {
   if (typeof target === "number") return target;
-  if (target === "sticky") return replicas[home % replicas.length]!;
+  if (target === "sticky") return homeOf(edge, replicas)!;
+  const { hint } = edge;
   if (target === "named") return hint ?? replicas[0]!;
   const randomReplica = replicas[Math.floor(random * replicas.length)]!;
   return target === "random" ? randomReplica : (hint ?? randomReplica);
+}
+
+/** Returns the home replica, and chooses another if it has left the list. Undefined if there are no replicas. */
+function homeOf(edge: Edge, replicas: readonly NodeId[]): NodeId | undefined {
+  if (edge.homeNode === undefined || positionOf(replicas, edge.homeNode) < 0)
+    edge.homeNode = replicas[edge.home % replicas.length];
+  return edge.homeNode;
 }
 
 /**
@@ -118,7 +130,9 @@ export function setLeaderHint(edge: Edge, node: NodeId | undefined): void {
 export function forgetNode(edge: Edge, node: NodeId, ctx: Context): void {
   const replicas = replicasOf(edge, ctx);
   if (edge.hint === node) setLeaderHint(edge, undefined);
-  if (replicas[edge.home % replicas.length] === node) edge.home = (edge.home + 1) % replicas.length;
+  if (homeOf(edge, replicas) !== node) return;
+  edge.home++;
+  edge.homeNode = replicas[(positionOf(replicas, node) + 1) % replicas.length];
 }
 
 function targetOf({ options: { target, reads } }: Edge, { isReadOnly }: Call): Target {
