@@ -15,15 +15,7 @@ import type { Timeline } from "./timeline.ts";
  * node. A permanent change is shown as an instant, rather than as a span that lasts to the end of the run. A temporary
  * change is shown as a span.
  */
-const SETTINGS: readonly string[] = [
-  "load",
-  "reconfigure",
-  "clock-step",
-  "restart",
-  "scale",
-  "deploy",
-  "reshard",
-];
+const SETTINGS: readonly string[] = ["load", "clock-step", "restart"];
 
 /**
  * Returns the time span of each fault so far, in the order of their start. A fault on several targets lasts until the
@@ -42,11 +34,10 @@ export function faultSpansOf(
     endsUs.set(id, Math.max(endsUs.get(id) ?? 0, us));
   // A change that a permanent one replaces is a step toward it, such as a stage of a migration, and was never undone.
   const permanentUs = new Set<number>();
-  for (const { id, kind, fault, fromUs, toUs, isLasting, entries } of disturbancesOf(
-    cluster,
-    Infinity,
-  ).toSorted((a, b) => b.fromUs - a.fromUs)) {
-    if (fault?.do === "reconfigure" && (isLasting || permanentUs.has(toUs))) {
+  for (const { id, kind, fromUs, toUs, isLasting, entries } of disturbancesOf(cluster, Infinity).toSorted(
+    (a, b) => b.fromUs - a.fromUs,
+  )) {
+    if (kind === "reconfigure" && (isLasting || permanentUs.has(toUs))) {
       permanentUs.add(fromUs);
       continue;
     }

@@ -47,6 +47,17 @@ it("shows a replica as starting once its crash has ended", async () => {
   expect(exported).toContain('"ts":8500000,"name":"starting"');
 });
 
+it("draws successive resizings as instants, and labels a partition with the replicas that exist", async () => {
+  const faults =
+    "faults: [{ at: 1s, partition: [[shop], [users]], for: 1s }, { at: 3s, scale: shop, to: 3 }, { at: 6s, scale: shop, to: 1 }]";
+  const { data } = await runToEnd(text.replace(/faults:[^]*(?=\nrun)/, faults));
+  expect(data.faults.spans).toMatchObject([
+    { text: expect.stringContaining("[shop1 shop2 | users1]") },
+    { startUs: 3e6, endUs: 3e6 },
+    { startUs: 6e6, endUs: 6e6 },
+  ]);
+});
+
 it("does not draw a fault beyond the time that has been computed", async () => {
   const { info, data } = await runToEnd(text);
   const crash = faultMarksOf({ info, data, computedUs: 10.7e6, done: false }).at(-1);

@@ -236,7 +236,7 @@ function startLinkFault(cluster: Cluster, fault: LinkFault, id: number): Impact 
     };
   }
   if (groups === undefined) return { undoEffects, nodes };
-  const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");
+  const words = groups.map((group) => listNames(group.map((node) => cluster.nodes[node]!))).join(" | ");
   const isNamed = fault.do === "partition" && formatGroups(fault.groups) === words;
   return { undoEffects, nodes, groups, affectedLabel: isNamed ? undefined : words };
 }
@@ -486,6 +486,12 @@ function affectNodes(
     const ofReplicas = reasons.filter((_, index) => found[index]!.phase !== "gone");
     return { nodes, missed: [...new Set(ofReplicas.length > 0 ? ofReplicas : reasons)].join(", ") };
   }
-  const names = found.map(({ name }) => name).join(" ");
+  const names = listNames(found);
   return { nodes, affectedLabel: names === selector.join(" ") ? undefined : names };
+}
+
+/** Omits the reserved nodes that have no replica, unless there are no others. */
+function listNames(nodes: readonly Node[]): string {
+  const existing = nodes.filter(({ phase }) => phase !== "gone");
+  return (existing.length > 0 ? existing : nodes).map(({ name }) => name).join(" ");
 }
