@@ -98,7 +98,7 @@ export {
   formatSettingFlags,
 } from "./run/run.ts";
 export { splitClauses, validateClauses } from "./expressions/tokens.ts";
-export { ruleTargetsOf } from "./compile/fault-plan.ts";
+export { allFaultsOf, ruleTargetsOf, toFault } from "./compile/fault-plan.ts";
 export { parseError, parseExpression } from "./expressions/parse-expression.ts";
 export { nearestMetric } from "./parse/suggestions.ts";
 export { errorInFlag, type TextDiagnostic } from "./parse/diagnostic.ts";

@@ -90,6 +90,10 @@ function runToEnd(scenario: Scenario, seed: string): Run {
   return run;
 }
 
+function diagnosisOf(run: Run): Diagnosis | undefined {
+  return run.result({ diagnoses: true, acceptsOutage: true }).diagnosis;
+}
+
 function planMitigations(
   source: SweepSource,
   seed: string | undefined,
@@ -109,15 +113,15 @@ function planMitigations(
   const measuring: SweepSet = [...MEASURED, ["checks", checks ? "[no-deadlock]" : "[]"]];
   const measured = parseCombination(source, measuring);
   if (!measured.ok) return measured;
-  const diagnose = (one: Scenario): Diagnosis | undefined =>
-    runToEnd(one, seed ?? scenario.seed).result({ diagnoses: true, acceptsOutage: true }).diagnosis;
-  const diagnosis = diagnose(measured.value);
+  const diagnose = (one: Scenario): Diagnosis | undefined => diagnosisOf(runToEnd(one, seed ?? scenario.seed));
+  const baseline = runToEnd(measured.value, seed ?? scenario.seed);
+  const diagnosis = diagnosisOf(baseline);
   const variants: Mitigation[] = [
     { name: "Baseline", change: describeBaseline(scenario, diagnosis), set: [] },
   ];
   const skipped: SkippedMitigation[] = [];
   const texts = new Set([scenario.text]);
-  const changes = new Reconfigurations(scenario, seed ?? scenario.seed, diagnosis?.toUs ?? scenario.untilUs);
+  const changes = new Reconfigurations(scenario, baseline.cluster, diagnosis?.toUs ?? scenario.untilUs);
   const current = parseCombination(source, changes.inForce);
   const { disabled } = changes;
   const earlier = disabled.length === 0 ? undefined : parseCombination(source, [...measuring, ...disabled]);

@@ -1,13 +1,17 @@
 /**
- * Makes mitigations work with `reconfigure` faults. Such a fault replaces a setting, and would undo a change to its
- * initial value. Mitigations are therefore derived from the settings that are in force, and change the fault instead.
+ * Makes mitigations work with `reconfigure` faults, whether scheduled or the actions of rules. Such a fault replaces a
+ * setting, and would undo a change to its initial value. Mitigations are therefore derived from the settings that are in
+ * force, and change the fault instead.
  */
-import { formatTime } from "../../base/index.ts";
+import { formatTime, isDeepEqual, valuesOf } from "../../base/index.ts";
+import type { Cluster, Fault } from "../../runtime/index.ts";
 import {
+  allFaultsOf,
   formatFlowYaml,
   formatPath,
   isSystem,
   plannedFaults,
+  toFault,
   Topology,
   valueAtPath,
   type Scenario,
@@ -18,8 +22,10 @@ import type { Mitigation } from "./mitigation.ts";
 /** One setting of a system or client group that a `reconfigure` fault replaces. */
 interface Replacement {
   readonly atUs: number;
-  /** The index of the fault in `faults`. */
-  readonly index: number;
+  /** Such as "the reconfiguration at 20 s". */
+  readonly label: string;
+  /** The override that removes the fault. */
+  readonly removal: SweepSet[number];
   /** The path of the initial value. */
   readonly path: string;
   /** The path of the new value in the fault. */
@@ -31,56 +37,56 @@ interface Replacement {
   readonly isInForce: boolean;
 }
 
-interface RuleAction {
-  readonly reconfigure?: string | readonly string[];
-  readonly to?: object;
-}
-
 /** The settings from whose values mitigations are derived. */
 const DERIVED = ["policy", "concurrency"];
 
 export class Reconfigurations {
   /** In order of time. */
   readonly #replacements: readonly Replacement[];
-  /** The settings that rules replace. A mitigation leaves the actions of a rule unchanged. */
-  readonly #byRules: readonly { readonly rule: string; readonly path: string }[];
 
-  /** @param atUs - The time whose settings the mitigations address. */
-  constructor(scenario: Scenario, seed: string, atUs: number) {
+  /**
+   * @param cluster - The diagnosed run, which shows when the rules acted.
+   * @param atUs - The time whose settings the mitigations address.
+   */
+  constructor(scenario: Scenario, cluster: Cluster, atUs: number) {
     const topology = new Topology(scenario);
-    const planned = plannedFaults(scenario, seed);
-    this.#byRules = Object.entries(scenario.document.controllers ?? {}).flatMap(([rule, config]) =>
-      [(config as { readonly do: RuleAction | readonly RuleAction[] }).do]
-        .flat()
-        .flatMap(({ reconfigure, to }) =>
-          reconfigure === undefined
-            ? []
-            : topology.ownersOf([reconfigure].flat()).flatMap((owner) =>
-                Object.keys(to!).map((key) => ({
-                  rule,
-                  path: formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), key]),
-                })),
-              ),
-        ),
+    const planned = plannedFaults(scenario, cluster.kernel.seed);
+    const actions = valuesOf(cluster.notes).filter(
+      ({ fault }) => fault?.issuer !== undefined && fault.missed === undefined,
     );
-    this.#replacements = scenario.document.faults
-      .flatMap((fault, index): Replacement[] => {
-        const fromUs = planned.find(({ entry }) => entry === index)?.atUs;
-        if (!("reconfigure" in fault) || fault.disabled || fromUs === undefined) return [];
+    // An action that was never taken can still be taken in a mitigated run.
+    const actionTimeUs = (rule: string, action: Fault): number => {
+      const own = actions.filter(
+        ({ fault }) => cluster.nodes[fault!.issuer!]!.spec.group === rule && isDeepEqual(fault!.fault, action),
+      );
+      return (own.findLast(({ timeUs }) => timeUs <= atUs) ?? own[0])?.timeUs ?? Infinity;
+    };
+    this.#replacements = writtenFaultsOf(scenario)
+      .flatMap(({ fault, path: entryAt }): Replacement[] => {
+        if (!("reconfigure" in fault) || fault.disabled) return [];
+        const [section, id] = entryAt;
+        const isAction = section === "controllers";
+        const fromUs = isAction
+          ? actionTimeUs(String(id), toFault(fault))
+          : planned.find(({ entry }) => entry === id)?.atUs;
+        if (fromUs === undefined) return [];
         const isNamed = (name: string | undefined): boolean =>
           name !== undefined && fault.reconfigure.includes(name);
         return topology.ownersOf(fault.reconfigure).flatMap((owner) => {
           const [nodes, all] = isSystem(owner) ? [owner.replicas, "replicas"] : [owner.clients, "clients"];
           const isWhole = isNamed(owner.name) || isNamed(all) || nodes.every(isNamed);
-          return Object.keys(fault.to).map((key) => {
+          return Object.keys(fault.to).map((key): Replacement => {
             const path = [...(isSystem(owner) ? owner.optionsAt : owner.path), key];
-            const value = formatFlowYaml(valueAtPath(scenario.writtenFaults, [index, "to", key]));
+            const value = formatFlowYaml(valueAtPath(scenario.written, [...entryAt, "to", key]));
             const initial = valueAtPath(scenario.written, path);
             return {
               atUs: fromUs,
-              index,
+              label: isAction ? `the reconfiguration by the rule "${id!}"` : `the reconfiguration at ${formatTime(fromUs)}`,
+              removal: isAction
+                ? [formatPath(entryAt), "{ wait: 1us }"]
+                : [formatPath([...entryAt, "disabled"]), "true"],
               path: formatPath(path),
-              faultPath: formatPath(["faults", index, "to", key]),
+              faultPath: formatPath([...entryAt, "to", key]),
               value,
               isLikeInitial:
                 !DERIVED.includes(key) || (initial !== undefined && value === formatFlowYaml(initial)),
@@ -92,10 +98,11 @@ export class Reconfigurations {
       .sort((a, b) => a.atUs - b.atUs);
   }
 
-  /** The overrides that disable the faults whose settings are in force. */
+  /** The overrides that disable the faults and actions whose settings are in force. */
   get disabled(): SweepSet {
-    const indexes = new Set(this.#replacements.flatMap(({ isInForce, index }) => (isInForce ? index : [])));
-    return Array.from(indexes, (index) => [formatPath(["faults", index, "disabled"]), "true"]);
+    return Array.from(
+      new Map(this.#replacements.filter(({ isInForce }) => isInForce).map(({ removal }) => removal)),
+    );
   }
 
   /** The overrides that make the settings in force the initial ones. */
@@ -119,14 +126,20 @@ export class Reconfigurations {
         isFromStart ? one.isLikeInitial : one.value === current!.value,
       );
       const other = relevant.find((one) => !changed.includes(one));
-      if (!isFromStart) notes.add(`from the reconfiguration at ${formatTime(current!.atUs)}`);
-      if (other !== undefined) notes.add(`except after the reconfiguration at ${formatTime(other.atUs)}`);
-      for (const one of this.#byRules)
-        if (`${path}.`.startsWith(`${one.path}.`))
-          notes.add(`until the rule "${one.rule}" replaces this setting`);
+      if (!isFromStart) notes.add(`from ${current!.label}`);
+      if (other !== undefined) notes.add(`except after ${other.label}`);
       const paths = changed.map((one) => one.faultPath + path.slice(one.path.length));
       return (isFromStart ? [path, ...paths] : paths).map((one) => [one, value] as const);
     });
     return { ...mitigation, change: [mitigation.change, ...notes].join(", "), set: Array.from(new Map(set)) };
   }
+}
+
+/** Returns the entries of `faults` and the actions of rules, with the paths at which they are written. */
+export function writtenFaultsOf({ document, written }: Scenario): ReturnType<typeof allFaultsOf> {
+  // A rule's only action need not be in a list.
+  return allFaultsOf(document).map(({ fault, path }) => ({
+    fault,
+    path: Array.isArray(valueAtPath(written, path.slice(0, -1))) ? path : path.slice(0, -1),
+  }));
 }

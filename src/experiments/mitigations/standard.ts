@@ -18,6 +18,7 @@ import {
 } from "../../scenario/index.ts";
 import type { SweepSet } from "../sweep/sweep.ts";
 import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
+import { writtenFaultsOf } from "./reconfigured.ts";
 
 type System = Topology["systems"][number];
 type Edge = Topology["edges"][number];
@@ -51,6 +52,8 @@ interface Site {
   readonly scenario: Scenario;
   readonly diagnosis: Diagnosis | undefined;
   readonly edges: readonly Edge[];
+  /** The scheduled faults, the random failures and the actions of rules. */
+  readonly faults: Topology["faults"];
   /** The systems from the queue to the bottleneck. */
   readonly path: readonly System[];
   /**
@@ -131,11 +134,11 @@ export function standardMitigations(
 ): (Mitigation | SkippedMitigation)[] {
   const site = siteOf(scenario, diagnosis);
   const others = (diagnosis?.others ?? []).map((one) => siteOf(scenario, one));
-  const failsRandomly = systemsOf(scenario.document).some(hasFailures);
-  const hasFaults = failsRandomly || scenario.document.faults.length > 0;
+  const { faults } = site;
+  const hasFaults = faults.length > 0;
   // Timeouts that are too short cause failures without a fault, or without any congestion.
-  const isUnprovoked = !hasFaults || site.path.length === 0;
-  const canSlowDown = scenario.document.faults.some((fault) =>
+  const isUnprovoked = (scenario.document.faults.length === 0 && !systemsOf(scenario.document).some(hasFailures)) || site.path.length === 0;
+  const canSlowDown = faults.some((fault) =>
     ["reconfigure", "slow-node", "slow-link"].some((kind) => kind in fault),
   );
   const proposers = {
@@ -145,7 +148,7 @@ export function standardMitigations(
     ...(site.retrying.some((call) => holdsDuringBackoff(site, call)) && {
       "Shorter backoff": shorterBackoff,
     }),
-    ...((failsRandomly || scenario.document.faults.some((fault) => "crash" in fault)) &&
+    ...(faults.some((fault) => "crash" in fault) &&
       typeof healthChecks(site) !== "string" && {
         "Health checks and more capacity": healthChecksWithHeadroom,
       }),
@@ -213,7 +216,7 @@ export function describeBaseline(scenario: Scenario, diagnosis: Diagnosis | unde
 }
 
 function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
-  const { systems, edges } = new Topology(scenario);
+  const { systems, edges, faults } = new Topology(scenario);
   const path = (diagnosis?.path ?? []).map((name) => systems.find((one) => (one.name ?? name) === name)!);
   const all = callsOf(edges);
   const callsTo = (target: System | undefined): Call[] => {
@@ -257,6 +260,7 @@ function siteOf(scenario: Scenario, diagnosis: Diagnosis | undefined): Site {
     scenario,
     diagnosis,
     edges,
+    faults,
     path,
     guarded,
     calls,
@@ -567,7 +571,7 @@ function rateLimit(site: Site): Proposal {
   const isUneven = (diagnosis?.bottleneck?.nodes.length ?? 0) < sizeOf(site.path.at(-1)!, diagnosis);
   if (
     isUneven &&
-    site.scenario.document.faults.some((fault) => "slow-node" in fault || "reconfigure" in fault)
+    site.faults.some((fault) => "slow-node" in fault || "reconfigure" in fault)
   )
     return "no single limit fits replicas of different speeds";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
@@ -884,8 +888,9 @@ function doubleResource(site: Site): Proposal {
   };
 }
 
-/** Doubles the replicas of a service. For a replica set, that includes its bounds and its `scale` faults. */
-function doubleReplicas({ written, document }: Scenario, service: System): Proposal {
+/** Doubles the replicas of a service. For a replica set, that includes its bounds and its `scale` faults and actions. */
+function doubleReplicas(scenario: Scenario, service: System): Proposal {
+  const { written } = scenario;
   const { name, path, nodesAt, settings } = service;
   if (typeof settings.nodes !== "number" && settings.replicaSet === undefined)
     return "replicas that are listed by name cannot be doubled";
@@ -893,8 +898,8 @@ function doubleReplicas({ written, document }: Scenario, service: System): Propo
     const value = valueAtPath(written, [...path, ...key]);
     return typeof value === "number" ? [setting([...path, ...key], 2 * value)] : [];
   });
-  const faults = document.faults.flatMap((fault, index) =>
-    "scale" in fault && fault.scale === name ? [setting(["faults", index, "to"], 2 * fault.to)] : [],
+  const faults = writtenFaultsOf(scenario).flatMap(({ fault, path: faultAt }) =>
+    "scale" in fault && fault.scale === name ? [setting([...faultAt, "to"], 2 * fault.to)] : [],
   );
   return {
     change: `2× replicas${at([service])}`,
@@ -1014,9 +1019,12 @@ function setting(path: System["path"], value: unknown): SweepSet[number] {
   return [formatPath(path), typeof value === "string" ? value : formatFlowYaml(value)];
 }
 
-/** Returns a suffix such as " at frontend", or nothing for the unnamed system and clients of a `cluster` scenario. */
+/**
+ * Returns a suffix such as " at frontend", or nothing for the unnamed system and clients of a `cluster` scenario. Shards
+ * share their settings, so a change applies to their whole system.
+ */
 function at(owners: readonly Edge["from"][]): string {
-  const names = Array.from(new Set(owners.flatMap(({ name }) => name ?? [])));
+  const names = Array.from(new Set(owners.flatMap((one) => (isSystem(one) ? one.settings.shardOf : undefined) ?? one.name ?? [])));
   return names.length === 0 ? "" : ` at ${formatList(names)}`;
 }
 

@@ -20,7 +20,7 @@ interface LoadSchedule {
 }
 
 /**
- * Describes something that the scenario changes during the run: a fault, a nemesis, a scripted operation or a varying
+ * Describes something that the scenario changes during the run: a fault, a rule with a fixed time, a nemesis, a scripted operation or a varying
  * request rate. Returns undefined if there is no such change. A fault that starts at time 0 and never ends or repeats
  * does not count, because the system is the same for the whole run.
  *
@@ -43,6 +43,8 @@ export function findScheduledChange(
     const everyUs = scenario.document.faults[repeating]!.every!;
     return `\`faults[${repeating}]\` is scheduled every ${formatDuration(everyUs)}`;
   }
+  for (const [name, { at }] of Object.entries(scenario.document.controllers ?? {}))
+    if (at !== undefined) return `the rule "${name}" changes the system during the run`;
   if (scenario.document.nemesis !== undefined) return "the nemesis injects faults at random times";
   if (systemsOf(scenario.document).some(hasFailures)) return "`failures` crashes nodes at random times";
   for (const { name = "workload", workload } of groups) {

@@ -1,7 +1,7 @@
 import { EndpointGraph } from "../topology/endpoints.ts";
-import { pluralize, formatDuration, isDeepEqual, isRecord } from "../../base/index.ts";
+import { pluralize, formatDuration, isDeepEqual, isRecord, referencesIn } from "../../base/index.ts";
 import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts";
-import { NEVER_APPLIES, type ContextField, type Ineffective, type Usage } from "../../runtime/index.ts";
+import { NEVER_APPLIES, type Condition, type ContextField, type Ineffective, type Usage } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { optionsIn } from "../validate/nodes.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
@@ -137,16 +137,6 @@ function systemFindings(
   // interval. The option's timers may still use CPU time and so change the run. In that case, "has no effect" would be
   // wrong, so the warning uses the weaker wording "never applies".
   const timersUseCpu = !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
-  // Setting `cores` or `concurrency` higher than the load needs does not change the run, but it lowers the reported
-  // utilization. So do not warn that these options have no effect if the scenario reads a utilization metric that
-  // depends on them.
-  const isMeasured = (option: string): boolean =>
-    isService(system) &&
-    utilizationsRead(topology, system).some((name) =>
-      name === "cpu-utilization"
-        ? option === "cores" || option === "concurrency"
-        : name === "utilization" && option === "concurrency",
-    );
   const ineffectiveInAll = (all: readonly unknown[]): Ineffective => {
     const [first = {}, ...others] = all.map(
       (options) => program.config?.ineffectiveOptions?.(options, usage) ?? {},
@@ -154,7 +144,7 @@ function systemFindings(
     const common = Object.entries(first).filter(
       ([option]) =>
         others.every((other) => typeof other[option] === "string") &&
-        !isMeasured(option) &&
+        !isMeasured(option, system, topology) &&
         (isFixed ||
           !["queueDiscipline", "queueTimeout", "loadShedding", "cores", "queueSize"].includes(option)),
     );
@@ -272,7 +262,9 @@ function reconfigureFindings(
   );
   const checks = new Map<System, ((to: Change) => Ineffective)[]>();
   for (const system of new Set(changes.flatMap(({ owners }) => owners.filter(isSystem)))) {
-    const all = changes.filter(({ owners }) => owners.includes(system)).map(({ to }) => to);
+    const all = topology.faults.flatMap((fault) =>
+      "reconfigure" in fault && topology.ownersOf(fault.reconfigure).includes(system) ? fault.to : [],
+    );
     const usage = usageOf(system, flows.get(system)!, topology, addsFaults);
     checks.set(
       system,
@@ -304,7 +296,7 @@ function reconfigureFindings(
  * Returns a function that takes the new settings of one `reconfigure` fault and finds those that have no effect.
  *
  * @param initial - The system's options at the start of the run.
- * @param all - The new settings of every `reconfigure` fault for this system. They are needed because one fault can
+ * @param all - The new settings of every `reconfigure` fault and action for this system. They are needed because one fault can
  *   give another's setting an effect, for example by lowering `concurrency` so that requests queue.
  */
 function createChangeCheck(
@@ -921,13 +913,34 @@ function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
   ];
 }
 
-/** Returns the names of the metrics that the scenario reports, and of the utilizations on which its controllers act. */
-function utilizationsRead({ scenario }: Topology, { settings }: System): string[] {
-  const { autoscale } = (settings.managedBy ?? {}) as { autoscale?: { metric?: string } };
-  const { controllers, faults } = scenario.document;
+/** The options of a service that each utilization metric depends on. */
+const OPTIONS_BY_METRIC: Readonly<Record<string, readonly string[]>> = {
+  "cpu-utilization": ["cores", "concurrency"],
+  utilization: ["concurrency"],
+};
+
+/** Returns the options of a system that determine a utilization on which an autoscaler, a rule or a canary analysis acts. */
+export function optionsReadByControllers(system: System, { scenario }: Topology): string[] {
+  const { autoscale } = (system.settings.managedBy ?? {}) as { autoscale?: { metric?: string } };
+  const signals = (scenario.replicaOptions as readonly ({ conditions?: Record<string, Condition> } | undefined)[])
+    .flatMap((options) => Object.values(options?.conditions ?? {}))
+    .flatMap(referencesIn)
+    .filter(({ of }) => of?.some((name) => system.replicas.includes(name)) !== false);
   return [
-    ...requestedMetrics(scenario).map(({ name }) => name),
     ...(autoscale === undefined ? [] : [autoscale.metric ?? "cpu-utilization"]),
-    ...(JSON.stringify([controllers, faults]).match(/(cpu-)?utilization/g) ?? []),
-  ];
+    ...signals.map(({ name }) => name),
+  ].flatMap((name) => OPTIONS_BY_METRIC[name] ?? []);
+}
+
+/**
+ * Returns whether an option determines a utilization that the scenario reports or acts on. More `cores` or `concurrency`
+ * than the load needs do not speed up any request, but they lower the utilization.
+ */
+function isMeasured(option: string, system: System, topology: Topology): boolean {
+  return (
+    isService(system) &&
+    OPTIONS_BY_METRIC["cpu-utilization"]!.includes(option) &&
+    (requestedMetrics(topology.scenario).some(({ name }) => OPTIONS_BY_METRIC[name]?.includes(option)) ||
+      optionsReadByControllers(system, topology).includes(option))
+  );
 }

@@ -14,7 +14,7 @@ import {
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { commonToShards, controllerOf, tokenReceivers, type System } from "../topology/systems.ts";
-import { isNeutral, linksOf, optionPath } from "./ineffective-settings.ts";
+import { isNeutral, linksOf, optionPath, optionsReadByControllers } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
 import { isRecord, reachable } from "../../base/index.ts";
@@ -68,6 +68,10 @@ export function untriggeredSettings(
     const slots = `${evidence[0]} while \`${formatPath(limit)}\` held requests back`;
     for (const name of running) byNode.set(name, { ...byNode.get(name), concurrency: slots });
   }
+  for (const system of topology.systems.filter(isService))
+    for (const option of optionsReadByControllers(system, topology))
+      for (const name of system.replicas.filter((one) => byNode.has(one)))
+        byNode.set(name, { ...byNode.get(name), [option]: false });
   const untriggeredOnAll = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const written = valueAtPath(scenario.written, parent);
     const findings = names.flatMap((name) => {

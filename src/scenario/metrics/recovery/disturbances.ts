@@ -109,6 +109,8 @@ export interface Disturbance {
    */
   readonly replaces?: readonly (number | undefined)[];
   readonly hadEffect: boolean;
+  /** Whether this is the action of a rule or controller. Set only by `disturbancesWithActions`. */
+  readonly isAction?: boolean;
 }
 
 /** Returns the faults, reconfigurations and load changes that start by `toUs`. */
@@ -121,6 +123,22 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
         ? beforeUndo(one)
         : one,
     );
+}
+
+/**
+ * Like `disturbancesOf` for a whole run, but also returns the actions of rules and controllers. The recovery verdict
+ * treats these as a part of the system, but they change its state as faults do.
+ */
+export function disturbancesWithActions(cluster: Cluster): Disturbance[] {
+  const { untilUs } = cluster.spec;
+  const actions = new Set<number | undefined>(
+    valuesOf(cluster.notes).flatMap(({ fault, value }) => (fault?.issuer === undefined ? [] : value)),
+  );
+  if (actions.size === 0) return disturbancesOf(cluster, untilUs);
+  return findDisturbances(cluster, true)
+    .all.filter(({ fromUs }) => fromUs < untilUs)
+    .map((one) => ({ ...one, isAction: actions.has(one.id) }))
+    .sort((a, b) => a.fromUs - b.fromUs);
 }
 
 /**
@@ -225,6 +243,12 @@ function derive(cluster: Cluster): Derived {
   const [events, pending] = [cluster.events, cluster.kernel.queue.count];
   const known = derived.get(cluster);
   if (known?.events === events && known.pending === pending) return known;
+  const result = { events, pending, ...findDisturbances(cluster, false) };
+  derived.set(cluster, result);
+  return result;
+}
+
+function findDisturbances(cluster: Cluster, includesActions: boolean): Derived {
   const notes = valuesOf(cluster.notes);
   // Map each fault's ID to its end time. A fault that is healed early has two end times: the time of the `heal`, and
   // the time at which its duration (`for`) expires. A Map keeps the last value for a key, so reverse the entries to
@@ -240,7 +264,8 @@ function derive(cluster: Cluster): Derived {
   const started = notes.filter(
     ({ fault }) =>
       fault !== undefined &&
-      (fault.missed ?? fault.issuer) === undefined &&
+      fault.missed === undefined &&
+      (includesActions || fault.issuer === undefined) &&
       !HARMLESS_FAULTS.has(fault.fault.do),
   );
   const isSetting = ({ fault }: Note): boolean =>
@@ -263,6 +288,7 @@ function derive(cluster: Cluster): Derived {
     ...changeSteps(
       cluster,
       notes.filter((note) => isStarted.has(note) || isUndo(note)),
+      isStarted,
     ),
   ];
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
@@ -289,16 +315,12 @@ function derive(cluster: Cluster): Derived {
     ...faultNotes.filter(({ value }) => !whole.has(value)),
     ...changes.filter(({ plan }) => plan !== undefined).map(({ id }) => settings.get(id!)!),
   ].map(({ timeUs, fault }) => `${timeUs} ${JSON.stringify(fault!.fault)}`);
-  const result = {
-    events,
-    pending,
+  return {
     all: [...faults, ...changes, ...surges, ...spareStarts(sparePeriods, notes, faults)],
     sparePeriods,
     surges,
     replaced: new Set(replaced),
   };
-  derived.set(cluster, result);
-  return result;
 }
 
 /**
@@ -566,13 +588,14 @@ interface Step {
   readonly isUnapplied?: boolean;
 }
 
-function changeSteps({ nodes, members }: Cluster, notes: readonly Note[]): Step[] {
+function changeSteps({ nodes, members }: Cluster, notes: readonly Note[], started: ReadonlySet<Note>): Step[] {
   const lastDeployments = new Map(
     notes.flatMap(({ fault, value }) => (fault!.fault.do === "deploy" ? [[fault!.fault.system, value]] : [])),
   );
-  return notes.flatMap(({ fault: note, value: id, timeUs }) => {
+  return notes.flatMap((one) => {
+    const { fault: note, value: id, timeUs } = one;
     const { fault, nodes: targets } = note!;
-    const isAutomatic = note!.issuer !== undefined;
+    const isAutomatic = !started.has(one);
     const common = {
       cause: `${id}`,
       id,

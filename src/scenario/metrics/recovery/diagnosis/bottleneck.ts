@@ -8,7 +8,7 @@ import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
-import { isAsync, policiesOf, ratio, type Component, type LoadWindow, type Wait } from "./load-window.ts";
+import { isAsync, policiesOf, possibleCalls, ratio, type Component, type LoadWindow, type Wait } from "./load-window.ts";
 
 /**
  * The resource that limits throughput:
@@ -158,7 +158,7 @@ export function lateFraction(nodes: Component["nodes"], window: LoadWindow): num
 
 function requiredCallees(caller: Component): readonly Component[] {
   if (caller.kind === "clients") return caller.callees;
-  const calls = isAsync(caller) ? [] : callsOf(caller.nodes[0]!);
+  const calls = isAsync(caller) ? [] : possibleCalls(caller.nodes[0]!);
   return caller.callees.filter(({ name }) =>
     calls.some(({ system, isOptional }) => system === name && isOptional !== true),
   );
@@ -233,10 +233,14 @@ function differsFromFleet(
   const affected = faults
     .map(({ nodes }) => new Set(nodes))
     .filter((ids) => fleet.some(({ id }) => !ids.has(id)));
+  // When a replica set grows, the earlier replicas keep their backlog.
+  const backlogs = fleet[0]!.spec.slot === undefined ? [Infinity] : fleet.map((node) => congestionOf([node], window));
+  const longQueue = UNEVEN_QUEUES * Math.max(Math.min(...backlogs), (LONG_QUEUE * window.mean(fleet, "concurrency")) / fleet.length);
   return (node) => {
     const expected = perBusyUs * countOf([node], "busy-slot-time");
     return (
       affected.some((ids) => ids.has(node.id)) ||
+      congestionOf([node], window) > longQueue ||
       countOf([node], "offered") - meanOffered > deviations * Math.sqrt(meanOffered) ||
       expected - countOf([node], "departed") > deviations * Math.sqrt(expected)
     );

@@ -69,9 +69,16 @@ export class ControlRuns {
 
   /** Simulates a control run until the end of `span`. Returns its measurements, or the reason why it did not finish. */
   measure(suppression: Suppression, span: Span): MeasuredSystem | Stop {
-    const { mechanisms, callees, fromUs } = suppression;
+    const { mechanisms, fromUs } = suppression;
+    const { nodes } = this.#cluster;
+    // A policy belongs to the name that its caller looks up, even while the registry answers with a standby.
+    const systems = new Set(Array.from(suppression.callees, (id) => nodes[id]!.spec.group));
+    const names = new Set<string | undefined>(
+      nodes.flatMap(({ spec }) => spec.discovery?.standbys ?? []).flatMap(({ name, system }) => (systems.has(system) ? name : [])),
+    );
+    const callees = new Set([...suppression.callees, ...nodes.flatMap(({ id, spec }) => (names.has(spec.group) ? id : []))]);
     const key = JSON.stringify([mechanisms, fromUs, Array.from(callees).sort((a, b) => a - b)]);
-    return this.#simulate(key, NAMES[mechanisms[0]!], { ...this.#cluster.spec, suppression }, span);
+    return this.#simulate(key, NAMES[mechanisms[0]!], { ...this.#cluster.spec, suppression: { mechanisms, callees, fromUs } }, span);
   }
 
   /** Like `measure`, for a run without the limits on some resources. Undefined if these cannot be lifted. */

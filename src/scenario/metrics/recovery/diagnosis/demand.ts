@@ -6,7 +6,7 @@ import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { flowThrough, slotUtilization, type Evidence, type Limit } from "./bottleneck.ts";
-import { isAsync, policiesOf, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { isAsync, policiesOf, possibleCalls, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
 
@@ -402,7 +402,7 @@ class Routes {
     if (isSteady(window.rate(nodes, "served"), started)) return false;
     const isPilingUp = !isSteady(unfinishedRate(nodes, window), 0);
     const names = Array.from(this.#upstream, ({ name }) => name);
-    const all = callsOf(nodes[0]!).filter(({ probability }) => probability !== 0);
+    const all = possibleCalls(nodes[0]!).filter(({ probability }) => probability !== 0);
     const calls = all.filter(({ system }) => names.includes(system));
     const earlier = service.callees.filter(
       (callee) =>
@@ -568,7 +568,7 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
 /** Returns the kinds of repeats that a system's policies allow in its calls to `callees`. */
 function kindsOf({ nodes, kind }: Component, callees: readonly Component[]): Repeater["kinds"] {
   if (kind === "queue" || kind === "stream") return ["redeliveries"];
-  const policies = callsOf(nodes[0]!)
+  const policies = possibleCalls(nodes[0]!)
     .filter(({ system }) => callees.some(({ name }) => name === system))
     .map(({ policy }) => policy as ClientOptions["policy"] | undefined);
   const isAllowed = {

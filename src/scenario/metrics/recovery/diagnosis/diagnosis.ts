@@ -18,7 +18,7 @@ import { hasServices, UNNAMED, type Cluster, type NodeId } from "../../../../run
 import { MAX_SAMPLED_REPLICAS } from "../../../compile/recording.ts";
 import { requestLog } from "../../request-log.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
-import { disturbancesOf, type Disturbance } from "../disturbances.ts";
+import { disturbancesWithActions, type Disturbance } from "../disturbances.ts";
 import type { ExtraRunOptions } from "../extra-run.ts";
 import { loadOf } from "../load-plan.ts";
 import {
@@ -74,7 +74,7 @@ import {
 import { describeFaults, labelsOf } from "./fault-labels.ts";
 import type { Resource } from "./relief.ts";
 import { phaseSpansOf, servingIn } from "../replica-history.ts";
-import { describeRestart, withRestarts } from "./restarts.ts";
+import { describeRestart, withRestartLoops, withRestarts } from "./restarts.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
 export interface Diagnosis {
@@ -104,6 +104,8 @@ export interface Diagnosis {
   readonly retrying: readonly string[];
   /** The number of replicas that each replica set had in the time span. Absent if there is no replica set. */
   readonly replicas?: Readonly<Record<string, number>>;
+  /** The replica set whose restarts or failed probes `detail` explains. */
+  readonly restarting?: string;
   /** The diagnoses of further bottlenecks in the same time span. `detail` mentions them. */
   readonly others?: readonly Diagnosis[];
 }
@@ -174,7 +176,7 @@ export function diagnose(
   const noted = hasDuplicates
     ? { ...found, detail: `${found.detail} The load includes the requests that the network duplicates.` }
     : found;
-  return noted && cluster.members.size > 0 ? withReplicas(noted, cluster) : noted;
+  return noted && cluster.members.size > 0 ? withReplicas(withRestartLoops(noted, cluster), cluster) : noted;
 }
 
 function withReplicas(found: Diagnosis, cluster: Cluster): Diagnosis {
@@ -253,10 +255,13 @@ function diagnosePart(
       ? untilUs
       : Math.min(stopUs, untilUs);
   const controls = new ControlRuns(cluster, options, part);
-  const faults = disturbancesOf(cluster, untilUs).filter(
+  const disturbances = disturbancesWithActions(cluster).filter(
     ({ hadEffect, fromUs, nodes }) =>
       hadEffect && fromUs < endUs && (nodes.length === 0 || nodes.some((id) => part?.has(id) !== false)),
   );
+  // The time spans to examine follow the schedule. A rule can act at any time, however little of the run is left.
+  const faults = disturbances.filter(({ isAction }) => isAction !== true);
+  const actions = disturbances.filter(({ isAction }) => isAction === true);
   const drops = loadDropsOf(cluster, groups).filter(({ toUs }) => toUs < endUs - MIN_FINAL_US);
   const changesUs = [...faults, ...drops].map(({ fromUs, toUs }) => (toUs < endUs ? toUs : fromUs));
   const lastChangeUs = Math.max(0, ...changesUs);
@@ -266,13 +271,15 @@ function diagnosePart(
   const secondHalf = (fromUs: number, toUs: number) => system.window((fromUs + toUs) / 2, toUs);
   const sinceLastChange = (toUs: number) =>
     secondHalf(Math.max(firstStartUs, ...changesUs.filter((us) => us < toUs)), toUs);
-  const cycles = drain === undefined ? cyclesOfFault(system, faults, endUs) : undefined;
+  const lastKey = actions.findLast(({ isLasting }) => !isLasting)?.key;
+  const repeatedActions = actions.filter(({ key, fromUs }) => key === lastKey && fromUs > lastChangeUs);
+  const cycles = drain === undefined ? (cyclesOfFault(system, faults, endUs) ?? cyclesOfFault(system, repeatedActions, endUs)) : undefined;
   const stableUs = (Math.max(firstStartUs, lastChangeUs, recoveredUs) + endUs) / 2;
   // Loads and capacities cannot be averaged across a change in the number of replicas or the action of a rule.
   const changeUs = system.automaticChangesUs.findLast((us) => us < endUs - 2 * MIN_FINAL_US) ?? 0;
   const settled =
     (changeUs > stableUs ? secondHalf(changeUs, endUs) : undefined) ?? system.window(stableUs, endUs);
-  const final = cycles ?? (settled && (lateCongestion(system, settled) ?? settled));
+  const final = cycles ?? (settled && (lateCongestion(system, settled) ?? beforeResize(system, settled, Math.max(changeUs, lastChangeUs))));
   const atFinal = final === undefined ? system : system.during(final);
   const ending = system.window(untilUs - MIN_FINAL_US, untilUs);
   const finalQueues = ending && findQueues(system.components, ending).map(({ name }) => name);
@@ -282,8 +289,8 @@ function diagnosePart(
   const isSampled = hasUtilization && (cluster.spec.summedFleets ?? []).length === 0;
   const evidenceOf = (window: LoadWindow): Evidence => ({
     window,
-    faults,
-    active: faults.filter((one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs)),
+    faults: disturbances,
+    active: disturbances.filter((one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs)),
     isFinal: window.toUs === final?.toUs && !endsIdle,
     hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
@@ -375,8 +382,7 @@ function diagnosePart(
             "the recovery",
             drain && system.window(drain.faultEndUs, drain.faultEndUs + drain.recoveryTimeUs / 2),
           ),
-          ...faults
-            .slice(-MAX_FAULTS)
+          ...[...actions.slice(-MAX_FAULTS), ...faults.slice(-MAX_FAULTS)]
             .toReversed()
             .map(({ fromUs, toUs }) => examine(secondHalf(fromUs, Math.min(toUs - 1, endUs)))),
           ...drops
@@ -389,7 +395,9 @@ function diagnosePart(
             .map((us) =>
               examineBefore(`the automatic change at ${formatInstant(us)}`, sinceLastChange(us - 1)),
             ),
-        ]));
+        ]) ??
+        // So can a scheduled change.
+        (faults.at(-1)?.kind === "reconfigure" ? beforeLastFault() : undefined));
   if (found !== undefined || !hasServices(cluster.nodes))
     return found && final ? withOtherCauses(found, atFinal, evidenceOf(final), controls) : found;
   if (final === undefined)
@@ -423,20 +431,21 @@ function diagnosePart(
           groups.map(({ name }) => name),
           " and ",
         )}`;
-  const lasting = faults.filter((one) => one.isLasting || one.toUs > final.fromUs);
+  const lasting = disturbances.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
   const cause =
-    describeStopped(system.components) ??
+    describeStopped(atFinal.components) ??
     describeLocalRejections(system.components, final) ??
     (failed < MARGIN
       ? undefined
       : (describeUnsent(system.components, final, "unrouted") ??
         ejected ??
         describeUnsent(system.components, final, "no-backend") ??
+        describeMisdirected(atFinal.components, final) ??
         describeLateResponses(atFinal.components, final) ??
         describeInjected(atFinal.components, final) ??
-        describeBlocking(groups, lasting) ??
+        describeBlocking(atFinal.components.filter(({ kind }) => kind === "clients"), lasting) ??
         describeRestart(system, final) ??
         describeLoss(evidenceOf(final))));
   const sender = groups.find(({ nodes }) => nodes.some((node) => saturatedDevice(node, final) === "network"));
@@ -550,6 +559,18 @@ function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow |
   return hasCollapsed(found, earlier) ? found : undefined;
 }
 
+/**
+ * Ends a window before a replica joins or leaves, if that happens too late for the time after it to be measured.
+ *
+ * @param earliestUs - The time to which the start can move back, so that the window is long enough.
+ */
+function beforeResize(system: MeasuredSystem, whole: LoadWindow, earliestUs: number): LoadWindow {
+  const resize = system.phases.find(({ isResize, fromUs }) => isResize && fromUs > whole.fromUs && fromUs < whole.toUs);
+  if (resize === undefined) return whole;
+  const fromUs = Math.min(whole.fromUs, Math.max(earliestUs, resize.fromUs - MIN_FINAL_US));
+  return (resize.fromUs - fromUs < MIN_FINAL_US ? undefined : system.window(fromUs, resize.fromUs - 1)) ?? whole;
+}
+
 /** Returns the longest part of a window without automatic changes. Prefers one of the longest that is congested. */
 function withoutChanges(system: MeasuredSystem, whole: LoadWindow): LoadWindow {
   const changesUs = system.automaticChangesUs.filter((us) => us > whole.fromUs && us <= whole.toUs);
@@ -593,12 +614,13 @@ function isDown({ reserved }: Component): boolean {
 /** Names the servers that end the run down, paused or unready, and the replica sets that have no started replica. */
 function describeStopped(components: readonly Component[]): string | undefined {
   const draining = components.find(
-    ({ reserved }) =>
+    ({ reserved, isRoutedAround }) =>
+      !isRoutedAround &&
       reserved.some(({ status }) => status === "up") &&
       reserved.every(({ phase }) => phase === "gone" || phase === "draining"),
   );
   const names = components.flatMap((one) => {
-    if (one === draining || !isNeeded(one.reserved[0]!)) return [];
+    if (one === draining || one.isRoutedAround || !isNeeded(one.reserved[0]!)) return [];
     const nodes = one.reserved.filter(
       ({ phase }) => phase !== "gone" && phase !== "starting" && phase !== "draining",
     );
@@ -641,6 +663,16 @@ const UNSENT_REASONS = {
   unrouted: "match no route",
   "no-backend": "go to a destination without a ready, healthy replica",
 };
+
+/** Names a replica set whose callers still use the addresses of deleted replicas. */
+function describeMisdirected(components: readonly Component[], window: LoadWindow): string | undefined {
+  const shareAt = ({ nodes, reserved }: Component): number => {
+    const gone = reserved.filter((node) => node.phase === "gone" && !nodes.includes(node));
+    return ratio(window.rate(gone, "offered"), window.rate(reserved, "offered"));
+  };
+  const service = components.find((one) => shareAt(one) >= MARGIN);
+  return service && `${formatPercent(shareAt(service), 0)} of the requests to ${service.name} go to deleted replicas`;
+}
 
 /** Names a load balancer that keeps most of its running backends out of rotation. */
 function describeEjected(components: readonly Component[], evidence: Evidence): string | undefined {

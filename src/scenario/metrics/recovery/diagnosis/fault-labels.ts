@@ -2,10 +2,13 @@ import { formatFaultLabel, formatList } from "../../../../base/index.ts";
 import { describeFault } from "../../../../runtime/index.ts";
 import type { Disturbance } from "../disturbances.ts";
 
-/** Returns a sentence with a leading space, or nothing if there are no faults. */
+/** Returns sentences with a leading space, or nothing if there are no faults or actions. */
 export function describeFaults(faults: readonly Disturbance[]): string {
-  const labels = labelsOf(faults);
-  return labels.length === 0 ? "" : ` Faults in effect: ${formatList(labels, "; ")}.`;
+  const describe = (noun: string, areActions: boolean): string => {
+    const labels = labelsOf(faults.filter(({ isAction = false }) => isAction === areActions));
+    return labels.length === 0 ? "" : ` ${noun} in effect: ${formatList(labels, "; ")}.`;
+  };
+  return describe("Faults", false) + describe("Automatic actions", true);
 }
 
 export function labelsOf(faults: readonly Disturbance[]): string[] {

@@ -3,11 +3,10 @@
  * capacity without it. Retries on top of a load that is too high anyway are not the cause.
  */
 import { mean, reachable, sum } from "../../../../base/index.ts";
-import { callsOf } from "../../../topology/stores.ts";
 import { lateFraction, slowdownsOf, type Evidence, type Limit } from "./bottleneck.ts";
 import { isDraining, successRatio, type Counterfactual } from "./counterfactual.ts";
 import { MARGIN, marginOf, type Demand, type Repeater, type RepeatKind } from "./demand.ts";
-import { isAsync, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { possibleCalls, isAsync, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 /**
  * What sustains the saturation. `abandoned-work` is an overload in which most responses arrive after their caller has
@@ -173,7 +172,7 @@ const LOOKUPS = [...MISSES, "hits", "stale", "local-hits"];
 /** Returns whether a component is a cache, or a service that caches the results of calls to one of `callees`. */
 function caches({ kind, nodes }: Component, callees: readonly Component[]): boolean {
   if (kind !== "service") return kind === "cache";
-  return callsOf(nodes[0]!).some(
+  return possibleCalls(nodes[0]!).some(
     ({ system, isCached }) => isCached === true && callees.some(({ name }) => name === system),
   );
 }

@@ -1,7 +1,7 @@
 /** Reads the sampled series of a run's systems over one time span. */
-import { groupBy, mean, sum, valuesOf } from "../../../../base/index.ts";
+import { groupBy, mean, reachable, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
-import { UNNAMED, type Cluster, type Node, type NodeId, type Sample } from "../../../../runtime/index.ts";
+import { UNNAMED, type Cluster, type Node, type NodeId, type Sample, type SystemCall } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { phaseSpansOf, servingIn, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
 
@@ -13,15 +13,18 @@ export interface Component {
   readonly nodes: readonly Node[];
   /** `nodes`, and the other nodes that a replica set has reserved. */
   readonly reserved: readonly Node[];
-  readonly callees: Component[];
+  /** The systems that it calls, except for mirrors and those that its routes or registry bypassed in the measured time. */
+  callees: readonly Component[];
   readonly callers: Component[];
+  /** Whether routes or registry records kept all clients from depending on it in the measured time. */
+  isRoutedAround: boolean;
 }
 
 /** The call graph and the samples of a run. */
 export class MeasuredSystem {
   readonly components: readonly Component[];
   readonly phases: readonly PhaseSpan[];
-  /** The times at which a replica joined or left its service, or a rule acted, in ascending order. */
+  /** The times at which a replica joined or left its service, or a rule's action began or ended, in ascending order. */
   readonly automaticChangesUs: readonly number[];
   readonly #cluster: Cluster;
   readonly #part: ReadonlySet<NodeId> | undefined;
@@ -30,13 +33,13 @@ export class MeasuredSystem {
 
   /**
    * @param part - The IDs of the nodes to cover. Default: all but controllers.
-   * @param span - The time whose replicas make up the components. Default: the whole run.
+   * @param span - The time whose replicas and calls make up the graph. Default: the whole run.
    * @param includesStandby - Whether those include shadow and blue/green replicas that serve no caller.
    */
   constructor(
     cluster: Cluster,
     part?: ReadonlySet<NodeId>,
-    span: Span = { fromUs: 0, toUs: cluster.spec.untilUs },
+    span?: Span,
     includesStandby = true,
   ) {
     const { nodes, samples, spec } = cluster;
@@ -49,11 +52,14 @@ export class MeasuredSystem {
         fault.missed === undefined &&
         (fault.nodes.length === 0 || fault.nodes.some((id) => part?.has(id) !== false)),
     );
+    const actionIds = new Set(actions.map(({ value }) => value));
+    const ends = valuesOf(cluster.notes).filter(({ kind, value }) => kind === "fault-end" && actionIds.has(value));
     this.automaticChangesUs = [
       ...this.phases.flatMap(({ isResize, fromUs }) => (isResize ? fromUs : [])),
-      ...actions.map(({ timeUs }) => timeUs),
+      ...[...actions, ...ends].map(({ timeUs }) => timeUs),
     ].sort((a, b) => a - b);
-    const started = includesStandby ? startedIn(this.phases, span) : servingIn(cluster, this.phases, span);
+    const time = span ?? { fromUs: 0, toUs: spec.untilUs };
+    const started = includesStandby ? startedIn(this.phases, time) : servingIn(cluster, this.phases, time);
     const replicasIn = (members: readonly Node[]): readonly Node[] => {
       const own = members.filter((node) => node.spec.slot === undefined || started.has(node.id));
       return own.length > 0 ? own : members.slice(0, 1);
@@ -69,17 +75,13 @@ export class MeasuredSystem {
       reserved: members,
       callees: [],
       callers: [],
+      isRoutedAround: false,
     }));
     const byName = new Map(this.components.map((one) => [one.name, one]));
     for (const caller of this.components) {
-      const first = caller.reserved[0]!;
-      const names = first.isReplica
-        ? callsOf(first).flatMap(({ system, probability }) => (probability === 0 ? [] : system))
-        : [first.spec.calls ?? UNNAMED.replica];
-      for (const callee of Array.from(new Set(names)).flatMap((name) => byName.get(name) ?? [])) {
-        caller.callees.push(callee);
-        callee.callers.push(caller);
-      }
+      const names = possibleCalls(caller.reserved[0]!).flatMap(({ system, probability }) => (probability === 0 ? [] : system));
+      caller.callees = Array.from(new Set(names)).flatMap((name) => byName.get(name) ?? []);
+      for (const callee of caller.callees) callee.callers.push(caller);
     }
     this.#samples = valuesOf(samples.taken);
     const isLossy = canLoseMessages(spec);
@@ -92,11 +94,13 @@ export class MeasuredSystem {
         return arrived.length > 0 ? arrived : samples.columnsOf(id, name);
       },
     };
+    const window = span && this.components.some(canRedirect) ? this.window(span.fromUs, span.toUs) : undefined;
+    if (window !== undefined) removeBypassedCalls(this.components, window);
   }
 
-  /** Returns the system with only those replicas of its replica sets that served callers in a time span. */
+  /** Returns the system with only the replicas and destinations that served callers in a time span. */
   during(span: Span, includesStandby = false): MeasuredSystem {
-    return this.phases.length === 0
+    return this.phases.length === 0 && !this.components.some(canRedirect)
       ? this
       : new MeasuredSystem(this.#cluster, this.#part, span, includesStandby);
   }
@@ -111,6 +115,49 @@ export class MeasuredSystem {
 type Series = Pick<Cluster["samples"], "columnsOf" | "sumOf">;
 
 const MIN_SAMPLES = 5;
+
+type Call = Partial<SystemCall> & Pick<SystemCall, "system">;
+
+/** Returns the calls of a node, and a copy of a call for each standby to which a registry can direct it. */
+export function possibleCalls(node: Node): Call[] {
+  const { calls = UNNAMED.replica, discovery } = node.spec;
+  return (node.isReplica ? callsOf(node) : [{ system: calls }]).flatMap((call) => [
+    call,
+    ...(discovery?.standbys ?? []).flatMap(({ name, system }) => (name === call.system ? { ...call, system } : [])),
+  ]);
+}
+
+/** Returns the names of each set of systems among which a caller's routes or registry choose. */
+function alternativesOf({ kind, reserved: [first] }: Component): string[][] {
+  if (kind === "load-balancer") return [callsOf(first!).map(({ system }) => system)];
+  const standbys = groupBy(first!.spec.discovery?.standbys ?? [], ({ name }) => name);
+  return Array.from(standbys, ([name, own]) => [name, ...own.map(({ system }) => system)]);
+}
+
+function canRedirect(caller: Component): boolean {
+  return alternativesOf(caller).some((names) => names.length > 1);
+}
+
+/** Removes the calls to mirrors, and to a system that received no request while an alternative to it did. */
+function removeBypassedCalls(components: readonly Component[], window: LoadWindow): void {
+  const clients = components.filter(({ kind }) => kind === "clients");
+  const before = reachable(clients, ({ callees }) => callees);
+  const isUnused = ({ reserved }: Component): boolean =>
+    window.has(reserved, "offered") && window.rate(reserved, "offered") === 0;
+  for (const caller of components.filter(({ nodes }) => nodes.every(({ changed }) => changed?.["routes"] === undefined))) {
+    const idle = possibleCalls(caller.reserved[0]!).flatMap(({ system, isIdle }) => (isIdle === true ? system : []));
+    caller.callees = caller.callees.filter(({ name }) => !idle.includes(name));
+  }
+  // A destination without a healthy replica receives nothing either, but its requests fail.
+  for (const caller of components.filter(({ nodes }) => window.rate(nodes, "no-backend") === 0))
+    for (const names of alternativesOf(caller)) {
+      const options = caller.callees.filter(({ name }) => names.includes(name));
+      if (!options.every(isUnused))
+        caller.callees = caller.callees.filter((one) => !options.includes(one) || !isUnused(one));
+    }
+  const after = reachable(clients, ({ callees }) => callees);
+  for (const one of before) one.isRoutedAround = !after.has(one);
+}
 
 function canLoseMessages({ network: { defaults, overrides }, faults }: Cluster["spec"]): boolean {
   return (

@@ -5,16 +5,18 @@ import {
   formatNumber,
   formatPercent,
   groupBy,
+  mean,
   pluralize,
   sum,
 } from "../../../../base/index.ts";
+import type { Cluster } from "../../../../runtime/index.ts";
 import { admittedWhenBusy, requiredByFailingClients, type Evidence } from "./bottleneck.ts";
 import { idsOf, successRatio, weightedSuccessRatio, type ControlRuns } from "./counterfactual.ts";
 import { MARGIN } from "./demand.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { describeFaults } from "./fault-labels.ts";
 import type { LoadWindow, MeasuredSystem } from "./load-window.ts";
-import { shareOf, type PhaseSpan } from "../replica-history.ts";
+import { findRecurringRestarts, findRestartLoop, shareOf, type PhaseSpan } from "../replica-history.ts";
 
 /**
  * Adds restarts and failed probes to a diagnosis. They replace it if most of the failures do not occur in a control run
@@ -66,6 +68,9 @@ export function withRestarts(
       ? undefined
       : weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
   const isCause = relieved !== undefined && 1 - relieved <= (1 - succeeded) / 2;
+  const isAnyReady = (us: number): boolean =>
+    own.some((one) => one.phase === "ready" && one.fromUs <= us && us < one.toUs);
+  const gaps = mean(window.samples.map(({ timeUs }) => Number(!isAnyReady(timeUs))));
   const detail = [
     `On average, ${formatNumber(ready)} of ${formatNumber(meanOf(own))} replicas ${isFinal ? "are" : "were"} ready.`,
     phase === "unready"
@@ -81,7 +86,8 @@ export function withRestarts(
     return {
       ...found,
       headline: `${found.headline}; in addition, ${clause}`,
-      detail: `${found.detail} ${detail}`,
+      detail: `${found.detail} ${detail}${gaps < MARGIN ? "" : ` No replica ${isFinal ? "is" : "was"} ready ${formatPercent(gaps, 0)} of the time, so the load at ${service.name} understates the demand.`}`,
+      restarting: service.name,
     };
   // Probes that remove a broken replica respond to a failure, and do not cause it.
   const isResponse = relieved !== undefined && !isCause;
@@ -97,7 +103,21 @@ export function withRestarts(
     admitted: admittedWhenBusy(service, window),
     loop: isCause ? "probes" : "unknown",
     retrying: [],
+    restarting: service.name,
   };
+}
+
+/** Adds the restart loops that `withRestarts` omits, because they affect few replicas or no failing client waits for them. */
+export function withRestartLoops(found: Diagnosis, cluster: Cluster): Diagnosis {
+  const { untilUs: toUs } = cluster.spec;
+  const loops = Array.from(cluster.members.keys()).flatMap((name) => {
+    if (name === found.restarting) return [];
+    const names = new Set([name]);
+    return (
+      findRestartLoop(cluster, names, toUs) ?? findRecurringRestarts(cluster, names, { fromUs: 0, toUs }) ?? []
+    );
+  });
+  return { ...found, detail: [found.detail, ...loops.map((loop) => `The replica ${loop}.`)].join(" ") };
 }
 
 /** Names the latest restart in a window of a replica that failing clients need. It loses its requests, however brief it is. */
