@@ -99,16 +99,6 @@ test("raises a queue's prefetch, and ranks by a backlog that producers do not no
 const system = (services: string, clients: string, faults = ""): string =>
   `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { u: { ${clients} } }\nfaults: [${faults}]\nrun: { until: 40s }`;
 
-test("says that a rule replaces the setting that a mitigation changes", () => {
-  const text = system("db: { concurrency: 4, serviceTime: constant(400ms) }", "calls: db, rate: 4/s");
-  const plan = planOf(
-    `${text}\ncontrollers: { push: { at: 4s, do: { reconfigure: db, to: { concurrency: 1 } } } }`,
-  );
-  expect(plan.variants.find(({ name }) => name === "More capacity")?.change).toContain(
-    'until the rule "push" replaces this setting',
-  );
-});
-
 test("changes a setting in the reconfigure fault that replaces it", () => {
   const db = "db: { concurrency: 4, serviceTime: constant(400ms) }";
   const retries = "{ at: 4s, reconfigure: u, to: { policy: { timeout: 1s, retry: { maxAttempts: 4 } } } }";

@@ -113,7 +113,8 @@ function planMitigations(
   const measuring: SweepSet = [...MEASURED, ["checks", checks ? "[no-deadlock]" : "[]"]];
   const measured = parseCombination(source, measuring);
   if (!measured.ok) return measured;
-  const diagnose = (one: Scenario): Diagnosis | undefined => diagnosisOf(runToEnd(one, seed ?? scenario.seed));
+  const diagnose = (one: Scenario): Diagnosis | undefined =>
+    diagnosisOf(runToEnd(one, seed ?? scenario.seed));
   const baseline = runToEnd(measured.value, seed ?? scenario.seed);
   const diagnosis = diagnosisOf(baseline);
   const variants: Mitigation[] = [

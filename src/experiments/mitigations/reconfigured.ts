@@ -57,7 +57,8 @@ export class Reconfigurations {
     // An action that was never taken can still be taken in a mitigated run.
     const actionTimeUs = (rule: string, action: Fault): number => {
       const own = actions.filter(
-        ({ fault }) => cluster.nodes[fault!.issuer!]!.spec.group === rule && isDeepEqual(fault!.fault, action),
+        ({ fault }) =>
+          cluster.nodes[fault!.issuer!]!.spec.group === rule && isDeepEqual(fault!.fault, action),
       );
       return (own.findLast(({ timeUs }) => timeUs <= atUs) ?? own[0])?.timeUs ?? Infinity;
     };
@@ -81,7 +82,9 @@ export class Reconfigurations {
             const initial = valueAtPath(scenario.written, path);
             return {
               atUs: fromUs,
-              label: isAction ? `the reconfiguration by the rule "${id!}"` : `the reconfiguration at ${formatTime(fromUs)}`,
+              label: isAction
+                ? `the reconfiguration by the rule "${id!}"`
+                : `the reconfiguration at ${formatTime(fromUs)}`,
               removal: isAction
                 ? [formatPath(entryAt), "{ wait: 1us }"]
                 : [formatPath([...entryAt, "disabled"]), "true"],

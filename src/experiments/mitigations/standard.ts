@@ -137,7 +137,9 @@ export function standardMitigations(
   const { faults } = site;
   const hasFaults = faults.length > 0;
   // Timeouts that are too short cause failures without a fault, or without any congestion.
-  const isUnprovoked = (scenario.document.faults.length === 0 && !systemsOf(scenario.document).some(hasFailures)) || site.path.length === 0;
+  const isUnprovoked =
+    (scenario.document.faults.length === 0 && !systemsOf(scenario.document).some(hasFailures)) ||
+    site.path.length === 0;
   const canSlowDown = faults.some((fault) =>
     ["reconfigure", "slow-node", "slow-link"].some((kind) => kind in fault),
   );
@@ -569,10 +571,7 @@ function rateLimit(site: Site): Proposal {
   )
     return "no capacity was measured";
   const isUneven = (diagnosis?.bottleneck?.nodes.length ?? 0) < sizeOf(site.path.at(-1)!, diagnosis);
-  if (
-    isUneven &&
-    site.faults.some((fault) => "slow-node" in fault || "reconfigure" in fault)
-  )
+  if (isUneven && site.faults.some((fault) => "slow-node" in fault || "reconfigure" in fault))
     return "no single limit fits replicas of different speeds";
   const rateOf = (shares: number): number => Number((admitted / shares).toPrecision(2));
   if (kindOf(queue) === "service" || kindOf(queue) === "load-balancer") {
@@ -1024,7 +1023,9 @@ function setting(path: System["path"], value: unknown): SweepSet[number] {
  * share their settings, so a change applies to their whole system.
  */
 function at(owners: readonly Edge["from"][]): string {
-  const names = Array.from(new Set(owners.flatMap((one) => (isSystem(one) ? one.settings.shardOf : undefined) ?? one.name ?? [])));
+  const names = Array.from(
+    new Set(owners.flatMap((one) => (isSystem(one) ? one.settings.shardOf : undefined) ?? one.name ?? [])),
+  );
   return names.length === 0 ? "" : ` at ${formatList(names)}`;
 }
 

@@ -1,7 +1,13 @@
 import { EndpointGraph } from "../topology/endpoints.ts";
 import { pluralize, formatDuration, isDeepEqual, isRecord, referencesIn } from "../../base/index.ts";
 import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts";
-import { NEVER_APPLIES, type Condition, type ContextField, type Ineffective, type Usage } from "../../runtime/index.ts";
+import {
+  NEVER_APPLIES,
+  type Condition,
+  type ContextField,
+  type Ineffective,
+  type Usage,
+} from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import { optionsIn } from "../validate/nodes.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
@@ -922,7 +928,9 @@ const OPTIONS_BY_METRIC: Readonly<Record<string, readonly string[]>> = {
 /** Returns the options of a system that determine a utilization on which an autoscaler, a rule or a canary analysis acts. */
 export function optionsReadByControllers(system: System, { scenario }: Topology): string[] {
   const { autoscale } = (system.settings.managedBy ?? {}) as { autoscale?: { metric?: string } };
-  const signals = (scenario.replicaOptions as readonly ({ conditions?: Record<string, Condition> } | undefined)[])
+  const signals = (
+    scenario.replicaOptions as readonly ({ conditions?: Record<string, Condition> } | undefined)[]
+  )
     .flatMap((options) => Object.values(options?.conditions ?? {}))
     .flatMap(referencesIn)
     .filter(({ of }) => of?.some((name) => system.replicas.includes(name)) !== false);

@@ -588,7 +588,11 @@ interface Step {
   readonly isUnapplied?: boolean;
 }
 
-function changeSteps({ nodes, members }: Cluster, notes: readonly Note[], started: ReadonlySet<Note>): Step[] {
+function changeSteps(
+  { nodes, members }: Cluster,
+  notes: readonly Note[],
+  started: ReadonlySet<Note>,
+): Step[] {
   const lastDeployments = new Map(
     notes.flatMap(({ fault, value }) => (fault!.fault.do === "deploy" ? [[fault!.fault.system, value]] : [])),
   );

@@ -8,7 +8,15 @@ import { meanUs, type Distribution } from "../../../../kernel/index.ts";
 import type { Node, Saturation } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import type { Disturbance } from "../disturbances.ts";
-import { isAsync, policiesOf, possibleCalls, ratio, type Component, type LoadWindow, type Wait } from "./load-window.ts";
+import {
+  isAsync,
+  policiesOf,
+  possibleCalls,
+  ratio,
+  type Component,
+  type LoadWindow,
+  type Wait,
+} from "./load-window.ts";
 
 /**
  * The resource that limits throughput:
@@ -234,8 +242,11 @@ function differsFromFleet(
     .map(({ nodes }) => new Set(nodes))
     .filter((ids) => fleet.some(({ id }) => !ids.has(id)));
   // When a replica set grows, the earlier replicas keep their backlog.
-  const backlogs = fleet[0]!.spec.slot === undefined ? [Infinity] : fleet.map((node) => congestionOf([node], window));
-  const longQueue = UNEVEN_QUEUES * Math.max(Math.min(...backlogs), (LONG_QUEUE * window.mean(fleet, "concurrency")) / fleet.length);
+  const hasIdleTime = fleet[0]!.spec.slot !== undefined && slotUtilization(fleet, window) < SATURATED;
+  const backlogs = !hasIdleTime ? [Infinity] : fleet.map((node) => congestionOf([node], window));
+  const longQueue =
+    UNEVEN_QUEUES *
+    Math.max(Math.min(...backlogs), (LONG_QUEUE * window.mean(fleet, "concurrency")) / fleet.length);
   return (node) => {
     const expected = perBusyUs * countOf([node], "busy-slot-time");
     return (

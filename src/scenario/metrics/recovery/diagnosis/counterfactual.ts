@@ -74,11 +74,21 @@ export class ControlRuns {
     // A policy belongs to the name that its caller looks up, even while the registry answers with a standby.
     const systems = new Set(Array.from(suppression.callees, (id) => nodes[id]!.spec.group));
     const names = new Set<string | undefined>(
-      nodes.flatMap(({ spec }) => spec.discovery?.standbys ?? []).flatMap(({ name, system }) => (systems.has(system) ? name : [])),
+      nodes
+        .flatMap(({ spec }) => spec.discovery?.standbys ?? [])
+        .flatMap(({ name, system }) => (systems.has(system) ? name : [])),
     );
-    const callees = new Set([...suppression.callees, ...nodes.flatMap(({ id, spec }) => (names.has(spec.group) ? id : []))]);
+    const callees = new Set([
+      ...suppression.callees,
+      ...nodes.flatMap(({ id, spec }) => (names.has(spec.group) ? id : [])),
+    ]);
     const key = JSON.stringify([mechanisms, fromUs, Array.from(callees).sort((a, b) => a - b)]);
-    return this.#simulate(key, NAMES[mechanisms[0]!], { ...this.#cluster.spec, suppression: { mechanisms, callees, fromUs } }, span);
+    return this.#simulate(
+      key,
+      NAMES[mechanisms[0]!],
+      { ...this.#cluster.spec, suppression: { mechanisms, callees, fromUs } },
+      span,
+    );
   }
 
   /** Like `measure`, for a run without the limits on some resources. Undefined if these cannot be lifted. */

@@ -273,13 +273,19 @@ function diagnosePart(
     secondHalf(Math.max(firstStartUs, ...changesUs.filter((us) => us < toUs)), toUs);
   const lastKey = actions.findLast(({ isLasting }) => !isLasting)?.key;
   const repeatedActions = actions.filter(({ key, fromUs }) => key === lastKey && fromUs > lastChangeUs);
-  const cycles = drain === undefined ? (cyclesOfFault(system, faults, endUs) ?? cyclesOfFault(system, repeatedActions, endUs)) : undefined;
+  const cycles =
+    drain === undefined
+      ? (cyclesOfFault(system, faults, endUs) ?? cyclesOfFault(system, repeatedActions, endUs))
+      : undefined;
   const stableUs = (Math.max(firstStartUs, lastChangeUs, recoveredUs) + endUs) / 2;
   // Loads and capacities cannot be averaged across a change in the number of replicas or the action of a rule.
   const changeUs = system.automaticChangesUs.findLast((us) => us < endUs - 2 * MIN_FINAL_US) ?? 0;
   const settled =
     (changeUs > stableUs ? secondHalf(changeUs, endUs) : undefined) ?? system.window(stableUs, endUs);
-  const final = cycles ?? (settled && (lateCongestion(system, settled) ?? beforeResize(system, settled, Math.max(changeUs, lastChangeUs))));
+  const final =
+    cycles ??
+    (settled &&
+      (lateCongestion(system, settled) ?? beforeResize(system, settled, Math.max(changeUs, lastChangeUs))));
   const atFinal = final === undefined ? system : system.during(final);
   const ending = system.window(untilUs - MIN_FINAL_US, untilUs);
   const finalQueues = ending && findQueues(system.components, ending).map(({ name }) => name);
@@ -290,7 +296,9 @@ function diagnosePart(
   const evidenceOf = (window: LoadWindow): Evidence => ({
     window,
     faults: disturbances,
-    active: disturbances.filter((one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs)),
+    active: disturbances.filter(
+      (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
+    ),
     isFinal: window.toUs === final?.toUs && !endsIdle,
     hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
@@ -373,7 +381,7 @@ function diagnosePart(
     withEarlier(atEnd, earlier, endsInFault && during === undefined) ??
     (recovery?.kind === "not-recovered"
       ? undefined
-      : mostInformative([
+      : (mostInformative([
           // A backlog can finish draining within the final span.
           final && isFailing(final) ? examine(final.slice(0, final.samples.length >> 1)) : undefined,
           // An autoscaler that oscillates can end the run in a quiet phase.
@@ -397,7 +405,7 @@ function diagnosePart(
             ),
         ]) ??
         // So can a scheduled change.
-        (faults.at(-1)?.kind === "reconfigure" ? beforeLastFault() : undefined));
+        (faults.at(-1)?.kind === "reconfigure" ? beforeLastFault() : undefined)));
   if (found !== undefined || !hasServices(cluster.nodes))
     return found && final ? withOtherCauses(found, atFinal, evidenceOf(final), controls) : found;
   if (final === undefined)
@@ -434,8 +442,11 @@ function diagnosePart(
   const lasting = disturbances.filter((one) => one.isLasting || one.toUs > final.fromUs);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
+  const stopped = describeStopped(atFinal.components);
+  // A node that is down need not be why requests fail: its callers may have stopped using it.
+  const injected = failed < MARGIN ? undefined : describeInjected(atFinal.components, final);
   const cause =
-    describeStopped(atFinal.components) ??
+    (stopped && injected ? `${stopped}, and ${injected}` : stopped) ??
     describeLocalRejections(system.components, final) ??
     (failed < MARGIN
       ? undefined
@@ -444,8 +455,11 @@ function diagnosePart(
         describeUnsent(system.components, final, "no-backend") ??
         describeMisdirected(atFinal.components, final) ??
         describeLateResponses(atFinal.components, final) ??
-        describeInjected(atFinal.components, final) ??
-        describeBlocking(atFinal.components.filter(({ kind }) => kind === "clients"), lasting) ??
+        injected ??
+        describeBlocking(
+          atFinal.components.filter(({ kind }) => kind === "clients"),
+          lasting,
+        ) ??
         describeRestart(system, final) ??
         describeLoss(evidenceOf(final))));
   const sender = groups.find(({ nodes }) => nodes.some((node) => saturatedDevice(node, final) === "network"));
@@ -565,10 +579,14 @@ function lateCongestion(system: MeasuredSystem, whole: LoadWindow): LoadWindow |
  * @param earliestUs - The time to which the start can move back, so that the window is long enough.
  */
 function beforeResize(system: MeasuredSystem, whole: LoadWindow, earliestUs: number): LoadWindow {
-  const resize = system.phases.find(({ isResize, fromUs }) => isResize && fromUs > whole.fromUs && fromUs < whole.toUs);
+  const resize = system.phases.find(
+    ({ isResize, fromUs }) => isResize && fromUs > whole.fromUs && fromUs < whole.toUs,
+  );
   if (resize === undefined) return whole;
   const fromUs = Math.min(whole.fromUs, Math.max(earliestUs, resize.fromUs - MIN_FINAL_US));
-  return (resize.fromUs - fromUs < MIN_FINAL_US ? undefined : system.window(fromUs, resize.fromUs - 1)) ?? whole;
+  return (
+    (resize.fromUs - fromUs < MIN_FINAL_US ? undefined : system.window(fromUs, resize.fromUs - 1)) ?? whole
+  );
 }
 
 /** Returns the longest part of a window without automatic changes. Prefers one of the longest that is congested. */
@@ -671,7 +689,10 @@ function describeMisdirected(components: readonly Component[], window: LoadWindo
     return ratio(window.rate(gone, "offered"), window.rate(reserved, "offered"));
   };
   const service = components.find((one) => shareAt(one) >= MARGIN);
-  return service && `${formatPercent(shareAt(service), 0)} of the requests to ${service.name} go to deleted replicas`;
+  return (
+    service &&
+    `${formatPercent(shareAt(service), 0)} of the requests to ${service.name} go to deleted replicas`
+  );
 }
 
 /** Names a load balancer that keeps most of its running backends out of rotation. */

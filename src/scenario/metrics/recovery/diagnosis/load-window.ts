@@ -1,7 +1,14 @@
 /** Reads the sampled series of a run's systems over one time span. */
 import { groupBy, mean, reachable, sum, valuesOf } from "../../../../base/index.ts";
 import type { CallPolicy } from "../../../../rpc/index.ts";
-import { UNNAMED, type Cluster, type Node, type NodeId, type Sample, type SystemCall } from "../../../../runtime/index.ts";
+import {
+  UNNAMED,
+  type Cluster,
+  type Node,
+  type NodeId,
+  type Sample,
+  type SystemCall,
+} from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { phaseSpansOf, servingIn, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
 
@@ -36,12 +43,7 @@ export class MeasuredSystem {
    * @param span - The time whose replicas and calls make up the graph. Default: the whole run.
    * @param includesStandby - Whether those include shadow and blue/green replicas that serve no caller.
    */
-  constructor(
-    cluster: Cluster,
-    part?: ReadonlySet<NodeId>,
-    span?: Span,
-    includesStandby = true,
-  ) {
+  constructor(cluster: Cluster, part?: ReadonlySet<NodeId>, span?: Span, includesStandby = true) {
     const { nodes, samples, spec } = cluster;
     this.#cluster = cluster;
     this.#part = part;
@@ -53,7 +55,9 @@ export class MeasuredSystem {
         (fault.nodes.length === 0 || fault.nodes.some((id) => part?.has(id) !== false)),
     );
     const actionIds = new Set(actions.map(({ value }) => value));
-    const ends = valuesOf(cluster.notes).filter(({ kind, value }) => kind === "fault-end" && actionIds.has(value));
+    const ends = valuesOf(cluster.notes).filter(
+      ({ kind, value }) => kind === "fault-end" && actionIds.has(value),
+    );
     this.automaticChangesUs = [
       ...this.phases.flatMap(({ isResize, fromUs }) => (isResize ? fromUs : [])),
       ...[...actions, ...ends].map(({ timeUs }) => timeUs),
@@ -79,7 +83,9 @@ export class MeasuredSystem {
     }));
     const byName = new Map(this.components.map((one) => [one.name, one]));
     for (const caller of this.components) {
-      const names = possibleCalls(caller.reserved[0]!).flatMap(({ system, probability }) => (probability === 0 ? [] : system));
+      const names = possibleCalls(caller.reserved[0]!).flatMap(({ system, probability }) =>
+        probability === 0 ? [] : system,
+      );
       caller.callees = Array.from(new Set(names)).flatMap((name) => byName.get(name) ?? []);
       for (const callee of caller.callees) callee.callers.push(caller);
     }
@@ -94,7 +100,8 @@ export class MeasuredSystem {
         return arrived.length > 0 ? arrived : samples.columnsOf(id, name);
       },
     };
-    const window = span && this.components.some(canRedirect) ? this.window(span.fromUs, span.toUs) : undefined;
+    const window =
+      span && this.components.some(canRedirect) ? this.window(span.fromUs, span.toUs) : undefined;
     if (window !== undefined) removeBypassedCalls(this.components, window);
   }
 
@@ -123,7 +130,9 @@ export function possibleCalls(node: Node): Call[] {
   const { calls = UNNAMED.replica, discovery } = node.spec;
   return (node.isReplica ? callsOf(node) : [{ system: calls }]).flatMap((call) => [
     call,
-    ...(discovery?.standbys ?? []).flatMap(({ name, system }) => (name === call.system ? { ...call, system } : [])),
+    ...(discovery?.standbys ?? []).flatMap(({ name, system }) =>
+      name === call.system ? { ...call, system } : [],
+    ),
   ]);
 }
 
@@ -144,8 +153,12 @@ function removeBypassedCalls(components: readonly Component[], window: LoadWindo
   const before = reachable(clients, ({ callees }) => callees);
   const isUnused = ({ reserved }: Component): boolean =>
     window.has(reserved, "offered") && window.rate(reserved, "offered") === 0;
-  for (const caller of components.filter(({ nodes }) => nodes.every(({ changed }) => changed?.["routes"] === undefined))) {
-    const idle = possibleCalls(caller.reserved[0]!).flatMap(({ system, isIdle }) => (isIdle === true ? system : []));
+  for (const caller of components.filter(({ nodes }) =>
+    nodes.every(({ changed }) => changed?.["routes"] === undefined),
+  )) {
+    const idle = possibleCalls(caller.reserved[0]!).flatMap(({ system, isIdle }) =>
+      isIdle === true ? system : [],
+    );
     caller.callees = caller.callees.filter(({ name }) => !idle.includes(name));
   }
   // A destination without a healthy replica receives nothing either, but its requests fail.

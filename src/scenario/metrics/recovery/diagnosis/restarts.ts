@@ -114,7 +114,9 @@ export function withRestartLoops(found: Diagnosis, cluster: Cluster): Diagnosis 
     if (name === found.restarting) return [];
     const names = new Set([name]);
     return (
-      findRestartLoop(cluster, names, toUs) ?? findRecurringRestarts(cluster, names, { fromUs: 0, toUs }) ?? []
+      findRestartLoop(cluster, names, toUs) ??
+      findRecurringRestarts(cluster, names, { fromUs: 0, toUs }) ??
+      []
     );
   });
   return { ...found, detail: [found.detail, ...loops.map((loop) => `The replica ${loop}.`)].join(" ") };

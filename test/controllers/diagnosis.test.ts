@@ -1,0 +1,220 @@
+import { describe, expect, it } from "vitest";
+import { runMitigationJob, type MitigationPlan } from "../../src/experiments/mitigations/jobs.ts";
+import { findScheduledChange } from "../../src/experiments/steady-state/stationarity.ts";
+import { createRun, untriggeredSettings, warningsOf } from "../../src/scenario/index.ts";
+import { open } from "../scenario/open.ts";
+import { textOf, type Setup } from "./scenario.ts";
+
+/** Each replica serves 4 requests per second. */
+const SLOTS = "concurrency: 2, serviceTime: 500ms";
+const users = (rate: number, callee = "shop"): string =>
+  `calls: ${callee}, rate: ${rate}/s, arrivals: constant`;
+
+function textWith(setup: Partial<Setup>): string {
+  return textOf({ shop: `replicas: 2, ${SLOTS}`, users: users(6), until: "120s", ...setup });
+}
+
+function finish(text: string) {
+  const scenario = open(text);
+  const run = createRun(scenario);
+  run.advance();
+  return { scenario, run };
+}
+
+function diagnose(setup: Partial<Setup>, edit = (text: string) => text) {
+  return finish(edit(textWith(setup))).run.result({ diagnoses: true }).diagnosis!;
+}
+
+function mitigation(name: string, setup: Partial<Setup>) {
+  const output = runMitigationJob({ file: "test.yaml", text: textWith(setup), set: [] }, { kind: "plan" });
+  return (output as { value: MitigationPlan }).value.variants.find((one) => one.name === name)!;
+}
+
+describe("the actions of a rule", () => {
+  it.each([
+    "pause: shop",
+    "pause: shop1",
+    "partition: [[users], [shop]]",
+    "slow-node: shop, factor: 4",
+    "reconfigure: shop, to: { concurrency: 1 }",
+    "load: users, to: 20/s, for: 20s",
+  ])("have the same diagnosis as scheduled faults: %s", (action) => {
+    const scheduled = diagnose({ faults: `{ at: 20s, ${action} }` });
+    const automatic = diagnose({ rules: `push: { at: 20s, do: { ${action} } }` });
+    expect(automatic.headline).toBe(scheduled.headline);
+    expect(/Automatic actions in effect: .*/.exec(automatic.detail)?.[0]).toBe(
+      /Faults in effect: .*/.exec(scheduled.detail)?.[0].replace("Faults", "Automatic actions"),
+    );
+  });
+
+  it("are not listed after they are undone", () => {
+    const set = (slots: number) => `{ reconfigure: shop, to: { concurrency: ${slots} } }`;
+    const rules = `push: { at: 10s, do: [${set(1)}, { wait: 10s }, ${set(2)}] }`;
+    expect(diagnose({ users: users(12), rules }).detail).not.toContain("in effect");
+  });
+
+  it("are measured over whole cycles if they repeat", () => {
+    // The service is down for 5 s of every 10 s.
+    const rules = "dog: { when: up(shop) == 2, repeatInterval: 10s, do: { crash: shop, for: 5s } }";
+    const { detail } = diagnose({ shop: "replicas: 2, serviceTime: 1ms", rules });
+    expect(Number(/(\d+)% of the completed requests fail/.exec(detail)![1])).toBeCloseTo(50, -1);
+  });
+
+  it.each([
+    ["{ reconfigure: shop, to: { concurrency: 1 } }", "do"],
+    ["[{ wait: 1s }, { reconfigure: shop, to: { concurrency: 1 } }]", "do[1]"],
+  ])("are changed by a mitigation of the same setting: %s", (action, path) => {
+    // 6 req/s of 500 ms each need 3 slots in total.
+    expect(mitigation("More capacity", { rules: `push: { at: 20s, do: ${action} }` })).toMatchObject({
+      change: '2× concurrency at shop, from the reconfiguration by the rule "push"',
+      set: [[`controllers.push.${path}.to.concurrency`, "2"]],
+    });
+  });
+
+  it("give an effect to a fault that restores the initial value", () => {
+    const faults = "{ at: 20s, reconfigure: shop, to: { concurrency: 2 } }";
+    const rules = "push: { at: 10s, do: { reconfigure: shop, to: { concurrency: 1 } } }";
+    expect(warningsOf(open(textWith({ faults }))).join()).toContain("already has this value");
+    expect(warningsOf(open(textWith({ faults, rules })))).toEqual([]);
+  });
+
+  it("rule out a steady state if they have a fixed time", () => {
+    const rules = "push: { at: 10s, do: { crash: shop1 } }";
+    expect(findScheduledChange(open(textWith({ rules })))).toContain('the rule "push"');
+  });
+});
+
+describe("a failover", () => {
+  const DNS = "dns: { program: registry, records: { shop: shop }, ttl: 5s }";
+  const CRASH = "{ at: 20s, crash: shop }";
+  const RECORDS = `${CRASH}, { at: 25s, reconfigure: dns, to: { records: { shop: standby } } }`;
+
+  it("is followed to a standby behind another service", () => {
+    const web =
+      "web: { concurrency: 4, serviceTime: 1ms, calls: shop, discovery: dns, policy: { timeout: 5s } }";
+    const others = `standby: { ${SLOTS} }, ${DNS}, ${web}`;
+    const { path, bottleneck } = diagnose({ others, users: users(6, "web"), faults: RECORDS });
+    expect(path).toEqual(["web", "standby"]);
+    expect(bottleneck!.offered).toBeCloseTo(6, 0);
+    expect(bottleneck!.capacity).toBeCloseTo(4, 0);
+  });
+
+  it("has a control run without the retries to the standby", () => {
+    const { bottleneck } = diagnose(
+      { others: `standby: { ${SLOTS} }, ${DNS}`, users: `${users(6)}, discovery: dns`, faults: RECORDS },
+      (text) => text.replace("timeout: 5s", "timeout: 2s, retry: { maxAttempts: 3 }"),
+    );
+    expect(bottleneck!.offered).toBeCloseTo(18, 0);
+    expect(bottleneck!.firstAttempts).toBeCloseTo(6, 0);
+  });
+
+  it.each([
+    [DNS, `${users(6)}, discovery: dns`, RECORDS],
+    [
+      "lb: { program: load-balancer, routes: [{ to: { shop: 100%, standby: 0% } }] }",
+      users(6, "lb"),
+      `${CRASH}, { at: 25s, reconfigure: lb, to: { routes: [{ to: standby }] } }`,
+    ],
+  ])("does not blame the system that it left: %s", (router, clients, faults) => {
+    const others = `standby: { serviceTime: 1ms, errorRate: 100% }, ${router}`;
+    expect(diagnose({ others, users: clients, faults }).headline).toBe(
+      "No bottleneck, but the error rate of standby is 100%",
+    );
+  });
+
+  it("blames that system while a cached answer points to it", () => {
+    const others = `standby: { ${SLOTS} }, ${DNS.replace("5s", "500s")}`;
+    const { headline } = diagnose({ others, users: `${users(6)}, discovery: dns`, faults: RECORDS });
+    expect(headline).toBe("No bottleneck, but shop is unavailable");
+  });
+});
+
+it("does not blame a mirror that is down", () => {
+  const { headline } = diagnose({
+    shop: "serviceTime: 1ms, errorRate: 100%",
+    others:
+      "copy: { serviceTime: 1ms }, lb: { program: load-balancer, routes: [{ to: shop, mirror: copy }] }",
+    users: users(6, "lb"),
+    faults: "{ at: 20s, crash: copy }",
+  });
+  expect(headline).toBe("No bottleneck, but the error rate of shop is 100%");
+});
+
+describe("a restart loop", () => {
+  const STUCK = {
+    shop: `replicas: 2, ${SLOTS}, startupProbe: { interval: 2s }, versions: { v2: { startupTime: 30s } }`,
+    faults: "{ at: 20s, deploy: shop, version: v2 }",
+  };
+
+  it("is named although no request fails", () => {
+    expect(diagnose(STUCK).detail).toMatch(/shop-v2-1 is in a restart loop.*startup probes failed/);
+  });
+
+  it("does not hide an error rate", () => {
+    const { headline } = diagnose({ ...STUCK, shop: `errorRate: 100%, ${STUCK.shop}` });
+    expect(headline).toContain("the error rate of shop is 100%");
+  });
+
+  it("is named behind a queue", () => {
+    const { detail } = diagnose({
+      shop: `${SLOTS}, startupTime: 1s, memory: { limit: 100MiB, base: 50MiB, perRequest: 20MiB }`,
+      others: "jobs: { program: queue, consumer: shop, prefetch: 4 }",
+      users: `${users(10, "jobs")}, mix: { write: 1 }`,
+    });
+    expect(detail).toContain("OOM-killed");
+  });
+});
+
+describe("a change in the number of replicas", () => {
+  const overloaded = { shop: `replicas: 2, ${SLOTS}, maxReplicas: 12`, users: users(12) };
+
+  it("does not count the replicas that join just before the end", () => {
+    const found = diagnose({ ...overloaded, rules: "fix: { at: 118s, do: { scale: shop, to: 8 } }" });
+    expect(found).toMatchObject({ headline: "The load exceeds the capacity of shop", replicas: { shop: 2 } });
+    expect(found.bottleneck!.capacity).toBeCloseTo(8, 0);
+  });
+
+  it("reports the overload that a scheduled change ends", () => {
+    const { headline } = diagnose({ ...overloaded, faults: "{ at: 20s, scale: shop, to: 8 }" });
+    expect(headline).toBe("The load exceeded the capacity of shop before the change at 20 s");
+  });
+
+  it("names the requests that go to deleted replicas", () => {
+    const { headline } = diagnose({
+      shop: "replicas: 4, maxReplicas: 4, serviceTime: 1ms",
+      others: "dns: { program: registry, records: { shop: shop }, ttl: 500s }",
+      users: `${users(6)}, discovery: dns`,
+      faults: "{ at: 20s, scale: shop, to: 2 }",
+    });
+    expect(headline).toMatch(/but (4[5-9]|5[0-5])% of the requests to shop go to deleted replicas/);
+  });
+});
+
+it("says that a mitigation changes all shards, and by which factor", () => {
+  // Each shard receives about 10 req/s, which need 5 slots.
+  const setup = { shop: `${SLOTS}, shards: { count: 2 }`, users: `${users(20)}, keys: 1000`, until: "60s" };
+  expect(mitigation("More capacity", setup)).toMatchObject({
+    change: "4× concurrency at shop",
+    set: [["services.shop.concurrency", "8"]],
+  });
+});
+
+it.each([
+  ["", "", true],
+  [", autoscale: { target: 50% }", "", false],
+  [", autoscale: { metric: request-rate, target: 5/s }", "", true],
+  ["", "metric(cpu-utilization of shop) > 90%", false],
+  ["", "metric(cpu-utilization of db) > 90%", true],
+  ["", "metric(utilization of shop) > 90%", true],
+])("lists `cores` as untriggered only if no controller reads it: %s %s", (keys, when, isListed) => {
+  const { scenario, run } = finish(
+    textWith({
+      shop: `concurrency: 8, cores: 4, serviceTime: 1ms, calls: db, maxReplicas: 4${keys}`,
+      others: "db: { serviceTime: 1ms }",
+      until: "20s",
+      ...(when !== "" && { rules: `alert: { when: ${when}, do: { crash: db } }` }),
+    }),
+  );
+  const settings = untriggeredSettings(scenario, run.cluster, []).map(({ setting }) => setting);
+  expect(settings.includes("services.shop.cores")).toBe(isListed);
+});
