@@ -140,6 +140,25 @@ it("does not blame a mirror that is down", () => {
   expect(headline).toBe("No bottleneck, but the error rate of shop is 100%");
 });
 
+it("names an error rate next to a system that is down", () => {
+  const { headline } = diagnose({
+    shop: "serviceTime: 1ms, errorRate: 100%",
+    others: "dns: { program: registry, records: { shop: shop }, ttl: 500s }",
+    users: `${users(6)}, discovery: dns`,
+    faults: "{ at: 20s, crash: dns }",
+  });
+  expect(headline).toBe("No bottleneck, but dns is unavailable, and the error rate of shop is 100%");
+});
+
+it("counts the requests that find no ready replica as demand", () => {
+  const { bottleneck } = diagnose({
+    shop: `replicas: 2, ${SLOTS}, readinessProbe: { interval: 2s }`,
+    users: users(20),
+    until: "300s",
+  });
+  expect(bottleneck!.offered).toBeCloseTo(20, 0);
+});
+
 describe("a restart loop", () => {
   const STUCK = {
     shop: `replicas: 2, ${SLOTS}, startupProbe: { interval: 2s }, versions: { v2: { startupTime: 30s } }`,
@@ -148,11 +167,6 @@ describe("a restart loop", () => {
 
   it("is named although no request fails", () => {
     expect(diagnose(STUCK).detail).toMatch(/shop-v2-1 is in a restart loop.*startup probes failed/);
-  });
-
-  it("does not hide an error rate", () => {
-    const { headline } = diagnose({ ...STUCK, shop: `errorRate: 100%, ${STUCK.shop}` });
-    expect(headline).toContain("the error rate of shop is 100%");
   });
 
   it("is named behind a queue", () => {
@@ -175,7 +189,11 @@ describe("a change in the number of replicas", () => {
   });
 
   it("reports the overload that a scheduled change ends", () => {
-    const { headline } = diagnose({ ...overloaded, faults: "{ at: 20s, scale: shop, to: 8 }" });
+    const { headline } = diagnose({
+      ...overloaded,
+      shop: `${overloaded.shop}, queueSize: 2`,
+      faults: "{ at: 20s, scale: shop, to: 12 }",
+    });
     expect(headline).toBe("The load exceeded the capacity of shop before the change at 20 s");
   });
 

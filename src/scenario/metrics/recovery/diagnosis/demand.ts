@@ -323,8 +323,24 @@ class Routes {
     const systems = callee.callers.filter((one) => one.kind !== "clients" && !isIdle(one, window));
     const direct = (weight: number, fraction: number): Source[] =>
       clients.length === 0 ? [] : [{ weight, retried: fraction, scale: UNSCALED }];
-    if (systems.length === 0) return direct(1, retried ?? resent);
     const arrivals = arrivalsAt(callee, window);
+    // While no replica is ready, calls fail without arriving. Only clients, load balancers and queues account for them.
+    if (unreadyFraction(callee, window) >= MARGIN) {
+      const wanted =
+        window.rate(clientNodes, "started", "retries", "hedges") -
+        window.rate(clientNodes, "rejected-locally");
+      if (systems.length === 0 && clients.every(({ callees }) => callees.length === 1) && (arrivals ?? 0) > 0)
+        return [
+          {
+            weight: 1,
+            retried: resent,
+            scale: { ...UNSCALED, offered: Math.max(attempts, wanted) / arrivals! },
+          },
+        ];
+      if (clients.length > 0 || systems.some((one) => one.kind !== "load-balancer" && !isAsync(one)))
+        return undefined;
+    }
+    if (systems.length === 0) return direct(1, retried ?? resent);
     if (arrivals === undefined && attempts > 0) return undefined;
     const weight = Math.min(1, ratio(attempts, arrivals ?? 0));
     const repeats =
@@ -436,6 +452,14 @@ function abortedRate(system: Component, window: LoadWindow): number {
   if (expired === 0 || isCancelable(system)) return expired;
   const policies = Array.from(reachable(system.callers, ({ callers }) => callers)).flatMap(policiesOf);
   return policies.some((policy) => policy?.propagateDeadline === true) ? expired : 0;
+}
+
+/** Returns the fraction of a window in which a replica set has no ready replica. */
+function unreadyFraction({ ready }: Component, { samples }: LoadWindow): number {
+  if (ready === undefined) return 0;
+  return mean(
+    samples.map(({ timeUs }) => Number(!ready.some((one) => one.fromUs <= timeUs && timeUs < one.toUs))),
+  );
 }
 
 function redelivers({ nodes }: Component, window: LoadWindow): boolean {

@@ -64,6 +64,7 @@ import {
   type Load,
 } from "./feedback.ts";
 import {
+  connectedTo,
   isAsync,
   MeasuredSystem,
   policiesOf,
@@ -205,7 +206,7 @@ function partsOf(cluster: Cluster): ReadonlySet<NodeId>[] {
   const seen = new Set<Component>();
   const connected = system.components.flatMap((group) => {
     if (group.kind !== "clients" || seen.has(group)) return [];
-    const members = Array.from(reachable([group], ({ callers, callees }) => [...callers, ...callees]));
+    const members = connectedTo([group], system.components);
     for (const one of members) seen.add(one);
     return [members];
   });
@@ -280,8 +281,12 @@ function diagnosePart(
   const stableUs = (Math.max(firstStartUs, lastChangeUs, recoveredUs) + endUs) / 2;
   // Loads and capacities cannot be averaged across a change in the number of replicas or the action of a rule.
   const changeUs = system.automaticChangesUs.findLast((us) => us < endUs - 2 * MIN_FINAL_US) ?? 0;
+  // Like a fault, an action needs time to take effect.
+  const actionUs = actions.findLast(({ fromUs }) => fromUs <= changeUs)?.fromUs ?? 0;
+  const sinceUs = changeUs > stableUs ? changeUs : actionUs;
   const settled =
-    (changeUs > stableUs ? secondHalf(changeUs, endUs) : undefined) ?? system.window(stableUs, endUs);
+    (sinceUs + endUs > 2 * stableUs ? secondHalf(sinceUs, endUs) : undefined) ??
+    system.window(stableUs, endUs);
   const final =
     cycles ??
     (settled &&
@@ -621,7 +626,7 @@ function cyclesOfFault(
 /** Returns whether a fault can affect the systems that are connected to a diagnosed queue. */
 function affects({ nodes }: Disturbance, { path }: Diagnosis, components: readonly Component[]): boolean {
   const start = components.filter(({ name }) => path.includes(name));
-  const ids = idsOf(Array.from(reachable(start, ({ callers, callees }) => [...callers, ...callees])));
+  const ids = idsOf(connectedTo(start, components));
   return nodes.length === 0 || nodes.some((id) => ids.has(id));
 }
 
@@ -990,7 +995,10 @@ function withOtherCauses(
     );
     const suspect =
       (found.isOngoing && found.bottleneck.kind === "unavailable" ? undefined : describeStopped(down)) ??
-      (found.isOngoing ? undefined : describeLocalRejections(components, evidence.window));
+      (found.isOngoing
+        ? undefined
+        : (describeLocalRejections(components, evidence.window) ??
+          describeInjected(components, evidence.window)));
     // The failures in the first half of the window can be due to a backlog that drains within it.
     const end = evidence.window.slice(evidence.window.samples.length >> 1, Infinity);
     const isQueued = components.some(

@@ -25,6 +25,8 @@ export interface Component {
   readonly callers: Component[];
   /** Whether routes or registry records kept all clients from depending on it in the measured time. */
   isRoutedAround: boolean;
+  /** For a replica set, the times at which its replicas were ready. */
+  readonly ready: readonly Span[] | undefined;
 }
 
 /** The call graph and the samples of a run. */
@@ -72,6 +74,10 @@ export class MeasuredSystem {
       ({ id, program }) => part?.has(id) !== false && program.controller === undefined,
     );
     const groups = groupBy(covered, (node) => node.spec.group ?? UNNAMED[node.spec.kind]);
+    const ready = groupBy(
+      this.phases.filter(({ phase }) => phase === "ready"),
+      ({ node }) => nodes[node]!.spec.group,
+    );
     this.components = Array.from(groups, ([name, members]) => ({
       name,
       kind: members[0]!.isReplica ? (members[0]!.program.display.kind ?? "store") : "clients",
@@ -80,6 +86,7 @@ export class MeasuredSystem {
       callees: [],
       callers: [],
       isRoutedAround: false,
+      ready: members[0]!.spec.slot && (ready.get(name) ?? []),
     }));
     const byName = new Map(this.components.map((one) => [one.name, one]));
     for (const caller of this.components) {
@@ -177,6 +184,19 @@ function canLoseMessages({ network: { defaults, overrides }, faults }: Cluster["
     [defaults, ...overrides.map(({ link }) => link)].some(({ loss = 0 }) => loss > 0) ||
     faults.some(({ fault }) => ["partition", "isolate", "cut", "packet-loss"].includes(fault.do))
   );
+}
+
+/** Returns the components that are connected to `start` by calls, and the registries that they use. */
+export function connectedTo(start: readonly Component[], all: readonly Component[]): Component[] {
+  const neighborsOf = ({ callers, callees, reserved }: Component): Component[] => {
+    const registry = reserved[0]!.spec.discovery?.registry;
+    return [
+      ...callers,
+      ...callees,
+      ...(registry === undefined ? [] : all.filter(({ name }) => name === registry)),
+    ];
+  };
+  return Array.from(reachable(start, neighborsOf));
 }
 
 /** Returns whether a system responds before it calls its dependencies, as a queue does. */

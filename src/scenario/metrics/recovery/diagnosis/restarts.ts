@@ -5,7 +5,6 @@ import {
   formatNumber,
   formatPercent,
   groupBy,
-  mean,
   pluralize,
   sum,
 } from "../../../../base/index.ts";
@@ -68,9 +67,6 @@ export function withRestarts(
       ? undefined
       : weightedSuccessRatio(components, window, control.window(window.fromUs, window.toUs)!);
   const isCause = relieved !== undefined && 1 - relieved <= (1 - succeeded) / 2;
-  const isAnyReady = (us: number): boolean =>
-    own.some((one) => one.phase === "ready" && one.fromUs <= us && us < one.toUs);
-  const gaps = mean(window.samples.map(({ timeUs }) => Number(!isAnyReady(timeUs))));
   const detail = [
     `On average, ${formatNumber(ready)} of ${formatNumber(meanOf(own))} replicas ${isFinal ? "are" : "were"} ready.`,
     phase === "unready"
@@ -86,14 +82,14 @@ export function withRestarts(
     return {
       ...found,
       headline: `${found.headline}; in addition, ${clause}`,
-      detail: `${found.detail} ${detail}${gaps < MARGIN ? "" : ` No replica ${isFinal ? "is" : "was"} ready ${formatPercent(gaps, 0)} of the time, so the load at ${service.name} understates the demand.`}`,
+      detail: `${found.detail} ${detail}`,
       restarting: service.name,
     };
   // Probes that remove a broken replica respond to a failure, and do not cause it.
   const isResponse = relieved !== undefined && !isCause;
   return {
     headline: isResponse
-      ? `Replicas of ${service.name} ${isFinal ? "fail" : "failed"} their probes, but the probes are not the main cause of the failed requests`
+      ? `Replicas of ${service.name} ${isFinal ? "fail" : "failed"} their probes${isLoop && phase !== "unready" ? " in a restart loop" : ""}, but the probes are not the main cause of the failed requests`
       : capitalize(clause),
     detail: isCause ? detail : detail + describeFaults(active),
     fromUs: window.fromUs,
