@@ -10,6 +10,7 @@ import {
   type SystemCall,
 } from "../../../../runtime/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
+import { bypassedReplicas } from "../bypassed-replicas.ts";
 import { phaseSpansOf, servingIn, startedIn, type PhaseSpan, type Span } from "../replica-history.ts";
 
 /** A system or a client group. */
@@ -99,6 +100,7 @@ export class MeasuredSystem {
     this.#samples = valuesOf(samples.taken);
     const isLossy = canLoseMessages(spec);
     this.#series = {
+      bypassedUs: bypassedReplicas(cluster),
       sumOf: (columns, rows) => samples.sumOf(columns, rows),
       // The offered load includes the requests that the network loses, but those put no load on their receiver.
       columnsOf(id, name) {
@@ -126,7 +128,9 @@ export class MeasuredSystem {
   }
 }
 
-type Series = Pick<Cluster["samples"], "columnsOf" | "sumOf">;
+type Series = Pick<Cluster["samples"], "columnsOf" | "sumOf"> & {
+  readonly bypassedUs: ReadonlyMap<NodeId, number>;
+};
 
 const MIN_SAMPLES = 5;
 
@@ -230,6 +234,11 @@ export class LoadWindow {
   /** Returns the samples from index `first` to index `last`, inclusive. */
   slice(first: number, last: number): LoadWindow {
     return new LoadWindow(this.samples.slice(first, last + 1), this.#series);
+  }
+
+  /** Returns whether a change of routing has left a replica without traffic by the start of the window. */
+  bypasses({ id }: Node): boolean {
+    return (this.#series.bypassedUs.get(id) ?? Infinity) <= this.fromUs;
   }
 
   has(nodes: readonly Node[], measure: string): boolean {
