@@ -23,6 +23,7 @@ import {
   marginOf,
   measureDemand,
   repeatersAround,
+  unreadyFraction,
 } from "./demand.ts";
 import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
 import { withoutLimits, type Resource } from "./relief.ts";
@@ -260,6 +261,8 @@ function examine(
 
 /** Returns the requests per second that reach some nodes of a system. A store does not count them, but its clients do. */
 function arrivalsAt(system: Component, nodes: Limit["nodes"], window: LoadWindow): number | undefined {
+  // The requests that find no ready replica do not arrive, so the arrivals would understate the load.
+  if (unreadyFraction(system, window) >= MARGIN) return undefined;
   if (window.has(nodes, "offered")) return window.rate(nodes, "offered");
   const isDirect =
     nodes.length === system.nodes.length && system.callers.every(({ kind }) => kind === "clients");

@@ -455,7 +455,7 @@ function abortedRate(system: Component, window: LoadWindow): number {
 }
 
 /** Returns the fraction of a window in which a replica set has no ready replica. */
-function unreadyFraction({ ready }: Component, { samples }: LoadWindow): number {
+export function unreadyFraction({ ready }: Component, { samples }: LoadWindow): number {
   if (ready === undefined) return 0;
   return mean(
     samples.map(({ timeUs }) => Number(!ready.some((one) => one.fromUs <= timeUs && timeUs < one.toUs))),
