@@ -6,7 +6,7 @@ import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { flowThrough, slotUtilization, type Evidence, type Limit } from "./bottleneck.ts";
-import { isAsync, policiesOf, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { isAsync, policiesOf, possibleCalls, ratio, type Component, type LoadWindow } from "./load-window.ts";
 
 export type RepeatKind = "client-retries" | "service-retries" | "hedging" | "redeliveries";
 
@@ -323,8 +323,24 @@ class Routes {
     const systems = callee.callers.filter((one) => one.kind !== "clients" && !isIdle(one, window));
     const direct = (weight: number, fraction: number): Source[] =>
       clients.length === 0 ? [] : [{ weight, retried: fraction, scale: UNSCALED }];
-    if (systems.length === 0) return direct(1, retried ?? resent);
     const arrivals = arrivalsAt(callee, window);
+    // While no replica is ready, calls fail without arriving. Only clients, load balancers and queues account for them.
+    if (unreadyFraction(callee, window) >= MARGIN) {
+      const wanted =
+        window.rate(clientNodes, "started", "retries", "hedges") -
+        window.rate(clientNodes, "rejected-locally");
+      if (systems.length === 0 && clients.every(({ callees }) => callees.length === 1) && (arrivals ?? 0) > 0)
+        return [
+          {
+            weight: 1,
+            retried: resent,
+            scale: { ...UNSCALED, offered: Math.max(attempts, wanted) / arrivals! },
+          },
+        ];
+      if (clients.length > 0 || systems.some((one) => one.kind !== "load-balancer" && !isAsync(one)))
+        return undefined;
+    }
+    if (systems.length === 0) return direct(1, retried ?? resent);
     if (arrivals === undefined && attempts > 0) return undefined;
     const weight = Math.min(1, ratio(attempts, arrivals ?? 0));
     const repeats =
@@ -402,7 +418,7 @@ class Routes {
     if (isSteady(window.rate(nodes, "served"), started)) return false;
     const isPilingUp = !isSteady(unfinishedRate(nodes, window), 0);
     const names = Array.from(this.#upstream, ({ name }) => name);
-    const all = callsOf(nodes[0]!).filter(({ probability }) => probability !== 0);
+    const all = possibleCalls(nodes[0]!).filter(({ probability }) => probability !== 0);
     const calls = all.filter(({ system }) => names.includes(system));
     const earlier = service.callees.filter(
       (callee) =>
@@ -436,6 +452,14 @@ function abortedRate(system: Component, window: LoadWindow): number {
   if (expired === 0 || isCancelable(system)) return expired;
   const policies = Array.from(reachable(system.callers, ({ callers }) => callers)).flatMap(policiesOf);
   return policies.some((policy) => policy?.propagateDeadline === true) ? expired : 0;
+}
+
+/** Returns the fraction of a window in which a replica set has no ready replica. */
+export function unreadyFraction({ ready }: Component, { samples }: LoadWindow): number {
+  if (ready === undefined) return 0;
+  return mean(
+    samples.map(({ timeUs }) => Number(!ready.some((one) => one.fromUs <= timeUs && timeUs < one.toUs))),
+  );
 }
 
 function redelivers({ nodes }: Component, window: LoadWindow): boolean {
@@ -568,7 +592,7 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
 /** Returns the kinds of repeats that a system's policies allow in its calls to `callees`. */
 function kindsOf({ nodes, kind }: Component, callees: readonly Component[]): Repeater["kinds"] {
   if (kind === "queue" || kind === "stream") return ["redeliveries"];
-  const policies = callsOf(nodes[0]!)
+  const policies = possibleCalls(nodes[0]!)
     .filter(({ system }) => callees.some(({ name }) => name === system))
     .map(({ policy }) => policy as ClientOptions["policy"] | undefined);
   const isAllowed = {

@@ -8,13 +8,14 @@ import {
   pluralize,
   sum,
 } from "../../../../base/index.ts";
+import type { Cluster } from "../../../../runtime/index.ts";
 import { admittedWhenBusy, requiredByFailingClients, type Evidence } from "./bottleneck.ts";
 import { idsOf, successRatio, weightedSuccessRatio, type ControlRuns } from "./counterfactual.ts";
 import { MARGIN } from "./demand.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { describeFaults } from "./fault-labels.ts";
 import type { LoadWindow, MeasuredSystem } from "./load-window.ts";
-import { shareOf, type PhaseSpan } from "../replica-history.ts";
+import { findRecurringRestarts, findRestartLoop, shareOf, type PhaseSpan } from "../replica-history.ts";
 
 /**
  * Adds restarts and failed probes to a diagnosis. They replace it if most of the failures do not occur in a control run
@@ -82,12 +83,13 @@ export function withRestarts(
       ...found,
       headline: `${found.headline}; in addition, ${clause}`,
       detail: `${found.detail} ${detail}`,
+      restarting: service.name,
     };
   // Probes that remove a broken replica respond to a failure, and do not cause it.
   const isResponse = relieved !== undefined && !isCause;
   return {
     headline: isResponse
-      ? `Replicas of ${service.name} ${isFinal ? "fail" : "failed"} their probes, but the probes are not the main cause of the failed requests`
+      ? `Replicas of ${service.name} ${isFinal ? "fail" : "failed"} their probes${isLoop && phase !== "unready" ? " in a restart loop" : ""}, but the probes are not the main cause of the failed requests`
       : capitalize(clause),
     detail: isCause ? detail : detail + describeFaults(active),
     fromUs: window.fromUs,
@@ -97,7 +99,23 @@ export function withRestarts(
     admitted: admittedWhenBusy(service, window),
     loop: isCause ? "probes" : "unknown",
     retrying: [],
+    restarting: service.name,
   };
+}
+
+/** Adds the restart loops that `withRestarts` omits, because they affect few replicas or no failing client waits for them. */
+export function withRestartLoops(found: Diagnosis, cluster: Cluster): Diagnosis {
+  const { untilUs: toUs } = cluster.spec;
+  const loops = Array.from(cluster.members.keys()).flatMap((name) => {
+    if (name === found.restarting) return [];
+    const names = new Set([name]);
+    return (
+      findRestartLoop(cluster, names, toUs) ??
+      findRecurringRestarts(cluster, names, { fromUs: 0, toUs }) ??
+      []
+    );
+  });
+  return { ...found, detail: [found.detail, ...loops.map((loop) => `The replica ${loop}.`)].join(" ") };
 }
 
 /** Names the latest restart in a window of a replica that failing clients need. It loses its requests, however brief it is. */
