@@ -59,8 +59,14 @@ function pendingChange(state: ControllerState): PendingChange | undefined {
   if (state.trial.isInconclusive)
     return `the canary of "${system}" is stuck, because its analysis lacks data`;
   const isShadowing = state.strategy.shadow !== undefined && state.trial.share > 0;
-  if (state.isRollingOut && !state.isPaused && !isShadowing && !replicas.some(isLooping))
-    return `the rollout of ${version} to "${system}" is in progress`;
+  // After a blue/green or canary deployment has switched the traffic, only the removal of idle replicas remains.
+  const hasSwitched = state.sets.every((set) =>
+    set.version === version ? !set.isStandby && set.ready >= desired : set.isStandby || set.desired === 0,
+  );
+  if (state.isRollingOut && !state.isPaused && !isShadowing && !hasSwitched && !replicas.some(isLooping)) {
+    const isWaiting = replicas.some((one) => one.process === "running" && !one.passesReadiness);
+    return `the rollout of ${version} to "${system}" ${isWaiting ? "waits for a replica to pass its readiness probe" : "is in progress"}`;
+  }
   if (
     settling.some(({ phase, process, isGateOpen }) =>
       phase === "starting" ? isGateOpen : process === "booting",

@@ -58,7 +58,9 @@ import {
   findSlowdown,
   isBetweenFailures,
   lacksNormalLatency,
+  MIN_GOODPUT,
   requestRate,
+  worstOf,
 } from "./requests.ts";
 import { checkSlowMessages } from "./slow-series.ts";
 import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
@@ -213,9 +215,8 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   // returned text mentions the event only once.
   const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
-  const events = first.intervals
-    .filter((one) => one.toUs > (stages[normal]?.endUs ?? -1) && !isReplaced(one))
-    .map(({ endEvent, toUs }) => `${endEvent} at ${formatInstant(toUs)}`);
+  const preceding = first.intervals.filter((one) => one.toUs > (stages[normal]?.endUs ?? -1) && !isReplaced(one));
+  const events = Array.from(new Set(preceding.map(({ endEvent, toUs }) => `${endEvent} at ${formatInstant(toUs)}`)));
   const after =
     events.length > 0 && events.length <= MAX_NAMED_FAULTS ? `, after ${events.join(" and ")}` : "";
   return `the system was already degraded before ${formatInstant(first.endUs + 1)}${after}`;
@@ -493,17 +494,21 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     inState("growing").length > 0 || isTotalOutage(evidence)
       ? inState("draining", "improving")
       : inState("draining", "improving", "wandering");
-  const [symptom] = [...degraded, ...abnormal];
+  const worst = worstOf(degraded);
+  const symptom = worst ?? abnormal[0];
+  const failures = worstOf(abnormal.filter(({ severity = 0 }) => severity > 2 - MIN_GOODPUT));
   if (improvement !== undefined && symptom!.advice === undefined && !isBlocked) {
     // One measurement (`improvement`) suggests that the system may still recover, but it can mislead: a backlog may
     // shrink only because its work moves to another queue. So start the verdict's explanation with the first of these
     // that exists:
     // 1. A growing backlog.
-    // 2. An abnormal measurement of the same system as `improvement`.
-    // 3. `improvement` itself.
+    // 2. The highest failure rate, if it exceeds the tolerance.
+    // 3. An abnormal measurement of the same system as `improvement`.
+    // 4. `improvement` itself.
     const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
       inState("growing")[0] ??
+      failures ??
       (improvement.isHint === true
         ? symptom!
         : (abnormal.find(({ owner }) => isOfSystem && owner === improvement.owner) ?? improvement));
@@ -527,9 +532,10 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inconclusive(evidence, reason, symptom!.advice);
   }
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
-  const symptoms = Array.from(
-    new Set([(blamed?.finding ?? degraded[0]!).description!, lastSymptom(degraded, evidence).description!]),
-  );
+  const main = blamed?.finding ?? worst!;
+  // If every request of a client group fails, its other symptoms would only understate that.
+  const others = degraded.filter((one) => one === main || main.severity !== 2 || one.owner !== main.owner);
+  const symptoms = Array.from(new Set([main.description!, lastSymptom(others, evidence).description!]));
   const cause = describeOutage(blamed?.outage);
   if (!isBlocked && pendingAction !== undefined)
     return inconclusive(
@@ -537,9 +543,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       `${[...cause, symptoms[0]!].join("; ")}, but ${pendingAction}`,
       evidence.pendingAdvice,
     );
+  const repair = evidence.intervals.find(({ isRepaired, toUs }) => isRepaired && toUs === faultEndUs);
   return {
     kind: "not-recovered",
     faultEndUs,
+    ...(repair && { origin: repair.endEvent }),
     withinUs: observedUs,
     faults: evidence.faults,
     reason: [...cause, ...symptoms].join("; "),
@@ -599,7 +607,11 @@ function withOutages(
       const outage = outages.get(finding.owner!);
       return outage === undefined ? [] : [{ finding, outage }];
     })
-    .sort((a, b) => Number(b.outage.isRequired) - Number(a.outage.isRequired));
+    .sort(
+      (a, b) =>
+        Number(b.outage.isRequired) - Number(a.outage.isRequired) ||
+        (b.finding.severity ?? 0) - (a.finding.severity ?? 0),
+    );
 }
 
 /**

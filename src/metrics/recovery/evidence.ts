@@ -179,6 +179,8 @@ export interface FaultInterval {
   /** The phrase that verdicts use for what happens at `toUs`, such as `the end of "pause s1"`. */
   readonly endEvent: string;
   readonly isReconfiguration: boolean;
+  /** Whether a controller ended the fault. The time until it did so is then part of the recovery time. */
+  readonly isRepaired?: boolean;
   readonly isLoad: boolean;
   /** Whether this fault pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
@@ -409,6 +411,11 @@ export interface Finding {
   readonly isHint?: true;
   /** True if the measurement is the fraction of requests that fail. */
   readonly countsFailures?: true;
+  /**
+   * Ranks the findings about requests, so that the verdict quotes the worst. It is below 1 for a latency, and 1 plus
+   * the failure rate for failures.
+   */
+  readonly severity?: number;
   /** True for a backlog of work that clients do not wait for. */
   readonly isAsync?: true;
   /**

@@ -63,6 +63,11 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     };
     for (let us; (us = normalDuringFault(stage, Math.min(...openEndsUs()))) !== undefined;) finish(us, us);
 
+    // A deployment looks healthy until its first replica is ready. That is no recovery if it still needs a rollback.
+    const needsRepair =
+      evidence.intervals.some((one) => one.isRepaired && one.fromUs <= stage.endUs && one.toUs > stage.endUs) &&
+      normalSince(stage) === undefined;
+    if (needsRepair) continue;
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
     if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];

@@ -31,7 +31,7 @@ export interface Stragglers {
  * changes count as faults here.
  *
  * `faultEndUs` is the virtual time, in microseconds, from which the recovery is measured. It is the end of a fault, or
- * the start if the fault is permanent. Which fault is used depends on the verdict:
+ * the start if the fault is permanent or, for `recovered`, if a controller ended it. Which fault is used depends on the verdict:
  * - `recovered`: the fault whose recovery took longest.
  * - Other verdicts: the last fault.
  */
@@ -141,6 +141,8 @@ export type Recovery =
   | {
       readonly kind: "not-recovered";
       readonly faultEndUs: number;
+      /** Names the event at `faultEndUs` if it is a controller's repair, whose time the scenario does not state. */
+      readonly origin?: string;
       /**
        * The time within which the system did not recover, µs. It runs from the end of the last fault to the end of the
        * run.
@@ -195,7 +197,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
   if (recovery.kind === "not-recovered")
     return {
       title: `No recovery within ${formatTime(recovery.withinUs)}`,
-      reason: [recovery.reason, ...(faults > 1 ? [origin] : [])].join("; "),
+      reason: [recovery.reason, ...(faults > 1 || event !== "" ? [origin] : [])].join("; "),
     };
   if (recovery.isWithoutEffect)
     return { title: "No fault had an effect", reason: "the run does not test recovery" };

@@ -188,12 +188,16 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     );
   const excess = findTailExcess(group, evidence);
   const goodput = checkAll((stream) =>
-    checkGoodput(excess === undefined ? stream : censorFrom(stream, excess.endUs), group, evidence),
+    rankFailures(
+      checkGoodput(excess === undefined ? stream : censorFrom(stream, excess.endUs), group, evidence),
+      stream,
+      evidence,
+    ),
   );
   const isOutageOver = goodput.every(
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
   );
-  const latency = checkAll((stream) => checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }));
+  const latency = checkAll((stream) => rankLatency(checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }), stream, evidence));
   const blocked = checkBlockedClients(group, streams, evidence);
   const findings: Finding[] = [
     ...goodput.flatMap((finding, index) => [asFailures(finding), latency[index]!]),
@@ -222,6 +226,20 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
+}
+
+/** Sets the severity of an abnormal goodput to 1 plus the failure rate in the second half of the observation. */
+function rankFailures(finding: Finding, stream: Stream, { faultEndUs, endUs }: RecoveryEvidence): Finding {
+  if (finding.state === "normal") return finding;
+  const { failed, known } = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
+  return failed === 0 ? finding : { ...finding, severity: 1 + failed / known };
+}
+
+/** Sets the severity of an abnormal latency to the fraction of its mean that exceeds the baseline. */
+function rankLatency(finding: Finding, stream: Stream, { faultEndUs, endUs }: RecoveryEvidence): Finding {
+  if (finding.state === "normal") return finding;
+  const lateUs = meanLatency(sumBins(stream.completed, (faultEndUs + endUs) / 2, Infinity));
+  return { ...finding, severity: Math.max(0, 1 - meanLatency(stream.baseline) / Math.max(1, lateUs)) };
 }
 
 function asFailures(finding: Finding): Finding {
@@ -257,13 +275,13 @@ function checkMember(
   const streams = streamsOf(group, evidence);
   const isDegraded = ({ state }: Finding): boolean => state === "degraded";
   const goodput = streams.flatMap((stream) => {
-    const finding = checkGoodput(stream, group, evidence);
+    const finding = rankFailures(checkGoodput(stream, group, evidence), stream, evidence);
     const { known, failed } = outcomesIn(stream, poolNormalUs, finding.normalFromUs ?? Infinity);
     return isDegraded(finding) || failed >= Math.max(MIN_REQUESTS, known / 2) ? finding : [];
   });
   const latency = streams
     .filter(({ baseline }) => baseline.succeeded >= MIN_REQUESTS)
-    .map((stream) => checkLatency(stream, evidence));
+    .map((stream) => rankLatency(checkLatency(stream, evidence), stream, evidence));
   return [...goodput, ...[...latency, checkBlockedClients(group, streams, evidence)].filter(isDegraded)];
 }
 
@@ -362,7 +380,7 @@ function streamsOf(group: ClientGroupEvidence, evidence: RecoveryEvidence): Stre
  * Merges the descriptions of abnormal results for different operation types, such as reads and writes. The verdict
  * shows only one description, so each abnormal result gets the same text, which covers them all.
  * - If all types have the same symptom, the text is about "requests" in general, with the numbers from `checkMerged`.
- * - Otherwise, the text lists each symptom once, with the numbers of one type that has it.
+ * - Otherwise, the text lists each symptom once, with the numbers of the type that has it worst.
  *
  * @param findings - The result of the same check for each of `operations`.
  * @param checkMerged - Runs that check on all requests together.
@@ -388,13 +406,19 @@ function describeTogether(
   const overall = symptoms.every((one) => one === symptoms[0]) ? checkMerged().description : undefined;
   const clauses = symptoms.flatMap((symptom, index) => {
     if (symptom === undefined || symptoms.indexOf(symptom) < index) return [];
-    const others = operations.filter((_, other) => other > index && symptoms[other] === symptom);
-    return `${descriptions[index]!}${others.length === 0 ? "" : `, with the same symptom for ${others.join(" and ")} requests`}`;
+    const worst = findings.indexOf(worstOf(findings.filter((_, other) => symptoms[other] === symptom))!);
+    const others = operations.filter((_, other) => other !== worst && symptoms[other] === symptom);
+    return `${descriptions[worst]!}${others.length === 0 ? "" : `, with the same symptom for ${others.join(" and ")} requests`}`;
   });
   const common = general.every((text) => text === general[0]) ? general[0] : undefined;
   const description =
     (symptomOf(overall) === symptoms[0] ? overall : undefined) ?? common ?? clauses.join(", and ");
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
+}
+
+/** Returns the first of the findings with the highest severity. */
+export function worstOf(findings: readonly Finding[]): Finding | undefined {
+  return findings.toSorted((a, b) => (b.severity ?? 0) - (a.severity ?? 0))[0];
 }
 
 /**

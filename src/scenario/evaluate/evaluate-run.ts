@@ -60,6 +60,7 @@ import { systemsOf } from "../topology/systems.ts";
 import {
   countDegraded,
   describeContention,
+  describeOtherOutage,
   evaluateSlos,
   findLastingDegradation,
 } from "./service-quality.ts";
@@ -360,6 +361,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     mismatches: countMismatches(view),
     recovery,
     lastingDegradation: degraded > 0 ? findLastingDegradation(view, recovery) : undefined,
+    otherOutage: done ? describeOtherOutage(view, recovery) : undefined,
     degraded,
     slo: done ? evaluateSlos(view) : undefined,
     contention: done ? describeContention(cluster) : "",

@@ -1,6 +1,6 @@
-/** Finds problems that availability does not show: degraded responses, missed SLOs and contended resources. */
-import { formatList, formatPercent, formatTime, pluralize } from "../../base/index.ts";
-import { REQUEST_BIN_US, sumBins, type Recovery, type RequestSeries } from "../../metrics/index.ts";
+/** Finds problems that availability does not show: degraded responses, short outages, missed SLOs and contended resources. */
+import { formatList, formatPercent, formatTime, pluralize, sum } from "../../base/index.ts";
+import { formatSpan, mergeSeries, REQUEST_BIN_US, sumBins, type Recovery, type RequestSeries } from "../../metrics/index.ts";
 import { UNNAMED, type Cluster } from "../../runtime/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 import { requestLog } from "../metrics/request-log.ts";
@@ -92,6 +92,54 @@ function countResponses(series: readonly RequestSeries[], fromUs: number, toUs: 
       if (binUs >= fromUs && binUs < toUs) counts.degraded += count;
   }
   return counts;
+}
+
+/**
+ * A burst of failures is an outage if it reaches all of these limits. `share` and `standardErrors` apply to its
+ * failures in excess of the run's mean failure rate.
+ */
+const MIN_OUTAGE = { durationUs: 1_000_000, failures: 5, share: 0.2, standardErrors: 5 };
+
+/**
+ * Describes the worst outage outside the faults and their recoveries. Controllers can cause one at any time, so only
+ * runs that have a controller are examined. "Keeping up" names no incident, so in that case the whole run counts.
+ */
+export function describeOtherOutage({ cluster, untilUs }: RunView, recovery: Recovery | undefined): string | undefined {
+  if (recovery !== undefined && (recovery.kind !== "recovered" || recovery.coversLastFaultOnly)) return undefined;
+  if (cluster.nodes.every(({ program }) => program.display.kind !== "controller")) return undefined;
+  const series = Array.from(requestLog(cluster).values()).flatMap((operations) => Array.from(operations.values()));
+  if (series.length === 0) return undefined;
+  const { timesUs, lastEndUs, failed, succeeded } = mergeSeries(series).byStart;
+  const recoveryUs = Math.max(recovery?.recoveryTimeUs ?? 0, (recovery?.busyPeriod?.toUs ?? 0) - (recovery?.faultEndUs ?? 0));
+  const isKeepingUp = recovery === undefined || (recovery.hasLastingFault === true && recoveryUs === 0);
+  const faults = isKeepingUp ? [] : disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
+  const rows = timesUs.flatMap((us, row) =>
+    faults.some(({ fromUs, toUs }) => lastEndUs[row]! >= fromUs && us < toUs + recoveryUs) ? [] : row,
+  );
+  const completedIn = (row: number): number => failed[row]! + succeeded[row]!;
+  const mean = sum(rows.map((row) => failed[row]!)) / Math.max(1, sum(rows.map(completedIn)));
+  const limit = mean + MIN_OUTAGE.share * (1 - mean);
+  // Kadane's algorithm finds the consecutive bins with the most failures above the limit.
+  const none = { fromUs: Infinity, toUs: 0, failures: 0, completed: 0 };
+  const excessOf = ({ failures, completed }: typeof none): number => failures - limit * completed;
+  let [current, worst] = [none, none];
+  rows.forEach((row, at) => {
+    if (excessOf(current) <= 0 || rows[at - 1] !== row - 1) current = none;
+    current = {
+      fromUs: Math.min(current.fromUs, timesUs[row]!),
+      toUs: timesUs[row]! + REQUEST_BIN_US,
+      failures: current.failures + failed[row]!,
+      completed: current.completed + completedIn(row),
+    };
+    const isOutage =
+      current.toUs - current.fromUs >= MIN_OUTAGE.durationUs &&
+      current.failures >= MIN_OUTAGE.failures &&
+      current.failures - mean * current.completed > MIN_OUTAGE.standardErrors * Math.sqrt(current.completed * mean * (1 - mean));
+    if (isOutage && excessOf(current) > excessOf(worst)) worst = current;
+  });
+  return worst === none
+    ? undefined
+    : `${formatPercent(worst.failures / worst.completed, 1)} of the requests ${formatSpan(worst.fromUs, worst.toUs)} failed`;
 }
 
 /** Names the pools and locks that hold up the requests of their services at this time. Empty if there are none. */

@@ -62,6 +62,8 @@ interface RunFacts {
   readonly recovery?: Recovery | undefined;
   /** Set if the system has recovered, except that more of its responses are degraded than before the faults. */
   readonly lastingDegradation?: LastingDegradation | undefined;
+  /** Describes a burst of failures that the recovery verdict, if there is one, does not account for. */
+  readonly otherOutage?: string | undefined;
   /** The number of successful requests whose response was degraded. */
   readonly degraded?: number;
   /** The worst result among the SLOs that the scenario configures. */
@@ -146,8 +148,10 @@ const MIN_DEGRADED_AVAILABILITY = 0.5;
 export function summarizeRun(facts: RunFacts): Summary {
   const checks = qualifyUnfinished(concludeChecks(facts.checks), facts);
   const availability = concludeRequests(facts);
-  const requests = availability && withQuality(availability, facts);
-  const recovery = facts.recovery && qualifyRecovery(concludeRecovery(facts.recovery, availability), facts);
+  const quality = availability && withQuality(availability, facts);
+  const requests = facts.recovery === undefined ? quality && withOutage(quality, facts) : quality;
+  const recovery =
+    facts.recovery && withOutage(qualifyRecovery(concludeRecovery(facts.recovery, availability), facts), facts);
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -430,6 +434,13 @@ function qualifyRecovery(
       detail,
     ),
   };
+}
+
+/** Keeps a finding from reporting success for a run with an outage that it does not cover. */
+function withOutage(conclusion: Conclusion, { otherOutage }: RunFacts): Conclusion {
+  return conclusion.status === "ok" && otherOutage !== undefined
+    ? { ...conclusion, status: "degraded", title: `${conclusion.title}, but ${otherOutage}` }
+    : conclusion;
 }
 
 function joinDetails(...details: readonly (string | undefined)[]): string {

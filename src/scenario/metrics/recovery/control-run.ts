@@ -660,7 +660,7 @@ function controlOf({ cluster, cachedRuns }: CheckedRun, spec: Cluster["spec"], e
 export function createControl(
   { kernel }: Cluster,
   spec: Cluster["spec"],
-  notes: ReadonlySet<string> = new Set(),
+  notes: ReadonlySet<string> = new Set(["replica"]),
 ): Cluster {
   const recording = { notes, observer: new RunMetrics([], groupNames(spec.nodes)) };
   return Cluster.create(spec, kernel.seed, "off", { recording });

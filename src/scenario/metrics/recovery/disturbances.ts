@@ -34,10 +34,15 @@ export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
   "sync",
 ]);
 /**
- * The kinds of annotations from which this module reads when a fault ended. The extra simulations of the recovery
- * analysis, such as continuing a run past its end, omit most annotations but must record these.
+ * The kinds of annotations that show when a fault ended and how the replica sets changed. The extra simulations of the
+ * recovery analysis, such as continuing a run past its end, omit most annotations but must record these.
  */
-export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
+export const RECOVERY_NOTES: ReadonlySet<string> = new Set([
+  "fault-end",
+  "status",
+  "replica",
+  "desired-replicas",
+]);
 /**
  * A new request rate counts as the normal load only if it is reached at least this long before the first fault. A later
  * load change is treated like a fault: the system must recover from it.
@@ -101,9 +106,11 @@ export interface Disturbance {
   /**
    * The time span in which a temporary reconfiguration or a temporarily reduced request rate is fully in effect,
    * excluding any gradual ramp. Such a change may fix a problem, so recovery can be measured from the start of this
-   * span. Not set for a load increase.
+   * span. Not set for a load increase. Also set for a fault that a controller repairs.
    */
   readonly activeSpan?: { readonly fromUs: number; readonly toUs: number };
+  /** Set if a controller ended the disturbance, as a probe does by killing a paused replica, or a rule by a rollback. */
+  readonly isRepaired?: true;
   /**
    * For a reconfiguration or load change, the fault IDs of the earlier changes that this change undoes or overrides.
    */
@@ -250,8 +257,15 @@ function derive(cluster: Cluster): Derived {
   const faultNotes = started.filter(
     (note) => note !== spares && !isSetting(note) && !isRepair(note.fault!.fault, cluster),
   );
+  const isRepairTime = findRepairTimes(cluster, notes, started);
   const faults = faultPeriods(cluster, notes, faultNotes, endsUs)
     .map((period) => fromPeriod(period, cluster))
+    .map((one): Disturbance => {
+      const { fromUs, toUs } = one;
+      return toUs > fromUs && isRepairTime(toUs)
+        ? { ...one, activeSpan: { fromUs, toUs }, isRepaired: true }
+        : one;
+    })
     .sort((a, b) => a.fromUs - b.fromUs);
   const isStarted = new Set(started);
   const isUndo = ({ fault }: Note): boolean =>
@@ -299,6 +313,25 @@ function derive(cluster: Cluster): Derived {
   };
   derived.set(cluster, result);
   return result;
+}
+
+/**
+ * Returns a function that tests whether a fault that ends at a given time was ended by a controller. That is the case
+ * if no scheduled fault starts or expires at that time.
+ */
+function findRepairTimes(
+  { nowUs }: Cluster,
+  notes: readonly Note[],
+  scheduled: readonly Note[],
+): (us: number) => boolean {
+  if (!notes.some(({ kind, fault }) => kind === "replica" || fault?.issuer !== undefined)) return () => false;
+  const scheduledUs = new Set(
+    scheduled.flatMap(({ fault: note, timeUs }) => [
+      timeUs,
+      timeUs + ("forUs" in note!.fault ? (note!.fault.forUs ?? 0) : 0),
+    ]),
+  );
+  return (us) => us <= nowUs && !scheduledUs.has(us);
 }
 
 /**
@@ -824,7 +857,8 @@ function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key
   };
   if (excursions.some(({ undo }) => undo === undefined)) return { ...common, toUs, isLasting: true };
   const last = excursions.map(({ undo }) => undo!).reduce((a, b) => (b.toUs > a.toUs ? b : a));
-  const ended = { ...common, toUs: last.toUs, isLasting: false };
+  const repaired = last.isAutomatic === true && { isRepaired: true as const };
+  const ended = { ...common, ...repaired, toUs: last.toUs, isLasting: false };
   return excursions.some(isRise)
     ? ended
     : { ...ended, activeSpan: { fromUs: Math.min(toUs, last.fromUs), toUs: last.fromUs } };

@@ -16,7 +16,7 @@ import {
   type RequestTotals,
   type SystemEvidence,
 } from "../../../metrics/index.ts";
-import { FAULT_END_NOTES } from "./disturbances.ts";
+import { RECOVERY_NOTES } from "./disturbances.ts";
 import { checkRoomForCopy, runExtra, type Stop } from "./extra-run.ts";
 import type { MetricRequest } from "../metric-request.ts";
 import type { RunView } from "../metric.ts";
@@ -336,7 +336,7 @@ export function copyOf(
   endUs: number,
 ): Cluster {
   const spec = { ...cluster.spec, untilUs: endUs };
-  const recording = counted && { notes: FAULT_END_NOTES, observer: counted.forRequestsUntil(untilUs) };
+  const recording = counted && { notes: RECOVERY_NOTES, observer: counted.forRequestsUntil(untilUs) };
   return Cluster.restore(spec, cluster.kernel.seed, cluster.checkpoint(), new Trace("off"), recording);
 }
 

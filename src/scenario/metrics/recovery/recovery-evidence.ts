@@ -76,6 +76,7 @@ import {
   findRestartLoop,
   phaseSpansOf,
   gapsInReadiness,
+  unreadyUntilKilled,
 } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
@@ -266,7 +267,8 @@ function collectEvidence(
     faultEndUs,
     earlierStages: [],
     intervals: fromUs === undefined ? [...relief, ...timed].map((one) => toInterval(one, cluster)) : [],
-    faults: new Set([...everywhere, ...relief]).size,
+    // A controller can repair the nodes of one fault at different times.
+    faults: new Set([...everywhere, ...relief].map((one) => (one.isRepaired ? one.id : one))).size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     periods: disturbances.map((one) => ({ fromUs: one.fromUs, toUs: one.toUs })),
     isWithoutEffect: noted.length > 0 && isUntested && (fromUs === undefined || effective.length === 0),
@@ -449,12 +451,13 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
  */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, commandTargets = [], isLasting, activeSpan } = one;
+  const named = one.isRepaired && (kind === "pause" || kind === "crash") ? (one.entries?.[0]!.note.fault!.nodes ?? nodes) : nodes;
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
   const subjects =
     commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
   const names =
     formatLinkEnds(one, cluster)?.join(" ") ??
-    formatList(replicaSelectorsOf(one, cluster) ?? namesOf(nodes, cluster), " ");
+    formatList(replicaSelectorsOf({ ...one, nodes: named }, cluster) ?? namesOf(named, cluster), " ");
   // In the text for the user, say "load change" instead of naming a `load` fault. The change may also come from a
   // `rate` curve or from a client group that starts late.
   const event =
@@ -463,12 +466,13 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
       : fault?.do === "scale" || fault?.do === "deploy" || fault?.do === "reshard"
         ? `"${describeFault(fault)}"`
         : `"${[fault?.do ?? kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
+  const isRepaired = one.isRepaired === true && !isLasting;
   const endEvent =
     kind === "restart"
       ? `${names} started`
       : isLasting || toUs === fromUs
         ? event
-        : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
+        : `the ${isRepaired ? "automatic repair" : "end"} of ${one.isEndHidden ? "the effect of " : ""}${event}`;
   const withoutUndo = activeSpan && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
   return {
     fromUs,
@@ -476,15 +480,20 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
     key,
     endEvent,
     isReconfiguration: isReconfiguration(one),
+    isRepaired,
     isLoad: kind === "load",
     isClientPause: kind === "pause" && nodes.every((id) => !cluster.nodes[id]!.isReplica),
     ...withoutUndo,
   };
 }
 
-/** Returns the zones or versions that a fault selects. Their nodes would include replicas that start later. */
-function replicaSelectorsOf({ fault, nodes }: Disturbance, cluster: Cluster): readonly string[] | undefined {
+/**
+ * Returns the zones, versions or sharded systems that a fault selects. Their nodes would include replicas that start
+ * later and reserved shards.
+ */
+function replicaSelectorsOf({ fault, nodes, plan }: Disturbance, cluster: Cluster): readonly string[] | undefined {
   if (fault === undefined || !("nodes" in fault) || nodes.length < 2) return undefined;
+  if (plan === undefined && nodes.some((id) => cluster.nodes[id]!.inUse !== undefined)) return fault.nodes;
   const isReplicaSet = nodes.every((id) => cluster.nodes[id]!.spec.slot !== undefined);
   return isReplicaSet && fault.nodes.every((name) => name.includes(".")) ? fault.nodes : undefined;
 }
@@ -913,6 +922,7 @@ function collectSystemEvidence(
         )
       : taken;
   };
+  const doomed = unreadyUntilKilled(cluster);
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
   const waits = waitsByNode(taken, nodes);
@@ -1020,6 +1030,12 @@ function collectSystemEvidence(
     } else {
       addTo(sums, samples.sumOf([column], counted));
       addTo(others, samples.offGridSumOf([column], counted));
+    }
+    for (const { fromUs, toUs } of (fleet === undefined && doomed.get(node)) || []) {
+      const [start, end] = [fromUs, toUs].map((us) => countLeading(counted.length, (row) => counted[row]!.timeUs < us));
+      const rows = counted.slice(start, end);
+      samples.sumOf([column], rows).forEach((value, at) => (sums[start! + at]! -= value));
+      samples.offGridSumOf([column], rows).forEach((value, at) => (others[start! + at]! -= value));
     }
     // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
     // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
@@ -1370,6 +1386,8 @@ export function pendingTimer(
     // Of a client's timers, report only the RPC timers, such as request timeouts. Its other timers only generate its
     // load.
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
+    // A controller reports its unfinished changes itself (see `pendingChange`).
+    if (name === "reconcile") return false;
     return isIn(node, names) && matches(queue.scheduledAtUs[one]!, name, node);
   });
   const byName = new Map<string, string>();

@@ -225,7 +225,9 @@ function findCauses(
   //
   // `faults` also lists reconfigurations and temporary load reductions. Make no such assumption for those, because they
   // may have fixed the degradation.
-  if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
+  const { isReconfiguration, isRepaired, withoutUndo } = faults[0]!;
+  if (intervals.length === 1 && !isReconfiguration && (isRepaired === true || !withoutUndo))
+    return [withoutUndo ?? faults[0]!];
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
   const later = intervals.filter((one) => one.fromUs > toUs);
@@ -244,13 +246,16 @@ function findCauses(
   const groups = groupRepetitions(faults);
   // Choose the time from which to measure each recovery, which is normally the end of the fault. For a temporary
   // reconfiguration or load reduction, `withoutUndo` gives the time at which the change took effect. Use that time in
-  // two cases:
+  // three cases:
+  // - A controller undid the fault or change, so the time that it needed to react is part of the recovery.
   // - The change relieved the degradation instead of causing it.
   // - The change is a load reduction from the same source as a load increase, such as one `rate` curve. A rerun can
   //   only remove both, so it cannot show which caused the degradation.
   const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
   const origins = faults.map((one) =>
-    !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
+    !isCaused || one.isRepaired === true || (!one.isReconfiguration && timed.has(one.key))
+      ? (one.withoutUndo ?? one)
+      : one,
   );
   if (groups.length === 1) return origins;
   const select = (

@@ -43,7 +43,7 @@ import {
   type CheckedRun,
   type Comparison,
 } from "./control-run.ts";
-import { disturbancesOf, FAULT_END_NOTES } from "./disturbances.ts";
+import { disturbancesOf, RECOVERY_NOTES } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
 import { checkRoomForCopy, runExtra, type Stop } from "./extra-run.ts";
 import { copyOf, formatHorizon, omitsRepetitions } from "./follow-up.ts";
@@ -120,7 +120,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    description: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, if a longer run gives a very different time, or if it has too many faults.`,
+    description: `Time from the end of a fault until the system has recovered, or from its start if it never ends or a controller ends it; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, if a longer run gives a very different time, or if it has too many faults.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" &&
@@ -247,7 +247,7 @@ function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number):
   const toUs = endsAtFault ? endUs - 1 : endUs;
   let view = whole;
   if (toUs < whole.untilUs) {
-    const cluster = createControl(whole.cluster, { ...whole.cluster.spec, untilUs: toUs }, FAULT_END_NOTES);
+    const cluster = createControl(whole.cluster, { ...whole.cluster.spec, untilUs: toUs }, RECOVERY_NOTES);
     const stop = runExtra(`run to ${formatDuration(toUs)}`, cluster, whole.extraRuns, toUs);
     if (stop !== undefined)
       return {
@@ -322,6 +322,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   // Order the unconnected parts of the system as follows:
   // - Parts that a fault affected come before the others.
   // - Next, the part whose last fault ended earlier comes first.
+  // - Next, the part with more failures comes first, so that the verdict quotes the worst one.
   // - Ties are broken by name, so that the order in the scenario does not matter.
   const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
   const subgraphs = findSubgraphs(cluster.nodes)
@@ -330,6 +331,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       (a, b) =>
         Number(isAffected(b)) - Number(isAffected(a)) ||
         a.faultEndUs - b.faultEndUs ||
+        lateFailures(b) - lateFailures(a) ||
         (firstName(a) < firstName(b) ? -1 : 1),
     );
   /**
@@ -880,14 +882,16 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
  * @param latest - The evidence from the continued run.
  */
 function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
-  const lateFailures = (one: RecoveryEvidence): number =>
-    failureRate(one, (one.faultEndUs + one.endUs) / 2, one.endUs);
   return (
     !latest.isLasting &&
     hasBusyQueue(latest) &&
     lateFailures(latest) <= Math.max(MAX_HEALTHY_FAILURES, lateFailures(initial) / MAX_FACTOR) &&
     findGrowingBacklog(latest.systems, latest.sampleTimesUs, latest.endUs) === undefined
   );
+}
+
+function lateFailures(evidence: RecoveryEvidence): number {
+  return failureRate(evidence, (evidence.faultEndUs + evidence.endUs) / 2, evidence.endUs);
 }
 
 /** Returns the fraction of requests completed in a time span that failed, or 0 if none completed. */

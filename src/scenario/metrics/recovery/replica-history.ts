@@ -52,6 +52,19 @@ export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
   return spans;
 }
 
+/**
+ * Returns, by node, the periods in which a replica was unready and that ended with a kill. No new request waits behind
+ * its backlog in that time, and none of the backlog is carried over.
+ */
+export function unreadyUntilKilled(cluster: Cluster): Map<NodeId, Span[]> {
+  return new Map(
+    Array.from(groupBy(phaseSpansOf(cluster), ({ node }) => node), ([node, own]) => [
+      node,
+      own.filter(({ phase }, at) => phase === "unready" && ["restarting", "draining"].includes(own[at + 1]?.phase ?? "")),
+    ]),
+  );
+}
+
 /** Returns the periods in which a replica set in `names` had no ready replica, except those that never end. */
 export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): Span[] {
   const ready = phaseSpansOf(cluster).filter(({ phase }) => phase === "ready");
