@@ -70,6 +70,7 @@ export type {
   SystemEvidence,
 } from "./recovery/evidence.ts";
 export {
+  awaitsRepair,
   findIncidents,
   mergeOverlapping,
   timeRecoveries,

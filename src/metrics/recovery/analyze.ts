@@ -215,8 +215,12 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   // returned text mentions the event only once.
   const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
-  const preceding = first.intervals.filter((one) => one.toUs > (stages[normal]?.endUs ?? -1) && !isReplaced(one));
-  const events = Array.from(new Set(preceding.map(({ endEvent, toUs }) => `${endEvent} at ${formatInstant(toUs)}`)));
+  const preceding = first.intervals.filter(
+    (one) => one.toUs > (stages[normal]?.endUs ?? -1) && !isReplaced(one),
+  );
+  const events = Array.from(
+    new Set(preceding.map(({ endEvent, toUs }) => `${endEvent} at ${formatInstant(toUs)}`)),
+  );
   const after =
     events.length > 0 && events.length <= MAX_NAMED_FAULTS ? `, after ${events.join(" and ")}` : "";
   return `the system was already degraded before ${formatInstant(first.endUs + 1)}${after}`;

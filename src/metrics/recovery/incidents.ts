@@ -64,10 +64,7 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     for (let us; (us = normalDuringFault(stage, Math.min(...openEndsUs()))) !== undefined;) finish(us, us);
 
     // A deployment looks healthy until its first replica is ready. That is no recovery if it still needs a rollback.
-    const needsRepair =
-      evidence.intervals.some((one) => one.isRepaired && one.fromUs <= stage.endUs && one.toUs > stage.endUs) &&
-      normalSince(stage) === undefined;
-    if (needsRepair) continue;
+    if (awaitsRepair(evidence, stage.endUs) && normalSince(stage) === undefined) continue;
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
     if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];
@@ -81,6 +78,11 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     finish(Math.max(Math.min(normalUs, ...earlierEndsUs), ...harmEndsUs), normalUs);
   }
   return incidents;
+}
+
+/** Returns whether a fault that a controller ends later is active at a given time. */
+export function awaitsRepair({ intervals }: RecoveryEvidence, us: number): boolean {
+  return intervals.some(({ isRepaired, fromUs, toUs }) => isRepaired === true && fromUs <= us && us < toUs);
 }
 
 /**

@@ -197,7 +197,9 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   const isOutageOver = goodput.every(
     ({ normalFromUs = Infinity }) => normalFromUs <= (evidence.faultEndUs + evidence.endUs) / 2,
   );
-  const latency = checkAll((stream) => rankLatency(checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }), stream, evidence));
+  const latency = checkAll((stream) =>
+    rankLatency(checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }), stream, evidence),
+  );
   const blocked = checkBlockedClients(group, streams, evidence);
   const findings: Finding[] = [
     ...goodput.flatMap((finding, index) => [asFailures(finding), latency[index]!]),

@@ -1,6 +1,13 @@
 /** Finds problems that availability does not show: degraded responses, short outages, missed SLOs and contended resources. */
 import { formatList, formatPercent, formatTime, pluralize, sum } from "../../base/index.ts";
-import { formatSpan, mergeSeries, REQUEST_BIN_US, sumBins, type Recovery, type RequestSeries } from "../../metrics/index.ts";
+import {
+  formatSpan,
+  mergeSeries,
+  REQUEST_BIN_US,
+  sumBins,
+  type Recovery,
+  type RequestSeries,
+} from "../../metrics/index.ts";
 import { UNNAMED, type Cluster } from "../../runtime/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 import { requestLog } from "../metrics/request-log.ts";
@@ -104,13 +111,22 @@ const MIN_OUTAGE = { durationUs: 1_000_000, failures: 5, share: 0.2, standardErr
  * Describes the worst outage outside the faults and their recoveries. Controllers can cause one at any time, so only
  * runs that have a controller are examined. "Keeping up" names no incident, so in that case the whole run counts.
  */
-export function describeOtherOutage({ cluster, untilUs }: RunView, recovery: Recovery | undefined): string | undefined {
-  if (recovery !== undefined && (recovery.kind !== "recovered" || recovery.coversLastFaultOnly)) return undefined;
+export function describeOtherOutage(
+  { cluster, untilUs }: RunView,
+  recovery: Recovery | undefined,
+): string | undefined {
+  if (recovery !== undefined && (recovery.kind !== "recovered" || recovery.coversLastFaultOnly))
+    return undefined;
   if (cluster.nodes.every(({ program }) => program.display.kind !== "controller")) return undefined;
-  const series = Array.from(requestLog(cluster).values()).flatMap((operations) => Array.from(operations.values()));
+  const series = Array.from(requestLog(cluster).values()).flatMap((operations) =>
+    Array.from(operations.values()),
+  );
   if (series.length === 0) return undefined;
   const { timesUs, lastEndUs, failed, succeeded } = mergeSeries(series).byStart;
-  const recoveryUs = Math.max(recovery?.recoveryTimeUs ?? 0, (recovery?.busyPeriod?.toUs ?? 0) - (recovery?.faultEndUs ?? 0));
+  const recoveryUs = Math.max(
+    recovery?.recoveryTimeUs ?? 0,
+    (recovery?.busyPeriod?.toUs ?? 0) - (recovery?.faultEndUs ?? 0),
+  );
   const isKeepingUp = recovery === undefined || (recovery.hasLastingFault === true && recoveryUs === 0);
   const faults = isKeepingUp ? [] : disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
   const rows = timesUs.flatMap((us, row) =>
@@ -134,7 +150,8 @@ export function describeOtherOutage({ cluster, untilUs }: RunView, recovery: Rec
     const isOutage =
       current.toUs - current.fromUs >= MIN_OUTAGE.durationUs &&
       current.failures >= MIN_OUTAGE.failures &&
-      current.failures - mean * current.completed > MIN_OUTAGE.standardErrors * Math.sqrt(current.completed * mean * (1 - mean));
+      current.failures - mean * current.completed >
+        MIN_OUTAGE.standardErrors * Math.sqrt(current.completed * mean * (1 - mean));
     if (isOutage && excessOf(current) > excessOf(worst)) worst = current;
   });
   return worst === none

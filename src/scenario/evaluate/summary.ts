@@ -149,9 +149,11 @@ export function summarizeRun(facts: RunFacts): Summary {
   const checks = qualifyUnfinished(concludeChecks(facts.checks), facts);
   const availability = concludeRequests(facts);
   const quality = availability && withQuality(availability, facts);
-  const requests = facts.recovery === undefined ? quality && withOutage(quality, facts) : quality;
+  const requests =
+    facts.recovery === undefined && quality?.status === "ok" ? withOutage(quality, facts) : quality;
   const recovery =
-    facts.recovery && withOutage(qualifyRecovery(concludeRecovery(facts.recovery, availability), facts), facts);
+    facts.recovery &&
+    withOutage(qualifyRecovery(concludeRecovery(facts.recovery, availability), facts), facts);
   const stopped: Conclusion | undefined =
     facts.stoppedEarly === undefined
       ? undefined
@@ -438,7 +440,7 @@ function qualifyRecovery(
 
 /** Keeps a finding from reporting success for a run with an outage that it does not cover. */
 function withOutage(conclusion: Conclusion, { otherOutage }: RunFacts): Conclusion {
-  return conclusion.status === "ok" && otherOutage !== undefined
+  return otherOutage !== undefined
     ? { ...conclusion, status: "degraded", title: `${conclusion.title}, but ${otherOutage}` }
     : conclusion;
 }

@@ -389,6 +389,9 @@ function findEnds(
     // A node of a replica set is not up after a repair if it has no replica, or until that replica has started.
     if (fault.do === "restart" || fault.do === "resume")
       for (const id of note.fault.nodes) if (nodes[id]!.spec.slot !== undefined) add(`${fault.do} ${id}`);
+    // A watchdog restarts a hung node with a temporary crash.
+    if (fault.do === "crash" && fault.forUs !== undefined && note.fault.issuer !== undefined)
+      for (const id of note.fault.nodes) add(`killed ${id}`);
     if (fault.do === "admin") for (const command of commands) add(`admin ${fault.request} ${command.join()}`);
   });
   return (note, target) => {

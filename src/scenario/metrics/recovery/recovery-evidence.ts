@@ -451,7 +451,10 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
  */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, commandTargets = [], isLasting, activeSpan } = one;
-  const named = one.isRepaired && (kind === "pause" || kind === "crash") ? (one.entries?.[0]!.note.fault!.nodes ?? nodes) : nodes;
+  const named =
+    one.isRepaired && (kind === "pause" || kind === "crash")
+      ? (one.entries?.[0]!.note.fault!.nodes ?? nodes)
+      : nodes;
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
   const subjects =
     commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
@@ -491,7 +494,10 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
  * Returns the zones, versions or sharded systems that a fault selects. Their nodes would include replicas that start
  * later and reserved shards.
  */
-function replicaSelectorsOf({ fault, nodes, plan }: Disturbance, cluster: Cluster): readonly string[] | undefined {
+function replicaSelectorsOf(
+  { fault, nodes, plan }: Disturbance,
+  cluster: Cluster,
+): readonly string[] | undefined {
   if (fault === undefined || !("nodes" in fault) || nodes.length < 2) return undefined;
   if (plan === undefined && nodes.some((id) => cluster.nodes[id]!.inUse !== undefined)) return fault.nodes;
   const isReplicaSet = nodes.every((id) => cluster.nodes[id]!.spec.slot !== undefined);
@@ -1032,7 +1038,9 @@ function collectSystemEvidence(
       addTo(others, samples.offGridSumOf([column], counted));
     }
     for (const { fromUs, toUs } of (fleet === undefined && doomed.get(node)) || []) {
-      const [start, end] = [fromUs, toUs].map((us) => countLeading(counted.length, (row) => counted[row]!.timeUs < us));
+      const [start, end] = [fromUs, toUs].map((us) =>
+        countLeading(counted.length, (row) => counted[row]!.timeUs < us),
+      );
       const rows = counted.slice(start, end);
       samples.sumOf([column], rows).forEach((value, at) => (sums[start! + at]! -= value));
       samples.offGridSumOf([column], rows).forEach((value, at) => (others[start! + at]! -= value));

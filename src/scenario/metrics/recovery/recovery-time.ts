@@ -5,6 +5,7 @@
 import { groupBy } from "../../../base/index.ts";
 import {
   analyzeRecovery,
+  awaitsRepair,
   findIncidents,
   findSignalNormalAt,
   findSilence,
@@ -113,6 +114,8 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
+    // An analysis from the start of a repaired fault would not blame it for the messages that it held up afterward.
+    if (awaitsRepair(evidence, faultEndUs)) return undefined;
     // The code below measures this incident's recovery from the data of the whole run. That is invalid if a permanent
     // fault or load change follows the incident. The analysis of the whole run then accepts higher latencies and
     // backlogs as normal, which would make this recovery look too fast.

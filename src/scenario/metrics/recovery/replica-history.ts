@@ -58,10 +58,16 @@ export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
  */
 export function unreadyUntilKilled(cluster: Cluster): Map<NodeId, Span[]> {
   return new Map(
-    Array.from(groupBy(phaseSpansOf(cluster), ({ node }) => node), ([node, own]) => [
-      node,
-      own.filter(({ phase }, at) => phase === "unready" && ["restarting", "draining"].includes(own[at + 1]?.phase ?? "")),
-    ]),
+    Array.from(
+      groupBy(phaseSpansOf(cluster), ({ node }) => node),
+      ([node, own]) => [
+        node,
+        own.filter(
+          ({ phase }, at) =>
+            phase === "unready" && ["restarting", "draining"].includes(own[at + 1]?.phase ?? ""),
+        ),
+      ],
+    ),
   );
 }
 

@@ -1,0 +1,118 @@
+import { describe, expect, it } from "vitest";
+import { createRun } from "../../src/scenario/index.ts";
+import { requestLog } from "../../src/scenario/metrics/request-log.ts";
+import { open, resultOf } from "../scenario/open.ts";
+import { textOf, type Setup } from "./scenario.ts";
+
+const users = (rate: number): string => `calls: shop, rate: ${rate}/s, arrivals: constant`;
+
+function analyze(keys: string, setup: Partial<Setup>) {
+  const shop = `replicas: 2, concurrency: 1, serviceTime: 500ms, ${keys}`;
+  const run = createRun(open(textOf({ shop, users: users(1), until: "60s", ...setup })));
+  run.advance();
+  return { cluster: run.cluster, ...run.result() };
+}
+
+describe("a fault that a controller repairs", () => {
+  const FAST = "replicas: 2, concurrency: 4, serviceTime: 100ms, startupTime: 5s";
+  const onCall = (action: string): string =>
+    `fix: { when: metric(availability) < 95%, delay: 15s, do: { ${action} } }`;
+  const canary = "canary: { steps: [50%], pause: 20s, rollbackIf: metric(availability) < 99% }";
+
+  it.each([
+    ["livenessProbe: {}", "pause: shop1", undefined],
+    ["livenessProbe: {}", "pause: shop1, for: 1min", undefined],
+    ["livenessProbe: {}", "pause: shop", undefined],
+    ["livenessProbe: {}, readinessProbe: { interval: 2s }", "pause: shop1", undefined],
+    ["zones: [a]", "pause: shop1", onCall("crash: shop1, for: 1s")],
+    ["zones: [a]", "crash: shop", onCall("restart: shop")],
+    [
+      "versions: { v2: { errorRate: 100% } }",
+      "deploy: shop, version: v2",
+      onCall("deploy: shop, version: v1"),
+    ],
+    ["versions: { v2: { errorRate: 100% } }", `deploy: shop, version: v2, ${canary}`, undefined],
+  ])("is measured from its start with %s after %s", (keys, fault, rules) => {
+    const setup = {
+      shop: `${FAST}, ${keys}`,
+      users: users(10),
+      faults: `{ at: 40s, ${fault} }`,
+      until: "160s",
+      ...(rules !== undefined && { rules }),
+    };
+    const { recovery, cluster } = analyze("", setup);
+    const { timesUs, failed } = requestLog(cluster).get("users")!.get("read")!.byStart;
+    const lastFailureUs = timesUs[failed.findLastIndex((count) => count > 0)]!;
+    expect(recovery).toMatchObject({
+      kind: "recovered",
+      faults: 1,
+      faultEndUs: 40e6,
+      recoveryTimeUs: expect.toSatisfy((us) => Math.abs(40e6 + us - lastFailureUs) <= 1e6),
+    });
+  });
+
+  it("lasts until the queue redelivers the message that a killed replica held", () => {
+    const { recovery } = analyze("", {
+      shop: `${FAST}, livenessProbe: { interval: 2s, initialDelay: 10s }`,
+      others: "jobs: { program: queue, consumer: shop, visibilityTimeout: 30s }",
+      users: "calls: jobs, rate: 1/s, arrivals: constant, mix: { write: 1 }",
+      faults: "{ at: 40s, pause: shop }",
+      until: "160s",
+    });
+    // The last message that a paused replica receives arrives before the kill, at most 7 s after the pause.
+    expect(recovery).toMatchObject({
+      faultEndUs: 40e6,
+      recoveryTimeUs: expect.toSatisfy((us) => us >= 30e6 && us <= 38e6),
+    });
+  });
+});
+
+describe("the headline of a run with a controller", () => {
+  const rules =
+    "oops: { at: 10s, do: { reconfigure: shop, to: { errorRate: 100% } } }, fix: { at: 15s, do: { reconfigure: shop, to: { errorRate: 0% } } }";
+
+  it.each([
+    ["", "1000s", "99.5% of requests succeeded"],
+    ["{ at: 60s, reconfigure: shop, to: { concurrency: 5 } }", "120s", "Keeping up"],
+    ["{ at: 60s, slow-node: shop, factor: 1.1, for: 5s }", "120s", "Recovered immediately"],
+  ])("names an outage that the faults [%s] do not explain", (faults, until, title) => {
+    const shop = "concurrency: 4, serviceTime: 1ms";
+    const { summary } = analyze("", { shop, users: users(2), faults, rules, until });
+    expect(summary).toMatchObject({
+      status: "degraded",
+      title: expect.stringMatching(
+        `^${title}, but 100% of the requests from 10(\\.\\d)? s to 1[45](\\.\\d)? s failed$`,
+      ),
+    });
+  });
+
+  it("does not mistake random errors for an outage", () => {
+    const { summary } = analyze("errorRate: 30%, maxReplicas: 3", {
+      faults: "{ at: 200s, scale: shop, to: 3 }",
+      until: "1000s",
+    });
+    expect(summary.title).toBe("Keeping up");
+  });
+
+  it("does not wait for the idle replicas of a finished blue/green deployment", () => {
+    const { summary } = analyze("versions: { v2: {} }", {
+      faults: "{ at: 20s, deploy: shop, version: v2, blueGreen: { scaleDownDelay: 1h } }",
+    });
+    expect(summary.title).toBe("Keeping up");
+  });
+
+  it.each([
+    ["connected", "calls: shop"],
+    ["unconnected", "concurrency: 9"],
+  ])("quotes the worst of several %s client groups", (_, keys) => {
+    const text = `lightcone: 2
+title: T
+services: { shop: {}, a: { ${keys} }, b: { ${keys} }, c: { ${keys} } }
+clients: { a-users: { calls: a, rate: 20/s }, b-users: { calls: b, rate: 20/s }, c-users: { calls: c, rate: 20/s } }
+faults: [{ at: 10s, reconfigure: [a, c], to: { errorRate: 20% } }, { at: 10s, reconfigure: b, to: { errorRate: 100% } }]
+run: { until: 40s }`;
+    expect(
+      resultOf(open(keys.includes("shop") ? text : text.replace("shop: {}, ", ""))).summary.detail,
+    ).toMatch(/^100% of the requests of "b-users"/);
+  });
+});
