@@ -337,10 +337,10 @@ describe("the recovery verdict of a replica set", () => {
         "{ at: 20s, deploy: shop, version: v2, canary: { steps: [25%], pause: 30s, rollbackIf: metric(availability) < 99% } }",
       until: "240s",
     });
-    // The grace period is 30 s, and the last request to the canary times out after 5 s.
+    // The rollback comes after 30 s. The grace period is 30 s, and the last request to the canary times out after 5 s.
     expect(recovery).toMatchObject({
       kind: "recovered",
-      recoveryTimeUs: expect.toSatisfy((us) => us <= 5e6),
+      recoveryTimeUs: expect.toSatisfy((us) => us >= 30e6 && us <= 35e6),
     });
   });
 
@@ -620,5 +620,5 @@ it.each([2, 4, 5])("does not report a recovery while a small canary keeps failin
     ),
   );
   run.advance();
-  expect(run.result().recovery).toMatchObject({ kind: "recovered", faultEndUs: 95_000_000 });
+  expect(run.result().recovery).toMatchObject({ kind: "recovered", faultEndUs: 30e6, recoveryTimeUs: 65e6 });
 });

@@ -67,6 +67,18 @@ describe("a fault that a controller repairs", () => {
   });
 });
 
+it("counts the messages that a rollout strands long after its start", () => {
+  const { recovery } = analyze("", {
+    shop: "serviceTime: 10ms, startupTime: 10s, discoveryDelay: 1.5s, versions: { v2: {} }",
+    others: "jobs: { program: queue, consumer: shop, visibilityTimeout: 30s }",
+    users: "calls: jobs, rate: 1/s, arrivals: constant, mix: { write: 1 }",
+    faults: "{ at: 40s, deploy: shop, version: v2 }",
+    until: "160s",
+  });
+  // The old replica stops at 50 s, but gets messages until 51.5 s. They are redelivered 30 s later.
+  expect(recovery).toMatchObject({ recoveryTimeUs: expect.toSatisfy((us) => us >= 40e6 && us <= 42e6) });
+});
+
 describe("the headline of a run with a controller", () => {
   const rules =
     "oops: { at: 10s, do: { reconfigure: shop, to: { errorRate: 100% } } }, fix: { at: 15s, do: { reconfigure: shop, to: { errorRate: 0% } } }";
@@ -84,6 +96,16 @@ describe("the headline of a run with a controller", () => {
         `^${title}, but 100% of the requests from 10(\\.\\d)? s to 1[45](\\.\\d)? s failed$`,
       ),
     });
+  });
+
+  it("names a stall in which no request fails", () => {
+    const { summary } = analyze("", {
+      shop: "concurrency: 100, serviceTime: 1ms",
+      users: users(10),
+      rules: "oops: { at: 10s, do: { pause: shop, for: 4.5s } }",
+    });
+    // The requests that arrive in the last 2 s of the pause wait for less than the limit.
+    expect(summary.title).toMatch(/but 100% of the requests from 10(\.1)? s to 12\.[4-6] s were slow$/);
   });
 
   it("does not mistake random errors for an outage", () => {

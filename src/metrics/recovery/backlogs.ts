@@ -657,11 +657,14 @@ function checkLag(
   // Such a wait counts toward the recovery time only if it exceeds `peakUs`, which is three times the longest wait once
   // the system has settled. The last quarter of the time after the fault is taken as settled.
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
-  const last = lag.after.findLastIndex(
-    (lagUs, index) =>
-      lagUs > normalUs &&
-      timeOfIndex(index, evidence) - lagUs < (lagUs > peakUs ? faultEndUs + AFTERMATH_US : affectedUs),
-  );
+  // A rollout stops replicas long after its start, and each of them can strand the messages that it was sent.
+  const isAfterChange = (arrivalUs: number): boolean =>
+    arrivalUs < faultEndUs + AFTERMATH_US ||
+    (evidence.replicaStopsUs ?? []).some((us) => Math.abs(arrivalUs - us) < AFTERMATH_US);
+  const last = lag.after.findLastIndex((lagUs, index) => {
+    const arrivalUs = timeOfIndex(index, evidence) - lagUs;
+    return lagUs > normalUs && (lagUs > peakUs ? isAfterChange(arrivalUs) : arrivalUs < affectedUs);
+  });
   return last >= 0 && last === lag.after.length - 1
     ? { state: "improving", description: describeLag(system, lag) }
     : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence), signal };

@@ -83,6 +83,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
+  /** The times at which a controller deleted or killed a replica. */
+  readonly replicaStopsUs?: readonly number[];
   /** The periods in which a replica set had no ready replica, except those that last until the end of the run. */
   readonly readinessGaps?: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**

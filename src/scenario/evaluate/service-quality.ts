@@ -102,10 +102,12 @@ function countResponses(series: readonly RequestSeries[], fromUs: number, toUs: 
 }
 
 /**
- * A burst of failures is an outage if it reaches all of these limits. `share` and `standardErrors` apply to its
- * failures in excess of the run's mean failure rate.
+ * A burst of failed or stalled requests is an outage if it reaches all of these limits. `share` and `standardErrors`
+ * apply to the excess over the run's mean rate of such requests.
  */
-const MIN_OUTAGE = { durationUs: 1_000_000, failures: 5, share: 0.2, standardErrors: 5 };
+const MIN_OUTAGE = { durationUs: 1_000_000, requests: 5, share: 0.2, standardErrors: 5 };
+/** The successful requests of a bin are stalled if their mean latency exceeds both of these limits. */
+const MIN_STALL = { latencyUs: 2_000_000, medians: 10 };
 
 /**
  * Describes the worst outage outside the faults and their recoveries. Controllers can cause one at any time, so only
@@ -133,30 +135,48 @@ export function describeOtherOutage(
     faults.some(({ fromUs, toUs }) => lastEndUs[row]! >= fromUs && us < toUs + recoveryUs) ? [] : row,
   );
   const completedIn = (row: number): number => failed[row]! + succeeded[row]!;
-  const mean = sum(rows.map((row) => failed[row]!)) / Math.max(1, sum(rows.map(completedIn)));
+  const stalls = countStalls(series);
+  const affectedIn = (row: number): number => failed[row]! + (stalls.get(timesUs[row]!) ?? 0);
+  const mean = sum(rows.map(affectedIn)) / Math.max(1, sum(rows.map(completedIn)));
   const limit = mean + MIN_OUTAGE.share * (1 - mean);
-  // Kadane's algorithm finds the consecutive bins with the most failures above the limit.
-  const none = { fromUs: Infinity, toUs: 0, failures: 0, completed: 0 };
-  const excessOf = ({ failures, completed }: typeof none): number => failures - limit * completed;
+  // Kadane's algorithm finds the consecutive bins with the most affected requests above the limit.
+  const none = { fromUs: Infinity, toUs: 0, affected: 0, failures: 0, completed: 0 };
+  const excessOf = ({ affected, completed }: typeof none): number => affected - limit * completed;
   let [current, worst] = [none, none];
   rows.forEach((row, at) => {
     if (excessOf(current) <= 0 || rows[at - 1] !== row - 1) current = none;
     current = {
       fromUs: Math.min(current.fromUs, timesUs[row]!),
       toUs: timesUs[row]! + REQUEST_BIN_US,
+      affected: current.affected + affectedIn(row),
       failures: current.failures + failed[row]!,
       completed: current.completed + completedIn(row),
     };
     const isOutage =
       current.toUs - current.fromUs >= MIN_OUTAGE.durationUs &&
-      current.failures >= MIN_OUTAGE.failures &&
-      current.failures - mean * current.completed >
+      current.affected >= MIN_OUTAGE.requests &&
+      current.affected - mean * current.completed >
         MIN_OUTAGE.standardErrors * Math.sqrt(current.completed * mean * (1 - mean));
     if (isOutage && excessOf(current) > excessOf(worst)) worst = current;
   });
-  return worst === none
-    ? undefined
-    : `${formatPercent(worst.failures / worst.completed, 1)} of the requests ${formatSpan(worst.fromUs, worst.toUs)} failed`;
+  if (worst === none) return undefined;
+  const { fromUs, toUs, affected, failures, completed } = worst;
+  const outcome = failures === affected ? "failed" : failures === 0 ? "were slow" : "failed or were slow";
+  return `${formatPercent(affected / completed, 1)} of the requests ${formatSpan(fromUs, toUs)} ${outcome}`;
+}
+
+/** Counts the stalled requests by the bin in which they started. Each client group and operation has its own median. */
+function countStalls(series: readonly RequestSeries[]): Map<number, number> {
+  const counts = new Map<number, number>();
+  for (const { timesUs, succeeded, latencyUs } of series.map(({ byStart }) => byStart)) {
+    const meansUs = latencyUs.map((us, row) => us / Math.max(1, succeeded[row]!));
+    const sortedUs = meansUs.filter((us) => us > 0).sort((a, b) => a - b);
+    const limitUs = Math.max(MIN_STALL.latencyUs, MIN_STALL.medians * (sortedUs[sortedUs.length >> 1] ?? 0));
+    timesUs.forEach((us, row) => {
+      if (meansUs[row]! > limitUs) counts.set(us, (counts.get(us) ?? 0) + succeeded[row]!);
+    });
+  }
+  return counts;
 }
 
 /** Names the pools and locks that hold up the requests of their services at this time. Empty if there are none. */

@@ -76,6 +76,7 @@ import {
   findRestartLoop,
   phaseSpansOf,
   gapsInReadiness,
+  stopTimes,
   unreadyUntilKilled,
 } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
@@ -291,6 +292,7 @@ function collectEvidence(
       names,
     ),
     readinessGaps: gapsInReadiness(cluster, names),
+    replicaStopsUs: stopTimes(cluster, names),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
@@ -490,16 +492,9 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   };
 }
 
-/**
- * Returns the zones, versions or sharded systems that a fault selects. Their nodes would include replicas that start
- * later and reserved shards.
- */
-function replicaSelectorsOf(
-  { fault, nodes, plan }: Disturbance,
-  cluster: Cluster,
-): readonly string[] | undefined {
+/** Returns the zones or versions that a fault selects. Their nodes would include replicas that start later. */
+function replicaSelectorsOf({ fault, nodes }: Disturbance, cluster: Cluster): readonly string[] | undefined {
   if (fault === undefined || !("nodes" in fault) || nodes.length < 2) return undefined;
-  if (plan === undefined && nodes.some((id) => cluster.nodes[id]!.inUse !== undefined)) return fault.nodes;
   const isReplicaSet = nodes.every((id) => cluster.nodes[id]!.spec.slot !== undefined);
   return isReplicaSet && fault.nodes.every((name) => name.includes(".")) ? fault.nodes : undefined;
 }
@@ -526,11 +521,12 @@ function formatLinkEnds({ fault, entries, nodes }: Disturbance, cluster: Cluster
   return [end(fault.from, senders), "to", end(fault.to, receivers)];
 }
 
-/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. Omits reserved nodes that never had a replica. */
+/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. Omits reserved nodes that never had a replica or a shard. */
 function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
   if (ids.length <= 1) return ids.map((id) => nodes[id]!.name);
   const named = new Set(ids);
-  const isReserved = ({ isUnused, spec }: Node): boolean => isUnused && spec.slot?.isInitial === false;
+  const isReserved = ({ isUnused, inUse, spec }: Node): boolean =>
+    inUse?.length === 0 || (isUnused && spec.slot?.isInitial === false);
   const partial = new Set(
     nodes.filter((node) => !named.has(node.id) && !isReserved(node)).map(({ spec }) => spec.group),
   );

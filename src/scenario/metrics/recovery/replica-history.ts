@@ -71,6 +71,15 @@ export function unreadyUntilKilled(cluster: Cluster): Map<NodeId, Span[]> {
   );
 }
 
+/** Returns the distinct times at which a replica in `names` was deleted or killed. */
+export function stopTimes(cluster: Cluster, names: ReadonlySet<string>): number[] {
+  const stops = phaseSpansOf(cluster).filter(
+    ({ node, phase }) =>
+      (phase === "draining" || phase === "restarting") && names.has(cluster.nodes[node]!.spec.group!),
+  );
+  return Array.from(new Set(stops.map(({ fromUs }) => fromUs)));
+}
+
 /** Returns the periods in which a replica set in `names` had no ready replica, except those that never end. */
 export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): Span[] {
   const ready = phaseSpansOf(cluster).filter(({ phase }) => phase === "ready");
