@@ -1430,7 +1430,7 @@ run: { until: 40s }`;
   run.advance();
   const { diagnosis, recovery } = run.result({ diagnoses: true, acceptsOutage: true });
   expect(diagnosis).toMatchObject({ loop: "client-retries", retrying: ["web"] });
-  expect(JSON.stringify(recovery)).toContain("spend 100% of their time");
+  expect(recovery).toMatchObject({ reason: expect.stringMatching(/^100% of the requests of "web"/) });
 });
 
 it.each(["5s", "1s", "300ms"])(
