@@ -83,6 +83,8 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
+  /** The times at which a controller deleted or killed a replica. */
+  readonly replicaStopsUs?: readonly number[];
   /** The periods in which a replica set had no ready replica, except those that last until the end of the run. */
   readonly readinessGaps?: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
@@ -179,6 +181,8 @@ export interface FaultInterval {
   /** The phrase that verdicts use for what happens at `toUs`, such as `the end of "pause s1"`. */
   readonly endEvent: string;
   readonly isReconfiguration: boolean;
+  /** Whether a controller ended the fault. The time until it did so is then part of the recovery time. */
+  readonly isRepaired?: boolean;
   readonly isLoad: boolean;
   /** Whether this fault pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
@@ -411,6 +415,11 @@ export interface Finding {
   readonly isHint?: true;
   /** True if the measurement is the fraction of requests that fail. */
   readonly countsFailures?: true;
+  /**
+   * Ranks the findings about requests, so that the verdict quotes the worst. It is below 1 for a latency, and 1 plus
+   * the failure rate for failures.
+   */
+  readonly severity?: number;
   /** True for a backlog of work that clients do not wait for. */
   readonly isAsync?: true;
   /**

@@ -1,6 +1,13 @@
-/** Finds problems that availability does not show: degraded responses, missed SLOs and contended resources. */
-import { formatList, formatPercent, formatTime, pluralize } from "../../base/index.ts";
-import { REQUEST_BIN_US, sumBins, type Recovery, type RequestSeries } from "../../metrics/index.ts";
+/** Finds problems that availability does not show: degraded responses, short outages, missed SLOs and contended resources. */
+import { formatList, formatPercent, formatTime, pluralize, sum } from "../../base/index.ts";
+import {
+  formatSpan,
+  mergeSeries,
+  REQUEST_BIN_US,
+  sumBins,
+  type Recovery,
+  type RequestSeries,
+} from "../../metrics/index.ts";
 import { UNNAMED, type Cluster } from "../../runtime/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 import { requestLog } from "../metrics/request-log.ts";
@@ -90,6 +97,84 @@ function countResponses(series: readonly RequestSeries[], fromUs: number, toUs: 
     counts.all += sumBins(byEnd, fromUs, toUs).succeeded;
     for (const [binUs, count] of degraded ?? [])
       if (binUs >= fromUs && binUs < toUs) counts.degraded += count;
+  }
+  return counts;
+}
+
+/**
+ * A burst of failed or stalled requests is an outage if it reaches all of these limits. `share` and `standardErrors`
+ * apply to the excess over the run's mean rate of such requests.
+ */
+const MIN_OUTAGE = { durationUs: 1_000_000, requests: 5, share: 0.2, standardErrors: 5 };
+/** The successful requests of a bin are stalled if their mean latency exceeds both of these limits. */
+const MIN_STALL = { latencyUs: 2_000_000, medians: 10 };
+
+/**
+ * Describes the worst outage outside the faults and their recoveries. Controllers can cause one at any time, so only
+ * runs that have a controller are examined. "Keeping up" names no incident, so in that case the whole run counts.
+ */
+export function describeOtherOutage(
+  { cluster, untilUs }: RunView,
+  recovery: Recovery | undefined,
+): string | undefined {
+  if (recovery !== undefined && (recovery.kind !== "recovered" || recovery.coversLastFaultOnly))
+    return undefined;
+  if (cluster.nodes.every(({ program }) => program.display.kind !== "controller")) return undefined;
+  const series = Array.from(requestLog(cluster).values()).flatMap((operations) =>
+    Array.from(operations.values()),
+  );
+  if (series.length === 0) return undefined;
+  const { timesUs, lastEndUs, failed, succeeded } = mergeSeries(series).byStart;
+  const recoveryUs = Math.max(
+    recovery?.recoveryTimeUs ?? 0,
+    (recovery?.busyPeriod?.toUs ?? 0) - (recovery?.faultEndUs ?? 0),
+  );
+  const isKeepingUp = recovery === undefined || (recovery.hasLastingFault === true && recoveryUs === 0);
+  const faults = isKeepingUp ? [] : disturbancesOf(cluster, untilUs).filter(({ hadEffect }) => hadEffect);
+  const rows = timesUs.flatMap((us, row) =>
+    faults.some(({ fromUs, toUs }) => lastEndUs[row]! >= fromUs && us < toUs + recoveryUs) ? [] : row,
+  );
+  const completedIn = (row: number): number => failed[row]! + succeeded[row]!;
+  const stalls = countStalls(series);
+  const affectedIn = (row: number): number => failed[row]! + (stalls.get(timesUs[row]!) ?? 0);
+  const mean = sum(rows.map(affectedIn)) / Math.max(1, sum(rows.map(completedIn)));
+  const limit = mean + MIN_OUTAGE.share * (1 - mean);
+  // Kadane's algorithm finds the consecutive bins with the most affected requests above the limit.
+  const none = { fromUs: Infinity, toUs: 0, affected: 0, failures: 0, completed: 0 };
+  const excessOf = ({ affected, completed }: typeof none): number => affected - limit * completed;
+  let [current, worst] = [none, none];
+  rows.forEach((row, at) => {
+    if (excessOf(current) <= 0 || rows[at - 1] !== row - 1) current = none;
+    current = {
+      fromUs: Math.min(current.fromUs, timesUs[row]!),
+      toUs: timesUs[row]! + REQUEST_BIN_US,
+      affected: current.affected + affectedIn(row),
+      failures: current.failures + failed[row]!,
+      completed: current.completed + completedIn(row),
+    };
+    const isOutage =
+      current.toUs - current.fromUs >= MIN_OUTAGE.durationUs &&
+      current.affected >= MIN_OUTAGE.requests &&
+      current.affected - mean * current.completed >
+        MIN_OUTAGE.standardErrors * Math.sqrt(current.completed * mean * (1 - mean));
+    if (isOutage && excessOf(current) > excessOf(worst)) worst = current;
+  });
+  if (worst === none) return undefined;
+  const { fromUs, toUs, affected, failures, completed } = worst;
+  const outcome = failures === affected ? "failed" : failures === 0 ? "were slow" : "failed or were slow";
+  return `${formatPercent(affected / completed, 1)} of the requests ${formatSpan(fromUs, toUs)} ${outcome}`;
+}
+
+/** Counts the stalled requests by the bin in which they started. Each client group and operation has its own median. */
+function countStalls(series: readonly RequestSeries[]): Map<number, number> {
+  const counts = new Map<number, number>();
+  for (const { timesUs, succeeded, latencyUs } of series.map(({ byStart }) => byStart)) {
+    const meansUs = latencyUs.map((us, row) => us / Math.max(1, succeeded[row]!));
+    const sortedUs = meansUs.filter((us) => us > 0).sort((a, b) => a - b);
+    const limitUs = Math.max(MIN_STALL.latencyUs, MIN_STALL.medians * (sortedUs[sortedUs.length >> 1] ?? 0));
+    timesUs.forEach((us, row) => {
+      if (meansUs[row]! > limitUs) counts.set(us, (counts.get(us) ?? 0) + succeeded[row]!);
+    });
   }
   return counts;
 }

@@ -77,6 +77,8 @@ import {
   findRestartLoop,
   phaseSpansOf,
   gapsInReadiness,
+  stopTimes,
+  unreadyUntilKilled,
 } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
@@ -267,7 +269,8 @@ function collectEvidence(
     faultEndUs,
     earlierStages: [],
     intervals: fromUs === undefined ? [...relief, ...timed].map((one) => toInterval(one, cluster)) : [],
-    faults: new Set([...everywhere, ...relief]).size,
+    // A controller can repair the nodes of one fault at different times.
+    faults: new Set([...everywhere, ...relief].map((one) => (one.isRepaired ? one.id : one))).size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     periods: disturbances.map((one) => ({ fromUs: one.fromUs, toUs: one.toUs })),
     isWithoutEffect: noted.length > 0 && isUntested && (fromUs === undefined || effective.length === 0),
@@ -290,6 +293,7 @@ function collectEvidence(
       names,
     ),
     readinessGaps: gapsInReadiness(cluster, names),
+    replicaStopsUs: stopTimes(cluster, names),
     pendingEvents: samples.map(({ pendingEvents }) => pendingEvents),
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
@@ -450,12 +454,16 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
  */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   const { fromUs, toUs, key, kind, fault, nodes, commandTargets = [], isLasting, activeSpan } = one;
+  const named =
+    one.isRepaired && (kind === "pause" || kind === "crash")
+      ? (one.entries?.[0]!.note.fault!.nodes ?? nodes)
+      : nodes;
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
   const subjects =
     commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
   const names =
     formatLinkEnds(one, cluster)?.join(" ") ??
-    formatList(replicaSelectorsOf(one, cluster) ?? namesOf(nodes, cluster), " ");
+    formatList(replicaSelectorsOf({ ...one, nodes: named }, cluster) ?? namesOf(named, cluster), " ");
   // In the text for the user, say "load change" instead of naming a `load` fault. The change may also come from a
   // `rate` curve or from a client group that starts late.
   const event =
@@ -464,12 +472,13 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
       : fault?.do === "scale" || fault?.do === "deploy" || fault?.do === "reshard"
         ? `"${describeFault(fault)}"`
         : `"${[fault?.do ?? kind, ...(names === "" ? [] : [names]), ...request, ...subjects].join(" ")}"`;
+  const isRepaired = one.isRepaired === true && !isLasting;
   const endEvent =
     kind === "restart"
       ? `${names} started`
       : isLasting || toUs === fromUs
         ? event
-        : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
+        : `the ${isRepaired ? "automatic repair" : "end"} of ${one.isEndHidden ? "the effect of " : ""}${event}`;
   const withoutUndo = activeSpan && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
   return {
     fromUs,
@@ -477,6 +486,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
     key,
     endEvent,
     isReconfiguration: isReconfiguration(one),
+    isRepaired,
     isLoad: kind === "load",
     isClientPause: kind === "pause" && nodes.every((id) => !cluster.nodes[id]!.isReplica),
     ...withoutUndo,
@@ -512,11 +522,12 @@ function formatLinkEnds({ fault, entries, nodes }: Disturbance, cluster: Cluster
   return [end(fault.from, senders), "to", end(fault.to, receivers)];
 }
 
-/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. Omits reserved nodes that never had a replica. */
+/** Returns the names of the nodes, using the group name if they make up a whole group of several nodes. Omits reserved nodes that never had a replica or a shard. */
 function namesOf(ids: readonly number[], { nodes }: Cluster): string[] {
   if (ids.length <= 1) return ids.map((id) => nodes[id]!.name);
   const named = new Set(ids);
-  const isReserved = ({ isUnused, spec }: Node): boolean => isUnused && spec.slot?.isInitial === false;
+  const isReserved = ({ isUnused, inUse, spec }: Node): boolean =>
+    inUse?.length === 0 || (isUnused && spec.slot?.isInitial === false);
   const partial = new Set(
     nodes.filter((node) => !named.has(node.id) && !isReserved(node)).map(({ spec }) => spec.group),
   );
@@ -914,6 +925,7 @@ function collectSystemEvidence(
           countLeading(taken.length, (row) => taken[row]!.timeUs < retiredUs.get(node)!),
         )
       : taken;
+  const doomed = unreadyUntilKilled(cluster);
   const nameOf = ({ isReplica, spec }: Pick<Node, "isReplica" | "spec">): string =>
     spec.group ?? (isReplica ? "" : UNGROUPED_CLIENTS);
   const waits = waitsByNode(taken, nodes, retiredUs);
@@ -1024,6 +1036,14 @@ function collectSystemEvidence(
     } else {
       addTo(sums, samples.sumOf([column], counted));
       addTo(others, samples.offGridSumOf([column], counted));
+    }
+    for (const { fromUs, toUs } of (fleet === undefined && doomed.get(node)) || []) {
+      const [start, end] = [fromUs, toUs].map((us) =>
+        countLeading(counted.length, (row) => counted[row]!.timeUs < us),
+      );
+      const rows = counted.slice(start, end);
+      samples.sumOf([column], rows).forEach((value, at) => (sums[start! + at]! -= value));
+      samples.offGridSumOf([column], rows).forEach((value, at) => (others[start! + at]! -= value));
     }
     // Add the requests that wait for the node's CPU, so that the backlog matches the queue length that metrics report.
     // Do so only for gauges of incoming requests, which are marked with `whilePaused: "requests"`.
@@ -1379,6 +1399,8 @@ export function pendingTimer(
     // Of a client's timers, report only the RPC timers, such as request timeouts. Its other timers only generate its
     // load.
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
+    // A controller reports its unfinished changes itself (see `pendingChange`).
+    if (name === "reconcile") return false;
     return isIn(node, names) && matches(queue.scheduledAtUs[one]!, name, node);
   });
   const byName = new Map<string, string>();

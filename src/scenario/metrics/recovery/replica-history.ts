@@ -52,6 +52,34 @@ export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
   return spans;
 }
 
+/**
+ * Returns, by node, the periods in which a replica was unready and that ended with a kill. No new request waits behind
+ * its backlog in that time, and none of the backlog is carried over.
+ */
+export function unreadyUntilKilled(cluster: Cluster): Map<NodeId, Span[]> {
+  return new Map(
+    Array.from(
+      groupBy(phaseSpansOf(cluster), ({ node }) => node),
+      ([node, own]) => [
+        node,
+        own.filter(
+          ({ phase }, at) =>
+            phase === "unready" && ["restarting", "draining"].includes(own[at + 1]?.phase ?? ""),
+        ),
+      ],
+    ),
+  );
+}
+
+/** Returns the distinct times at which a replica in `names` was deleted or killed. */
+export function stopTimes(cluster: Cluster, names: ReadonlySet<string>): number[] {
+  const stops = phaseSpansOf(cluster).filter(
+    ({ node, phase }) =>
+      (phase === "draining" || phase === "restarting") && names.has(cluster.nodes[node]!.spec.group!),
+  );
+  return Array.from(new Set(stops.map(({ fromUs }) => fromUs)));
+}
+
 /** Returns the periods in which a replica set in `names` had no ready replica, except those that never end. */
 export function gapsInReadiness(cluster: Cluster, names: ReadonlySet<string>): Span[] {
   const ready = phaseSpansOf(cluster).filter(({ phase }) => phase === "ready");
