@@ -53,7 +53,7 @@ export function evaluateSlos(view: RunView): SloResult | undefined {
 /** Counts the successful requests whose response was degraded. */
 export function countDegraded(view: RunView): number {
   if (view.counted !== undefined) return view.counted.tallies[0]!.requests.degraded;
-  return requestsOf(view).reduce((sum, { isDegraded }) => sum + Number(isDegraded), 0);
+  return requestsOf(view).reduce((count, { isDegraded }) => count + Number(isDegraded), 0);
 }
 
 /** The fractions of successful responses that were degraded. */
