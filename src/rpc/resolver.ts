@@ -160,7 +160,7 @@ export function acceptAnswer(resolver: Resolver, answer: Answer, ctx: Context): 
   if (members === undefined) return id === resolver.lastId ? retryLookup(resolver, ctx) : undefined;
   const { options, triggered } = resolver;
   const { minTtl = 0, maxTtl = Infinity } = options;
-  const raisedUs = members.nodes.length === 0 ? ttlUs : Math.max(ttlUs, minTtl);
+  const raisedUs = isNegative(members) ? ttlUs : Math.max(ttlUs, minTtl);
   triggered.minTtl ||= raisedUs > ttlUs;
   triggered.maxTtl ||= raisedUs > maxTtl;
   resolver.members = members;
@@ -169,6 +169,11 @@ export function acceptAnswer(resolver: Resolver, answer: Answer, ctx: Context): 
   resolver.recheckUs = -Infinity;
   endLookup(resolver, ctx);
   return "fresh";
+}
+
+/** Returns whether an answer has no node to call. */
+export function isNegative({ nodes, split }: Members): boolean {
+  return nodes.length === 0 && split?.isMirror !== false;
 }
 
 /** Handles one of `RESOLVER_TIMERS`. Returns undefined if the wait continues. */
@@ -218,10 +223,7 @@ function canServeStale(
   nowUs: number,
 ): boolean {
   return (
-    serveStale !== undefined &&
-    ttlUs > 0 &&
-    members!.nodes.length > 0 &&
-    nowUs < expiresUs + serveStale.maxStale
+    serveStale !== undefined && ttlUs > 0 && !isNegative(members!) && nowUs < expiresUs + serveStale.maxStale
   );
 }
 

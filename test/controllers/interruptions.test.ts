@@ -182,6 +182,33 @@ describe("a deployment", () => {
     expect(metrics).toEqual([1]);
   });
 
+  it.each([
+    ["sends the requests that are queued for a canary to the old version", "canary: { steps: [100%] }", 10],
+    ["does not send the copies that are queued for a shadow to the old version", "shadow: {}", 11],
+  ])("after a rollback, %s", (_, strategy, requests) => {
+    const { metrics } = simulate({
+      shop: "replicas: 1, serviceTime: 1ms, versions: { v2: { serviceTime: 3s } }",
+      others: "lb: { program: load-balancer, calls: shop, connections: 1 }",
+      users: "calls: lb, rate: 10/s, arrivals: constant, from: 1.9s, until: 2.99s",
+      faults: `${deploy(strategy)}, { at: 3s, deploy: shop, version: v1 }`,
+      until: "10s",
+      metrics: ["requests of shop", "requests of shop.v2"],
+    });
+    expect(metrics).toEqual([requests, 1]);
+  });
+
+  it("caches an answer that has only a canary for the TTL, and not for the negative TTL", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 1, versions: { v2: {} }",
+      others: "dns: { program: registry, records: { shop: shop }, ttl: 1min, negativeTtl: 1s }",
+      users: `${USERS}, count: 1, discovery: dns, from: 3s`,
+      faults: `${deploy("canary: { steps: [10%] }")}, { at: 2s, crash: shop.v1 }`,
+      until: "10s",
+      metrics: ["availability", "lookups"],
+    });
+    expect(metrics).toEqual([1, 1]);
+  });
+
   it("does not retry at the canary that failed, with `target: another`", () => {
     const faults = deploy("canary: { steps: [50%] }");
     const text = textOf({ shop, users: USERS, faults, until: "20s", metrics: ["availability"] });

@@ -17,6 +17,7 @@ import {
   createResolver,
   describeNodes,
   describeResolver,
+  isNegative,
   LOOKUP_MEASURES,
   onResolverTimer,
   resolve,
@@ -291,9 +292,8 @@ function onWorkDone(state: RegistryState, slot: number, ctx: Context): void {
 function answerFromRecords(state: RegistryState, query: Query, ctx: Context): void {
   const { ttl = DEFAULT_TTL_US, negativeTtl = ttl } = state.options;
   const members = state.answers.get(query.lookup.name)!;
-  const isNegative = members.nodes.length === 0;
-  state.hadNegativeAnswer ||= isNegative;
-  answer(state, query, members, isNegative ? negativeTtl : ttl, ctx);
+  state.hadNegativeAnswer ||= isNegative(members);
+  answer(state, query, members, isNegative(members) ? negativeTtl : ttl, ctx);
 }
 
 function cacheEntryOf(

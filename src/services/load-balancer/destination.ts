@@ -30,6 +30,8 @@ export interface Destination extends Scope {
   readonly shards: Shards;
   /** The index of the destination for the nodes of a traffic split, once there has been one. */
   split: number | undefined;
+  /** Whether this is the destination of a traffic split, and its latest request was a mirrored copy. */
+  hasCopies: boolean;
   /** The number of attempts that wait for a connection. */
   waiting: number;
   /**
@@ -80,6 +82,7 @@ export function addDestination(state: BalancerState, scope: Scope, ctx: Context)
     queues: createQueues(),
     shards: new Map(),
     split: undefined,
+    hasCopies: false,
     waiting: 0,
     saturation: { requests: 0, heldBack: 0 },
     triggered: nodes.some(startsDown) ? { healthCheck: true } : {},

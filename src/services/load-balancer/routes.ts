@@ -57,18 +57,17 @@ export function onMembership(state: BalancerState, system: string, ctx: Context)
 }
 
 /**
- * Lists the current members of a destination. When a canary is promoted, its destination keeps its nodes until its
- * queued and retried requests have ended.
+ * Lists the current members of a destination. After a canary is promoted or rolled back, its queued and retried requests
+ * go to the version that serves. Mirrored copies never do, because that version has already handled their originals.
  */
 export function updateListed({ rpc }: BalancerState, destination: Destination, ctx: Context): void {
-  const { isSplit, system, servers } = destination;
-  const { split, nodes } = ctx.membersOf(system)!;
+  const { isSplit, system, hasCopies } = destination;
   const isFinishing =
-    isSplit && split === undefined && rpc.edges[edgeIndexOf(destination, EDGES.requests)]!.inFlight > 0;
-  const listed = isFinishing
-    ? servers.listed.filter((node) => nodes[countLeading(nodes.length, (at) => nodes[at]! < node)] === node)
-    : listedIn(destination, ctx)!;
-  setListed(destination, listed, ctx);
+    isSplit &&
+    !hasCopies &&
+    ctx.membersOf(system)!.split === undefined &&
+    rpc.edges[edgeIndexOf(destination, EDGES.requests)]!.inFlight > 0;
+  setListed(destination, listedIn(isFinishing ? { ...destination, isSplit: false } : destination, ctx)!, ctx);
 }
 
 /** Gives each destination whose replica set has a traffic split a second destination, for the nodes of the split. */
@@ -139,7 +138,9 @@ export function drawSplit(
   const split = ctx.membersOf(system)!.split;
   if (split === undefined) return undefined;
   const isTaken = (servers.listed.length === 0 && !split.isMirror) || isDrawn(split.share, ctx);
-  return isTaken ? { destination: destinations[index]!, isMirror: split.isMirror } : undefined;
+  if (!isTaken) return undefined;
+  destinations[index]!.hasCopies = split.isMirror;
+  return { destination: destinations[index]!, isMirror: split.isMirror };
 }
 
 export function isDrawn(share: number, ctx: Context): boolean {
