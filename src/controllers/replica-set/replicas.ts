@@ -347,7 +347,7 @@ function terminate(controller: Controller, replica: Replica): void {
 /** Stops a draining replica once it is idle or its grace period is over. */
 function drain(controller: Controller, replica: Replica): void {
   const { state, ctx } = controller;
-  const [inFlight = 0] = ctx.control.measure(replica.node, ["in-flight"]);
+  const inFlight = ctx.control.inFlight(replica.node);
   const leftUs = replica.killUs - ctx.monotonicTime();
   if (inFlight > 0 && leftUs > 0) {
     wakeIn(controller, replica, Math.min(leftUs, DRAIN_POLL_US));

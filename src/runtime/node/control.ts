@@ -170,6 +170,11 @@ export class Control {
     return gaugeReader(node.program, "queued")(node, this.#cluster.nowUs);
   }
 
+  /** Returns the number of requests that a node has received and not finished. */
+  inFlight(id: NodeId): number {
+    return this.measure(id, ["in-flight"])[0]! + this.#cluster.nodes[id]!.cpuRequests;
+  }
+
   /** Returns those of the named nodes that are running, not paused, and reachable. */
   respondingAmong(names: readonly string[]): NodeId[] {
     return names.flatMap((name) => {

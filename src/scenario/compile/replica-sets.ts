@@ -6,7 +6,7 @@ import { programs } from "../programs.ts";
 import { MAX_NODES } from "../schema/scenario-schema.ts";
 import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
 import { optionProblem } from "../validate/nodes.ts";
-import { SINGLE_NODE } from "./rules.ts";
+import { hasEventCost, SINGLE_NODE, UNMEASURED_CPU } from "./rules.ts";
 
 export function expandReplicaSets(sections: Sections): {
   readonly values: Sections;
@@ -44,6 +44,9 @@ export function expandReplicaSets(sections: Sections): {
       report("replicas", "a replica set requires a number of `replicas`, not a list of names");
     if (initiallyDown !== 0)
       report("initiallyDown", "a replica set has no spares; add replicas with a `scale` fault");
+    const { autoscale } = managedBy as { autoscale?: { metric?: string } };
+    if (autoscale && (autoscale.metric ?? "cpu-utilization") === "cpu-utilization" && hasEventCost(settings))
+      report("autoscale", UNMEASURED_CPU);
     if (controller in services)
       problems.push({
         path: ["services", controller],

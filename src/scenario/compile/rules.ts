@@ -36,6 +36,13 @@ export function expandRules(sections: Sections): {
 /** The settings of a controller's system, apart from its program, disk and options. */
 export const SINGLE_NODE = { nodes: 1, nodeOptions: {}, initiallyDown: 0, clocks: {}, cpuPerEvent: 0 };
 
+export const UNMEASURED_CPU =
+  "cpu-utilization does not measure `cpuPerEvent`; move that time to `serviceTime`, or use another metric";
+
+export function hasEventCost({ cpuPerEvent }: Pick<ClusterSettings, "cpuPerEvent">): boolean {
+  return (typeof cpuPerEvent === "number" ? [cpuPerEvent] : Object.values(cpuPerEvent)).some((us) => us > 0);
+}
+
 /** Adds the parsed conditions, and the actions of rules, to the options of the controllers' nodes. Returns the errors. */
 export function linkControllers(
   sections: Sections,
@@ -107,6 +114,8 @@ function conditionScope(names: MetricNames, { systems }: Nodes): NameScope<Signa
         replicas.some((one) => of?.includes(one) !== false);
       if (name.endsWith("utilization") && !systems.some(hasSlots))
         throw parseError(`${name} is measured at services, but none of these nodes runs one`, at, []);
+      if (name === "cpu-utilization" && systems.some((one) => hasSlots(one) && hasEventCost(one.settings)))
+        throw parseError(UNMEASURED_CPU, at, ["utilization", "server-request-rate", "queue-length max"]);
       const target = {
         name,
         text,

@@ -60,6 +60,8 @@ export function measureDemand(
   const isMeasurable =
     own.throughput >= window.perSecond(MIN_COMPLETIONS) &&
     unfinishedRate(nodes, window) <= 2 * MARGIN * own.throughput &&
+    // A request that has entered a service has used only a part of its CPU time.
+    (kind !== "cpu" || Math.abs(inFlightGrowth(nodes, window)) <= MARGIN * own.throughput) &&
     (bottleneck.callees.length === 0 || abortedRate(bottleneck, window) <= MARGIN * own.throughput) &&
     (!isCancelable(bottleneck) || window.rate(nodes, "expired") === 0);
   const repeaters = scale.repeaters
@@ -179,6 +181,13 @@ function unfinishedRate(nodes: Limit["nodes"], window: LoadWindow): number {
   return isService ? window.perSecond(Math.abs(change) + window.mean(nodes, "run-queue-length")) : 0;
 }
 
+/** Returns the increase per second of the requests that have passed a service's CPU queue and have not completed. */
+function inFlightGrowth(nodes: Limit["nodes"], window: LoadWindow): number {
+  if (!window.has(nodes, "run-queue-length")) return 0;
+  const inFlight = window.levels(nodes, ["in-flight"]);
+  return window.perSecond(inFlight.at(-1)! - inFlight[0]!);
+}
+
 interface Flow {
   readonly offered: number;
   readonly throughput: number;
@@ -205,7 +214,7 @@ function serviceFlow({ nodes, kind }: Limit, window: LoadWindow): Flow | undefin
   };
 }
 
-/** Measures the requests of saturated CPUs. Every arrival has to wait, so the completions follow from the queue length. */
+/** Measures the requests of saturated CPUs. Every arrival has to wait, so the completions follow from the backlog. */
 function cpuFlow({ nodes }: Limit, window: LoadWindow): Flow | undefined {
   const rates = nodes.map((node) => {
     const waits = window.waits(node, "CPU");
@@ -222,7 +231,7 @@ function cpuFlow({ nodes }: Limit, window: LoadWindow): Flow | undefined {
   if (total("offered") === 0) return undefined;
   return {
     offered: total("offered"),
-    throughput: total("throughput"),
+    throughput: total("throughput") - inFlightGrowth(nodes, window),
     retried: total("retries") / total("offered"),
   };
 }

@@ -969,6 +969,9 @@ function explainIntermittent(
   };
 }
 
+/** The lowest success ratio that is printed as 100%. */
+const ROUNDS_TO_ALL = 0.995;
+
 /**
  * Adds the causes of failures that would remain without the bottlenecks. A control run without their limits shows these.
  * Without such a run, only a system that is down or a client's own policy is named, as a suspect.
@@ -1023,6 +1026,8 @@ function withOtherCauses(
   }
   const window = control.window(evidence.window.fromUs, evidence.window.toUs)!;
   const relieved = weightedSuccessRatio(components, evidence.window, window);
+  // The failures in the window can be those of requests that started before it.
+  if (relieved >= ROUNDS_TO_ALL) return found;
   if (isMild ? failureRatio(control.components, window) < failures / 2 : relieved > 1 - 2 * MARGIN)
     return found;
   const required = requiredByFailingClients(control.components, window);
@@ -1179,10 +1184,11 @@ function describeBusiest(components: readonly Component[], window: LoadWindow, n
     : checks >= MARGIN
       ? `; health checks use ${formatPercent(checks, 0)} of its slots`
       : "";
+  const omitted = busiest.nodes.some(({ costUs }) => costUs > 0) ? " (excluding `cpuPerEvent`)" : "";
   const retries = ratio(window.rate(busiest.nodes, "offered-retries"), window.rate(busiest.nodes, "offered"));
   const repeats =
     retries < 4 * MARGIN ? "" : ` ${formatPercent(retries, 0)} of its requests are repeated attempts.`;
-  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${part}.${repeats}`;
+  return ` The busiest ${noun} is ${busiest.name}, at ${formatPercent(busiest.utilization, 0)} utilization${omitted}${part}.${repeats}`;
 }
 
 function healthCheckShare(nodes: Limit["nodes"], window: LoadWindow): number {

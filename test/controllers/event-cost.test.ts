@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import { createRun } from "../../src/scenario/index.ts";
+import { open } from "../scenario/open.ts";
+import { simulate, textOf, type Setup } from "./scenario.ts";
+
+/** A request takes two events, so each replica serves 8.33 requests per second. */
+const COST = "concurrency: 50, serviceTime: 1ms, cpuPerEvent: 60ms";
+
+function diagnose(setup: Setup) {
+  const run = createRun(open(textOf(setup)));
+  run.advance();
+  return run.result({ diagnoses: true }).diagnosis!;
+}
+
+describe("a service with `cpuPerEvent`", () => {
+  it.each([
+    { shop: `${COST}, maxReplicas: 4, autoscale: { target: 50% }` },
+    { shop: COST, rules: "idle: { when: metric(cpu-utilization) < 10%, do: { crash: shop } }" },
+  ])("cannot be controlled by cpu-utilization, which omits that time: %j", (setup) => {
+    expect(() => open(textOf({ ...setup, until: "1s" }))).toThrow(/does not measure `cpuPerEvent`/);
+  });
+
+  it("does not prevent a condition on the cpu-utilization of another service", () => {
+    const { metrics } = simulate({
+      shop: `${COST}, calls: db`,
+      others: "db: {}",
+      rules: "idle: { when: metric(cpu-utilization of db) < 10%, do: { crash: db } }",
+      until: "15s",
+      metrics: ["rule-triggers"],
+    });
+    expect(metrics).toEqual([1]);
+  });
+
+  it("drains the requests that wait for the CPU", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 1, maxReplicas: 1, serviceTime: 1ms, cpuPerEvent: 1s",
+      users: "calls: shop, rate: 1/s, arrivals: constant, until: 1.5s",
+      faults: "{ at: 1.5s, scale: shop, to: 0 }",
+      until: "10s",
+      metrics: ["availability"],
+    });
+    expect(metrics).toEqual([1]);
+  });
+
+  it("is not credited with the requests that have only left its CPU queue", () => {
+    const { detail } = diagnose({ shop: COST, users: "calls: shop, rate: 10/s", until: "120s" });
+    const [, served] = /serves? ([\d.]+) req\/s/.exec(detail)!;
+    expect(Number(served)).toBeLessThanOrEqual(1 / 0.12);
+    expect(Number(served)).toBeGreaterThan(6);
+  });
+
+  it("is said to be busier than its slots show", () => {
+    const { detail } = diagnose({
+      shop: COST,
+      users: "calls: shop, rate: 4/s, arrivals: constant",
+      faults: "{ at: 5s, crash: shop, for: 1s }",
+      until: "30s",
+    });
+    expect(detail).toContain("utilization (excluding `cpuPerEvent`)");
+  });
+});
