@@ -136,18 +136,18 @@ function describeServices({ document }: Scenario): LoadSearchPlan["constants"] {
   return systemsOf(document).flatMap((system) => {
     const {
       name,
-      settings: { options },
+      settings: { options, isReserved, replicaSet },
     } = system;
     const { concurrency, maxInFlight } = options as {
       readonly concurrency?: number;
       readonly maxInFlight?: unknown;
     };
-    if (name === undefined || concurrency === undefined) return [];
+    if (name === undefined || concurrency === undefined || isReserved) return [];
     const count = initialReplicasOf(system).length;
     return [
       [
         name,
-        `${count} × ${concurrency} slots${typeof maxInFlight === "number" ? `, maxInFlight ${maxInFlight}` : ""}`,
+        `${replicaSet === undefined ? "" : "initially "}${count} × ${concurrency} slots${typeof maxInFlight === "number" ? `, maxInFlight ${maxInFlight}` : ""}`,
       ] as const,
     ];
   });

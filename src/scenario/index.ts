@@ -62,6 +62,7 @@ export {
   growingInFlight,
   hasLoadEnded,
   pendingReaction,
+  runningCountdown,
   sampledSystems,
   spentReserve,
 } from "./metrics/recovery/recovery-evidence.ts";

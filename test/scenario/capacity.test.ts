@@ -182,6 +182,25 @@ it("does not divide the deliveries to a scaled consumer by its initial replicas"
   ]);
 });
 
+it("does not divide by the initial replicas if some were removed and their nodes were used again", () => {
+  const scenario = open(`lightcone: 2
+title: T
+services: { s: { replicas: 4, maxReplicas: 4, serviceTime: constant(100ms), concurrency: 100, maxInFlight: 10 } }
+clients: { users: { calls: s, rate: 100/s, arrivals: constant } }
+faults: [{ at: 1s, scale: s, to: 2 }, { at: 9s, scale: s, to: 4 }]
+run: { until: 10s }`);
+  const run = createRun(scenario, { recordsCalls: true });
+  const { resources } = withSimulatedValues(
+    estimateCapacity(scenario),
+    run.cluster,
+    run.advance() === "done",
+  );
+  // 10 requests are in flight at a mean of 2.4 replicas, which is 42% of the limit and not 25%.
+  expect(resources.find(({ resource }) => resource === "maxInFlight")!.simulated).not.toHaveProperty(
+    "utilization",
+  );
+});
+
 const STEADY = "rate: 20/s, arrivals: constant, keys: 1000";
 const RAFT =
   "program: raft, nodes: 3, cpuPerEvent: 1ms, options: { initialLeader: s1, heartbeatInterval: 30s, electionTimeout: 60s..90s";

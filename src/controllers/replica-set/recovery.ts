@@ -5,6 +5,8 @@ import { PROBES, type ControllerState, type Replica } from "./state.ts";
 
 export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
   isAdaptive: () => true,
+  feedback: (options) =>
+    (options as ControllerState["options"]).livenessProbe === undefined ? [] : ["the liveness probes of"],
   pendingChange,
   countdowns: (state) => [...scaleDownCountdowns(state), ...probeCountdowns(state)],
 };

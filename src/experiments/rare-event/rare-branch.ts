@@ -261,17 +261,18 @@ function systemBranches({ name = "cluster", program, settings, replicas }: Syste
       ? requestsAt(ids, sample)
       : total;
   const fractions = { all: 1, reads: reads / total, writes: 1 - reads / total };
-  const changes = initialFaults(sample, [name, ...replicas]).filter((fault) => fault.do === "reconfigure");
+  const changes = initialFaults(sample, replicas).filter((fault) => fault.do === "reconfigure");
   // Group the replicas by their options object. Replicas that override no options share the same object.
   const variants = new Map<unknown, NodeId[]>();
-  for (const id of ids) {
+  const running = ids.filter((id) => cluster.nodes[id]!.phase !== "gone");
+  for (const id of running) {
     const options = scenario.replicaOptions[id];
     if (!variants.has(options)) variants.set(options, []);
     variants.get(options)!.push(id);
   }
   const optionBranches = Array.from(variants).flatMap(([own, nodes]) => {
     const { pauses, ...options } = own as CycleOptions;
-    const draws = (requests * nodes.length) / ids.length;
+    const draws = (requests * nodes.length) / running.length;
     const pauseCount =
       pauses === undefined ? 0 : (nodes.length * cluster.spec.untilUs) / meanUs(pauses.interval);
     return [
@@ -333,7 +334,7 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
  * sent. If it sent fewer than `MIN_OCCURRENCES`, that number depends too much on chance, so the result is computed from
  * the configured rate.
  */
-function expectRequests({ name = "clients", workload, clients, count }: ClientGroup, sample: Sample): number {
+function expectRequests({ workload, clients, count }: ClientGroup, sample: Sample): number {
   const { cluster, requests } = sample;
   const { rate = 0, thinkTime, from = 0 } = workload as Load;
   const activeUs = Math.max(0, cluster.spec.untilUs - from);
@@ -344,7 +345,7 @@ function expectRequests({ name = "clients", workload, clients, count }: ClientGr
   if (thinkTime !== undefined)
     return activeUs && Math.min(sent + count, (count * activeUs) / meanUs(thinkTime));
   if (sent >= MIN_OCCURRENCES) return sent;
-  const load = initialFaults(sample, [name, ...clients]).findLast((fault) => fault.do === "load");
+  const load = initialFaults(sample, clients).findLast((fault) => fault.do === "load");
   return activeUs * (load?.perUs ?? (typeof rate === "number" ? rate : rate[0]![1]));
 }
 
@@ -436,17 +437,12 @@ function requestsAt(nodes: readonly NodeId[], { requests }: Sample): number {
   return nodes.reduce((sum, id) => sum + requests[id]!, 0);
 }
 
-/**
- * Returns the faults at time 0 that target one of the given node or group names, or `all`, `clients` or `replicas`.
- * Faults at time 0 are effectively part of the configuration.
- */
+/** Returns the faults at time 0 that applied to one of the named nodes. They are effectively part of the configuration. */
 function initialFaults({ cluster }: Sample, names: readonly string[]): Fault[] {
-  const selectors = new Set([...names, "all", "clients", "replicas"]);
-  return cluster.spec.faults
-    .filter(
-      ({ atUs, fault }) => atUs === 0 && "nodes" in fault && fault.nodes.some((one) => selectors.has(one)),
-    )
-    .map(({ fault }) => fault);
+  const selected = new Set(names);
+  return valuesOf(cluster.notes).flatMap(({ timeUs, fault }) =>
+    timeUs === 0 && fault?.nodes.some((id) => selected.has(cluster.nameOf(id))) === true ? fault.fault : [],
+  );
 }
 
 const DISTRIBUTION_KINDS: Readonly<Record<Distribution["kind"], true>> = {

@@ -149,6 +149,7 @@ function findNonstationarity(scenario: Scenario): string | undefined {
   return (
     findScheduledChange(scenario) ??
     findTemporaryLoad({ ...scenario, untilUs: Infinity }) ??
+    findGradualChange(scenario) ??
     findReseed(scenario)
   );
 }
@@ -161,6 +162,14 @@ function timeUntilMetricOf({ expression, nodes }: WatchedGauge, threshold: numbe
 
 function flagError(file: string, problem: string): InputError {
   return { file, line: 0, column: 0, problem };
+}
+
+/** Finds a fault that keeps changing the system even if it starts at time 0. */
+function findGradualChange({ document }: Scenario): string | undefined {
+  const index = document.faults.findIndex(
+    (fault) => !fault.disabled && ("reshard" in fault || ("deploy" in fault && fault.shadow === undefined)),
+  );
+  return index < 0 ? undefined : `\`faults[${index}]\` changes the system gradually`;
 }
 
 function findReseed(scenario: Scenario): string | undefined {

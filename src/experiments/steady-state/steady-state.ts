@@ -26,6 +26,7 @@ import {
   isDone,
   laterRequests,
   pendingReaction,
+  runningCountdown,
   type Run,
 } from "../../scenario/index.ts";
 import {
@@ -177,6 +178,8 @@ export async function steadyLatencies(
       return inconclusive(
         `the estimate is unconfirmed because a run ${LOOKAHEAD_FACTOR} times as long stopped early. ${RAISE_LIMITS_ADVICE}, or allow more time`,
       );
+    const countdown = runningCountdown(cluster, longer!.cluster, controllersInUse(run));
+    if (countdown !== undefined) return inconclusive(`the system has not settled: ${countdown}`);
     const rare =
       findRareReaction(longer!) ??
       findRareFeedback(run, longer!) ??
@@ -186,6 +189,12 @@ export async function steadyLatencies(
     return collapse === undefined ? estimateFor(index, confidence) : inconclusive(collapse);
   };
   return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
+}
+
+function controllersInUse({ scenario, cluster }: Run): ReadonlySet<string> {
+  const controllers = cluster.nodes.filter(({ program }) => program.display.kind === "controller");
+  const names = namesInUse(scenario.document);
+  return new Set(controllers.map(({ spec }) => spec.group!).filter((name) => names.has(name)));
 }
 
 function describeMetastability({ cluster }: Run, feedback: readonly string[]): string | undefined {

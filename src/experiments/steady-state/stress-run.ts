@@ -36,7 +36,8 @@ export interface StressRun {
  * the system recovers.
  *
  * Message brokers (queues and streams) are not paused. A running broker notices that its consumers have stalled,
- * through a visibility or session timeout, and that reaction is part of the test.
+ * through a visibility or session timeout, and that reaction is part of the test. For the same reason, the controller
+ * of a replica set keeps probing.
  *
  * @param longer - The same run as `original`, simulated for longer and already finished. Its largest latency spike
  *   determines the length of the pauses.
@@ -45,7 +46,8 @@ export function createStressRun(original: Run, longer: Run): StressRun {
   const { nodes, untilUs } = original.cluster.spec;
   const stallUs = Math.max(1, Math.round(STALL_FACTOR * largestFluctuationUs(longer, untilUs / 2)));
   const servers = nodes.filter(
-    ({ kind, program }) => kind !== "client" && program.forwarding?.isAsync !== true,
+    ({ kind, program }) =>
+      kind !== "client" && program.forwarding?.isAsync !== true && program.controller === undefined,
   );
   const fault = { do: "pause", nodes: servers.map(({ name }) => name), forUs: stallUs } as const;
   const faults = Array.from({ length: STALLS }, (_, index) => ({

@@ -1,5 +1,5 @@
 /** Measures in a run what `estimateCapacity` estimates. */
-import { groupBy, sum } from "../../base/index.ts";
+import { groupBy, sum, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { CPU, type CapacityEstimate, type ResourceEstimate } from "../topology/capacity.ts";
 import { resourceTotalsOf } from "./resource-metrics.ts";
@@ -32,10 +32,10 @@ export function withSimulatedValues(
         (one) => one.system === row.system && one !== row && one.resource !== CPU,
       );
       const consumers = Array.from(cluster.recorder.calls?.edges.get(row.system)?.keys() ?? []);
-      const isUnknown = isShared || consumers.some((name) => wasResized(systems.get(name) ?? []));
+      const isUnknown = isShared || consumers.some((name) => wasResized(systems.get(name) ?? [], cluster));
       return isUnknown ? undefined : deliveriesInFlight(cluster, row.system, untilUs) / units;
     }
-    if (wasResized(nodes) && [CPU, "maxInFlight", "rateLimit"].includes(resource)) return undefined;
+    if (wasResized(nodes, cluster) && [CPU, "maxInFlight", "rateLimit"].includes(resource)) return undefined;
     switch (resource) {
       case CPU: {
         const usedUs = nodes.map(({ cpuUsedUs }) => cpuUsedUs);
@@ -73,9 +73,14 @@ export function withSimulatedValues(
 }
 
 /** Returns whether a system has gained or lost a replica. The `units` of an estimate cover only the initial replicas. */
-function wasResized(nodes: readonly Node[]): boolean {
-  return nodes.some(({ spec: { slot }, phase, offered }) =>
-    slot?.isInitial === true ? phase === "gone" || phase === "draining" : slot !== undefined && offered > 0,
+function wasResized(nodes: readonly Node[], { notes }: Cluster): boolean {
+  const removed = new Set(
+    valuesOf(notes).flatMap(({ kind, text, node }) =>
+      kind === "replica" && (text === "gone" || text === "draining") ? node : [],
+    ),
+  );
+  return nodes.some(({ id, spec: { slot }, offered }) =>
+    slot?.isInitial === true ? removed.has(id) : slot !== undefined && offered > 0,
   );
 }
 

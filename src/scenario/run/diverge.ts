@@ -61,7 +61,7 @@ function firstDifferenceUs(before: SeededScenario, after: SeededScenario): numbe
 
 /**
  * Hashes every input of a run except its seed, its length and its fault plan. The checks and measurements are included because
- * their recorded data is part of a checkpoint.
+ * their recorded data is part of a checkpoint. So are the conditions of canaries, which their controllers get at the start.
  */
 function hashInputs({ scenario }: SeededScenario): string {
   const { document, checks, claims } = scenario;
@@ -71,6 +71,12 @@ function hashInputs({ scenario }: SeededScenario): string {
     callWindowsOf(scenario),
     document.run.record === "metrics" && requestedMetrics(scenario),
     checksReferencedBy(claims).filter(isEndpointCheck),
+    scenario.replicaOptions.flatMap((options, id) =>
+      Object.keys((options as { conditions?: object } | undefined)?.conditions ?? {}).map((text) => [
+        id,
+        text,
+      ]),
+    ),
   ]);
   const { lightcone, cluster, services, network, workload, clients } = document;
   const run = withoutKeys(document.run, ["until"]);

@@ -4,7 +4,7 @@ import { groupBy, reachable } from "../../base/index.ts";
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { programs } from "../programs.ts";
 import { discoveryEdgesOf } from "./discovery.ts";
-import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
+import { clientGroupsOf, controllerOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
 import {
   calledSystems,
@@ -55,11 +55,17 @@ export function systemsInUse(document: ScenarioDocument): readonly System[] {
 }
 
 /**
- * Returns the names of all client groups and of the systems that requests can reach. The unnamed system and client
- * group of a scenario's `cluster` and `workload` sections are represented by the empty string.
+ * Returns the names of all client groups and rules, the systems that requests can reach, and their controllers. The
+ * unnamed system and client group of a scenario's `cluster` and `workload` sections are represented by the empty string.
  */
 export function namesInUse(document: ScenarioDocument): ReadonlySet<string> {
-  return new Set([...clientGroupsOf(document), ...systemsInUse(document)].map(({ name = "" }) => name));
+  return new Set([
+    ...clientGroupsOf(document).map(({ name = "" }) => name),
+    ...Object.keys(document.controllers ?? {}),
+    ...systemsInUse(document).flatMap(({ name = "", settings }) =>
+      settings.replicaSet === undefined ? name : [name, controllerOf(name)],
+    ),
+  ]);
 }
 
 function maySend({ workload }: ClientGroup, document: ScenarioDocument): boolean {

@@ -4,7 +4,8 @@ import { meanUs } from "../../kernel/index.ts";
 import { callsBetween, connectedVia, systemsInUse } from "./call-graph.ts";
 import type { Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, type ClientGroup, type System } from "./systems.ts";
+import { discoveryEdgesOf } from "./discovery.ts";
+import { clientGroupsOf, controllerOf, type ClientGroup, type System } from "./systems.ts";
 import { Topology, type Edge } from "../warnings/topology.ts";
 
 /** A behavior that recurs with its own period. */
@@ -84,7 +85,8 @@ const RATE_EPSILON = 1e-14;
  */
 export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   const cycles: DeclaredCycle[] = [];
-  for (const { name = "cluster", program, settings, optionsAt } of systems) {
+  for (const { name: own = "cluster", program, settings, optionsAt } of systems) {
+    const name = settings.shardOf ?? own;
     const { pauses, ttl = Infinity } = settings.options as CycleOptions;
     if (pauses !== undefined) {
       const periodUs = Math.round(meanUs(pauses.interval));
@@ -242,7 +244,11 @@ export function findFeedback(scenario: Scenario, active: readonly ClientGroup[])
   const topology = new Topology(scenario);
   const used = new Set([...active, ...systemsInUse(scenario.document)].map(({ name }) => name));
   const edges = topology.edges.filter(({ from }) => used.has(from.name));
-  const connectedTo = connectedVia(edges.map(({ from, to }) => ({ from: from.name, to: to.name })));
+  const connectedTo = connectedVia([
+    ...edges.map(({ from, to }) => ({ from: from.name, to: to.name })),
+    ...discoveryEdgesOf(scenario.document).filter(({ from }) => used.has(from)),
+    ...Array.from(used, (name = "") => ({ from: name, to: controllerOf(name) })),
+  ]);
   const known = new Map<string | undefined, readonly string[]>();
   return active.map(({ name }) => {
     if (known.has(name)) return known.get(name)!;

@@ -282,12 +282,14 @@ function reconfigureFindings(
     const { policy } = to;
     if (policy === undefined) return [];
     const edge = topology.edgesFrom(owner)[0]!;
-    const reasons = Object.entries({
-      ...layerFindings(policy),
-      ...conflictRetryFindings(owner, policy, topology),
-      ...contextFindings(edge, policy, [], topology),
+    return topology.calleesOf(owner, owner.calls).map((callee) => {
+      const reasons = Object.entries({
+        ...layerFindings(policy),
+        ...conflictRetryFindings(owner, policy, topology),
+        ...contextFindings({ ...edge, to: callee }, policy, [], topology),
+      });
+      return Object.fromEntries(reasons.map(([option, reason]) => [`policy.${option}`, reason]));
     });
-    return [Object.fromEntries(reasons.map(([option, reason]) => [`policy.${option}`, reason]))];
   };
   return changes.map(({ index, to, owners }) => {
     const [first = {}, ...others] = owners.flatMap((owner) => reasonsFor(owner, to));
@@ -567,12 +569,17 @@ function clientSettingFindings(
   { rate, thinkTime, from, until = Infinity, keys, session }: WorkloadSettings,
   topology: Topology,
 ): Ineffective {
-  const callee = topology.systemNamed(group.calls);
+  const forAllCallees = (why: (callee: System) => string | false): string | false => {
+    const reasons = topology.calleesOf(group, group.calls).map(why);
+    return !reasons.includes(false) && reasons[0]!;
+  };
   const isScripted = rate === undefined && thinkTime === undefined && "it requires `rate` or `thinkTime`";
   const isLate =
     from >= Math.min(until, topology.scenario.untilUs) &&
     "`from` is not before `until` and the end of the run";
-  const isSingleNode = callee.replicas.length === 1 && "the system has only one node";
+  const isSingleNode = forAllCallees(
+    ({ replicas }) => replicas.length === 1 && "the system has only one node",
+  );
   return {
     ...Object.fromEntries(["from", "until", "maxOperations", "mix"].map((key) => [key, isScripted])),
     rate: isLate,
@@ -582,9 +589,9 @@ function clientSettingFindings(
       isScripted || ((typeof keys === "number" ? keys : keys?.length) === 1 && "there is only one key"),
     target: isSingleNode,
     readTarget: isSingleNode || (!topology.kindsOf(group).includes("reads") && "these clients do not read"),
-    session: session === "token" && whyNoTokens(callee, topology),
-    tenant: whyIgnored(callee, "tenant", topology),
-    priority: whyIgnored(callee, "priority", topology),
+    session: session === "token" && forAllCallees((callee) => whyNoTokens(callee, topology)),
+    tenant: forAllCallees((callee) => whyIgnored(callee, "tenant", topology)),
+    priority: forAllCallees((callee) => whyIgnored(callee, "priority", topology)),
   };
 }
 

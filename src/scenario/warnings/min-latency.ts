@@ -1,19 +1,21 @@
 import { minSampleUs } from "../../kernel/index.ts";
 import type { System } from "../topology/systems.ts";
-import type { RequestKind, Topology } from "./topology.ts";
+import type { Owner, RequestKind, Topology } from "./topology.ts";
 import { type RequestPath } from "../../runtime/index.ts";
 
 type Call = RequestPath["steps"][number][number];
 
 /**
- * Returns a function that gives a lower bound on the latency of a successful request to a system, in microseconds. The
- * bound is the sum of:
+ * Returns a function that gives a lower bound on the latency of a caller's successful request to a system or its
+ * standbys, in microseconds. The bound is the sum of:
  *
  * - the round trip on the fastest link,
  * - the minimum service time (0 for a store), and
  * - the bounds of the downstream calls that every read, or every write, makes.
  */
-export function minLatencies(topology: Topology): (system: System, kind: RequestKind) => number {
+export function minLatencies(
+  topology: Topology,
+): (caller: Owner, name: string | undefined, kind: RequestKind) => number {
   const { faults, scenario } = topology;
   const { network } = scenario.document;
   if (faults.some((fault) => "factor" in fault && fault.factor < 1)) return () => 0;
@@ -32,7 +34,7 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
     const { requestPath } = system.program.server ?? {};
     if (requestPath === undefined) return roundTripUs;
     const callBoundUs = ({ to, probability = 1, only = kind }: Call): number =>
-      probability < 1 || only !== kind ? 0 : calleeBoundUs(topology.systemNamed(to));
+      probability < 1 || only !== kind ? 0 : Math.min(...topology.calleesOf(system, to).map(calleeBoundUs));
     const replicaBoundUs = (options: unknown): number => {
       const { serviceTime, steps } = requestPath(options);
       const workUs =
@@ -41,7 +43,7 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
     };
     return roundTripUs + Math.min(...topology.optionsOf(system).map(replicaBoundUs));
   };
-  return (root, kind) => {
+  const boundUs = (root: System, kind: RequestKind): number => {
     const bounds = known[kind];
     // Use an explicit stack, because a call chain can be deeper than the call stack. A system is reevaluated once its
     // callees are known.
@@ -56,4 +58,6 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
     }
     return bounds.get(root)!;
   };
+  return (caller, name, kind) =>
+    Math.min(...topology.calleesOf(caller, name).map((one) => boundUs(one, kind)));
 }

@@ -6,7 +6,7 @@ import { clientPolicies } from "../../workloads/index.ts";
 import { programServesClients } from "../validate/program.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
-import { registryUsersOf } from "../topology/discovery.ts";
+import { registryUsersOf, type RegistryUser } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import { ruleActionsOf } from "../compile/fault-plan.ts";
@@ -87,6 +87,7 @@ export class Topology {
   readonly faults: readonly FaultEntry[];
   #ownersByName: ReadonlyMap<string, Owner> | undefined;
   readonly #outgoing: ReadonlyMap<Owner, readonly Edge[]>;
+  readonly #users: ReadonlyMap<Owner, RegistryUser>;
   readonly #incoming: ReadonlyMap<System, readonly Edge[]>;
   #replicaGroups: ReadonlyMap<string, readonly string[]> | undefined;
   readonly #selected = new WeakMap<readonly string[], readonly Owner[]>();
@@ -153,18 +154,18 @@ export class Topology {
           ),
       ),
     ];
-    const users = new Map(registryUsersOf(document).map((user) => [user.owner, user]));
-    this.edges = edges.flatMap((edge) => [
-      edge,
-      ...(users.get(edge.from)?.standbys ?? [])
-        .filter(({ name }) => name === edge.to.name)
-        .map(({ system }) => ({ ...edge, to: this.systemNamed(system) })),
-    ]);
+    this.#users = new Map(registryUsersOf(document).map((user) => [user.owner, user]));
+    this.edges = edges.flatMap((edge) =>
+      this.calleesOf(edge.from, edge.to.name).map((to) => ({ ...edge, to })),
+    );
     this.#outgoing = groupBy(this.edges, ({ from }) => from);
     this.#incoming = groupBy(this.edges, ({ to }) => to);
     this.hasReplicaSets = this.systems.some(({ settings }) => settings.replicaSet !== undefined);
     const pairs: (readonly [Owner, Owner])[] = [
-      ...Array.from(users.values(), ({ owner, registry }) => [owner, this.systemNamed(registry)] as const),
+      ...Array.from(
+        this.#users.values(),
+        ({ owner, registry }) => [owner, this.systemNamed(registry)] as const,
+      ),
       // Add a channel from a system to itself if the system has internal traffic:
       //
       // - A protocol with several nodes, such as a Raft cluster, sends messages between its nodes.
@@ -198,6 +199,12 @@ export class Topology {
 
   edgesTo(system: System): readonly Edge[] {
     return this.#incoming.get(system) ?? [];
+  }
+
+  /** Returns the system that a caller names, followed by the standbys to which a registry can direct those calls. */
+  calleesOf(caller: Owner, name: string | undefined): readonly System[] {
+    const standbys = (this.#users.get(caller)?.standbys ?? []).filter((standby) => standby.name === name);
+    return [name, ...standbys.map(({ system }) => system)].map((one) => this.systemNamed(one));
   }
 
   systemNamed(name: string | undefined): System {

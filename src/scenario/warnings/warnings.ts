@@ -63,7 +63,7 @@ export function warningsOf(
     ...topology.systems.flatMap((system) => [
       ...optionWarnings(system),
       ...programCallWarnings(system, topology, minLatency),
-      ...shortTtls(system, topology, minLatency),
+      ...shortTtls(system, minLatency),
       ...balancedStores(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
@@ -148,14 +148,11 @@ function optionWarnings({ settings: { program, options }, optionsAt, replicas }:
  * Returns the warnings that a program itself generates about the systems that it calls, given their replicas and
  * minimum latency.
  */
-function programCallWarnings(
-  { settings: { program, options } }: System,
-  topology: Topology,
-  minLatency: MinLatency,
-): string[] {
+function programCallWarnings(caller: System, topology: Topology, minLatency: MinLatency): string[] {
+  const { program, options } = caller.settings;
   return programs[program]!.calls(options).flatMap(({ system, warnings, only = "writes" }) => {
     const callee = topology.systemNamed(system);
-    return warnings?.(initialReplicasOf(callee), minLatency(callee, only)) ?? [];
+    return warnings?.(initialReplicasOf(callee), minLatency(caller, system, only)) ?? [];
   });
 }
 
@@ -276,15 +273,17 @@ function poisonMessageWarnings(group: ClientGroup, topology: Topology): string[]
 }
 
 /** Warns about a cache whose TTL is shorter than the minimum time to fetch an entry. */
-function shortTtls(
-  { name, program, path, settings: { options } }: System,
-  topology: Topology,
-  minLatency: MinLatency,
-): string[] {
+function shortTtls(cache: System, minLatency: MinLatency): string[] {
+  const {
+    name,
+    program,
+    path,
+    settings: { options },
+  } = cache;
   const ttl = program.forwarding?.cacheTtlUs?.(options);
   if (ttl === undefined) return [];
   const calls = programs[program.name]!.calls(options)[0]!.system;
-  const fetchUs = minLatency(topology.systemNamed(calls), "reads");
+  const fetchUs = minLatency(cache, calls, "reads");
   if (ttl >= fetchUs) return [];
   return [
     `\`${path.join(".")}.ttl\`: the entries of "${name}" expire after ${formatDuration(ttl)}, which is less than the time to fetch one from "${calls}" (at least ${formatDuration(fetchUs)}).`,
@@ -321,7 +320,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   // Skip the warning if the think time is no longer than the fastest possible response. Each client then has a request
   // in flight most of the time, so concurrency would stay high even with the random think time that the warning
   // recommends.
-  if (topology.kindsOf(group).every((kind) => think.us <= minLatency(callee, kind))) return [];
+  if (topology.kindsOf(group).every((kind) => think.us <= minLatency(group, group.calls, kind))) return [];
   const reached = reachable([callee], (system) =>
     system.program.forwarding?.isAsync === true ? [] : topology.edgesFrom(system).map(({ to }) => to),
   );
@@ -337,7 +336,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
 
 /**
  * Returns the settings of a system, such as `maxInFlight` or `rateLimit`, that can reject part of a burst of requests.
- * For each setting, `requests` is the largest burst that it admits, summed over all replicas.
+ * For each setting, `requests` is the largest burst that it admits, summed over the initial replicas.
  */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
   const {
@@ -370,7 +369,7 @@ function burstLimits(system: System, topology: Topology): { path: Path; requests
       ]),
   ];
   return limits.flatMap(([path, requests]) =>
-    typeof requests === "number" ? { path, requests: requests * system.replicas.length } : [],
+    typeof requests === "number" ? { path, requests: requests * initialReplicasOf(system).length } : [],
   );
 }
 
@@ -390,9 +389,9 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   const attemptUs = policy.timeoutUs * Math.max(...policy.timeoutMultipliers);
   const longestUs = Math.min(acceptsLate ? Infinity : attemptUs, policy.deadlineUs);
   const kinds = topology.kindsOf(group);
-  const unservableKinds = kinds.filter((kind) => minLatency(callee, kind) >= longestUs);
+  const unservableKinds = kinds.filter((kind) => minLatency(group, group.calls, kind) >= longestUs);
   if (unservableKinds.length === 0) return [];
-  const responseUs = Math.min(...unservableKinds.map((kind) => minLatency(callee, kind)));
+  const responseUs = Math.min(...unservableKinds.map((kind) => minLatency(group, group.calls, kind)));
   const hasPolicy = valueAtPath(group.workload, ["policy"]) !== undefined;
   const location = `\`${group.path.join(".")}${hasPolicy ? ".policy" : ""}\``;
   const [response, outcome] =

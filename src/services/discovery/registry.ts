@@ -165,6 +165,8 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
     isSteady: () => true,
   },
   recovery: {
+    feedback: ({ serviceTime }) =>
+      serviceTime.kind === "constant" && serviceTime.us === 0 ? [] : ["repeated lookups at"],
     cooldowns: (state, nowUs) => [
       ...resolversOf(state).flatMap((resolver) => resolverCooldowns(resolver, nowUs)),
       ...(fifoLength(state.changes) === 0

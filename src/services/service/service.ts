@@ -287,7 +287,10 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   },
   metrics: { measures: serviceMeasures, measure: measureService, isSteady: isServiceSteady },
   recovery: {
-    feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
+    feedback: ({ contention, memory }) => [
+      ...(contention === undefined ? [] : ["contention in"]),
+      ...(memory === undefined ? [] : ["OOM kills in"]),
+    ],
     cooldowns(state, nowUs, workUs) {
       const { rpc, limiter, options, startedUs, coldStartUs } = state;
       return [

@@ -1,0 +1,66 @@
+/** Warnings about scenarios with standbys, reserved nodes and shards. */
+import { expect, it } from "vitest";
+import { warningsOf } from "../../../src/scenario/index.ts";
+import { open } from "../open.ts";
+
+function warningsFor(services: string, users: string, faults = ""): readonly string[] {
+  return warningsOf(
+    open(
+      `lightcone: 2\ntitle: T\nservices: { ${services} }\nclients: { users: { ${users} } }\nfaults: [${faults}]\nrun: { until: 10s }`,
+    ),
+  );
+}
+
+const DNS = "dns: { program: registry, records: { shop: shop }, ttl: 1s }";
+const FAILOVER = "{ at: 5s, reconfigure: dns, to: { records: { shop: standby } } }";
+
+it.each([
+  // Each hop adds a round trip of 2 ms.
+  ["", "calls: shop, discovery: dns", "1502ms"],
+  ["api: { serviceTime: 0, calls: shop, discovery: dns },", "calls: api", "1504ms"],
+])("bounds the latency by the fastest standby of { %s %s }", (api, users, bound) => {
+  const warnings = (time: string): readonly string[] =>
+    warningsFor(
+      `${api} shop: { serviceTime: constant(2s) }, standby: { serviceTime: constant(${time}) }, ${DNS}`,
+      `${users}, rate: 1/s, policy: { timeout: 1s }`,
+      FAILOVER,
+    );
+  expect(warnings("10ms")).toEqual([]);
+  expect(warnings("1500ms")).toEqual([expect.stringContaining(`no response can arrive before ${bound}`)]);
+});
+
+it("reports a setting of clients only if it has no effect at their standby either", () => {
+  const settings = (standby: string): (string | undefined)[] =>
+    warningsFor(
+      `shop: {}, standby: { ${standby} }, ${DNS}`,
+      "calls: shop, discovery: dns, rate: 1/s, target: sticky, priority: 1, policy: {}",
+      `${FAILOVER}, { at: 1s, reconfigure: users, to: { policy: { timeout: 1s, propagateCancellation: true } } }`,
+    )
+      .map((warning) => warning.split("`")[1])
+      .filter((path) => !path!.startsWith("services"));
+  expect(settings("")).toEqual([
+    "clients.users.target",
+    "clients.users.priority",
+    "faults[1].to.policy.propagateCancellation",
+  ]);
+  expect(settings("replicas: 3, queueDiscipline: priority, cancellable: true")).toEqual([]);
+});
+
+it("compares a burst of clients with the limits of the initial replicas", () => {
+  const warnings = (replicas: number): readonly string[] =>
+    warningsFor(
+      `shop: { replicas: ${replicas}, maxReplicas: 10, serviceTime: 10ms, maxInFlight: 5 }`,
+      "calls: shop, count: 20, thinkTime: constant(1s)",
+    );
+  expect(warnings(3)).toEqual([expect.stringContaining("can exceed `services.shop.maxInFlight`")]);
+  expect(warnings(4)).toEqual([]);
+});
+
+it("warns once about a TTL that all shards share", () => {
+  expect(
+    warningsFor(
+      "db: {}, c: { program: cache, calls: db, ttl: 1h, shards: { count: 3 } }",
+      "calls: c, rate: 1/s, keys: 100",
+    ),
+  ).toEqual([expect.stringContaining('entries of "c" expire after 3600s')]);
+});
