@@ -225,7 +225,9 @@ export function checkDelivery(
   if (deliveries.length === 0)
     return {
       verdict: "unknown",
-      why: whyIncomplete ?? "`only: reads` or `probability` lets updates bypass every store that has a log",
+      why:
+        whyIncomplete ??
+        "a route, `only: reads` or `probability` may let updates bypass every store that has a log",
     };
   const broken = deliveries.find((delivery) => delivery[anomaly].length > 0);
   const uncertainty = whyIncomplete ?? whyUndercounted(deliveries, anomaly);

@@ -65,11 +65,11 @@ export function unknownIfSkipped(metric: Metric): Metric {
   const isUnknown = (view: RunView): boolean => hasUnstoredWrites(view.cluster, view.clients);
   return {
     ...metric,
-    description: `${metric.description} Unknown if a call's \`probability\` or \`only\` lets writes bypass every store.`,
+    description: `${metric.description} Unknown if a route, or a call's \`probability\` or \`only\`, may let writes bypass every store.`,
     compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
     whyUnknown: (view) =>
       isUnknown(view)
-        ? "a call's `probability` or `only` lets writes bypass every store, so a missing write need not be lost"
+        ? "a route, or a call's `probability` or `only`, may let writes bypass every store, so a missing write need not be lost"
         : metric.whyUnknown?.(view),
   };
 }

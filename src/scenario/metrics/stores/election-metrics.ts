@@ -103,6 +103,7 @@ export const electionMetrics: readonly Metric[] = [
 export function failedElections(view: RunView): (readonly [count: number, system: string | undefined])[] {
   const systems = new Map<string | undefined, { terms: Set<number>; hadLeader: boolean }>();
   for (const { node, text, value } of roleNotes(view)) {
+    if (!isInUse(view, [node])) continue;
     const { group } = view.cluster.nodes[node]!.spec;
     const system = systems.get(group) ?? { terms: new Set<number>(), hadLeader: false };
     systems.set(group, system);
@@ -143,6 +144,11 @@ type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
 
 function systemViews(view: RunView, isIncluded: (node: Node) => boolean): SystemView[] {
   return replicasBySystem(view, isIncluded).map((replicas) => ({ ...view, replicas }));
+}
+
+/** Returns false for the replicas of a shard that is not in use at any time in the view's span. */
+function isInUse({ cluster, fromUs, untilUs }: RunView, [first]: Iterable<NodeId>): boolean {
+  return cluster.nodes[first!]!.inUse?.some((one) => one.fromUs <= untilUs && one.toUs > fromUs) ?? true;
 }
 
 function hasCandidates({ program }: Node): boolean {
@@ -196,7 +202,7 @@ function timeToLeader(
     view: RunView,
   ): { us: number; minUs: number; sinceUs: number; lostUs: number; isOver: boolean }[] =>
     systemsOf(view).flatMap((system) => {
-      const wait = lastWait(system);
+      const wait = isInUse(view, system.replicas) ? lastWait(system) : undefined;
       if (wait === undefined) return [];
       const [sinceUs, latestUs] = [wait.impairedUs ?? wait.sinceUs, wait.sinceUs].map((us) =>
         Math.max(us, view.fromUs),
@@ -380,8 +386,7 @@ function timeWhile(view: RunView, isMet: (leaders: number) => boolean): number |
     const { inUse = [{ fromUs: 0, toUs: Infinity }] } = view.cluster.nodes[first!]!;
     return { replicas, inUse, leading: new Set<NodeId>() };
   });
-  if (!systems.some(({ inUse }) => inUse.some((one) => one.fromUs <= untilUs && one.toUs > fromUs)))
-    return null;
+  if (!systems.some(({ replicas }) => isInUse(view, replicas))) return null;
   let totalUs = 0;
   let sinceUs = fromUs;
   // A shard counts only while it is in use.
