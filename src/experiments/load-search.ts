@@ -31,7 +31,7 @@ export interface LoadSearchPlan {
   readonly constants: readonly (readonly [name: string, value: string])[];
   readonly untilUs: number;
   /**
-   * Settings that disable all faults. Undefined if some faults are generated randomly, because those have no entry in
+   * Settings that disable all faults and timed rules. Undefined if some faults are generated randomly, because those have no entry in
    * the scenario's `faults` list to disable.
    */
   readonly faultFreeSettings?: SweepSet;
@@ -61,6 +61,12 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
   const searchRange = rangeOf(load, param, range);
   if (!searchRange.ok) return searchRange;
   const hasRandomFaults = faults.some(({ entry }) => entry === undefined);
+  const faultFreeSettings: SweepSet = [
+    ...faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const),
+    ...Object.entries(scenario.document.controllers ?? {})
+      .filter(([, { at }]) => at !== undefined)
+      .map(([name]) => [`controllers.${name}.do`, "{ wait: 1us }"] as const),
+  ];
   return ok({
     title: scenario.title,
     engine: ENGINE,
@@ -75,9 +81,7 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
       ...describeServices(scenario),
     ],
     untilUs: scenario.untilUs,
-    ...(hasRandomFaults
-      ? {}
-      : { faultFreeSettings: faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const) }),
+    ...(hasRandomFaults ? {} : { faultFreeSettings }),
   });
 }
 

@@ -1,10 +1,11 @@
 /** Experiments on scenarios whose nodes, versions and routes change during a run. */
-import { describe, expect, it } from "vitest";
+import { assert, describe, expect, it } from "vitest";
 import { planSweep, runJobs, steadyLatencies } from "../../src/experiments/index.ts";
 import { planLoadSearch } from "../../src/experiments/load-search.ts";
 import { findRareBranch } from "../../src/experiments/rare-event/rare-branch.ts";
 import { findRareGauges } from "../../src/experiments/rare-event/rare-job.ts";
 import { createStressRun } from "../../src/experiments/steady-state/stress-run.ts";
+import { parseCombination } from "../../src/experiments/sweep/sweep.ts";
 import { clientGroupsOf, createRun, findFeedback, type Run } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
 
@@ -129,4 +130,18 @@ it.each([
   const text = textOf(shop, "faults: [{ at: 1s, pause: shop, for: 1s }]");
   const plan = planLoadSearch({ file: "shop.yaml", text, set: [] });
   expect(plan.ok && plan.value.constants.slice(1).map((row) => row.join(": "))).toEqual(expected);
+});
+
+it("measures the fault-free capacity without the actions of timed rules", () => {
+  const rest = `faults: [{ at: 1s, pause: shop, for: 1s }]
+controllers: { outage: { at: 1s, do: [{ crash: shop }, { wait: 1s }] } }
+metrics: [availability]`;
+  const source = { file: "shop.yaml", text: textOf(SHOP, rest, "rate: 10/s", 4), set: [] };
+  const plan = planLoadSearch(source);
+  assert(plan.ok);
+  const scenario = parseCombination(source, plan.value.faultFreeSettings!);
+  assert(scenario.ok);
+  const run = createRun(scenario.value);
+  run.advance();
+  expect(run.result().metrics["availability"]).toBe(1);
 });
