@@ -138,3 +138,26 @@ run: { until: 40s }`;
     ).toMatch(/^100% of the requests of "b-users"/);
   });
 });
+
+it.each([
+  ["2s", "30s", 10],
+  ["2s", "1h", 10],
+  ["1h", "1h", 10],
+  ["2s", "1h", 200],
+])("ignores the idle side's backlog after a blue/green rollback: %s, %s, at %d s", (time, delay, at) => {
+  const deploy = (version: string, seconds: number): string =>
+    `{ at: ${seconds}s, deploy: shop, version: ${version}, blueGreen: { scaleDownDelay: ${delay} } }`;
+  const { metrics } = resultOf(
+    open(
+      textOf({
+        shop: `replicas: 2, concurrency: 2, serviceTime: 10ms, versions: { v2: { serviceTime: ${time} } }`,
+        users: users(10),
+        faults: `${deploy("v2", at)}, ${deploy("v1", at + 15)}`,
+        until: `${at + 80}s`,
+        metrics: ["recovery-time"],
+      }),
+    ),
+  );
+  // The request at the instant of the switch still goes to v2.
+  expect(metrics["recovery-time"]).toBe(100);
+});

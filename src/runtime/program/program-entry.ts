@@ -80,6 +80,8 @@ export interface ProgramEntry {
     readonly plan: (shards: unknown, system: string, program: Program) => ShardPlan;
     /** Returns whether requests for a key can go to a shard at the start of a run, given the router's options. */
     readonly startsWithKey: (options: unknown, shard: string, key: string) => boolean;
+    /** Describes the `ranges` and `directory` entries of the router's options, or of a `reshard` fault, that match none of `keys`. */
+    readonly unmatchedEntries: (layout: unknown, keys: readonly string[]) => string[];
     /** Validates a `reshard` fault against the options of the router's node. */
     readonly actionProblems: (options: unknown, fault: unknown) => readonly OptionProblem[];
   };

@@ -34,6 +34,7 @@ import {
   whyIgnored,
   type Flow,
 } from "./request-flow.ts";
+import { placementWarnings } from "./placement.ts";
 import { findOverridden } from "./overridden-links.ts";
 import {
   isService,
@@ -81,6 +82,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
     ...warnings,
     ...topology.systems.flatMap((system) => [
       ...deduplicationWarnings(system, flows.get(system)!, topology),
+      ...placementWarnings(system, flows.get(system)!, topology),
       ...adaptiveLifoWarnings(system, topology),
       ...unusableConcurrencyWarnings(system, topology, warnings),
     ]),

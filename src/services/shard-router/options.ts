@@ -10,7 +10,7 @@ import {
   type Program,
   type ShardPlan,
 } from "../../runtime/index.ts";
-import { shardIndex, shardLabel, shardOf, sortKey } from "./placement.ts";
+import { rangeIndexOf, shardIndex, shardLabel, shardOf, sortKey } from "./placement.ts";
 import { RING_POINTS } from "../ring-points.ts";
 
 const MAX_SHARDS = 1_000;
@@ -151,6 +151,20 @@ export function startsWithKey(options: unknown, shard: string, key: string): boo
   return shardKey === "key"
     ? systems[shardOf(router, router, key)] === shard
     : systems.indexOf(shard) < count;
+}
+
+export function unmatchedEntries(layout: unknown, keys: readonly string[]): string[] {
+  const { ranges, directory = {} } = layout as Layout;
+  if (ranges === undefined) {
+    const used = new Set(keys);
+    return Object.keys(directory).filter((key) => !used.has(key));
+  }
+  const used = new Set(keys.map((key) => rangeIndexOf(ranges, key)));
+  return ranges.flatMap(({ from, to }, index) =>
+    used.has(index)
+      ? []
+      : `the range${from === undefined ? "" : ` from ${from}`}${to === undefined ? "" : ` to ${to}`}`,
+  );
 }
 
 export function layoutOf({ to, ranges, directory }: Reshard): Layout {

@@ -18,6 +18,11 @@ export function sortKey(key: string): string {
   return key.replaceAll(/\d+/g, (digits) => digits.padStart(16, "0"));
 }
 
+export function rangeIndexOf(ranges: NonNullable<Layout["ranges"]>, key: string): number {
+  const sorted = sortKey(key);
+  return countLeading(ranges.length - 1, (index) => sortKey(ranges[index]!.to!) <= sorted);
+}
+
 /**
  * Caches the largest ring built so far for each number of virtual nodes. A ring with fewer shards is a subset of it,
  * so checkpoints do not need to store rings.
@@ -31,8 +36,7 @@ export function shardOf(
   key: string,
 ): number {
   if (ranges !== undefined) {
-    const sorted = sortKey(key);
-    const at = countLeading(ranges.length - 1, (index) => sortKey(ranges[index]!.to!) <= sorted);
+    const at = rangeIndexOf(ranges, key);
     const { shard } = ranges[at]!;
     return shard === undefined ? at : shardIndex(shard);
   }

@@ -42,6 +42,7 @@ import {
   reshardProblems,
   shardsSchema,
   startsWithKey,
+  unmatchedEntries,
   type Reshard,
   type RouterOptions,
 } from "./options.ts";
@@ -188,7 +189,13 @@ export const entry = createProgramEntry({
     },
   ],
   scaling: { reason: "the load of a shard depends on its keys" },
-  repeats: { action: RESHARD, plan: planShards, startsWithKey, actionProblems: reshardProblems },
+  repeats: {
+    action: RESHARD,
+    plan: planShards,
+    startsWithKey,
+    unmatchedEntries,
+    actionProblems: reshardProblems,
+  },
 });
 
 /** Runs a handler, and then handles the calls that have ended. */

@@ -64,3 +64,35 @@ it("warns once about a TTL that all shards share", () => {
     ),
   ).toEqual([expect.stringContaining('entries of "c" expire after 3600s')]);
 });
+
+it.each([
+  [
+    "by: directory, directory: { k1: b, x: b }",
+    "keys: 2",
+    "",
+    "`services.db.shards.directory`: no request matches k1. The keys in use are x, y.",
+  ],
+  ["by: directory, directory: { k1: b }", "keys: 4", "", undefined],
+  ["by: directory, directory: { k1: b }", "script: [{ at: 1s, client: users1, read: k1 }]", "", undefined],
+  ["by: range, ranges: [{ to: k2 }, { from: k2 }]", "keys: 3", "", "no request matches the range to k2."],
+  ["by: range, ranges: [{ to: k2 }, { from: k2 }]", "keys: 4", "", undefined],
+  [
+    "by: directory, directory: { x: a }",
+    "keys: 3",
+    "{ at: 1s, reshard: db, to: 2, directory: { k1: b } }",
+    "`faults[0].directory`: no request matches k1.",
+  ],
+  [
+    "by: directory, shardKey: tenant, directory: { acme: b, users1: a }",
+    "count: 1",
+    "",
+    "no request matches acme. The tenants in use are users1.",
+  ],
+])("checks the placement { %s } against the clients { %s } %s", (shards, users, faults, expected) => {
+  const warnings = warningsFor(
+    `db: { shards: { count: 2, ${shards} } }`,
+    `calls: db, rate: 1/s, ${users}`,
+    faults,
+  );
+  expect(warnings).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
+});

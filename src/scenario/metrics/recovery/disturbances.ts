@@ -20,6 +20,7 @@ import type { ClientOptions, ClientState } from "../../../workloads/index.ts";
 import { faultPeriods, isRepair, type FaultPeriod, type Target } from "./fault-periods.ts";
 import { loadOf } from "./load-plan.ts";
 import { findSubgraphs, isIn } from "./outages.ts";
+import { PHASE_NOTES } from "./replica-history.ts";
 import { requestLog } from "../request-log.ts";
 
 /**
@@ -40,7 +41,7 @@ export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
 export const RECOVERY_NOTES: ReadonlySet<string> = new Set([
   "fault-end",
   "status",
-  "replica",
+  ...PHASE_NOTES,
   "desired-replicas",
 ]);
 /**

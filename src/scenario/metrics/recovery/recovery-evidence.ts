@@ -917,7 +917,7 @@ function collectSystemEvidence(
   // No new request waits behind the backlog of a deleted or bypassed replica. Its own requests show up at their callers.
   const retiredUs = bypassedReplicas(cluster);
   for (const { node, phase, fromUs } of new Map(phaseSpansOf(cluster).map((one) => [one.node, one])).values())
-    if (phase === "draining") retiredUs.set(node, fromUs);
+    if (phase === "draining") retiredUs.set(node, Math.min(fromUs, retiredUs.get(node) ?? Infinity));
   const whileInUse = (node: number): readonly Sample[] =>
     retiredUs.has(node)
       ? taken.slice(
@@ -1388,10 +1388,16 @@ export const MAY_BE_UNRELATED = "(which may be unrelated)";
  * if there is none. The first argument of `matches` is the time at which the timer was set.
  */
 export function pendingTimer(
-  { kernel: { queue }, nodes, tagNames }: Cluster,
+  cluster: Cluster,
   names: ReadonlySet<string> | undefined,
   matches: (sinceUs: number, name: string, node: Node) => boolean,
 ): string | undefined {
+  const {
+    kernel: { queue },
+    nodes,
+    tagNames,
+  } = cluster;
+  const bypassed = bypassedReplicas(cluster);
   const slots = queue.pendingSlots((one) => {
     if (queue.kind[one] !== EventKind.timer) return false;
     const node = nodes[queue.node[one]!]!;
@@ -1401,6 +1407,7 @@ export function pendingTimer(
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
     // A controller reports its unfinished changes itself (see `pendingChange`).
     if (name === "reconcile") return false;
+    if (bypassed.has(node.id) && node.program.timing?.workTimers?.includes(name) === true) return false;
     return isIn(node, names) && matches(queue.scheduledAtUs[one]!, name, node);
   });
   const byName = new Map<string, string>();
