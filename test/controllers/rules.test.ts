@@ -312,12 +312,14 @@ describe("a canary", () => {
     ]);
   });
 
-  it("counts as a fault that ends at its rollback in the recovery verdict", () => {
+  it("counts as a fault whose recovery lasts from its start until its rollback", () => {
     const shop = "replicas: 2, serviceTime: 1ms, versions: { v2: { errorRate: 100% } }";
     const faults = `{ at: 10s, deploy: shop, version: v2, canary: { steps: [50%], pause: 10s, ${GATE} } }`;
     const one = createRun(open(textOf({ shop, users: USERS, faults, until: "60s", metrics: ["recovered"] })));
     one.advance();
-    expect(one.result().recovery).toMatchObject({ kind: "recovered", faultEndUs: 20e6 });
+    const recovery = one.result().recovery;
+    expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: 10e6 });
+    expect((recovery as { recoveryTimeUs: number }).recoveryTimeUs / 1e6).toBeCloseTo(10, 0);
   });
 
   it("repeats a step that a crash of the controller has interrupted", () => {

@@ -537,8 +537,10 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   }
   if (observedUs < MIN_OBSERVATION_US) return inconclusive(evidence, tooShort);
   const main = blamed?.finding ?? worst!;
-  // If every request of a client group fails, its other symptoms would only understate that.
-  const others = degraded.filter((one) => one === main || main.severity !== 2 || one.owner !== main.owner);
+  // If every request of a client group fails, its other failure rates and latencies would only understate that.
+  const others = degraded.filter(
+    (one) => one === main || main.severity !== 2 || one.owner !== main.owner || one.severity === undefined,
+  );
   const symptoms = Array.from(new Set([main.description!, lastSymptom(others, evidence).description!]));
   const cause = describeOutage(blamed?.outage);
   if (!isBlocked && pendingAction !== undefined)
