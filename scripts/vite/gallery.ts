@@ -117,6 +117,7 @@ function experimentsFor({
   checks,
   services,
   nemesis,
+  controllers,
 }: Fields): string[] | undefined {
   // An experiment would run only the first side of a pair.
   if (lesson === undefined || pair !== undefined) return undefined;
@@ -125,6 +126,7 @@ function experimentsFor({
     (group) => typeof asFields(group)["rate"] === "string",
   );
   const hasFault = Array.isArray(faults) && faults.some((fault) => asFields(fault)["disabled"] !== true);
+  const hasTimedRule = Object.values(asFields(controllers)).some((rule) => "at" in asFields(rule));
   const hasChecks = cluster !== undefined && Array.isArray(checks) && checks.length > 0;
   const hasConstantLoad =
     hasRate &&
@@ -139,7 +141,8 @@ function experimentsFor({
     sweep: paramCount > 0,
     sensitivity: paramCount > 1,
     threshold: hasRate && hasFault,
-    "rare-event": services !== undefined && hasConstantLoad && !hasFault && nemesis === undefined,
+    "rare-event":
+      services !== undefined && hasConstantLoad && !hasFault && !hasTimedRule && nemesis === undefined,
     fuzz: hasChecks,
     "model-check": hasInvariants && services === undefined,
     models:

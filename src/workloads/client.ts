@@ -262,6 +262,9 @@ export function createClient(
   };
 }
 
+/** A closed-loop client without a think time waits this long after a request that failed instantly, so that time advances. */
+const INSTANT_FAILURE_WAIT_US = 1000;
+
 /** Call handles that distinguish generated operations from scripted operations. */
 const GENERATED = 1;
 const SCRIPTED = 0;
@@ -536,16 +539,18 @@ class Client {
     if (isSuccess) state.requests.succeeded++;
     else if (type === "info") state.requests.unknown++;
     else state.requests.failed++;
-    if (call.handle === GENERATED && this.#workload.arrivals.kind === "closed")
-      this.#armNext(state, 0, ctx, userOf(state.rpc, call));
+    if (call.handle !== GENERATED || this.#workload.arrivals.kind !== "closed") return;
+    const isInstant = !isSuccess && call.sinceUs === ctx.monotonicTime();
+    this.#armNext(state, 0, ctx, userOf(state.rpc, call), isInstant ? INSTANT_FAILURE_WAIT_US : 0);
   }
 
-  #armNext(state: ClientState, waitUs: number, ctx: Context, user = 0): void {
+  /** @param zeroThinkUs - Replaces a think time of 0. */
+  #armNext(state: ClientState, waitUs: number, ctx: Context, user = 0, zeroThinkUs = 0): void {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || state.drawn >= state.options.limit) return;
     if (arrivals.kind === "closed") {
       if (hasOperationsLeft(state, user))
-        ctx.setTimer("next", waitUs + ctx.sampleUs(arrivals.thinkTime), user);
+        ctx.setTimer("next", waitUs + (ctx.sampleUs(arrivals.thinkTime) || zeroThinkUs), user);
       return;
     }
     const { gap } = arrivals;

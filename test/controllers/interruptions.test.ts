@@ -261,3 +261,29 @@ describe("sticky clients", () => {
     expect(served("replicas: 3, maxReplicas: 4", "", 2_400)).toEqual([800, 800, 800]);
   });
 });
+
+it("lets a closed-loop client without a think time fail once per millisecond while no replica is ready", () => {
+  const { metrics } = simulate({
+    shop: "replicas: 1, maxReplicas: 1",
+    users: "calls: shop, count: 1, thinkTime: 0, from: 2s, until: 2.1s",
+    faults: "{ at: 1s, scale: shop, to: 0 }",
+    until: "3s",
+    metrics: ["operations-fail"],
+  });
+  expect(metrics).toEqual([100]);
+});
+
+it.each([
+  ["shop", 0, 20],
+  ["shop.v2", 10, 10],
+])("matches the route caller %s to all shards of a system", (caller, ...expected) => {
+  const { metrics } = simulate({
+    shop: "calls: lb, versions: { v2: {} }, shards: { count: 2 }",
+    others: `lb: { program: load-balancer, routes: [{ match: { caller: ${caller} }, to: b }, { to: a }] }, a: {}, b: {}`,
+    users: "calls: shop, rate: 1/s, arrivals: constant, keys: 100",
+    faults: "{ at: 10.5s, deploy: shop-a, version: v2 }, { at: 10.5s, deploy: shop-b, version: v2 }",
+    until: "20.5s",
+    metrics: ["requests of a", "requests of b"],
+  });
+  expect(metrics).toEqual(expected);
+});

@@ -94,8 +94,10 @@ export class NodeContext implements Context {
   }
 
   selectorsOf(node: NodeId): readonly string[] {
-    const { group, slot } = this.#cluster.nodes[node]!.spec;
-    return group === undefined ? [] : [group, ...(slot === undefined ? [] : selectorsOfSlot(group, slot))];
+    const { group, slot, shard } = this.#cluster.nodes[node]!.spec;
+    return [group, shard?.of].flatMap((name) =>
+      name === undefined ? [] : [name, ...(slot === undefined ? [] : selectorsOfSlot(name, slot))],
+    );
   }
 
   get control(): Control {

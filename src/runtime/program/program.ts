@@ -180,7 +180,7 @@ export interface Context {
    * reserved nodes.
    */
   membersOf(group: string): Members | undefined;
-  /** Returns a node's system or client group, and its version and zone if it has them: `shop`, `shop.v2`, `zone.a`. */
+  /** Returns a node's system or client group, and its version and zone if it has them: `shop`, `shop.v2`, `zone.a`. A shard also counts as its sharded system. */
   selectorsOf(node: NodeId): readonly string[];
   /** For programs with the `controller` capability, and the replicas that they manage, only. */
   readonly control: Control;

@@ -93,6 +93,7 @@ function checkNamesIn(routes: readonly Route[], system: System, nodes: Nodes, pa
     endpoint: new Set([...graph.endpointsBehind(system), "read", "write"]),
     caller: new Set([
       ...[...nodes.groups.filter(({ calls }) => calls === system.name), ...callers].map(({ name }) => name!),
+      ...callers.flatMap(({ settings }) => settings.shardOf ?? []),
       ...replicaGroupsOf(callers).keys(),
     ]),
   };

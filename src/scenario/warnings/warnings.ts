@@ -65,6 +65,7 @@ export function warningsOf(
       ...programCallWarnings(system, topology, minLatency),
       ...shortTtls(system, minLatency),
       ...balancedStores(system, topology),
+      ...shardedConsumers(system, topology),
       ...repeatedCas(system, topology),
       ...listedSpares(system, topology),
       ...undeployedVersions(system, scenario),
@@ -154,6 +155,18 @@ function programCallWarnings(caller: System, topology: Topology, minLatency: Min
     const callee = topology.systemNamed(system);
     return warnings?.(initialReplicasOf(callee), minLatency(caller, system, only)) ?? [];
   });
+}
+
+/** Warns about a queue that delivers to a sharded service, whose replicas it cannot see. */
+function shardedConsumers(queue: System, topology: Topology): string[] {
+  if (queue.program.forwarding?.isAsync !== true) return [];
+  return topology
+    .edgesFrom(queue)
+    .filter(({ to }) => to.program.sharding !== undefined && isService(topology.edgesFrom(to)[0]!.to))
+    .map(
+      ({ to }) =>
+        `The only consumer of "${queue.settings.shardOf ?? queue.name}" is the router of "${to.name}": \`prefetch\` applies to all shards together, and a delivery fails instead of waiting if its shard has no ready replica.`,
+    );
 }
 
 /** Warns about a load balancer in front of a store in which only one node accepts writes. */

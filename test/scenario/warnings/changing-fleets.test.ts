@@ -96,3 +96,12 @@ it.each([
   );
   expect(warnings).toEqual(expected === undefined ? [] : [expect.stringContaining(expected)]);
 });
+
+it.each([
+  ["replicas: 2", 1],
+  ["program: single-node", 0],
+])("warns that a queue cannot see the replicas of a sharded service: { %s }", (keys, count) => {
+  const services = `jobs: { program: queue, consumer: w }, w: { ${keys}, shards: { count: 2 } }`;
+  const warnings = warningsFor(services, "calls: jobs, rate: 1/s, keys: 10, mix: { write: 1 }");
+  expect(warnings.filter((one) => one.includes('is the router of "w"'))).toHaveLength(count);
+});
