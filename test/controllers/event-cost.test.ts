@@ -59,3 +59,16 @@ describe("a service with `cpuPerEvent`", () => {
     expect(detail).toContain("utilization (excluding `cpuPerEvent`)");
   });
 });
+
+it.each([
+  ["shop", undefined],
+  ["api", "api: { calls: shop, concurrency: 1000, policy: { timeout: 1s } }"],
+])("does not report the redirects of a store as retries if the clients call %s", (callee, others) => {
+  const diagnosis = diagnose({
+    shop: "program: single-node, cpuPerEvent: 20ms",
+    ...(others && { others }),
+    users: `calls: ${callee}, rate: 100/s`,
+    until: "15s",
+  });
+  expect(diagnosis).toMatchObject({ headline: "The load exceeds the capacity of shop1", retrying: [] });
+});

@@ -560,9 +560,16 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
     hasLosses && callee.callers.some(isAnswered)
       ? callers.filter((one) => isAnswered(one) || isAsync(one))
       : callers;
+  // An attempt that follows a store's redirect is counted like a retry, but it repeats no work.
+  const mayRepeat = (caller: Component): boolean =>
+    callee.kind !== "store" ||
+    caller.nodes.some(({ changed }) => changed?.["policy"] !== undefined) ||
+    policiesOf(caller).some((policy) => repeatsAllowedBy([policy]).length > 0);
   const clients = origins.filter(
-    ({ kind, nodes }) =>
-      kind === "clients" && (!window.has(nodes, "resent") || window.rate(nodes, "resent") > 0),
+    (one) =>
+      one.kind === "clients" &&
+      mayRepeat(one) &&
+      (!window.has(one.nodes, "resent") || window.rate(one.nodes, "resent") > 0),
   );
   const clientNodes = clients.flatMap(({ nodes }) => nodes);
   const ofSystem = (system: Component, rate: number) => {
@@ -585,7 +592,7 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
   const systems = origins.filter((one) => one.kind !== "clients" && !isRelay(one) && !isIdle(one, window));
   const allowed = systems.filter((one) => kindsOf(one, entries).length > 0);
   // A `reconfigure` fault can have given a system another policy.
-  const others = allowed.length > 0 ? allowed : systems;
+  const others = allowed.length > 0 ? allowed : systems.filter(mayRepeat);
   const rest = Math.max(
     0,
     window.rate(callee.nodes, "offered-retries") - sum(counted.map(({ rate }) => rate)),
@@ -604,6 +611,10 @@ function kindsOf({ nodes, kind }: Component, callees: readonly Component[]): Rep
   const policies = possibleCalls(nodes[0]!)
     .filter(({ system }) => callees.some(({ name }) => name === system))
     .map(({ policy }) => policy as ClientOptions["policy"] | undefined);
+  return repeatsAllowedBy(policies);
+}
+
+function repeatsAllowedBy(policies: readonly (ClientOptions["policy"] | undefined)[]): Repeater["kinds"] {
   const isAllowed = {
     retries: policies.some((policy) => policy === undefined || (policy.retry?.maxAttempts ?? 1) > 1),
     hedges: policies.some((policy) => policy?.hedging !== undefined),
