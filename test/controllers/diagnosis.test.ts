@@ -236,3 +236,27 @@ it.each([
   const settings = untriggeredSettings(scenario, run.cluster, []).map(({ setting }) => setting);
   expect(settings.includes("services.shop.cores")).toBe(isListed);
 });
+
+it("does not blame probes for the requests that are in flight at the end", () => {
+  const { diagnosis } = finish(`lightcone: 2
+title: T
+services:
+  shop:
+    replicas: 2
+    maxReplicas: 6
+    serviceTime: 10ms
+    coldStart: 1s
+    startupTime: 30s
+    warmPool: { resumeTime: 2s }
+    livenessProbe: { interval: 1s }
+    startupProbe: { interval: 5s, failureThreshold: 10, initialDelay: 1s }
+clients: { users: { calls: shop, rate: 2/s, policy: { timeout: 3s } } }
+faults: [{ at: 10s, scale: shop, to: 6 }]
+run: { until: 60s }`).run.result({ diagnoses: true });
+  expect(diagnosis!.headline).toBe("No bottleneck, but part of shop (4 of 6 replicas) is unavailable");
+});
+
+it("names no busiest service if the only one has no replicas", () => {
+  const shop = `replicas: 2, maxReplicas: 2, ${SLOTS}`;
+  expect(diagnose({ shop, faults: "{ at: 5s, scale: shop, to: 0 }" }).detail).not.toContain("busiest");
+});

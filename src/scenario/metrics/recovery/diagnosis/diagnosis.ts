@@ -1173,7 +1173,7 @@ function describeSpareCapacity(
 /** Returns a sentence with a leading space, or nothing if there is no service. */
 function describeBusiest(components: readonly Component[], window: LoadWindow, noun = "service"): string {
   const [busiest] = components
-    .filter(({ kind }) => kind === "service")
+    .filter(({ kind, reserved }) => kind === "service" && reserved.some(({ phase }) => phase !== "gone"))
     .map(({ name, nodes }) => ({ name, nodes, utilization: utilizationOf(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
   if (busiest === undefined) return "";

@@ -17,6 +17,8 @@ import { describeFaults } from "./fault-labels.ts";
 import type { LoadWindow, MeasuredSystem } from "./load-window.ts";
 import { findRecurringRestarts, findRestartLoop, shareOf, type PhaseSpan } from "../replica-history.ts";
 
+const MAX_CUT_OFF = 5;
+
 /**
  * Adds restarts and failed probes to a diagnosis. They replace it if most of the failures do not occur in a control run
  * without probes.
@@ -29,7 +31,7 @@ export function withRestarts(
   { window, isFinal, active, faults }: Evidence,
   controls: ControlRuns,
 ): Diagnosis | undefined {
-  if (phases.length === 0) return found;
+  if (phases.length === 0 || !hasUnservedRequests(components, window)) return found;
   const meanOf = (spans: readonly PhaseSpan[]): number => sum(spans.map((one) => shareOf(one, window)));
   const [worst] = Array.from(requiredByFailingClients(components, window), (service) => {
     const ids = idsOf([service]);
@@ -101,6 +103,16 @@ export function withRestarts(
     retrying: [],
     restarting: service.name,
   };
+}
+
+/** Returns whether a request fails, or the requests in flight grow by more than the few that the window's end can cut off. */
+function hasUnservedRequests(components: MeasuredSystem["components"], window: Evidence["window"]): boolean {
+  const clients = components.flatMap(({ kind, nodes }) => (kind === "clients" ? nodes : []));
+  const pending = window.rate(clients, "started") - window.rate(clients, "ok");
+  const isClosedLoop = window.mean(clients, "load") === 0;
+  return (
+    isClosedLoop || window.rate(clients, "failed", "unknown") > 0 || pending > window.perSecond(MAX_CUT_OFF)
+  );
 }
 
 /** Adds the restart loops that `withRestarts` omits, because they affect few replicas or no failing client waits for them. */
