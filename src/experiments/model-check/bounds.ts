@@ -7,7 +7,7 @@ export interface Bounds {
    *
    * - `once`: each message is delivered once, at any time.
    * - `lossy`: like `once`, and dropping a message is a separate step.
-   * - `set`: a message stays in flight and can be delivered any number of times.
+   * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
    * - `late`: like `once`, but a message that its receiver would ignore is not delivered and stays in flight.
    *
    * `late` cannot check liveness. It still finds every invariant violation that `once` finds, because the deliveries
