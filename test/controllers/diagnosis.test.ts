@@ -260,3 +260,20 @@ it("names no busiest service if the only one has no replicas", () => {
   const shop = `replicas: 2, maxReplicas: 2, ${SLOTS}`;
   expect(diagnose({ shop, faults: "{ at: 5s, scale: shop, to: 0 }" }).detail).not.toContain("busiest");
 });
+
+describe("the faults in effect after a rollout", () => {
+  const shop = "replicas: 2, serviceTime: 10ms, zones: [a, b], versions: { v2: { serviceTime: 200ms } }";
+  const deploy = "{ at: 10s, deploy: shop, version: v2, recreate: {} }";
+  const errors = (at: string, target: string, rate: string): string =>
+    `{ at: ${at}, reconfigure: ${target}, to: { errorRate: ${rate} } }`;
+
+  it.each([
+    [errors("5s", "zone.a", "100%"), errors("30s", "zone.a", "0%")],
+    [errors("5s", "zone.a", "100%"), errors("30s", "shop", "0%")],
+    [errors("5s", "shop1", "100%")],
+    ["{ at: 5s, slow-node: shop.v1, factor: 2 }"],
+  ])("omit a fault that was undone or whose replicas were deleted: %s", (...faults) => {
+    const { detail } = diagnose({ shop, faults: [deploy, ...faults].join(", "), until: "50s" });
+    expect(detail).toMatch(/Faults in effect: deploy shop v2\.$/);
+  });
+});

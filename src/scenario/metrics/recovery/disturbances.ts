@@ -620,6 +620,8 @@ interface Step {
   readonly toUs: number;
   /** Whether the node was down or paused and did not apply the step, so that the setting is unchanged. */
   readonly isUnapplied?: boolean;
+  /** Whether the node has no replica. The step still undoes earlier ones, because the next replica will start with it. */
+  readonly isVacant?: boolean;
 }
 
 function changeSteps(
@@ -679,9 +681,13 @@ function changeSteps(
           ...common,
           node,
           setting,
-          initial: JSON.stringify((nodes[node]!.spec.options as Record<string, unknown>)[setting]),
+          initial: JSON.stringify(
+            (nodes[node]!.spec.options as Record<string, unknown>)[setting] ??
+              nodes[node]!.program.config!.defaults?.[setting],
+          ),
           value: JSON.stringify(value),
           isUnapplied: isUnapplied(nodes[node]!, id, setting),
+          isVacant: nodes[node]!.phase === "gone",
         })),
     );
   });
@@ -778,7 +784,8 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     const stack = open.get(key) ?? open.set(key, []).get(key)!;
     const isApplied = step.isUnapplied !== true;
     const index = stack.findIndex(
-      (excursion) => isApplied && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
+      (excursion) =>
+        (isApplied || step.isVacant === true) && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
     );
     const undone = index >= 0 ? stack.splice(index) : [];
     for (const one of undone) one.undo = step;

@@ -493,11 +493,12 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
   };
 }
 
-/** Returns the zones or versions that a fault selects. Their nodes would include replicas that start later. */
+/** Returns the zones, versions or reconfigured services that a fault selects. Their nodes would include replicas that start later. */
 function replicaSelectorsOf({ fault, nodes }: Disturbance, cluster: Cluster): readonly string[] | undefined {
-  if (fault === undefined || !("nodes" in fault) || nodes.length < 2) return undefined;
-  const isReplicaSet = nodes.every((id) => cluster.nodes[id]!.spec.slot !== undefined);
-  return isReplicaSet && fault.nodes.every((name) => name.includes(".")) ? fault.nodes : undefined;
+  if (fault === undefined || !("nodes" in fault) || nodes.length === 0) return undefined;
+  if (nodes.some((id) => cluster.nodes[id]!.spec.slot === undefined)) return undefined;
+  if (fault.do === "reconfigure") return fault.nodes;
+  return nodes.length > 1 && fault.nodes.every((name) => name.includes(".")) ? fault.nodes : undefined;
 }
 
 /** Formats the direction of a link fault or the sides of a partition. Returns undefined for other faults. */

@@ -74,7 +74,7 @@ import {
 } from "./load-window.ts";
 import { describeFaults, labelsOf } from "./fault-labels.ts";
 import type { Resource } from "./relief.ts";
-import { phaseSpansOf, servingIn } from "../replica-history.ts";
+import { phaseSpansOf, servingIn, shareOf } from "../replica-history.ts";
 import { describeRestart, withRestartLoops, withRestarts } from "./restarts.ts";
 
 /** The cause of a run's congestion, as plain data. Rates are per second. */
@@ -298,12 +298,22 @@ function diagnosePart(
   const services = atFinal.components.filter(({ kind }) => kind === "service");
   const hasUtilization = services.every(({ nodes }) => final?.has(nodes, "busy-slot-time") !== false);
   const isSampled = hasUtilization && (cluster.spec.summedFleets ?? []).length === 0;
+  const phases = phaseSpansOf(cluster);
+  const activeIn = (window: LoadWindow): Disturbance[] => {
+    const present = new Set(phases.filter((one) => shareOf(one, window) > 0).map(({ node }) => node));
+    const isVacant = (id: number): boolean => cluster.nodes[id]!.spec.slot !== undefined && !present.has(id);
+    return disturbances.filter(
+      ({ fromUs, toUs, isLasting, nodes, fault }) =>
+        fromUs < window.toUs &&
+        (isLasting || toUs > window.fromUs) &&
+        // A fault of replicas that have been deleted affects nothing.
+        !(fault !== undefined && "nodes" in fault && nodes.length > 0 && nodes.every(isVacant)),
+    );
+  };
   const evidenceOf = (window: LoadWindow): Evidence => ({
     window,
     faults: disturbances,
-    active: disturbances.filter(
-      (one) => one.fromUs < window.toUs && (one.isLasting || one.toUs > window.fromUs),
-    ),
+    active: activeIn(window),
     isFinal: window.toUs === final?.toUs && !endsIdle,
     hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
@@ -444,7 +454,7 @@ function diagnosePart(
           groups.map(({ name }) => name),
           " and ",
         )}`;
-  const lasting = disturbances.filter((one) => one.isLasting || one.toUs > final.fromUs);
+  const lasting = activeIn(final);
   const hasFault = lasting.some(({ kind }) => kind !== "load" && kind !== "reconfigure");
   const callerLimit = failed < 0.01 || hasFault ? undefined : findCallerLimit(system.components);
   const stopped = describeStopped(atFinal.components);
