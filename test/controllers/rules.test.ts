@@ -286,6 +286,25 @@ describe("a canary", () => {
     expect(metrics).toEqual([1, 0, 10]);
   });
 
+  it.each([
+    ["v2", ""],
+    ["v1", "{ at: 1s, deploy: shop, version: v2, rolling: { maxSurge: 100%, maxUnavailable: 0 } },"],
+  ])("resumes the rolling update to %s that it interrupted, with the same limits", (version, earlier) => {
+    const { metrics } = simulate({
+      shop: "replicas: 8, serviceTime: 10ms, startupTime: 20s, versions: { v2: {}, v3: { errorRate: 100% } }",
+      users: "calls: shop, rate: 5/s",
+      faults: `${earlier} { at: 25s, deploy: shop, version: ${version}, rolling: { maxSurge: 1, maxUnavailable: 0 } },
+        { at: 47s, deploy: shop, version: v3, canary: { steps: [50%], pause: 10s, rollbackIf: metric(availability) < 90% } }`,
+      until: "250s",
+      metrics: [
+        "ready-replicas min",
+        "replicas max from 80s",
+        `ready-replicas min of shop.${version} from 240s`,
+      ],
+    });
+    expect(metrics).toEqual([8, 9, 8]);
+  });
+
   it("has 7 replicas at 7% of 100, although 100 * 0.07 exceeds 7 in floating point", () => {
     const { metrics } = simulate({
       shop: "replicas: 100, versions: { v2: {} }",

@@ -19,10 +19,15 @@ import { refillWarmPool } from "./warm-pool.ts";
 
 /** Starts to replace all replicas with those of a version. */
 export function deploy({ state, ctx }: Controller, version: string, strategy: Strategy): void {
+  const { sets, trial } = state;
+  // A rolling update that is interrupted leaves several versions serving. The one that it was rolling out is stable.
+  const stable = [sets.findIndex((set) => set.version === state.version), trial.stable].find(
+    (index) => index >= 0 && isServing(sets[index]!),
+  );
+  state.hasMembersChanged ||= trial.share > 0;
+  state.trial = createTrial(stable ?? sets.findLastIndex(isServing), state.strategy.rolling ?? trial.rolling);
   state.version = version;
   state.strategy = Object.keys(strategy).length === 0 ? DEFAULT_STRATEGY : strategy;
-  state.hasMembersChanged ||= state.trial.share > 0;
-  state.trial = createTrial(state.sets.findLastIndex(isServing));
   state.isRollingOut = true;
   ctx.setTimer("reconcile", 0);
 }
@@ -44,14 +49,15 @@ function scheduleScaleDown({ state, ctx }: Controller, set: VersionSet): void {
   ctx.setTimer("reconcile", set.keptUntilUs - ctx.monotonicTime(), 1 + state.sets.indexOf(set));
 }
 
-/** Aborts a canary deployment, and returns all traffic to the newest stable version. */
+/** Aborts a canary deployment, and returns all traffic to the stable version. An interrupted rolling update resumes. */
 export function abort({ state: { sets, trial, options }, ctx }: Controller): void {
   const stable = sets[trial.stable];
   if (stable === undefined) return;
   // Inject the rollback as an action, so that it appears in the timeline and the recovery analysis sees the
   // deployment end.
   const nodes = [ctx.nameOf(ctx.self)];
-  ctx.control.inject({ do: "deploy", nodes, system: options.system, version: stable.version, strategy: {} });
+  const strategy = { rolling: trial.rolling };
+  ctx.control.inject({ do: "deploy", nodes, system: options.system, version: stable.version, strategy });
 }
 
 /** Changes the desired number of replicas. A deployment at the same instant is handled as part of the same change. */

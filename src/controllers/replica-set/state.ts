@@ -45,8 +45,10 @@ export interface ControllerState {
 
 /** The progress of a canary or shadow deployment. */
 interface Trial {
-  /** The index of the newest set that served traffic when the deployment began, or -1 if none did. */
+  /** The index of the last deployed set that served traffic when this deployment began, or -1 if none did. */
   readonly stable: number;
+  /** The limits of the latest rolling update before this deployment, which apply to a rollback. */
+  readonly rolling: Strategy["rolling"];
   /** The index of the current step. */
   step: number;
   /** The share of the traffic that the new version gets now. It lags behind the step while replicas start. */
@@ -58,8 +60,8 @@ interface Trial {
   isInconclusive: boolean;
 }
 
-export function createTrial(stable = -1): Trial {
-  return { stable, step: 0, share: 0, endUs: undefined, observer: undefined, isInconclusive: false };
+export function createTrial(stable = -1, rolling = DEFAULT_STRATEGY.rolling): Trial {
+  return { stable, rolling, step: 0, share: 0, endUs: undefined, observer: undefined, isInconclusive: false };
 }
 
 /** The replicas of one version, like a Kubernetes ReplicaSet. */

@@ -93,7 +93,7 @@ export function withRestarts(
     headline: isResponse
       ? `Replicas of ${service.name} ${isFinal ? "fail" : "failed"} their probes${isLoop && phase !== "unready" ? " in a restart loop" : ""}, but the probes are not the main cause of the failed requests`
       : capitalize(clause),
-    detail: isCause ? detail : detail + describeFaults(active),
+    detail: detail + describeFaults(active),
     fromUs: window.fromUs,
     toUs: window.toUs,
     isOngoing: isFinal,
