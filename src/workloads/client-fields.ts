@@ -103,7 +103,9 @@ export const clientFields = {
     ),
   thinkTime: distribution
     .optional()
-    .describe("Closed-loop delay between a response and the client's next operation."),
+    .describe(
+      "Closed-loop delay between a response and the client's next operation. If it is 0, the client waits 1 ms after a request that failed without being sent.",
+    ),
   from: duration.prefault("0").describe("Time at which clients start generating operations."),
   until: duration.optional().describe("Time at which clients stop generating operations."),
   maxOperations: behavior.maxOperations.optional(),

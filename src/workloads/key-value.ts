@@ -83,7 +83,9 @@ const schema = z.strictObject({
   keys: z
     .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
     .prefault(1)
-    .describe("Number of keys, or a list of key names."),
+    .describe(
+      "Number of keys, or a list of key names. Up to three keys are named x, y and z, and more are named k1, k2 and so on.",
+    ),
   keyDistribution: keyDistributionSchema
     .prefault("uniform")
     .describe(

@@ -101,7 +101,9 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
     keys: z
       .union([wholeNumber(1, 1_000_000), z.array(name).min(1)])
       .prefault(1)
-      .describe("Number of keys, or a list of key names."),
+      .describe(
+        "Number of keys, or a list of key names. Up to three keys are named x, y and z, and more are named k1, k2 and so on.",
+      ),
     keyDistribution: keyDistributionSchema
       .prefault("uniform")
       .describe(

@@ -74,7 +74,7 @@ export const policyFields = z
           "Cap on every backoff, including the first. Jitter above 100%, `additiveJitter` and a server's Retry-After can exceed it. Default: 20s, or 16 times `initialBackoff` with `target: failover`.",
         ),
         jitter: jitter.describe(
-          "Backoff jitter. A range multiplies the backoff by a uniformly random factor: `0%..100%` is full jitter, and `100%` is none. `exponential` multiplies it by an exponentially distributed factor with mean 1. `decorrelated` draws it between `initialBackoff` and `multiplier` times the previous backoff. Default: 0%..100%.",
+          "Backoff jitter. A range multiplies the backoff by a uniformly random factor: `0%..100%` is full jitter, `50%..100%` is equal jitter, and `100%` is none. `exponential` multiplies it by an exponentially distributed factor with mean 1. `decorrelated` draws it between `initialBackoff` and `multiplier` times the previous backoff. Default: 0%..100%.",
         ),
         additiveJitter: duration.describe(
           "Upper bound of a uniformly random delay that is added to each backoff. Default: 0.",

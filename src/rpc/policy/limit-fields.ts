@@ -22,7 +22,9 @@ export const limitFields = z
     ),
     algorithm: z
       .enum(RATE_LIMIT_ALGORITHMS)
-      .describe("Rate limiting algorithm; see docs/services.md. Default: token-bucket."),
+      .describe(
+        "Rate limiting algorithm. `token-bucket` refills tokens at a constant rate. `fixed-window` counts requests in a window that restarts with the first request after it ends. `sliding-window` adds the previous window's count, weighted by its overlap. `sliding-log` enforces the limit exactly over every interval of the window's length. Default: token-bucket.",
+      ),
     burst: wholeNumber(1).describe(
       "Capacity of the token bucket. Default: the request count in `rate`, and at least 1.",
     ),

@@ -22,7 +22,7 @@ export const modelCheckSchemaFor = (known: typeof workloads) =>
       .enum(["late", "once", "lossy", "set"])
       .default("late")
       .describe(
-        "Network model. `once`: each message is delivered once, at any time. `late`: like `once`, but skips steps in which a node ignores the message, which is faster and misses no violation; with `eventually`, it is the same as `once`. `lossy`: like `once`, and dropping a message is a separate step. `set`: a message stays in flight and can be delivered any number of times.",
+        "Network model. `once`: each message is delivered once, at any time. `late`: like `once`, but skips steps in which a node ignores the message, which is faster and misses no violation; with `eventually`, it is the same as `once`. `lossy`: like `once`, and dropping a message is a separate step. `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.",
       ),
     operations: z
       .array(operationSchemaFor(known))

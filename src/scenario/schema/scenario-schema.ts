@@ -143,7 +143,7 @@ const network = z.strictObject({
     .record(name, names)
     .default({})
     .describe(
-      "Named groups of nodes. A region can be used wherever several nodes can be named. In a region, a system or client group stands for all of its nodes.",
+      "Named groups of nodes. A region can be used wherever several nodes can be named: in links, faults, metrics, `initiallyDown`, `clocks`, `cpuPerEvent`, `nodeOptions`, `weights` and `overrides`. In a region, a system or client group stands for all of its nodes.",
     ),
   links: z
     .array(keyedUnion("a link", linkForms))
@@ -397,7 +397,7 @@ const run = z.strictObject({
     .enum(["timed", "manual"])
     .default("timed")
     .describe(
-      "How events are scheduled. With `manual`, clocks do not advance, and a message arrives, a timer fires or an fsync with nonzero latency completes only when a `deliver`, `fire-timer` or `sync` fault triggers it.",
+      "How events are scheduled. With `manual`, clocks do not advance, and a message arrives, a timer fires or an fsync with nonzero latency completes only when a `deliver`, `fire-timer` or `sync` fault triggers it. The counterexamples of `lightcone model-check` use this mode.",
     ),
   record: z
     .enum(["full", "metrics"])
