@@ -147,7 +147,8 @@ export {
   type CycleOptions,
   findFeedback,
 } from "./topology/cycles.ts";
-export { callsBetween, namesInUse, systemsInUse } from "./topology/call-graph.ts";
+export { callsBetween } from "./topology/call-graph.ts";
+export { namesInUse, systemsInUse } from "./topology/reachability.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";

@@ -3,7 +3,7 @@ import type { RecordedEntry } from "../runtime/index.ts";
 import { toCanonicalJson } from "../history/index.ts";
 import type { Divergence } from "./api.ts";
 import type { Timeline } from "./timeline.ts";
-import { formatTraceEvent } from "./event-labels.ts";
+import { formatTraceEvent } from "./event-sentence.ts";
 
 /** The prefix in which two runs are known to be equal. Later comparisons resume from its end. */
 export interface CommonPrefix {

@@ -1,16 +1,8 @@
-import { formatDisconnect, isAppendList, isRecord } from "../base/index.ts";
-import {
-  EventKind,
-  operationName,
-  type ClientRequest,
-  type Cluster,
-  type FaultPayload,
-  type Message,
-} from "../runtime/index.ts";
-import type { Trace } from "../kernel/index.ts";
+import { isAppendList, isRecord } from "../base/index.ts";
+import { operationName, type ClientRequest, type Cluster, type Message } from "../runtime/index.ts";
 
 /** The cluster data needed to describe events: names, and the programs that describe their messages. */
-type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
+export type Names = Pick<Cluster, "nodes" | "tagNames" | "nameOf">;
 
 const TEXT_LIMIT = 200;
 /**
@@ -25,47 +17,6 @@ const HIDDEN_FIELDS: ReadonlySet<string> = new Set([
   "pausedUs",
   "span",
 ]);
-
-/** Describes an event in one sentence, such as `n4 receives RequestVote from n5, term 4`. */
-export function formatTraceEvent(cluster: Names, trace: Trace, index: number, showsPayload = true): string {
-  const node = cluster.nameOf(trace.node(index));
-  const from = cluster.nameOf(trace.peer(index));
-  const tag = cluster.tagNames[trace.tag(index)] ?? "";
-  const payload = (): string => (showsPayload ? detail(cluster, trace, index) : "");
-  switch (trace.kind(index)) {
-    case EventKind.start:
-      return `${node} starts`;
-    case EventKind.deliver:
-      return `${node} receives ${tag} from ${from}${payload()}`;
-    case EventKind.timer:
-      return `${node}: the ${tag} timer fires`;
-    case EventKind.disk:
-      return `${node}: the disk has synced`;
-    case EventKind.fault:
-      return (trace.payload(index) as FaultPayload | undefined)?.text ?? "a fault";
-    case EventKind.timeMarker:
-      return `${trace.payload(index) as number} events so far`;
-    case EventKind.disconnect:
-      return formatDisconnect(node, from, tag);
-    case EventKind.dropClosed:
-      return `${tag} from ${from} to ${node} is lost with its connection${payload()}`;
-    case EventKind.dropLoss:
-      return `${tag} from ${from} to ${node} is lost${payload()}`;
-    case EventKind.dropCut:
-      return `${tag} from ${from} cannot reach ${node}: no link${payload()}`;
-    case EventKind.dropDown:
-      return `${tag} from ${from} is dropped: ${node} is down${payload()}`;
-    case EventKind.dropFault:
-      return `${tag} from ${from} to ${node} is dropped by a fault${payload()}`;
-    default:
-      return `${tag} from ${from} to ${node} is dropped: the send buffer is full${payload()}`;
-  }
-}
-
-function detail(cluster: Names, trace: Trace, index: number): string {
-  const text = formatMessagePayload(cluster, trace.peer(index), trace.payload(index));
-  return text === "" ? "" : `: ${text}`;
-}
 
 /**
  * Describes a message using its sender's program, falling back to its fields. Returns an empty string if the trace has

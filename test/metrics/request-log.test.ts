@@ -1,11 +1,6 @@
 import { expect, it } from "vitest";
-import {
-  mergeSeries,
-  recordEnd,
-  recordStart,
-  seriesOf,
-  type RequestLog,
-} from "../../src/metrics/request-log.ts";
+import { recordEnd, recordStart, seriesOf, type RequestLog } from "../../src/metrics/request-log.ts";
+import { mergeSeries } from "../../src/metrics/request-queries.ts";
 
 it("merging series gives the same bins as recording all requests in one series", () => {
   const log: RequestLog = new Map();

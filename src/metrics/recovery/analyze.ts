@@ -12,7 +12,8 @@
  */
 import { countLeading, formatInstant, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../runtime/index.ts";
-import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
+import { REQUEST_BIN_US } from "../request-log.ts";
+import { sumBins } from "../request-queries.ts";
 import {
   changeScenario,
   KEEP_SENDING,

@@ -10,7 +10,8 @@ import {
   groupDigits,
 } from "../../base/index.ts";
 import { stepAt } from "../../runtime/index.ts";
-import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
+import { REQUEST_BIN_US, type RequestBins } from "../request-log.ts";
+import { inFlightAt, sumBins } from "../request-queries.ts";
 import { changeScenario, LATER_FAULT, RUN_LONGER } from "./recovery.ts";
 import {
   endOfFaults,

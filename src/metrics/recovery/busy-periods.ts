@@ -6,7 +6,8 @@
  * has different busy periods.
  */
 import { mean, standardDeviation } from "../../base/index.ts";
-import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
+import { REQUEST_BIN_US } from "../request-log.ts";
+import { sumBins } from "../request-queries.ts";
 import { inconclusive } from "./analyze.ts";
 import { formatBacklog, hasBusyQueue, indexAt, MIN_EXCESS, MIN_REPORTED_WAIT_US } from "./backlogs.ts";
 import type { RecoveryEvidence, SystemEvidence } from "./evidence.ts";

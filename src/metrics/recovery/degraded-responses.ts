@@ -3,7 +3,8 @@
  * goodput and latency can be normal while a dependency is still unusable.
  */
 import { formatPercent } from "../../base/index.ts";
-import { sumBins, type RequestBins } from "../request-log.ts";
+import type { RequestBins } from "../request-log.ts";
+import { sumBins } from "../request-queries.ts";
 import { formatSystem } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { hasLossRisen, lossIn, toOutcomes } from "./message-loss.ts";

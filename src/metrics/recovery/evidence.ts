@@ -1,5 +1,6 @@
 import { pluralize } from "../../base/index.ts";
-import { mergeSeries, truncateSeries, type RequestSeries } from "../request-log.ts";
+import type { RequestSeries } from "../request-log.ts";
+import { mergeSeries, truncateSeries } from "../request-queries.ts";
 import type { Advice } from "./recovery.ts";
 import type { LongTail } from "./long-tail.ts";
 import type { NormalLatency } from "./slow-series.ts";

@@ -4,14 +4,8 @@
  */
 import { countLeading, ln } from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
-import {
-  latencySamples,
-  REQUEST_BIN_US,
-  sumBins,
-  type LatencySample,
-  type RequestSeries,
-  type RequestTotals,
-} from "../request-log.ts";
+import { REQUEST_BIN_US, type RequestSeries } from "../request-log.ts";
+import { latencySamples, sumBins, type LatencySample, type RequestTotals } from "../request-queries.ts";
 import { allRequestsOf, type ClientGroupEvidence, type RecoveryEvidence } from "./evidence.ts";
 import { countOf } from "./tail-latency.ts";
 import { isClearlyFewer, maximum } from "./trend.ts";

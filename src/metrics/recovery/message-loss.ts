@@ -3,7 +3,8 @@
  * failed requests even though it has not recovered.
  */
 import { pluralize, formatPercent, mean } from "../../base/index.ts";
-import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
+import { createBins, REQUEST_BIN_US, type RequestBins } from "../request-log.ts";
+import { sumBins } from "../request-queries.ts";
 import { changeScenario, OWN_OBJECTIVE, RUN_LONGER } from "./recovery.ts";
 import { countIn, formatSystem, indexAt, timeOfIndex, summarizeDropRate } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";

@@ -9,17 +9,15 @@ import {
   groupDigits,
 } from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
+import { REQUEST_BIN_US, type RequestBins, type RequestSeries } from "../request-log.ts";
 import {
   inFlightAt,
   latencySamples,
   mergeSeries,
-  REQUEST_BIN_US,
   sumBins,
   type LatencySample,
-  type RequestBins,
-  type RequestSeries,
   type RequestTotals,
-} from "../request-log.ts";
+} from "../request-queries.ts";
 import {
   changeScenario,
   LATER_FAULT,

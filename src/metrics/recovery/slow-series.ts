@@ -7,7 +7,8 @@
  * because the time before the fault may contain too few requests.
  */
 import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
-import { sumBins, type RequestBins } from "../request-log.ts";
+import type { RequestBins } from "../request-log.ts";
+import { sumBins } from "../request-queries.ts";
 import { endOfRaisedBacklogs, formatLag, indexAt, MIN_LAG_US } from "./backlogs.ts";
 import {
   allRequestsOf,

@@ -3,7 +3,7 @@
  * without the faults. A minority of slow clients or replicas barely moves the mean.
  */
 import { countLeading, formatPercent, formatTime, mean } from "../../base/index.ts";
-import type { LatencySample } from "../request-log.ts";
+import type { LatencySample } from "../request-queries.ts";
 import type { Finding } from "./evidence.ts";
 import {
   AFTERMATH_US,

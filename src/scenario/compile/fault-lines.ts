@@ -1,5 +1,6 @@
 /** Maps the entries of `faults`, followed by those of `controllers`, to their lines in the scenario. */
-import { locatePath, type Path } from "../parse/source-location.ts";
+import type { Path } from "../parse/source-location.ts";
+import { locatePath } from "../parse/input-errors.ts";
 import type { Scenario } from "../scenario.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 

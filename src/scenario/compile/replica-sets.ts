@@ -5,7 +5,7 @@ import type { Sections } from "../parse/parsed-sections.ts";
 import { programs } from "../programs.ts";
 import { MAX_NODES } from "../schema/scenario-schema.ts";
 import { controllerOf, type ClusterSettings } from "../topology/systems.ts";
-import { optionProblem } from "../validate/nodes.ts";
+import { optionProblem } from "../parse/node-options.ts";
 import { hasEventCost, SINGLE_NODE, UNMEASURED_CPU } from "./rules.ts";
 
 export function expandReplicaSets(sections: Sections): {

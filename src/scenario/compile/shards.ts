@@ -6,7 +6,7 @@ import { programs } from "../programs.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { MAX_NODES } from "../schema/scenario-schema.ts";
 import { replicaGroupsOf, shardsOf, systemsOf, type ClusterSettings } from "../topology/systems.ts";
-import { optionProblem } from "../validate/nodes.ts";
+import { optionProblem } from "../parse/node-options.ts";
 import { mapFaults, mapSelectors } from "./fault-plan.ts";
 
 export function expandShards(sections: Sections): {

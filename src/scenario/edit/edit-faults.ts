@@ -9,7 +9,7 @@ import {
   type Result,
 } from "../../base/index.ts";
 import { parseDistribution } from "../../kernel/index.ts";
-import { locatePath } from "../parse/source-location.ts";
+import { locatePath } from "../parse/input-errors.ts";
 import {
   addItem,
   addPairs,

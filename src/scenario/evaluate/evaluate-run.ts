@@ -54,7 +54,7 @@ import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
 import { storesOf } from "../topology/published-stores.ts";
 import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
-import { hasUnstoredWrites } from "../topology/call-graph.ts";
+import { hasUnstoredWrites } from "../topology/reachability.ts";
 import { historyMismatchOf, isResharded } from "../topology/stores.ts";
 import { systemsOf } from "../topology/systems.ts";
 import {

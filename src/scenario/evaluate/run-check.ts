@@ -1,4 +1,4 @@
-import { optionallyWrittenStores } from "../topology/call-graph.ts";
+import { optionallyWrittenStores } from "../topology/reachability.ts";
 import { formatList, valueAt, valuesOf } from "../../base/index.ts";
 import {
   checkEmptyHistory,

@@ -7,7 +7,7 @@ import {
   type ClientGroupEvidence,
   type Coverage,
 } from "../../metrics/index.ts";
-import { canReach, entrySystemsReaching } from "../topology/call-graph.ts";
+import { canReach, entrySystemsReaching } from "../topology/reachability.ts";
 import {
   computeBounds,
   computeCoverage,

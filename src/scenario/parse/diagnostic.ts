@@ -1,8 +1,6 @@
 import type * as z from "zod";
 import { nearestName, type InputError } from "../../base/index.ts";
-import { formatPath, locatePath, type Path } from "./source-location.ts";
-import type { Setting } from "../settings/settings.ts";
-import type { YamlText } from "./yaml-text.ts";
+import type { Path } from "./source-location.ts";
 
 /** An error at a path in a scenario. {@link toInputErrors} resolves its source location. */
 export interface Diagnostic {
@@ -118,77 +116,3 @@ export function unknownValue(
 ): Diagnostic[] {
   return accepted.includes(found) ? [] : [unknownAt(path, noun, found, accepted)];
 }
-
-/**
- * The maximum number of valid alternatives that an error message lists for an unknown name. The valid name that is most
- * similar to the user's input is suggested even if it is not listed.
- */
-const MAX_LISTED_NAMES = 40;
-
-/** The maximum number of diagnostics to locate in the text, which is expensive. The rest are dropped. */
-const MAX_DIAGNOSTICS = 1000;
-
-/**
- * Converts diagnostics to input errors in source order. An error caused by a `--set` value points at that setting. A
- * misspelled key is not also reported as missing.
- */
-export function toInputErrors(
-  problems: readonly Diagnostic[],
-  yaml: YamlText,
-  settings: readonly Setting[],
-): InputError[] {
-  const located = problems.slice(0, MAX_DIAGNOSTICS);
-  const errors = located.map((problem) => toInputError(problem, yaml, settings));
-  const misspelled = new Set(
-    located.flatMap(({ path, atKey }, index) => {
-      const { nearest } = errors[index]!;
-      return atKey === true && nearest !== undefined ? [formatPath([...path.slice(0, -1), nearest])] : [];
-    }),
-  );
-  return errors
-    .filter((_, index) => {
-      const { path, missing: key } = located[index]!;
-      return key === undefined || !misspelled.has(formatPath([...path, key]));
-    })
-    .sort((a, b) => a.line - b.line || a.column - b.column);
-}
-
-function toInputError(
-  {
-    path,
-    atKey,
-    offset,
-    problem,
-    found,
-    accepted = [],
-    names = [],
-    nearest: suggestion,
-    getHint,
-  }: Diagnostic,
-  yaml: YamlText,
-  settings: readonly Setting[],
-): InputError {
-  const setting = settings.findLast((one) => one.path.every((part, index) => part === path[index]));
-  const location =
-    setting === undefined
-      ? locatePath(yaml, path, { part: atKey === true ? "key" : "value", offset: offset ?? 0 })
-      : undefined;
-  const nearest = suggestion ?? (found === undefined ? undefined : nearestName(found, names));
-  const hint = nearest === undefined ? getHint?.() : undefined;
-  return {
-    file: setting === undefined ? yaml.file : `--set ${formatPath(setting.path)}=${setting.value}`,
-    ...(location ?? { line: 0, column: 0 }),
-    problem: hint === undefined ? problem : `${problem}: ${hint}`,
-    ...(found === undefined ? {} : { found }),
-    ...(accepted.length === 0 ? {} : { accepted: shorten(accepted) }),
-    ...(nearest === undefined || nearest === found ? {} : { nearest }),
-  };
-}
-
-function shorten(accepted: readonly string[]): readonly string[] {
-  if (accepted.length <= MAX_LISTED_NAMES) return accepted;
-  return [...accepted.slice(0, MAX_LISTED_NAMES), `… ${accepted.length - MAX_LISTED_NAMES} more`];
-}
-
-/** The maximum number of errors reported for one scenario. */
-export const MAX_REPORTED_ERRORS = 20;

@@ -11,25 +11,29 @@ import { schemasAt } from "../schema/json-schema.ts";
 import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
 import type { ClusterSettings } from "../topology/systems.ts";
 import { countPendingChecks } from "../validate/backends.ts";
-import { checkNames } from "../validate/names.ts";
+import { resolveNames, type ResolvedNames } from "./resolve-names.ts";
 import { missing, schemaViolation, type Diagnostic } from "./diagnostic.ts";
 import type { ParseOptions } from "./parse-scenario.ts";
 import type { Sections } from "./parsed-sections.ts";
 import { parsePath, valueAtPath } from "./source-location.ts";
-import type { ScenarioData, ValueParser } from "./yaml-text.ts";
+import type { DataToValidate, ScenarioData, ValueParser } from "./yaml-text.ts";
 
 /**
- * Creates a scenario from text that has already been parsed as YAML.
+ * Creates a gallery scenario from text that has already been parsed as YAML. Tests validate the gallery, so this function
+ * skips `checkNames`, and the web app can start without that code.
  *
- * @returns Undefined if the caller must use `parseScenario` instead. That is the case for invalid data, and for a claim
- *   that sets a value with a string of YAML, such as `"{ timeout: 1s }"`.
+ * @returns Undefined if the caller must use `parseScenario` instead. That is the case if the data refers to a program
+ *   that is not loaded, and for a claim that sets a value with a string of YAML, such as `"{ timeout: 1s }"`.
  */
 export function scenarioFromData(source: ScenarioData): Scenario | undefined {
   let needsParser = false;
-  const { scenario } = validateScenarioData(source, {}, (text) => {
+  const parseValue: ValueParser = (text) => {
     needsParser ||= !isPlainValue(text);
     return text;
-  });
+  };
+  const { scenario } = buildScenario({ ...source, parseValue }, {}, (_sections, _yaml, { problems }) =>
+    Object.values(problems).flat(),
+  );
   return needsParser ? undefined : scenario;
 }
 
@@ -40,13 +44,18 @@ export type SectionParser = (
   data: unknown,
 ) => z.ZodSafeParseResult<unknown>;
 
-/** Validates a scenario's data. The result includes the scenario only if there are no diagnostics. */
-export function validateScenarioData(
-  yaml: ScenarioData,
+export interface Validated {
+  readonly scenario?: Scenario;
+  readonly problems: readonly Diagnostic[];
+}
+
+/** Parses a scenario's data. The result includes the scenario only if the data matches the schema and `check` accepts it. */
+export function buildScenario(
+  yaml: DataToValidate,
   options: ParseOptions,
-  parseValue: ValueParser,
+  check: (sections: Sections, yaml: DataToValidate, resolved: ResolvedNames) => readonly Diagnostic[],
   parseSection: SectionParser = (_, schema, data) => schema.safeParse(data),
-): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
+): Validated {
   const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>, parseSection);
   const linked = serviceSupport?.expandAndLink(written, yaml.data) ?? withoutServices(written);
   // Without the nodes of a replica set, every reference to its versions and zones would be a further error.
@@ -57,14 +66,14 @@ export function validateScenarioData(
   // Experiments replace the checks and metrics that a pair's outcome table refers to, and run only its first side.
   const isRemeasured = options.set?.some(([path]) => path === "checks" || path === "metrics") === true;
   const named = isRemeasured ? { ...values, pair: undefined } : values;
-  const checked = checkNames(named, { ...yaml, parseValue }, options.readLesson);
-  const all = [...problems, ...linked.problems, ...checked.problems];
+  const resolved = resolveNames(named, yaml, options.readLesson);
+  const all = [...problems, ...linked.problems, ...check(named, yaml, resolved)];
   const hasShards = Object.values<ClusterSettings>(written.services ?? {}).some(
     ({ shards }) => shards !== undefined,
   );
   return all.length > 0
     ? { problems: hasShards ? withoutRepeats(all) : all }
-    : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
+    : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, resolved, options) };
 }
 
 /**
@@ -92,8 +101,6 @@ function withoutRepeats(problems: readonly Diagnostic[]): Diagnostic[] {
     ([first]) => first!,
   );
 }
-
-type Checked = ReturnType<typeof checkNames>;
 
 /** Parses each section separately, so that an error in one does not hide errors in the others. */
 function parseSections(
@@ -135,7 +142,7 @@ function parseValidFaults(data: unknown): Sections["faults"] {
 function toScenario(
   yaml: ScenarioData,
   document: ScenarioDocument,
-  checked: Checked,
+  resolved: ResolvedNames,
   options: ParseOptions,
 ): Scenario {
   const { limits, until } = document.run;
@@ -162,16 +169,16 @@ function toScenario(
       pendingEventsPerOperation: limits.pendingEventsPerOperation,
       ...(pendingChecks > 0 && { pendingChecks }),
     },
-    replicas: checked.replicas,
-    clients: checked.clients,
-    replicaOptions: checked.replicaOptions,
-    checks: checked.checks,
-    violations: checked.violations,
-    metrics: checked.metrics,
-    claims: checked.claims,
-    variantClaims: checked.claimsElsewhere,
+    replicas: resolved.nodes.replicas,
+    clients: resolved.nodes.clients,
+    replicaOptions: resolved.replicaOptions,
+    checks: resolved.checks,
+    violations: resolved.violations,
+    metrics: resolved.metrics,
+    claims: resolved.claims,
+    variantClaims: resolved.claimsElsewhere,
     params: Object.entries(document.params).map(([name, param]) => toParam(name, param, yaml)),
-    ...(checked.lesson === undefined ? {} : { lesson: checked.lesson }),
+    ...(resolved.lesson === undefined ? {} : { lesson: resolved.lesson }),
   };
 }
 

@@ -2,7 +2,7 @@ import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { applySettings } from "../settings/apply-settings.ts";
 import { recordFaultLines } from "../compile/fault-lines.ts";
 import { valueAtPath } from "./source-location.ts";
-import { MAX_REPORTED_ERRORS, toInputErrors } from "./diagnostic.ts";
+import { MAX_REPORTED_ERRORS, toInputErrors } from "./input-errors.ts";
 import type { Scenario } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
 import { explainOldNames, migrateScenario } from "../migrate/migrate.ts";
@@ -10,7 +10,7 @@ import { isCourseFile } from "../migrate/v1-web-app.ts";
 import { readYaml, type YamlText } from "./yaml-text.ts";
 import { suggestions } from "./suggestions.ts";
 import { schemaExplainer } from "./schema-diagnostics.ts";
-import { validateScenarioData } from "./parse-data.ts";
+import { validateScenarioData } from "../validate/validate-data.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 
 export interface ParseOptions {

@@ -5,7 +5,8 @@ import type { Scenario } from "../scenario.ts";
 import { applyToData } from "../settings/apply-settings.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 import type { SettingText } from "../settings/settings.ts";
-import { validateScenarioData, type SectionParser } from "./parse-data.ts";
+import type { SectionParser } from "./parse-data.ts";
+import { validateScenarioData } from "../validate/validate-data.ts";
 import { valueAtPath, withValueAt, type Path } from "./source-location.ts";
 import { MAX_DEPTH, readYaml } from "./yaml-text.ts";
 

@@ -12,7 +12,7 @@ import {
   type YAMLError,
 } from "yaml";
 import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
-import { MAX_REPORTED_ERRORS } from "./diagnostic.ts";
+import { MAX_REPORTED_ERRORS } from "./input-errors.ts";
 
 /** The source text of a scenario and its parsed data. */
 export interface ScenarioData {

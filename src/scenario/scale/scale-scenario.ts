@@ -9,8 +9,9 @@ import {
   type Result,
 } from "../../base/index.ts";
 import { meanUs, type Distribution } from "../../kernel/index.ts";
-import { toInputErrors, type Diagnostic } from "../parse/diagnostic.ts";
-import { validateScenarioData } from "../parse/parse-data.ts";
+import type { Diagnostic } from "../parse/diagnostic.ts";
+import { toInputErrors } from "../parse/input-errors.ts";
+import { validateScenarioData } from "../validate/validate-data.ts";
 import { withValueAt, type Path } from "../parse/source-location.ts";
 import { readYaml } from "../parse/yaml-text.ts";
 import { copyFaultLines } from "../compile/fault-lines.ts";

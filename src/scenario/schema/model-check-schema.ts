@@ -1,7 +1,6 @@
 import * as z from "zod";
 import { wholeNumber } from "../../runtime/index.ts";
 import type { workloads } from "../../workloads/index.ts";
-import { STATE_CONDITION_EXAMPLES } from "../validate/state-condition.ts";
 import { operationSchemaFor } from "./fault-schema.ts";
 
 /**
@@ -54,3 +53,9 @@ export const modelCheckSchemaFor = (known: typeof workloads) =>
       "Liveness conditions. Each must eventually hold from any state, once crashes, message losses and restarts stop. Assumes fairness: a step that is enabled repeatedly is eventually taken.",
     ),
   });
+
+export const STATE_CONDITION_EXAMPLES = [
+  "leader <= 1",
+  "committed + aborted == 3",
+  "leader == 1 and candidate == 0",
+];

@@ -13,7 +13,7 @@ import { code, describeMap, describeSection, formsOf, table, type Described } fr
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
 import { FAILURES, failureOf, matchesFailure } from "../../rpc/index.ts";
 import { ERRORS, type ErrorCode, type Program } from "../../runtime/index.ts";
-import { supportedWorkloads } from "../validate/systems.ts";
+import { supportedWorkloads } from "../topology/systems.ts";
 
 const EXAMPLE = `lightcone: 2
 title: Leader partition

@@ -2,7 +2,7 @@ import { isAlias, isCollection, isMap, isNode, isSeq, visit, type Document } fro
 import { err, hashValue, ok, type InputError, type Result } from "../../base/index.ts";
 import { scenarioFormat, type SectionName } from "../schema/scenario-schema.ts";
 import { formatPath, parsePath, withValueAt, type Path } from "../parse/source-location.ts";
-import { MAX_REPORTED_ERRORS } from "../parse/diagnostic.ts";
+import { MAX_REPORTED_ERRORS } from "../parse/input-errors.ts";
 import { impliedSettings, migrateSetting } from "../migrate/migrate.ts";
 import { parseSettingValue } from "./setting-value.ts";
 import { suggestions } from "../parse/suggestions.ts";

@@ -1,7 +1,8 @@
 import { formatDuration, formatTime } from "../../base/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 import { meanUs } from "../../kernel/index.ts";
-import { callsBetween, connectedVia, systemsInUse } from "./call-graph.ts";
+import { callsBetween } from "./call-graph.ts";
+import { connectedVia, systemsInUse } from "./reachability.ts";
 import type { Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { discoveryEdgesOf } from "./discovery.ts";

@@ -1,7 +1,7 @@
 import { addToGroup, groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { callerOf, mergeOverlapping, type Store } from "../evaluate/store-histories.ts";
-import { reachedByEveryWrite } from "./call-graph.ts";
+import { reachedByEveryWrite } from "./reachability.ts";
 import { dataReplicasOf, historyMismatchOf, reachableStores } from "./stores.ts";
 import type { Operation } from "../../history/index.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";

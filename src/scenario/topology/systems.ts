@@ -287,3 +287,8 @@ export function unsupportedBy({ program, settings }: System): {
     }
   );
 }
+
+/** Returns the kinds of workload that a program supports with these options. */
+export function supportedWorkloads({ server }: Program, options: unknown): readonly string[] {
+  return server?.workloads?.(options) ?? ["key-value", "write-then-read"];
+}

@@ -1,7 +1,7 @@
 /** Validates the calls between systems and client groups. */
 import { groupBy, reachable } from "../../base/index.ts";
 import type { Program } from "../../runtime/index.ts";
-import { optionProblem } from "./nodes.ts";
+import { optionProblem } from "../parse/node-options.ts";
 import { programServesClients } from "./program.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";
 import type { Path } from "../parse/source-location.ts";
@@ -10,7 +10,8 @@ import { isRegistry, recordsOf } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { systemsBehind, callersOf, findSystem, type ClientGroup, type System } from "../topology/systems.ts";
-import { callsOf, supportedWorkloads, type CallEdge } from "./systems.ts";
+import { callsOf, type CallEdge } from "./systems.ts";
+import { supportedWorkloads } from "../topology/systems.ts";
 
 /** Checks that each call targets an existing system that can serve it, and that no system is unused. */
 export function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections: Sections): Diagnostic[] {

@@ -2,7 +2,7 @@
 import type { Nodes } from "../parse/parsed-sections.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import type { Path } from "../parse/source-location.ts";
-import { optionProblem } from "./nodes.ts";
+import { optionProblem } from "../parse/node-options.ts";
 import { programs } from "../programs.ts";
 import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
 import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";

@@ -2,18 +2,13 @@ import { literalNumber, ok, referencesIn, type Expression, type Result } from ".
 import type { Program } from "../../runtime/index.ts";
 import { parseError, parseExpression } from "../expressions/parse-expression.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
+import { STATE_CONDITION_EXAMPLES } from "../schema/model-check-schema.ts";
 
 /**
  * A model checker's predicate on a cluster state, such as `leader <= 1`. Each name is a role and evaluates to the
  * number of running nodes that have that role.
  */
 export type StateCondition = Expression<string>;
-
-export const STATE_CONDITION_EXAMPLES = [
-  "leader <= 1",
-  "committed + aborted == 3",
-  "leader == 1 and candidate == 0",
-];
 
 export function parseStateCondition(
   text: string,

@@ -1,4 +1,4 @@
-import type { Program, SystemCall } from "../../runtime/index.ts";
+import type { SystemCall } from "../../runtime/index.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
 import { missing, type Diagnostic } from "../parse/diagnostic.ts";
 import { programs, serviceSupport } from "../programs.ts";
@@ -49,11 +49,6 @@ function checkSingleSystem({ systems }: Nodes): Diagnostic[] {
       problem: `the program "${program.name}" calls another system: define both under "services"`,
       found: program.name,
     }));
-}
-
-/** Returns the kinds of workload that a program supports with these options. */
-export function supportedWorkloads({ server }: Program, options: unknown): readonly string[] {
-  return server?.workloads?.(options) ?? ["key-value", "write-then-read"];
 }
 
 export interface CallEdge {

@@ -9,7 +9,7 @@ import {
   type Usage,
 } from "../../runtime/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
-import { optionsIn } from "../validate/nodes.ts";
+import { optionsIn } from "../parse/node-options.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { requestedMetrics } from "../compile/recording.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";

@@ -7,7 +7,7 @@ import { jepsenLines } from "./jepsen.ts";
 import { otlpPieces } from "./otlp.ts";
 import { perfettoLines } from "./perfetto.ts";
 import { isDrop } from "../../runtime/index.ts";
-import { formatTraceEvent } from "../event-labels.ts";
+import { formatTraceEvent } from "../event-sentence.ts";
 import { formatEmbeddedRun } from "./embedded-run.ts";
 import { messagesByCause, type RecordLists } from "./record-lists.ts";
 import { NO_CAUSE, NO_NODE, type Trace } from "../../kernel/index.ts";

@@ -2,7 +2,7 @@
 import { formatInstant, groupBy, pluralize, valuesOf } from "../../../base/index.ts";
 import type { Value } from "../../../history/index.ts";
 import type { Node, Span } from "../../../runtime/index.ts";
-import { reachedByEveryWrite } from "../../topology/call-graph.ts";
+import { reachedByEveryWrite } from "../../topology/reachability.ts";
 import type { EndpointFeatures } from "../../topology/endpoint-features.ts";
 import { callsOf, dataReplicasOf, shardLookup, storesData, unshardedNameOf } from "../../topology/stores.ts";
 import { describeDownStore } from "../../metrics/stores/down-stores.ts";

@@ -9,7 +9,7 @@ import {
 import { publishedTo } from "../../topology/published-stores.ts";
 import { entrySystemLookup, updatedEntrySystems } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
-import { writtenStores } from "../../topology/call-graph.ts";
+import { writtenStores } from "../../topology/reachability.ts";
 import { reachableStores, calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
 import {
   describeDownStore,

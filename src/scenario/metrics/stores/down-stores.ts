@@ -1,5 +1,5 @@
 import { isUnusedShard, type Node } from "../../../runtime/index.ts";
-import { hasUnstoredWrites } from "../../topology/call-graph.ts";
+import { hasUnstoredWrites } from "../../topology/reachability.ts";
 import { historyMismatchOf, isResharded } from "../../topology/stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 

@@ -1,0 +1,127 @@
+import { pushAll } from "../../base/index.ts";
+import type { ZodObject } from "zod";
+import type { Linked, OptionProblem, ProgramEntry } from "../../runtime/index.ts";
+import { valueAtPath, type Path } from "./source-location.ts";
+import { schemaViolation, unknownKeys, type Diagnostic } from "./diagnostic.ts";
+import { programs } from "../programs.ts";
+import type { System } from "../topology/systems.ts";
+import type { ScenarioData } from "./yaml-text.ts";
+
+/** Parses each replica's options: the system's options, overridden by those of its version and its `nodeOptions`. */
+export function checkOptions(
+  systems: readonly System[],
+  yaml: ScenarioData,
+): { replicaOptions: unknown[]; problems: Diagnostic[] } {
+  const checked = systems.map((system) => checkOptionsOf(system, yaml));
+  return {
+    replicaOptions: checked.flatMap(({ replicaOptions }) => replicaOptions),
+    problems: checked.flatMap(({ problems }) => problems),
+  };
+}
+
+function checkOptionsOf(
+  { settings, replicas, path: location, optionsAt }: System,
+  yaml: ScenarioData,
+): { replicaOptions: unknown[]; problems: Diagnostic[] } {
+  const { program, options, nodeOptions, replicaSet } = settings;
+  const entry = programs[program]!;
+  const problems: Diagnostic[] = [
+    ...unknownKeys(Object.keys(nodeOptions), [...location, "nodeOptions"], "node", replicas),
+    ...entry.problems(options, replicas).map((problem) => optionProblem(problem, optionsAt)),
+  ];
+  const common = optionsIn(valueAtPath(yaml.data, optionsAt), entry);
+  const override = (own: Readonly<Record<string, unknown>>, path: Path): unknown => {
+    for (const key of entry.program.config?.sharedOptions ?? [])
+      if (Object.hasOwn(own, key))
+        problems.push({
+          path: [...path, key],
+          atKey: true,
+          problem:
+            path.at(-2) === "versions"
+              ? `"${key}" must be the same in all versions; guard the steps that differ with a \`flag\`, and set \`flags\` in this version`
+              : `"${key}" must be the same on all nodes of "${program}"; set it under "options"`,
+          found: key,
+        });
+    const parsed = entry.options.safeParse({ ...common, ...own });
+    if (parsed.success) {
+      pushAll(
+        problems,
+        entry.problems(parsed.data, replicas).map((problem) => optionProblem(problem, path)),
+      );
+      pushAll(problems, checkSameCallees(entry, options, parsed.data, path));
+      const { linked } = options as { readonly linked?: Linked };
+      return linked === undefined
+        ? parsed.data
+        : entry.link!(parsed.data, linked, Object.keys({ ...common, ...own }));
+    }
+    const merged = { cluster: { program, options: { ...common, ...own } } };
+    problems.push(
+      schemaViolation(path, ({ toProblems }) =>
+        toProblems(parsed.error.issues, OPTIONS_PATH, merged).map((one) => ({
+          ...one,
+          path: [...path, ...one.path.slice(OPTIONS_PATH.length)],
+        })),
+      ),
+    );
+    return undefined;
+  };
+  const { versions = {}, slots = [] } = replicaSet ?? {};
+  const byVersion = new Map(
+    Object.entries(versions).map(([version, own]) => [
+      version,
+      override(own, [...location, "versions", version]),
+    ]),
+  );
+  const replicaOptions = replicas.map((name, index) => {
+    const version = slots[index]?.version ?? "";
+    return Object.hasOwn(nodeOptions, name)
+      ? override({ ...versions[version], ...nodeOptions[name] }, [...location, "nodeOptions", name])
+      : (byVersion.get(version) ?? options);
+  });
+  return { replicaOptions, problems };
+}
+
+/**
+ * Reports per-node options (`nodeOptions`) that make a node call an additional system. Calls are defined between
+ * systems, so a node may call only the systems that its system-level options name.
+ */
+function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
+  const callees = calls(common).map(({ system }) => system);
+  return calls(own)
+    .filter(({ system }) => !callees.includes(system))
+    .map(({ at, system }) => ({
+      path: [...path, ...at],
+      problem: `this node cannot call "${system}", because the other nodes in its system do not call "${system}"; move this node to a separate system`,
+      found: system,
+      accepted: callees,
+    }));
+}
+
+/**
+ * Returns a program's options as written in the scenario. A service's options share a mapping with other keys, such as
+ * `replicas`; those keys are removed.
+ */
+export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
+  const all = (written ?? {}) as Record<string, unknown>;
+  if (isFlat !== true) return all;
+  const keys = Object.keys((options as ZodObject).shape).filter((key) => Object.hasOwn(all, key));
+  return Object.fromEntries(keys.map((key) => [key, all[key]]));
+}
+
+const OPTIONS_PATH: Path = ["cluster", "options"];
+
+export function optionProblem(
+  { option, key, problem, found, accepted, names }: OptionProblem,
+  path: Path,
+): Diagnostic {
+  const at = path.concat(option);
+  const location = key === undefined ? { path: at } : { path: [...at, key], atKey: true };
+  // Phrases such as "at most 1s" describe the accepted values, and cannot replace a misspelled one.
+  return {
+    ...location,
+    problem,
+    found,
+    accepted,
+    names: names ?? accepted.filter((one) => !one.includes(" ")),
+  };
+}
