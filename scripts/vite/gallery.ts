@@ -20,7 +20,7 @@ const DEFAULT_SEED = "1";
  * - `virtual:gallery-details` has the remaining metadata and the courses. Opening a scenario does not need it.
  * - `FILE.yaml?document` has a scenario's text and its parsed data, so that opening it requires no YAML parser.
  *
- * Scenarios are validated when they are opened, not here.
+ * Scenarios are validated by the tests and when they are opened in the development server, not here.
  */
 export function gallery(): Plugin {
   return {
@@ -75,13 +75,11 @@ function detailsModule(scenarios: readonly string[], courses: readonly string[])
 function indexEntry(file: string): Fields {
   const name = nameOf(file);
   const [topic, baseName] = name.split("/");
-  const { title, view, concept, lesson, seed } = readYaml(file);
+  const { title, concept, lesson, seed } = readYaml(file);
   const seedText = typeof seed === "number" || typeof seed === "string" ? String(seed) : DEFAULT_SEED;
   return {
     name,
     title,
-    // The figure is part of the run, so it need not load with the index.
-    view: view === undefined ? undefined : { ...asFields(view), figure: undefined },
     concept: concept === topic ? undefined : concept,
     lesson: lesson === `./${baseName}.md` ? 1 : lesson,
     seed: seedText === DEFAULT_SEED ? undefined : seedText,

@@ -1,7 +1,7 @@
 import { forkList, isAppendList } from "./collections/append-list.ts";
 import { BugError } from "./assert.ts";
-import { DenseMap, isDenseMap } from "./collections/dense-map.ts";
-import { isPersistentMap } from "./collections/persistent-map.ts";
+import { DenseMap } from "./collections/dense-map.ts";
+import { isDenseMap, isPersistentMap } from "./collections/map-kinds.ts";
 
 /**
  * Deep-copies plain data: primitives, arrays, plain objects, `Map`, `DenseMap`, `Set` and typed arrays. An `AppendList`

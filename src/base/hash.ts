@@ -1,6 +1,5 @@
 import { blocksOf, isAppendList, type AppendList, type Block } from "./collections/append-list.ts";
-import { isDenseMap } from "./collections/dense-map.ts";
-import { isPersistentMap } from "./collections/persistent-map.ts";
+import { isDenseMap, isPersistentMap } from "./collections/map-kinds.ts";
 import { keyOrder, type KeyHashInput } from "./collections/sorted-keys.ts";
 
 /**

@@ -73,6 +73,6 @@ export { isRandom, resolveNodes, selectorsOfSlot } from "./faults/select-nodes.t
 export { checkpointBytes, pendingBytes, stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
-export { explainSkippedFault } from "./faults/unused-faults.ts";
+export { explainSkippedFault } from "./faults/skipped-faults.ts";
 export { defaultResult, type TrackedGauge } from "./recording/gauges.ts";
 export { HEALTH_CHECK, HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";

@@ -136,7 +136,8 @@ export {
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./settings/setting-unit.ts";
 export { findParamPath, settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
-export { calledReplicas, hasNoStore, historyMismatchOf } from "./topology/stores.ts";
+export { calledReplicas, historyMismatchOf } from "./topology/stores.ts";
+export { hasNoStore } from "./topology/reachability.ts";
 export { clientGroupsOf, initialReplicasOf, isController, systemsOf } from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";

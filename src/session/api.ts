@@ -215,7 +215,10 @@ export interface ScenarioSource {
   /** The file name to use in messages, such as `scenarios/consensus/first-election.yaml`. */
   readonly file: string;
   readonly text: string;
-  /** The parsed form of `text`, if it was parsed at build time. It lets the scenario open without the YAML parser. */
+  /**
+   * The parsed form of `text`, if it is a gallery scenario. It lets the scenario open without the YAML parser and most
+   * of the validation, so it must be valid.
+   */
   readonly data?: unknown;
   readonly seed?: string;
   /** Overrides, each a parameter name or scenario path with its new value as text. */

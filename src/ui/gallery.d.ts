@@ -1,6 +1,6 @@
 /** Build-time index of `scenarios/`, with only the metadata needed to open a scenario. */
 declare module "virtual:gallery" {
-  /** A scenario's path and basic metadata. The scenario is not validated until it is opened. */
+  /** A scenario's path and basic metadata. */
   export interface GalleryHead {
     /** Unique name, as passed to `lightcone run`, such as `consensus/split-vote`. */
     readonly name: string;
@@ -12,17 +12,6 @@ declare module "virtual:gallery" {
     readonly lesson?: string;
     /** The scenario's seed, or the default seed if it specifies none. */
     readonly seed: string;
-    /**
-     * How the web app initially presents the run, such as the selected node, the visible time range and the playback
-     * speed.
-     */
-    readonly view?: {
-      readonly selected?: string;
-      readonly from?: string;
-      readonly to?: string;
-      readonly speed?: number;
-      readonly opening?: string;
-    };
   }
   /** Sorted by name. */
   export const gallery: readonly GalleryHead[];

@@ -112,11 +112,6 @@ export class DenseMap<V> implements ReadonlyMap<number, V> {
   }
 }
 
-/** Checks the `kind` tag instead of using `instanceof`. See `isPersistentMap`. */
-export function isDenseMap(value: object): value is DenseMap<unknown> {
-  return (value as { kind?: unknown }).kind === "dense-map";
-}
-
 interface Entry<V> {
   readonly insertedAs: number;
   readonly value: V;

@@ -233,14 +233,6 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 }
 
-/**
- * Checks the `kind` tag instead of using `instanceof`, because a dynamically loaded program may bundle its own copy of
- * this module.
- */
-export function isPersistentMap(value: object): value is PersistentMap<unknown, unknown> {
-  return (value as { kind?: unknown }).kind === "persistent-map";
-}
-
 interface Index<K> {
   readonly slots: Map<K, number>;
   /** Whether other forks of the map may read `slots`. If so, its existing entries must not change. */

@@ -2,7 +2,6 @@ import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
 import type { Node } from "../node/node.ts";
 import type { Outage } from "./outages.ts";
-import type { Note } from "../recording/recorder.ts";
 
 /**
  * Faults that have an effect only if the run later does something specific, such as syncing a stalled disk. Each maps
@@ -20,33 +19,6 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   "slow-node":
     "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `serviceTime` and `cpuPerEvent` of 0",
 };
-
-/**
- * Returns why a fault has had no effect so far, given the `Note` (an annotation on the run's timeline) that was
- * recorded when the fault started. Returns undefined if the fault has had an effect, or if the annotation is about
- * something other than a fault.
- */
-export function explainSkippedFault(
-  { recorder, network, spec, nodes }: Cluster,
-  { fault: note, value: id, timeUs }: Note,
-): string | undefined {
-  if (note === undefined || note.missed !== undefined) return note?.missed;
-  const isUnusedCondition = network.unusedConditions.has(id);
-  if (!isUnusedCondition && !recorder.unusedFaults.has(id)) return undefined;
-  if (timeUs === spec.untilUs) return "it starts when the run ends";
-  if (!isUnusedCondition) return recorder.unusedFaults.get(id);
-  const { fault } = note;
-  if ("probability" in fault && fault.probability === 0) return "the probability is 0";
-  const idle = `no message crossed these links${spec.faults.length > 1 ? ", or another fault blocked them" : ""}`;
-  const isPartial = fault.do === "slow-link" || ("probability" in fault && fault.probability < 1);
-  if (isPartial && note.nodes.some((node) => nodes[node]!.program.display.kind === "controller"))
-    return `${idle}; only a partition, a cut or 100% loss affects a controller's readings and commands`;
-  if (fault.do === "isolate") return `${idle}; \`isolate\` does not cut a node off from its clients`;
-  if (fault.do === "duplicate") return `${idle}, or they use connections, which discard duplicates`;
-  return fault.do === "slow-link" && fault.addUs === 0
-    ? `${idle}, or \`factor\` multiplies a latency of 0`
-    : idle;
-}
 
 /**
  * Records that a node's active faults of one kind have affected the run, so that they are not reported as having had no

@@ -3,7 +3,8 @@ import type { Cluster, NodeId } from "../../runtime/index.ts";
 import type { Value } from "../../history/index.ts";
 import { replicaSplitter } from "../topology/published-stores.ts";
 import { keyNames } from "./store-histories.ts";
-import { calledReplicas, dataReplicasOf, entrySystemsOf, shardLookup } from "../topology/stores.ts";
+import { calledReplicas, dataReplicasOf, shardLookup } from "../topology/stores.ts";
+import { entrySystemsOf } from "../topology/reachability.ts";
 
 /** The keys and values of a running replica, as reported by its program. */
 export interface Copy {

@@ -16,7 +16,7 @@ import {
 } from "./missing-updates.ts";
 import { updatedEntrySystems } from "./store-histories.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";
-import { reachableStores, entrySystemsOf } from "../topology/stores.ts";
+import { reachableStores, entrySystemsOf } from "../topology/reachability.ts";
 
 const ANOMALIES = ["lost", "doubled", "reordered"] as const;
 

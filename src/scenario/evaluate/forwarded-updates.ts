@@ -10,8 +10,8 @@ import type { Cluster, NodeId } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { entrySystemLookup, keyNames, plainKeys, type Store } from "./store-histories.ts";
-import { reachedByEveryWrite } from "../topology/reachability.ts";
-import { reachableStores, calledReplicas, entrySystemsOf } from "../topology/stores.ts";
+import { entrySystemsOf, reachableStores, reachedByEveryWrite } from "../topology/reachability.ts";
+import { calledReplicas } from "../topology/stores.ts";
 
 type Run = Pick<Cluster, "nodes" | "history">;
 

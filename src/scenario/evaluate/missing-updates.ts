@@ -11,8 +11,13 @@ import {
 import type { Operation } from "../../history/index.ts";
 import { entrySystemLookup, plainKeys } from "./store-histories.ts";
 import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
-import { reachedByEveryWrite, writtenStores } from "../topology/reachability.ts";
-import { entrySystemsOf, isResharded, reachableStores, shardLookup } from "../topology/stores.ts";
+import {
+  entrySystemsOf,
+  reachableStores,
+  reachedByEveryWrite,
+  writtenStores,
+} from "../topology/reachability.ts";
+import { isResharded, shardLookup } from "../topology/stores.ts";
 
 /** The progress of the clients' updates toward one store. Updates are identified by `Operation.index`. */
 export interface StoreTrace {

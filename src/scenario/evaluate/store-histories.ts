@@ -3,7 +3,8 @@ import { valueAt, valuesOf } from "../../base/index.ts";
 import type { Cluster, Node, NodeId } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Scenario } from "../scenario.ts";
-import { calledSystems, dataReplicasOf, entrySystemsOf, storesData } from "../topology/stores.ts";
+import { calledSystems, dataReplicasOf, storesData } from "../topology/stores.ts";
+import { entrySystemsOf } from "../topology/reachability.ts";
 import { clientGroupsOf } from "../topology/systems.ts";
 
 type Nodes = Pick<Cluster, "nodes">;

@@ -1,7 +1,7 @@
 import { UNNAMED, type Program } from "../../runtime/index.ts";
 import { workloads, type EndpointMix } from "../../workloads/index.ts";
 import { checkOptions } from "./node-options.ts";
-import { supportedWorkloads } from "../topology/systems.ts";
+import { replicaGroupsOf, shardsOf, supportedWorkloads, type System } from "../topology/systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
 import type { Claim, VariantClaim } from "../claims/claim.ts";
@@ -12,7 +12,6 @@ import { diagnosticInText, type Diagnostic } from "./diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "./parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
-import { replicaGroupsOf, shardsOf, type System } from "../topology/systems.ts";
 import type { DataToValidate } from "./yaml-text.ts";
 import { programs, serviceSupport } from "../programs.ts";
 

@@ -1,8 +1,8 @@
 import { addToGroup, groupBy } from "../../base/index.ts";
 import type { Cluster, Node } from "../../runtime/index.ts";
 import { callerOf, mergeOverlapping, type Store } from "../evaluate/store-histories.ts";
-import { reachedByEveryWrite } from "./reachability.ts";
-import { dataReplicasOf, historyMismatchOf, reachableStores } from "./stores.ts";
+import { reachableStores, reachedByEveryWrite } from "./reachability.ts";
+import { dataReplicasOf, historyMismatchOf } from "./stores.ts";
 import type { Operation } from "../../history/index.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";

@@ -5,14 +5,15 @@ import type { ScenarioDocument } from "../schema/scenario-schema.ts";
 import { clientGroupsOf, controllerOf, systemsOf, type ClientGroup, type System } from "./systems.ts";
 import { isAlwaysCalled, type Node, type NodeId, type SystemCall } from "../../runtime/index.ts";
 import {
+  calledReplicas,
   calledSystems,
   downstreamSystems,
-  entrySystemsOf,
   membersOf,
   storesData,
   type Nodes,
 } from "./stores.ts";
 import { type Name, type Call, callsBetween } from "./call-graph.ts";
+import { programs } from "../programs.ts";
 
 /**
  * Returns the systems that requests can reach, including discovery systems. If no client sends requests, the scenario
@@ -132,4 +133,23 @@ export function optionallyWrittenStores(cluster: Nodes): string[] {
       .map(([first]) => first!.spec.group!);
   });
   return Array.from(new Set(names));
+}
+
+/** Returns the replicas of each store that a system reaches directly or indirectly, including the system itself. */
+export function reachableStores(group: string | undefined, { nodes }: Nodes): readonly (readonly Node[])[] {
+  return [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false)].filter(storesData);
+}
+
+/**
+ * Returns the names of the systems that clients call. A single-system run yields `[undefined]`, because its system has
+ * no name.
+ */
+export function entrySystemsOf({ nodes }: Nodes): (string | undefined)[] {
+  return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
+}
+
+/** Returns whether clients reach only services, load balancers, caches, queues and streams, and no store. */
+export function hasNoStore(cluster: Nodes): boolean {
+  const called = calledReplicas(cluster);
+  return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
 }

@@ -28,25 +28,6 @@ export function dataReplicasOf(group: string | undefined, { nodes }: Nodes): rea
   return downstream.length === 0 ? own : downstream;
 }
 
-/** Returns the replicas of each store that a system reaches directly or indirectly, including the system itself. */
-export function reachableStores(group: string | undefined, { nodes }: Nodes): readonly (readonly Node[])[] {
-  return [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false)].filter(storesData);
-}
-
-/**
- * Returns the names of the systems that clients call. A single-system run yields `[undefined]`, because its system has
- * no name.
- */
-export function entrySystemsOf({ nodes }: Nodes): (string | undefined)[] {
-  return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
-}
-
-/** Returns whether clients reach only services, load balancers, caches, queues and streams, and no store. */
-export function hasNoStore(cluster: Nodes): boolean {
-  const called = calledReplicas(cluster);
-  return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
-}
-
 /**
  * If a selected client's history does not describe the stored data, returns the reason (see `findHistoryMismatches`).
  * Such a history cannot be used to check the data.

@@ -9,9 +9,15 @@ import { unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { isRegistry, recordsOf } from "../topology/discovery.ts";
 import { programs } from "../programs.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
-import { systemsBehind, callersOf, findSystem, type ClientGroup, type System } from "../topology/systems.ts";
+import {
+  callersOf,
+  findSystem,
+  supportedWorkloads,
+  systemsBehind,
+  type ClientGroup,
+  type System,
+} from "../topology/systems.ts";
 import { callsOf, type CallEdge } from "./systems.ts";
-import { supportedWorkloads } from "../topology/systems.ts";
 
 /** Checks that each call targets an existing system that can serve it, and that no system is unused. */
 export function checkCalls({ systems, groups, areClientsKnown }: Nodes, sections: Sections): Diagnostic[] {

@@ -69,7 +69,7 @@ import {
 } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
-import { reachableStores } from "../../topology/stores.ts";
+import { reachableStores } from "../../topology/reachability.ts";
 import { findOutages, isIn, neededNodesIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import {
   findOscillation,

@@ -6,8 +6,7 @@ import {
   type Anomaly,
   type Delivery,
 } from "../../evaluate/delivery.ts";
-import { reachedByEveryWrite } from "../../topology/reachability.ts";
-import { reachableStores, entrySystemsOf } from "../../topology/stores.ts";
+import { entrySystemsOf, reachableStores, reachedByEveryWrite } from "../../topology/reachability.ts";
 import { unknownIfUninspected } from "./down-stores.ts";
 import type { Metric, RunView } from "../metric.ts";
 

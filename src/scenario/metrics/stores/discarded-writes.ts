@@ -9,8 +9,8 @@ import {
 import { publishedTo } from "../../topology/published-stores.ts";
 import { entrySystemLookup, updatedEntrySystems } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
-import { writtenStores } from "../../topology/reachability.ts";
-import { reachableStores, calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
+import { reachableStores, writtenStores } from "../../topology/reachability.ts";
+import { calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
 import {
   describeDownStore,
   describeReshardedStore,

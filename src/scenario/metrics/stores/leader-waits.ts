@@ -12,7 +12,7 @@ import {
   type NodeId,
   type Note,
 } from "../../../runtime/index.ts";
-import { reachableStores } from "../../topology/stores.ts";
+import { reachableStores } from "../../topology/reachability.ts";
 import { disturbancesOf } from "../recovery/disturbances.ts";
 import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 

@@ -5,8 +5,13 @@ import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
 import { isUpdate, pendingUpdates } from "../../evaluate/missing-updates.ts";
 import { entrySystemLookup, keyNames } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, executedEntries, logOf, replayLog } from "../../evaluate/store-logs.ts";
-import { entrySystemsReaching, reachedByEveryWrite, writtenStores } from "../../topology/reachability.ts";
-import { calledReplicas, entrySystemsOf, isResharded } from "../../topology/stores.ts";
+import {
+  entrySystemsOf,
+  entrySystemsReaching,
+  reachedByEveryWrite,
+  writtenStores,
+} from "../../topology/reachability.ts";
+import { calledReplicas, isResharded } from "../../topology/stores.ts";
 import { describeDownStore, unknownIfSkipped, unknownIfUninspected } from "./down-stores.ts";
 import type { RunView } from "../metric.ts";
 import { findLatestLeader } from "./role-history.ts";

@@ -3,7 +3,7 @@ import type { Operation } from "../../../history/index.ts";
 import { countLeading, groupBy, valueAt } from "../../../base/index.ts";
 import { whyStalenessIsUnknown, withForwarded } from "../../evaluate/forwarded-updates.ts";
 import { clientsOfStores } from "../../evaluate/store-histories.ts";
-import { hasNoStore } from "../../topology/stores.ts";
+import { hasNoStore } from "../../topology/reachability.ts";
 import type { Metric, RunView } from "../metric.ts";
 import { summarize } from "../summary-statistics.ts";
 

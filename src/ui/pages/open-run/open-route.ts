@@ -8,7 +8,8 @@ import {
   readPrediction,
   scenarioFile,
   scenarioName,
-  type GalleryHead,
+  withView,
+  type InitialView,
   type Prediction,
 } from "../../shared/catalog/scenarios.ts";
 import { beginBeforeQuestion, beginRun } from "../../views/lesson/begin-run.ts";
@@ -60,8 +61,11 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
   const { lesson } = found.value;
   // If the opened file comes with its own lesson text, ignore any gallery scenario of the same name, so that the
   // gallery's lesson is not used instead.
-  const request = lesson === undefined ? found.value : { ...found.value, entry: undefined };
-  const { run, entry } = request;
+  const head = lesson === undefined ? found.value.entry : undefined;
+  // A saved run has its own text, so it can open even if the gallery's file cannot be loaded.
+  const entry: OpenRequest["entry"] = head && (await withView(head).catch(() => head));
+  const request = { ...found.value, entry };
+  const { run } = request;
   const view = initialView(route, request);
   const { hide } = view;
   const hidesLesson = hide?.includes("lesson") === true;
@@ -166,7 +170,7 @@ function isHome(route: RunRoute): boolean {
  * If the user prefers reduced motion, playback stays paused. At time 0 there is no load to see yet, so the scenario
  * builder opens at 5 s for that user.
  */
-function defaultStart({ page }: RunRoute): GalleryHead["view"] {
+function defaultStart({ page }: RunRoute): InitialView | undefined {
   return page === "new" && prefersReducedMotion() ? { from: "5s" } : undefined;
 }
 
@@ -252,8 +256,10 @@ async function fromGallery(route: RunUrlParams): Promise<Result<OpenRequest, str
   if (file === undefined) return err(`There is no scenario "${route.name}"`);
   const { seed, set } = route;
   const settings = { ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
+  // Without `data`, the session validates the scenario in full, so that its author sees all errors.
+  const data = import.meta.env.DEV ? undefined : file.data;
   return ok({
-    run: { source: { ...file, ...settings } },
+    run: { source: { ...file, data, ...settings } },
     urlParams: route,
     entry: findScenario(route.name),
     lesson: undefined,

@@ -15,7 +15,7 @@ import { handlePageKeys } from "../../views/playback/keys.ts";
 import { Computing, PlaybackBar } from "../../views/playback/playback-bar.tsx";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { OutlineButton, ToolButton } from "../../shared/components/controls.tsx";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 
 const EventsTable = onDemand(async () => (await import("../../views/tables/events-table.tsx")).EventsTable);
 const HistoryTable = onDemand(

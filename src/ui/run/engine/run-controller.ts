@@ -1,6 +1,5 @@
-import { formatTime, reachable, type InputError, type Result } from "../../../base/index.ts";
+import type { InputError } from "../../../base/index.ts";
 import type {
-  Change,
   CheckView,
   EventDetail,
   ExportedFile,
@@ -13,8 +12,6 @@ import type {
 import { playheadNow } from "../state/playhead-store.ts";
 import { pause, resetPlayhead, settle, unsettle } from "../state/player.ts";
 import { emptyRun, runNow, useCompared, useRun } from "../state/run-store.ts";
-import { isHidden } from "../state/view-store.ts";
-import { notify } from "../../shared/notice/notice-store.ts";
 import { select, selectionNow } from "../state/selection-store.ts";
 import {
   cacheBranchRun,
@@ -73,7 +70,7 @@ export function reviseRun(revise: (saved: SavedRun, info: RunInfo) => SavedRun):
 /** Serializes the open run and its branches, with all edits so far. Returns undefined if no run is open. */
 export const saveRun = (): Promise<SavedRun | undefined> => enqueue(save);
 
-async function save(): Promise<SavedRun | undefined> {
+export async function save(): Promise<SavedRun | undefined> {
   if (runNow().info === undefined) return undefined;
   const generation = currentGeneration();
   const saved = await queryEngine((api) => api.save());
@@ -126,77 +123,14 @@ export function closeRun(): void {
   useCompared.setState(emptyRun);
 }
 
-/** Injects a fault at the playhead. Resolves to the errors if the engine rejects it. */
-export function inject(faultYaml: string): Promise<readonly InputError[]> {
-  return edit({ do: "inject", atUs: Math.ceil(playheadNow().timeUs), yaml: faultYaml });
-}
-
-const NOT_APPLIED = [
-  { file: "", line: 0, column: 0, problem: "the run was closed before the edit was applied" },
-];
-
-/**
- * Edits the scenario of the displayed run without moving the playhead. Resolves to the errors if the edit was rejected
- * or the run was closed first. The engine's errors are also displayed unless `showsErrors` is false.
- */
-export async function edit(change: Change, showsErrors = true): Promise<readonly InputError[]> {
-  return (await enqueue(() => applyEdit(change, showsErrors))) ?? NOT_APPLIED;
-}
-
-/** Like `edit`, but rewrites the scenario's text as it is after all earlier edits. Does not display errors. */
-export async function editText(
-  rewrite: (text: string, file: string) => Result<string, readonly InputError[]>,
-): Promise<readonly InputError[]> {
-  const errors = await enqueue(async () => {
-    const { info } = runNow();
-    const edited = info && rewrite(info.text, info.file);
-    if (edited?.ok !== true) return edited?.error;
-    return edited.value === info?.text ? [] : applyEdit({ do: "text", text: edited.value }, false);
-  });
-  return errors ?? NOT_APPLIED;
-}
-
-async function applyEdit(change: Change, showsErrors: boolean): Promise<readonly InputError[]> {
-  if (isHidden("changes")) {
-    notify({ subject: "class", text: "This run was prepared for a class and is read-only." });
-    return [];
-  }
-  const { untilUs = Infinity } = runNow().info ?? {};
-  if (change.do === "inject" && change.atUs >= untilUs) {
-    offerMoreTime(untilUs, change);
-    return [];
-  }
-  const result = await whileChanging(async () => {
-    const response = await queryEngine((api) => api.edit(change));
-    return response?.ok === true ? (await save()) && response : response;
-  });
-  if (result === undefined) {
-    void pump();
-    return NOT_APPLIED;
-  }
-  const { timeUs } = playheadNow();
-  // The fault's time was rounded up to a whole microsecond. Move the playhead to that time, so that it is not left just
-  // before the fault.
-  const atUs = change.do === "inject" && change.atUs === Math.ceil(timeUs) ? change.atUs : timeUs;
-  if (result.ok) switchToBranch(result.value, atUs);
-  else if (showsErrors) useRun.setState({ errors: result.error });
-  void pump();
-  return result.ok ? [] : result.error;
-}
-
 export const undo = (): Promise<void> => enqueue(() => navigateBranches((api) => api.undo()));
 export const redo = (): Promise<void> => enqueue(() => navigateBranches((api) => api.redo()));
 
 /** Switches to another branch at the same virtual time. */
 export const showBranch = (branch: number): Promise<void> => enqueueFor(branch, show);
-export const removeBranch = (branch: number): Promise<void> => enqueueFor(branch, remove);
-
-export function renameBranch(branch: number, name: string): Promise<void> {
-  return enqueueFor(branch, (id) => navigateBranches((api) => api.rename(id, name)));
-}
 
 /** Enqueues a task for a branch. Reopening renumbers the branches, but keeps their names and their order. */
-function enqueueFor(branch: number, task: (branch: number) => Promise<void>): Promise<void> {
+export function enqueueFor(branch: number, task: (branch: number) => Promise<void>): Promise<void> {
   const generation = currentGeneration();
   const name = runNow().info?.branches.find(({ id }) => id === branch)?.name;
   const namesakes = () => runNow().info?.branches.filter((one) => one.name === name) ?? [];
@@ -207,31 +141,12 @@ function enqueueFor(branch: number, task: (branch: number) => Promise<void>): Pr
   });
 }
 
-async function show(branch: number): Promise<void> {
+export async function show(branch: number): Promise<void> {
   if (branch !== runNow().info?.branch)
     await navigateBranches((api) => api.show(branch, runOf(branch) === undefined));
 }
 
-/** Removes a branch and its descendants. The UI leaves them first, so that no request refers to a deleted branch. */
-async function remove(branch: number): Promise<void> {
-  const { info } = runNow();
-  const parent = info?.branches.find(({ id }) => id === branch)?.parent;
-  if (info === undefined || parent === undefined) return;
-  const removed = withDescendants(branch, info.branches);
-  const compared = useCompared.getState().info?.branch ?? -1;
-  // End the comparison if the compared branch is being removed, or if it is about to become the displayed branch.
-  if (removed.has(compared) || (removed.has(info.branch) && compared === parent)) compareWith(undefined);
-  const generation = currentGeneration();
-  if (removed.has(info.branch)) await show(parent);
-  if (isCurrent(generation)) await navigateBranches((api) => api.remove(branch));
-}
-
-/** Returns a branch and all of its descendants. */
-function withDescendants(branch: number, branches: RunInfo["branches"]): Set<number> {
-  return reachable([branch], (one) => branches.filter(({ parent }) => parent === one).map(({ id }) => id));
-}
-
-async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>[0]): Promise<void> {
+export async function navigateBranches(request: Parameters<typeof queryEngine<RunInfo>>[0]): Promise<void> {
   const info = await whileChanging(async () => {
     const response = await queryEngine(request);
     const isEvicted =
@@ -305,7 +220,7 @@ export function editRejectedScenario(): void {
 }
 
 /** Switches the UI to the engine's current branch. */
-function switchToBranch(info: RunInfo, atUs: number): void {
+export function switchToBranch(info: RunInfo, atUs: number): void {
   if (info.branch === runNow().info?.branch) {
     useRun.setState({ info, errors: [] });
     return;
@@ -355,23 +270,4 @@ function dropLostSelection({ nodes }: RunInfo, keepRecords: number): void {
           ? now.event >= keepRecords
           : now.kind !== "none" && keepRecords === 0;
   if (isLost) select({ kind: "none" });
-}
-
-/**
- * Handles an attempt to inject `fault` at the very end of the run, where it would have no effect. Shows a notice with a
- * button that doubles the run's duration and then injects `fault`.
- */
-function offerMoreTime(untilUs: number, fault: Change): void {
-  const longerUs = 2 * untilUs;
-  notify({
-    subject: "end",
-    text: `The run ends here, at ${formatTime(untilUs)}. Go back to inject a fault, or`,
-    action: {
-      label: `let it run to ${formatTime(longerUs)}`,
-      run: () => {
-        const longer: Change = { do: "set", path: "run.until", value: `${longerUs / 1e6}s` };
-        void edit(longer).then((errors) => (errors.length === 0 ? edit(fault) : undefined));
-      },
-    },
-  });
 }

@@ -1,7 +1,7 @@
 import { runNow } from "../state/run-store.ts";
 import type { Selection } from "../state/selection-store.ts";
 import type { SavedRun, ScenarioSource } from "../../../session/index.ts";
-import type { GalleryHead } from "../../shared/catalog/scenarios.ts";
+import type { OpenedEntry } from "../../shared/catalog/scenarios.ts";
 import type { RunPosition } from "./link-state.ts";
 import type { RunUrlParams } from "../../shared/navigation/route.ts";
 
@@ -15,7 +15,7 @@ export interface OpenRequest {
    * can be converted to a `RunPosition` only after the run has opened.
    */
   readonly urlParams?: RunUrlParams;
-  readonly entry: GalleryHead | undefined;
+  readonly entry: OpenedEntry | undefined;
   readonly lesson: string | undefined;
   readonly notice?: string;
   /** The run's ID in browser storage. */

@@ -13,6 +13,20 @@ interface ScenarioFile {
   readonly data: unknown;
 }
 
+/** How the web app initially presents a run, such as the selected node, the visible time range and the playback speed. */
+export interface InitialView {
+  readonly selected?: string;
+  readonly from?: string;
+  readonly to?: string;
+  readonly speed?: number;
+  readonly opening?: string;
+}
+
+/** A gallery scenario that is being opened. */
+export interface OpenedEntry extends GalleryHead {
+  readonly view?: InitialView | undefined;
+}
+
 /** Scenarios that have a lesson. The gallery shows these with a preview. */
 export const shownScenarios: readonly GalleryHead[] = gallery.filter((entry) => entry.lesson !== undefined);
 
@@ -47,6 +61,12 @@ export async function readLesson({ file, lesson = "" }: GalleryHead): Promise<st
   const folder = file.includes("/") ? file.slice(0, file.lastIndexOf("/") + 1) : "";
   const { readGalleryLesson } = await import("virtual:gallery-files");
   return readGalleryLesson(folder + lesson.replace(/^\.\//, ""));
+}
+
+/** Adds the `view` section of the scenario's file, which the index omits. */
+export async function withView(entry: GalleryHead): Promise<OpenedEntry> {
+  const file = await scenarioFile(entry.name);
+  return { ...entry, view: (file?.data as Pick<OpenedEntry, "view"> | undefined)?.view };
 }
 
 /** Loads the lesson's question, which is needed before the run is shown. */

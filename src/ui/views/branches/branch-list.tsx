@@ -1,6 +1,7 @@
 import { useState, type ReactNode, type RefObject } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
-import { compareWith, removeBranch, renameBranch } from "../../run/engine/run-controller.ts";
+import { compareWith } from "../../run/engine/run-controller.ts";
+import { removeBranch, renameBranch } from "../../run/engine/run-edits.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";

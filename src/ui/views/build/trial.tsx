@@ -5,7 +5,7 @@ import { US_PER_UNIT } from "../../shared/format/quantity.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { TextButton, ToolButton } from "../../shared/components/controls.tsx";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { compareMitigations } from "../experiments/open-experiment.ts";
 import { useSafeLoad } from "../experiments/experiment-memory.ts";
 import { useLoad } from "../services/data/use-load.ts";

@@ -1,7 +1,8 @@
 /** A lesson describes one run. Its editor, handout and class link all find that run through this module. */
 import { formatVariantName } from "../../../base/index.ts";
 import { lessonSeedOf, toLessonRun, type RunInfo } from "../../../session/index.ts";
-import { edit, reviseRun } from "../../run/engine/run-controller.ts";
+import { reviseRun } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 
 /** Returns whether a run has other settings, faults or another seed than the lesson's run. */

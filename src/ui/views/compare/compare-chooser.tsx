@@ -1,6 +1,7 @@
 import { useState, type ReactNode } from "react";
 import type { Change, RunInfo } from "../../../session/index.ts";
-import { compareWith, edit, renameBranch, showBranch } from "../../run/engine/run-controller.ts";
+import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
+import { edit, renameBranch } from "../../run/engine/run-edits.ts";
 import { ScenarioOptions } from "../scenario-list/scenario-options.tsx";
 import { findScenario, scenarioFile, scenarioName } from "../../shared/catalog/scenarios.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";

@@ -8,7 +8,8 @@ import {
   type MitigationRanking,
 } from "../../../experiments/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
-import { compareWith, edit } from "../../run/engine/run-controller.ts";
+import { compareWith } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { formatTimeEstimate } from "../../shared/format/time.ts";
 import { shortName } from "../../shared/components/fit-text.ts";

@@ -1,4 +1,4 @@
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 
 /** Upper bound for a randomly chosen seed. It keeps seeds short enough to read aloud. */

@@ -16,7 +16,7 @@ import {
   reshardAction,
 } from "./fault-entries.ts";
 import { openFaultForm, type FaultTarget } from "./fault-menu-store.ts";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { asRecord } from "../../../base/index.ts";

@@ -15,7 +15,7 @@ import {
 import { menuContainer } from "./menu-container.ts";
 import { formatFaultLabel } from "../../../base/index.ts";
 import { recordOfFault, type Change } from "../../../session/index.ts";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";

@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { groupsOf, type NodeGroup } from "../../run/data/groups.ts";

@@ -1,5 +1,5 @@
 import { useRef, useState, type PointerEvent, type ReactNode } from "react";
-import { inject } from "../../run/engine/run-controller.ts";
+import { inject } from "../../run/engine/run-edits.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { suppressTextSelection } from "../../shared/browser/suppress-selection.ts";
 import type { NodeGroup } from "../../run/data/groups.ts";

@@ -1,11 +1,11 @@
-import type { GalleryHead } from "../../shared/catalog/scenarios.ts";
+import type { InitialView } from "../../shared/catalog/scenarios.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { play, resetPlayhead, setPace, setSpeed, settle } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { askedAtUs, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 
-type View = GalleryHead["view"];
+type View = InitialView | undefined;
 
 /** How long before its question the home page's run starts. */
 const HOME_LEAD_US = 400_000;

@@ -1,7 +1,7 @@
 import { useId, useState, type ReactNode } from "react";
 import { capitalize } from "../../../base/index.ts";
 import type { ParamInfo, RunInfo } from "../../../session/index.ts";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { sliderOf, type ParameterSlider } from "../inspector/parameters/parameter-scale.ts";

@@ -8,7 +8,7 @@ import {
   type PointerEvent,
   type ReactNode,
 } from "react";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import type { FaultMark } from "./fault-mark-list.ts";

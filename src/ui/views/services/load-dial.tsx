@@ -8,7 +8,7 @@ import {
   type ThroughputLimit,
   type RunLoad,
 } from "../../../session/index.ts";
-import { edit } from "../../run/engine/run-controller.ts";
+import { edit } from "../../run/engine/run-edits.ts";
 import { formatInteger, formatMean, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";

@@ -4,11 +4,11 @@ import {
   checkText,
   closeRun,
   compareWith,
-  edit,
   eventDetail,
   openRun,
   undo,
 } from "../../../../src/ui/run/engine/run-controller.ts";
+import { edit } from "../../../../src/ui/run/engine/run-edits.ts";
 import { setStopped } from "../../../../src/ui/run/engine/pump.ts";
 import { useNotices } from "../../../../src/ui/shared/notice/notice-store.ts";
 import { seekEvent } from "../../../../src/ui/run/state/player.ts";

@@ -1,13 +1,8 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
 import { createSession, isPairInSync } from "../../../../src/session/index.ts";
-import {
-  closeRun,
-  edit,
-  openRun,
-  renameBranch,
-  saveRun,
-} from "../../../../src/ui/run/engine/run-controller.ts";
+import { closeRun, openRun, saveRun } from "../../../../src/ui/run/engine/run-controller.ts";
+import { edit, renameBranch } from "../../../../src/ui/run/engine/run-edits.ts";
 import { runNow } from "../../../../src/ui/run/state/run-store.ts";
 import { showLessonRun } from "../../../../src/ui/views/common/lesson-run.ts";
 import { editScenarioData } from "../../../../src/ui/views/editor/edit-data.ts";

@@ -1,7 +1,7 @@
 import { useId, useState, type ReactNode } from "react";
 import type { InputError } from "../../../../base/index.ts";
 import { formatProblem } from "../../editor/format-problem.ts";
-import { edit } from "../../../run/engine/run-controller.ts";
+import { edit } from "../../../run/engine/run-edits.ts";
 import { openExperiment } from "../../experiments/open-experiment.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { Select, TextButton, TextInput, ToolButton } from "../../../shared/components/controls.tsx";

@@ -1,6 +1,6 @@
 import type { InputError, Result } from "../../../../base/index.ts";
 import { addNode, removeNode, resetNodePositions, setNodePosition } from "../../../../session/index.ts";
-import { editText } from "../../../run/engine/run-controller.ts";
+import { editText } from "../../../run/engine/run-edits.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { runNow } from "../../../run/state/run-store.ts";
 import type { RelativePosition } from "../scene.ts";
