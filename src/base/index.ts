@@ -56,6 +56,7 @@ export * from "./collections/persistent-map.ts";
 export * from "./collections/map-kinds.ts";
 export * from "./collections/varint.ts";
 export * from "./quantity.ts";
+export * from "./rates-and-sizes.ts";
 export * from "./rate-curve.ts";
 export * from "./result.ts";
 export * from "./seed.ts";

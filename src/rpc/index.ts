@@ -11,6 +11,7 @@ export {
   type Target,
 } from "./call.ts";
 export * from "./client.ts";
+export * from "./downstream.ts";
 export * from "./deferred.ts";
 export * from "./lookups.ts";
 export * from "./resolver.ts";

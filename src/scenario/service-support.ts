@@ -7,6 +7,7 @@ import type { Diagnostic } from "./parse/diagnostic.ts";
 import type { Sections } from "./parse/parsed-sections.ts";
 
 export { linkControllers } from "./compile/rules.ts";
+export { discoveryEdgesOf, registryUsersOf } from "./topology/discovery.ts";
 export { EndpointFeatures } from "./topology/endpoint-features.ts";
 export { findHistoryMismatches } from "./topology/history-mismatch.ts";
 export { checkCalls } from "./validate/calls.ts";

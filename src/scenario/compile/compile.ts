@@ -20,7 +20,7 @@ import {
   type ClusterSettings,
   type System,
 } from "../topology/systems.ts";
-import { registryUsersOf, type RegistryUser } from "../topology/discovery.ts";
+import type { RegistryUser } from "../topology/discovery.ts";
 import { programs, serviceSupport } from "../programs.ts";
 import { workloadOf } from "./workload.ts";
 
@@ -99,7 +99,7 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
 }
 
 function registryUsersByName(document: Scenario["document"]): ReadonlyMap<string | undefined, RegistryUser> {
-  return new Map(registryUsersOf(document).map((user) => [user.owner.name, user]));
+  return new Map(serviceSupport?.registryUsersOf(document).map((user) => [user.owner.name, user]));
 }
 
 function discoveredBy(user: RegistryUser | undefined): Pick<NodeSpec, "discovery"> {

@@ -1,7 +1,6 @@
-/** Reachability in the call graph of a scenario, by the names of its systems and client groups. */
+/** The call graph of a scenario, by the names of its systems and client groups. */
 import type { ScenarioDocument } from "../schema/scenario-schema.ts";
-import { programs } from "../programs.ts";
-import { discoveryEdgesOf } from "./discovery.ts";
+import { programs, serviceSupport } from "../programs.ts";
 import { clientGroupsOf, systemsOf } from "./systems.ts";
 
 /**
@@ -23,8 +22,9 @@ export function callsBetween(
   const systems = systemsOf(document).flatMap(({ name, settings: { program, options } }) =>
     programs[program]!.calls(options).map(({ system }) => ({ from: name, to: system })),
   );
+  const discovered = serviceSupport?.discoveryEdgesOf(document) ?? [];
   const seen = new Set<string>();
-  return [...clients, ...systems, ...discoveryEdgesOf(document)].flatMap(({ from, to }) => {
+  return [...clients, ...systems, ...discovered].flatMap(({ from, to }) => {
     if (from === undefined || to === undefined || seen.has(`${from} ${to}`)) return [];
     seen.add(`${from} ${to}`);
     return [{ from, to }];

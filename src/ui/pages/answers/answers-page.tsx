@@ -3,7 +3,7 @@ import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { useAsync } from "../../shared/browser/use-async.ts";
-import { Grade } from "../../views/common/question.tsx";
+import { Grade } from "../../views/common/grade.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { isFile, linkTo } from "../../shared/navigation/url.ts";
 import { setWithUndo } from "../../shared/notice/notice-store.ts";

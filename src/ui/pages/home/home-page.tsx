@@ -10,14 +10,14 @@ import { runHash, type RunRoute } from "../../shared/navigation/route.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
 import { Button } from "../../shared/components/controls.tsx";
 import { orderChoices } from "../../views/common/choice-order.ts";
-import { Grade } from "../../views/common/question.tsx";
+import { Grade } from "../../views/common/grade.tsx";
 import { saveLessonAnswer } from "../../views/common/save-answer.ts";
 import { useLastLesson } from "../../views/courses/course-storage.ts";
 import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
 import { FaultMenu } from "../../views/inject/on-demand.ts";
 import { setRequestedSpeed } from "../../views/lesson/begin-run.ts";
 import { useQuestionLimit } from "../../views/lesson/use-question-limit.ts";
-import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
+import { BasicPlaybackBar } from "../../views/playback/basic-playback-bar.tsx";
 import { SiteHeader } from "../../views/site/site-header.tsx";
 import { TopologyView } from "../../views/topology/topology-view.tsx";
 import { useOpenRoute } from "../open-run/open-route.ts";
@@ -62,7 +62,7 @@ export function HomePage({ route, visit }: Props): ReactNode {
         <h1>Simulate a distributed system, break it, and see why it failed.</h1>
         <div className="home-cluster stack">
           {hasStopped ? <EngineStopped /> : <TopologyView figure />}
-          <PlaybackBar compact />
+          <BasicPlaybackBar compact />
           <p className="quiet">Drag to rewind. Click a node to crash it.</p>
           {hasMenu && <FaultMenu />}{" "}
         </div>

@@ -1,12 +1,4 @@
-import { useEffect, useEffectEvent, type PointerEvent, type RefObject } from "react";
-
-export type PointerHandlers = Record<
-  `onPointer${"Down" | "Move" | "Up" | "Cancel"}`,
-  (event: PointerEvent) => void
->;
-
-/** Maximum pointer movement, in pixels, that still counts as a click. */
-export const CLICK_PX = 4;
+import { useEffect, useEffectEvent, type RefObject } from "react";
 
 /**
  * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. Browsers report a pinch as wheel

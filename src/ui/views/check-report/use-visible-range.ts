@@ -1,7 +1,8 @@
 import { useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject } from "react";
 import type { Axis, AxisRange } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
-import { CLICK_PX, useWheel, type PointerHandlers } from "../../shared/browser/use-wheel.ts";
+import { useWheel } from "../../shared/browser/use-wheel.ts";
+import { CLICK_PX, type PointerHandlers } from "../../shared/browser/pointer.ts";
 
 interface VisibleRangeControls {
   readonly shown: AxisRange;

@@ -1,19 +1,12 @@
 import { useId, type ReactNode } from "react";
 import { useRun } from "../../run/state/run-store.ts";
-import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { formatWordList } from "../../shared/format/list.ts";
 import { keepUnits } from "../../shared/format/time.ts";
 import { orderChoices } from "./choice-order.ts";
+import type { AnswerProps } from "./grade.tsx";
 import "./question.css";
 
-interface Props {
-  readonly item: Pick<Prediction, "question" | "choices" | "answer">;
-  /** The zero-based index of the user's choice in the question's file. */
-  readonly choice: number | "skipped" | undefined;
-}
-
-interface ChoicesProps extends Props {
+interface ChoicesProps extends AnswerProps {
   readonly onChoose: (choice: number) => void;
   readonly disabled?: boolean;
   readonly prefix?: string;
@@ -43,26 +36,6 @@ export function Choices({ item, choice, onChoose, disabled, prefix, children }: 
       ))}
       {children}
     </fieldset>
-  );
-}
-
-/** Grades the user's choice, and states the correct answer unless that was the choice. */
-export function Grade({ item: { choices, answer }, choice }: Props): ReactNode {
-  const isCorrect = choice === answer - 1;
-  return (
-    <div className="grade">
-      {typeof choice === "number" && (
-        <VerdictMark
-          verdict={isCorrect ? "valid" : "invalid"}
-          label={`${isCorrect ? "Correct" : "Incorrect"}: ${choices[choice]}`}
-        />
-      )}
-      {!isCorrect && (
-        <p>
-          <b>Answer:</b> {choices[answer - 1]}
-        </p>
-      )}
-    </div>
   );
 }
 

@@ -13,7 +13,8 @@ import {
   zoomBy,
   type TimeWindow,
 } from "./view.ts";
-import { CLICK_PX, useWheel } from "../../shared/browser/use-wheel.ts";
+import { useWheel } from "../../shared/browser/use-wheel.ts";
+import { CLICK_PX } from "../../shared/browser/pointer.ts";
 import type { Point } from "../../shared/components/glyphs.ts";
 
 /** A drag selection narrower than this many pixels is ignored as accidental. */

@@ -7,7 +7,8 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { Form, LinkButton, SubmitButton } from "../../shared/components/controls.tsx";
-import { Choices, Grade, Violations } from "../common/question.tsx";
+import { Choices, Violations } from "../common/question.tsx";
+import { Grade } from "../common/grade.tsx";
 import {
   exerciseHash,
   exerciseStorageKey,

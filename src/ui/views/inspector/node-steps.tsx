@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { stepAndAnnounce } from "../playback/play-actions.ts";
+import { stepAndAnnounce } from "../playback/step-actions.ts";
 import { TextButton } from "../../shared/components/controls.tsx";
 
 /** Buttons that step through one node's events, equivalent to Shift plus an arrow key. */

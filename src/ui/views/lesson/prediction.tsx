@@ -8,7 +8,8 @@ import { keepUnits } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { Form, TextButton, TextInput } from "../../shared/components/controls.tsx";
 import { saveLessonAnswer } from "../common/save-answer.ts";
-import { Choices, Grade } from "../common/question.tsx";
+import { Choices } from "../common/question.tsx";
+import { Grade } from "../common/grade.tsx";
 import { goToStep } from "./steps.ts";
 
 /** The form's ID, for the submit button in the lesson's footer. */

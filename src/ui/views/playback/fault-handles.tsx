@@ -15,7 +15,7 @@ import type { FaultMark } from "./fault-mark-list.ts";
 import { type TimelineLayout, roundedTimeAt, type TimeScale } from "../common/timeline-scale.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { Button } from "../../shared/components/controls.tsx";
-import { CLICK_PX } from "../../shared/browser/use-wheel.ts";
+import { CLICK_PX } from "../../shared/browser/pointer.ts";
 import "./fault-handles.css";
 
 /** On a phone, only the start of a fault can be dragged. Otherwise, a touch meant to scrub would drag a long fault. */

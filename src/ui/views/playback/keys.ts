@@ -8,13 +8,8 @@ import { runNow } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { bookmarkAndAnnounce } from "../bookmarks/bookmark-actions.ts";
-import {
-  playOrFocusQuestion,
-  playOrPause,
-  stepAndAnnounce,
-  stepKeyEventAndAnnounce,
-  toggleReversePlayback,
-} from "./play-actions.ts";
+import { playOrFocusQuestion, playOrPause, toggleReversePlayback } from "./play-actions.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-actions.ts";
 import { useWindowEvent } from "../../shared/browser/use-window-event.ts";
 
 /** Global shortcuts. They apply unless the focused control handles the key itself. */

@@ -1,72 +1,39 @@
-import { PauseIcon, PlayIcon, StepBackIcon, StepForwardIcon } from "lucide-react";
+import { StepBackIcon, StepForwardIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { pause } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { playOrFocusQuestion, stepAndAnnounce } from "./play-actions.ts";
-import { Timeline } from "./timeline.tsx";
+import { stepAndAnnounce } from "./step-actions.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatSpeed, roundSpeed } from "../../shared/format/speed.ts";
 import { Button } from "../../shared/components/controls.tsx";
 import { FaultTools } from "../inject/fault-tools.tsx";
-import "./playback-bar.css";
+import { BasicPlaybackBar } from "./basic-playback-bar.tsx";
 
 const PlaybackOptions = onDemand(async () => (await import("./playback-options.tsx")).PlaybackOptions);
 
 /** The playback bar. With `compact`, it has only the play button, the timeline, and the time. */
 export function PlaybackBar({ compact = false }: { readonly compact?: boolean }): ReactNode {
   const isReadOnly = useIsHidden("changes");
+  const steps = (
+    <div className="playback-steps">
+      <Button className="icon" aria-label="Step back one event" onClick={() => stepAndAnnounce(-1)}>
+        <StepBackIcon fill="currentColor" />
+      </Button>
+      <Button className="icon" aria-label="Step one event" onClick={() => stepAndAnnounce(1)}>
+        <StepForwardIcon fill="currentColor" />
+      </Button>
+    </div>
+  );
   return (
-    <footer className={compact ? "playback compact" : "playback"} aria-label="Playback">
-      <PlayButton />
-      {!compact && (
-        <div className="playback-steps">
-          <Button className="icon" aria-label="Step back one event" onClick={() => stepAndAnnounce(-1)}>
-            <StepBackIcon fill="currentColor" />
-          </Button>
-          <Button className="icon" aria-label="Step one event" onClick={() => stepAndAnnounce(1)}>
-            <StepForwardIcon fill="currentColor" />
-          </Button>
-        </div>
-      )}
-      <Timeline compact={compact} />
-      <Time />
+    <BasicPlaybackBar compact={compact} steps={!compact && steps}>
       {!compact && <Speed />}
       {!compact && !isReadOnly && <FaultTools />}
       {!compact && <ProjectedKeys />}
-    </footer>
-  );
-}
-
-function PlayButton(): ReactNode {
-  const isPlaying = usePlayhead((state) => state.isPlaying);
-  return (
-    <Button
-      className="play"
-      aria-label={isPlaying ? "Pause" : "Play"}
-      onClick={isPlaying ? pause : playOrFocusQuestion}
-    >
-      {isPlaying ? <PauseIcon fill="currentColor" /> : <PlayIcon fill="currentColor" />}
-    </Button>
-  );
-}
-
-function Time(): ReactNode {
-  // The views of a run with services show rates, for which milliseconds are noise.
-  const digits = useRun((state) => (state.data?.samples === undefined ? 3 : 1));
-  const time = usePlayhead((state) => formatSeconds(state.timeUs, digits));
-  const untilUs = useRun((state) => state.info?.untilUs);
-  if (untilUs === undefined) return null;
-  return (
-    <p className="playback-time">
-      {/* The fixed width keeps the timeline from moving when the time gains a digit. */}
-      <b style={{ minWidth: `${formatSeconds(untilUs, digits).length + 1}ch` }}>{time} s</b>{" "}
-      <span className="quiet">of {formatTimestamp(untilUs)}</span>
-    </p>
+    </BasicPlaybackBar>
   );
 }
 

@@ -10,10 +10,12 @@ import { KEY_EVENT_KINDS, type KeyEventKind } from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { setPace, setSpeed, toEnd, toStart } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { formatSpeed, roundSpeed, sliderToSpeed, speedToSlider } from "../../shared/format/speed.ts";
+import { formatSpeed, roundSpeed } from "../../shared/format/speed.ts";
+import { sliderToSpeed, speedToSlider } from "../../shared/format/speed-slider.ts";
 import { formatClock, formatInteger } from "../../shared/format/time.ts";
 import { handlePageKeys } from "./keys.ts";
-import { stepKeyEventAndAnnounce, toggleReversePlayback } from "./play-actions.ts";
+import { toggleReversePlayback } from "./play-actions.ts";
+import { stepKeyEventAndAnnounce } from "./step-actions.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { Button, Checkbox, TextButton } from "../../shared/components/controls.tsx";
 

@@ -1,4 +1,4 @@
-import { CLICK_PX } from "../../shared/browser/use-wheel.ts";
+import { CLICK_PX } from "../../shared/browser/pointer.ts";
 
 /**
  * Tracks one press on the timeline. Dragging moves the playhead. Clicking a marker without dragging jumps to that

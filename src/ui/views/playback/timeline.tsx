@@ -1,5 +1,5 @@
 import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
-import type { PointerHandlers } from "../../shared/browser/use-wheel.ts";
+import type { PointerHandlers } from "../../shared/browser/pointer.ts";
 import { textWidth } from "../../shared/components/fit-text.ts";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { useBranchRows } from "../branches/branch-tree.ts";

@@ -1,12 +1,7 @@
 import { expect, test } from "vitest";
 import { formatTime } from "../../../../src/base/index.ts";
-import {
-  MAX_SPEED,
-  MIN_SPEED,
-  sliderToSpeed,
-  formatSpeed,
-  speedToSlider,
-} from "../../../../src/ui/shared/format/speed.ts";
+import { MAX_SPEED, MIN_SPEED, formatSpeed } from "../../../../src/ui/shared/format/speed.ts";
+import { sliderToSpeed, speedToSlider } from "../../../../src/ui/shared/format/speed-slider.ts";
 import {
   axisDigits,
   formatClock,

@@ -13,12 +13,8 @@ import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { isHidden, setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
-import {
-  playOrFocusQuestion,
-  stepAndAnnounce,
-  stepKeyEventAndAnnounce,
-  toggleReversePlayback,
-} from "../../../views/playback/play-actions.ts";
+import { playOrFocusQuestion, toggleReversePlayback } from "../../../views/playback/play-actions.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "../../../views/playback/step-actions.ts";
 import type { PageCommands, SearchItem } from "../../../views/search/search-store.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
 import { VIEWS } from "../run-tab.tsx";
