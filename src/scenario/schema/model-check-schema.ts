@@ -7,6 +7,12 @@ import { operationSchemaFor } from "./fault-schema.ts";
  * A condition as plain text. `parseStateCondition` parses it after schema validation, once the program's roles are
  * known.
  */
+export const STATE_CONDITION_EXAMPLES = [
+  "leader <= 1",
+  "committed + aborted == 3",
+  "leader == 1 and candidate == 0",
+];
+
 const condition = z.string().meta({ title: "a condition", forms: STATE_CONDITION_EXAMPLES });
 
 const conditions = z.array(condition).default([]);
@@ -53,9 +59,3 @@ export const modelCheckSchemaFor = (known: typeof workloads) =>
       "Liveness conditions. Each must eventually hold from any state, once crashes, message losses and restarts stop. Assumes fairness: a step that is enabled repeatedly is eventually taken.",
     ),
   });
-
-export const STATE_CONDITION_EXAMPLES = [
-  "leader <= 1",
-  "committed + aborted == 3",
-  "leader == 1 and candidate == 0",
-];
