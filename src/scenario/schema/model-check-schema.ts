@@ -3,16 +3,16 @@ import { wholeNumber } from "../../runtime/index.ts";
 import type { workloads } from "../../workloads/index.ts";
 import { operationSchemaFor } from "./fault-schema.ts";
 
-/**
- * A condition as plain text. `parseStateCondition` parses it after schema validation, once the program's roles are
- * known.
- */
 export const STATE_CONDITION_EXAMPLES = [
   "leader <= 1",
   "committed + aborted == 3",
   "leader == 1 and candidate == 0",
 ];
 
+/**
+ * A condition as plain text. `parseStateCondition` parses it after schema validation, once the program's roles are
+ * known.
+ */
 const condition = z.string().meta({ title: "a condition", forms: STATE_CONDITION_EXAMPLES });
 
 const conditions = z.array(condition).default([]);
