@@ -1,5 +1,29 @@
+/**
+ * The web worker that runs the engine for the web app. Depending on its name, it serves a session or the jobs of
+ * experiments. Separate scripts would each bundle a copy of the engine.
+ */
 import { expose } from "comlink";
+import type { ExperimentWorker } from "../src/experiments/index.ts";
 import { createSession } from "../src/session/index.ts";
 
-/** The web worker that runs the engine for the web app. */
-expose(createSession(() => performance.now()));
+type Method = (...args: unknown[]) => unknown;
+
+// Call `expose` immediately, because a worker drops the messages that arrive before it.
+expose(self.name === "lightcone experiment" ? experimentMethods() : createSession(() => performance.now()));
+
+/** Returns the methods of an experiment worker. Each waits for the code to load. */
+function experimentMethods(): object {
+  const call = async (name: keyof ExperimentWorker, args: unknown[]): Promise<unknown> => {
+    const { loadExperimentWorker } = await import("./experiment.web.ts");
+    return ((await loadExperimentWorker())[name] as Method)(...args);
+  };
+  return new Proxy(
+    {},
+    {
+      get:
+        (_, name) =>
+        (...args: unknown[]) =>
+          call(name as keyof ExperimentWorker, args),
+    },
+  );
+}

@@ -1,6 +1,6 @@
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
-import workerUrl from "../../../../workers/experiment.worker.ts?worker&url";
+import workerUrl from "../../../../workers/session.worker.ts?worker&url";
 import { ok } from "../../../base/index.ts";
 import {
   resultKey,
@@ -115,6 +115,7 @@ export function workerPoolSize(maxJobs = MAX_WORKERS): number {
 export function startWorkerPool(maxJobs?: number): WorkerPool {
   const workers = [...spares];
   spares.clear();
+  // The name selects the API that the worker exposes.
   while (workers.length < workerPoolSize(maxJobs)) workers.push(startRemote(workerUrl, "experiment"));
   return new WorkerPool(workers);
 }
