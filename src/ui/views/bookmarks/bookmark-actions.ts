@@ -1,14 +1,6 @@
-import { formatTimestamp } from "../../shared/format/time.ts";
-import { announce } from "../../shared/components/announcer.tsx";
-import { addBookmarkAtPlayhead, type Bookmark } from "../../run/state/bookmarks-store.ts";
+import type { Bookmark } from "../../run/state/bookmarks-store.ts";
 import { goToEvent, pauseAt } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
-
-/** Bookmarks the playhead position and announces it to screen readers. */
-export function bookmarkAndAnnounce(): void {
-  const mark = addBookmarkAtPlayhead();
-  if (mark !== undefined) announce(`Bookmarked ${formatTimestamp(mark.timeUs)}: ${mark.name}`);
-}
 
 /**
  * Seeks to a bookmark's event. If the displayed branch does not have that event, seeks to the bookmark's time instead.

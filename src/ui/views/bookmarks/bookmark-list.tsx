@@ -1,7 +1,8 @@
 import type { ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { Button, CloseButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
-import { bookmarkAndAnnounce, goToBookmark } from "./bookmark-actions.ts";
+import { goToBookmark } from "./bookmark-actions.ts";
+import { bookmarkAndAnnounce } from "./add-bookmark.ts";
 import { deleteBookmark, renameBookmark, useBookmarks } from "../../run/state/bookmarks-store.ts";
 import "./marks.css";
 

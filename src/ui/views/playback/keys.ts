@@ -7,7 +7,7 @@ import { pause, seek, toEnd, toStart } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select, selectionNow } from "../../run/state/selection-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { bookmarkAndAnnounce } from "../bookmarks/bookmark-actions.ts";
+import { bookmarkAndAnnounce } from "../bookmarks/add-bookmark.ts";
 import { playOrFocusQuestion, playOrPause, toggleReversePlayback } from "./play-actions.ts";
 import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-actions.ts";
 import { useWindowEvent } from "../../shared/browser/use-window-event.ts";

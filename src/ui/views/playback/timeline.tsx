@@ -1,7 +1,6 @@
 import { useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import type { PointerHandlers } from "../../shared/browser/pointer.ts";
 import { textWidth } from "../../shared/components/fit-text.ts";
-import { BranchNames } from "../branches/branch-names.tsx";
 import { useBranchRows } from "../branches/branch-tree.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
@@ -27,6 +26,7 @@ import { Scrub } from "./scrub.ts";
 
 // Load the drag handles lazily so that the markers render first.
 const FaultHandles = onDemand(async () => (await import("./fault-handles.tsx")).FaultHandles);
+const BranchNames = onDemand(async () => (await import("../branches/branch-names.tsx")).BranchNames);
 const BranchLines = onDemand(async () => (await import("../branches/branch-lines.tsx")).BranchLines);
 
 const NO_LABELS: FaultLabels = new Map();

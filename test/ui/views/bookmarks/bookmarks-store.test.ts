@@ -2,11 +2,11 @@ import { beforeEach, expect, test } from "vitest";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import {
   deleteBookmark,
-  addBookmarkAtPlayhead,
   renameBookmark,
   setBookmarks,
   useBookmarks,
 } from "../../../../src/ui/run/state/bookmarks-store.ts";
+import { addBookmarkAtPlayhead } from "../../../../src/ui/views/bookmarks/add-bookmark.ts";
 import { usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";

@@ -5,7 +5,7 @@ import { compareWith, redo, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
 import { openExperiment } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
-import { bookmarkAndAnnounce } from "../../../views/bookmarks/bookmark-actions.ts";
+import { bookmarkAndAnnounce } from "../../../views/bookmarks/add-bookmark.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
 import { goToVerdicts } from "../../../views/common/run-result.tsx";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
