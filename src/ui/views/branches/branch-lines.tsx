@@ -6,6 +6,7 @@ import { useCompared } from "../../run/state/run-store.ts";
 import { groupKeyEvents } from "../common/key-event-groups.ts";
 import type { TimelineRows, TimeScale } from "../common/timeline-scale.ts";
 import type { BranchRow } from "./branch-tree.ts";
+import "./branches.css";
 
 interface Props {
   readonly rows: readonly BranchRow<BranchInfo>[];

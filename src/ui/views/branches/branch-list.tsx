@@ -10,6 +10,7 @@ import type { TreeBranch } from "./branch-tree.ts";
 import { PopoverPanel } from "../../shared/components/popover-panel.tsx";
 import { Button, ToolButton } from "../../shared/components/controls.tsx";
 import { NameForm } from "../../shared/components/name-form.tsx";
+import "./branches.css";
 
 /** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
 export function BranchList({ button }: { readonly button: RefObject<HTMLButtonElement | null> }): ReactNode {

@@ -7,7 +7,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { textWidth } from "../../shared/components/fit-text.ts";
-import { thin } from "../charts/kit/labels.ts";
+import { thin } from "../charts/kit/thin-labels.ts";
 import { groupKeyEvents, type KeyEventGroup } from "../common/key-event-groups.ts";
 import { type TimelineLayout } from "../common/timeline-scale.ts";
 import { goToBookmark } from "../bookmarks/bookmark-actions.ts";

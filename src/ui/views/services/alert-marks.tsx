@@ -5,7 +5,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun, useRunData } from "../../run/state/run-store.ts";
 import { useTextSize } from "../../shared/theme/theme-store.ts";
 import { textWidth } from "../../shared/components/fit-text.ts";
-import { thin, type Wish } from "../charts/kit/labels.ts";
+import { thin, type Wish } from "../charts/kit/thin-labels.ts";
 import type { MarksProps } from "../playback/key-event-marks.tsx";
 import { formatAlertLabel } from "./data/load-labels.ts";
 import { loadOf } from "../../../session/index.ts";

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { placeBarLabels } from "../../../../src/ui/views/charts/kit/history-labels.ts";
-import { spread, thin, type Wish } from "../../../../src/ui/views/charts/kit/labels.ts";
+import { spread } from "../../../../src/ui/views/charts/kit/labels.ts";
+import { thin, type Wish } from "../../../../src/ui/views/charts/kit/thin-labels.ts";
 
 const wish = fc.record({
   at: fc.integer({ min: 0, max: 400 }),

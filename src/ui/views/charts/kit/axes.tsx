@@ -3,7 +3,7 @@ import { useEffect, useId, useRef, type ReactNode } from "react";
 import type { FaultMark } from "../../../../session/index.ts";
 import { shortName, textWidth } from "../../../shared/components/fit-text.ts";
 import { placeBarLabels } from "./history-labels.ts";
-import { thin } from "./labels.ts";
+import { thin } from "./thin-labels.ts";
 
 export type Scale = ScaleContinuousNumeric<number, number>;
 

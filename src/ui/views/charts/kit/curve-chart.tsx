@@ -13,7 +13,8 @@ import {
   type Tick,
 } from "./axes.tsx";
 import { ChartFrame, pointOf, type Surface } from "./chart-frame.tsx";
-import { formatValue, thin } from "./labels.ts";
+import { formatValue } from "./labels.ts";
+import { thin } from "./thin-labels.ts";
 import { lineStyleOf } from "./line-style.ts";
 import { columnsOf, layoutLabels, LineLabels, Lines, peakOf } from "./lines.tsx";
 

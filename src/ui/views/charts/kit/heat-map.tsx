@@ -4,7 +4,7 @@ import { axisHeight, marginFor, XAxis } from "./axes.tsx";
 import { ChartFrame, type Surface } from "./chart-frame.tsx";
 import { valueTicks } from "./curve-chart.tsx";
 import { HEAT_STEPS, type HeatScale } from "./heat-scale.ts";
-import { thin } from "./labels.ts";
+import { thin } from "./thin-labels.ts";
 
 export interface HeatCell {
   readonly value: number | undefined;

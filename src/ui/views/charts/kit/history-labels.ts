@@ -1,4 +1,5 @@
-import { spread, thin, type Wish } from "./labels.ts";
+import { spread } from "./labels.ts";
+import { thin, type Wish } from "./thin-labels.ts";
 
 interface BarWish extends Wish {
   /** Whether the label is kept in preference to others. */

@@ -1,15 +1,10 @@
 import { formatInteger } from "../../../shared/format/time.ts";
+import type { Wish } from "./thin-labels.ts";
 
 /** Formats a value with three significant digits, two below 0.1, or as an integer from 100: `0.025`, `8.4`, `1,050`. */
 export function formatValue(value: number): string {
   const size = Math.abs(value);
   return size >= 100 ? formatInteger(value) : String(Number(value.toPrecision(size < 0.1 ? 2 : 3)));
-}
-
-/** A label's preferred center and its extent along one axis. */
-export interface Wish {
-  readonly at: number;
-  readonly size: number;
 }
 
 /**
@@ -43,19 +38,4 @@ export function spread(wishes: readonly Wish[], from: number, to: number): numbe
     }
   }
   return centers;
-}
-
-/**
- * Keeps each label at its place, moved only to stay within [from, to], and drops those that would overlap an earlier
- * one. Returns the center of each label, or undefined for a dropped one.
- */
-export function thin(wishes: readonly Wish[], from: number, to: number): (number | undefined)[] {
-  const taken: Wish[] = [];
-  return wishes.map(({ at: wanted, size }) => {
-    const at = Math.max(from + size / 2, Math.min(to - size / 2, wanted));
-    if (size > to - from || taken.some((other) => Math.abs(other.at - at) < (other.size + size) / 2))
-      return undefined;
-    taken.push({ at, size });
-    return at;
-  });
 }
