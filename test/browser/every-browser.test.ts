@@ -28,6 +28,13 @@ for (const name of browserNames) {
     describe("the run page", () => {
       testRunPage(name, () => page);
     });
+    test("an experiment worker computes a result that is not precomputed", async () => {
+      await page.goto(`${inject("pageUrl")}#/matrix?seed=4`);
+      const cells = "Array.from(document.querySelectorAll('td button'), (cell) => cell.textContent).join()";
+      await until("a cell is computed", async () =>
+        String(await page.evaluate(cells)).includes("% available"),
+      );
+    });
     test.runIf(name === "firefox")(
       "the single-file app runs the first lesson with the same fingerprint as Node",
       async () => {

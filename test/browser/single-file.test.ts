@@ -46,8 +46,12 @@ browserTest(
     await page.keyboard.press("Control+Space");
     await page.locator(".cm-tooltip-autocomplete").waitFor();
 
-    await page.goto(`${address}#/matrix`);
-    await page.getByRole("button", { name: /^Single node, No fault: / }).waitFor();
+    // This seed has no precomputed results, so it needs an experiment worker.
+    await page.goto(`${address}#/matrix?seed=4`);
+    await page
+      .getByRole("button", { name: /^Single node, No fault: / })
+      .filter({ hasText: "%" })
+      .waitFor();
     await page.goto(`${address}#/docs/tutorial`);
     await page.getByRole("heading", { level: 1, name: /^Tutorial/ }).waitFor();
     await page.goto(`${address}#/learn`);
