@@ -136,7 +136,8 @@ export {
 export { parseQuantity, settingQuantities, type SettingQuantity } from "./settings/setting-unit.ts";
 export { findParamPath, settablePaths, type SettingText } from "./settings/settings.ts";
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
-export { calledReplicas, hasNoStore, historyMismatchOf } from "./topology/stores.ts";
+export { calledReplicas, historyMismatchOf } from "./topology/stores.ts";
+export { hasNoStore } from "./topology/reachability.ts";
 export { clientGroupsOf, initialReplicasOf, isController, systemsOf } from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
@@ -147,7 +148,8 @@ export {
   type CycleOptions,
   findFeedback,
 } from "./topology/cycles.ts";
-export { callsBetween, namesInUse, systemsInUse } from "./topology/call-graph.ts";
+export { callsBetween } from "./topology/call-graph.ts";
+export { namesInUse, systemsInUse } from "./topology/reachability.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";

@@ -1,8 +1,13 @@
 import * as z from "zod";
 import { wholeNumber } from "../../runtime/index.ts";
 import type { workloads } from "../../workloads/index.ts";
-import { STATE_CONDITION_EXAMPLES } from "../validate/state-condition.ts";
 import { operationSchemaFor } from "./fault-schema.ts";
+
+export const STATE_CONDITION_EXAMPLES = [
+  "leader <= 1",
+  "committed + aborted == 3",
+  "leader == 1 and candidate == 0",
+];
 
 /**
  * A condition as plain text. `parseStateCondition` parses it after schema validation, once the program's roles are
@@ -22,7 +27,7 @@ export const modelCheckSchemaFor = (known: typeof workloads) =>
       .enum(["late", "once", "lossy", "set"])
       .default("late")
       .describe(
-        "Network model. `once`: each message is delivered once, at any time. `late`: like `once`, but skips steps in which a node ignores the message, which is faster and misses no violation; with `eventually`, it is the same as `once`. `lossy`: like `once`, and dropping a message is a separate step. `set`: a message stays in flight and can be delivered any number of times.",
+        "Network model. `once`: each message is delivered once, at any time. `late`: like `once`, but skips steps in which a node ignores the message, which is faster and misses no violation; with `eventually`, it is the same as `once`. `lossy`: like `once`, and dropping a message is a separate step. `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.",
       ),
     operations: z
       .array(operationSchemaFor(known))

@@ -1,6 +1,7 @@
 import { useState, type ReactNode, type RefObject } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
-import { compareWith, removeBranch, renameBranch } from "../../run/engine/run-controller.ts";
+import { compareWith } from "../../run/engine/run-controller.ts";
+import { removeBranch, renameBranch } from "../../run/engine/run-edits.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
@@ -9,6 +10,7 @@ import type { TreeBranch } from "./branch-tree.ts";
 import { PopoverPanel } from "../../shared/components/popover-panel.tsx";
 import { Button, ToolButton } from "../../shared/components/controls.tsx";
 import { NameForm } from "../../shared/components/name-form.tsx";
+import "./branches.css";
 
 /** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
 export function BranchList({ button }: { readonly button: RefObject<HTMLButtonElement | null> }): ReactNode {

@@ -5,7 +5,7 @@ import { compareWith, redo, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
 import { openExperiment } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
-import { bookmarkAndAnnounce } from "../../../views/bookmarks/bookmark-actions.ts";
+import { bookmarkAndAnnounce } from "../../../views/bookmarks/add-bookmark.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
 import { goToVerdicts } from "../../../views/common/run-result.tsx";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
@@ -13,12 +13,8 @@ import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { isHidden, setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
-import {
-  playOrFocusQuestion,
-  stepAndAnnounce,
-  stepKeyEventAndAnnounce,
-  toggleReversePlayback,
-} from "../../../views/playback/play-actions.ts";
+import { playOrFocusQuestion, toggleReversePlayback } from "../../../views/playback/play-actions.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "../../../views/playback/step-actions.ts";
 import type { PageCommands, SearchItem } from "../../../views/search/search-store.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
 import { VIEWS } from "../run-tab.tsx";
