@@ -31,6 +31,7 @@ export {
 } from "./recovery/recovery.ts";
 export { isAliased, observedAtUs, withSamplingBound } from "./recovery/sampling.ts";
 export {
+  adviseEnding,
   analyzeRecovery,
   countRequests,
   findAbnormalSignals,
@@ -42,6 +43,7 @@ export {
   inconclusive,
   normalSince,
   truncate,
+  withCaveat,
 } from "./recovery/analyze.ts";
 export {
   endOfEarlierBacklog,

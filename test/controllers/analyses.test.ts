@@ -15,7 +15,7 @@ import {
   warningsOf,
 } from "../../src/scenario/index.ts";
 import { open } from "../scenario/open.ts";
-import { textOf, type Setup } from "./scenario.ts";
+import { simulate, textOf, type Setup } from "./scenario.ts";
 
 /** Each replica serves 2 requests per second. */
 const SHOP = "replicas: 2, concurrency: 1, serviceTime: 500ms";
@@ -644,4 +644,17 @@ it.each([2, 4, 5])("does not report a recovery while a small canary keeps failin
   );
   run.advance();
   expect(run.result().recovery).toMatchObject({ kind: "recovered", faultEndUs: 30e6, recoveryTimeUs: 65e6 });
+});
+
+it("measures the pool of a shard only while the shard is in use", () => {
+  const { metrics } = simulate({
+    shop: "concurrency: 100, serviceTime: 0ms, pools: { p: 4 }, endpoints: { read: [{ serviceTime: 40ms, pool: p }] }, shards: { count: 1, maxCount: 3 }",
+    users: "calls: shop, rate: 50/s, keys: 200",
+    faults: "{ at: 3s, reshard: shop, to: 2 }",
+    until: "6s",
+    metrics: ["resource-utilization of shop-b", "requests of shop-b", "resource-utilization of shop-c"],
+  });
+  const [utilization, requests, unused] = metrics;
+  expect(utilization).toBeCloseTo((requests! * 0.04) / (4 * 3), 2);
+  expect(unused).toBeNull();
 });

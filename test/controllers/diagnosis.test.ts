@@ -260,3 +260,52 @@ it("names no busiest service if the only one has no replicas", () => {
   const shop = `replicas: 2, maxReplicas: 2, ${SLOTS}`;
   expect(diagnose({ shop, faults: "{ at: 5s, scale: shop, to: 0 }" }).detail).not.toContain("busiest");
 });
+
+it("advises ending endless failures instead of a longer run", () => {
+  const { detail } = diagnose({
+    shop: "replicas: 3, serviceTime: 10ms, failures: { mtbf: 500ms, mttr: 50ms }",
+    until: "30s",
+  });
+  expect(detail).toMatch(/too short to measure\. `failures` keeps crashing nodes: set its "until"/);
+});
+
+it.each([
+  ["all", "Probes and health checks use another 2 req/s of the limit."],
+  ["tenant", undefined],
+])("reports the probes that share a rate limit with per: %s", (per, sentence) => {
+  const limit = `rateLimit: { rate: 10/s, per: ${per}, algorithm: fixed-window }`;
+  // The probes come first in each window, so the limit admits all of them.
+  const { headline, detail } = diagnose({
+    shop: `replicas: 2, serviceTime: 1ms, ${limit}, readinessProbe: { interval: 1s }`,
+    users: users(22),
+  });
+  expect(headline).toBe("The bottleneck is the rate limit of shop");
+  expect(/Probes.*limit\./.exec(detail)?.[0]).toBe(sentence);
+});
+
+it("does not call the action of a rule a fault", () => {
+  const { diagnosis, whyUnknown } = finish(
+    textWith({
+      shop: "replicas: 2, concurrency: 8, serviceTime: 10ms, calls: db",
+      others: "db: {}",
+      users: users(20),
+      rules: "r: { when: metric(goodput) > 5/s, delay: 20s, do: { crash: db, for: 20s } }",
+      until: "60s",
+      metrics: ["recovery-time"],
+    }),
+  ).run.result({ diagnoses: true });
+  expect(diagnosis!.headline).toBe(
+    "Requests backed up at shop during an automatic action: crash db for 20 s",
+  );
+  expect(whyUnknown!["recovery-time"]).toMatch(/^only automatic actions took effect/);
+});
+
+it("names a resource of some replicas without repeating `part of`", () => {
+  const { headline } = diagnose({
+    shop: "replicas: 4, concurrency: 1000, cores: 1, serviceTime: 100ms",
+    users: users(20),
+    faults: "{ at: 1s, slow-node: [shop1, shop2], factor: 2.2 }",
+    until: "60s",
+  });
+  expect(headline).toContain("the CPU of shop (2 of 4 replicas)");
+});

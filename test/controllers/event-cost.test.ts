@@ -6,8 +6,8 @@ import { simulate, textOf, type Setup } from "./scenario.ts";
 /** A request takes two events, so each replica serves 8.33 requests per second. */
 const COST = "concurrency: 50, serviceTime: 1ms, cpuPerEvent: 60ms";
 
-function diagnose(setup: Setup) {
-  const run = createRun(open(textOf(setup)));
+function diagnose(setup: Setup | string) {
+  const run = createRun(open(typeof setup === "string" ? setup : textOf(setup)));
   run.advance();
   return run.result({ diagnoses: true }).diagnosis!;
 }
@@ -71,4 +71,38 @@ it.each([
     until: "15s",
   });
   expect(diagnosis).toMatchObject({ headline: "The load exceeds the capacity of shop1", retrying: [] });
+});
+
+describe("a store whose callers may retry, but do not", () => {
+  const POLICY = "policy: { timeout: 1s, retry: { maxAttempts: 3, retryOn: [throttled] } }";
+  const STORE = "program: single-node, cpuPerEvent: 20ms";
+  const diagnoseWith = (services: string, keys: string) =>
+    diagnose(`lightcone: 2
+title: T
+services: { ${services} }
+clients: { users: { rate: 200/s, keys: 100, mix: { read: 1 }, ${keys} } }
+run: { until: 15s }`);
+
+  it.each([
+    ["clients", `db: { ${STORE} }`, `calls: db, ${POLICY}`],
+    [
+      "a service",
+      `db: { ${STORE} }, api: { calls: db, concurrency: 1000, ${POLICY} }`,
+      "calls: api, policy: { timeout: 5s }",
+    ],
+    ["a shard router", `db: { ${STORE}, shards: { count: 2, ${POLICY} } }`, `calls: db, ${POLICY}`],
+  ])("has no retries from %s", (_, services, keys) => {
+    const { retrying, detail } = diagnoseWith(services, keys);
+    expect(retrying).toEqual([]);
+    expect(detail).not.toMatch(/retries/i);
+  });
+
+  it("has retries once they do, and its capacity stays the same", () => {
+    const { retrying, bottleneck } = diagnoseWith(
+      `db: { ${STORE}, shards: { count: 2 } }`,
+      "calls: db, policy: { timeout: 1min, retry: { maxAttempts: 3 } }",
+    );
+    expect(retrying).toEqual(["users"]);
+    expect(bottleneck!.capacity).toBeCloseTo(50, 0);
+  });
 });

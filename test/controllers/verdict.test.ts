@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { withCaveat } from "../../src/metrics/index.ts";
 import { createRun } from "../../src/scenario/index.ts";
 import { requestLog } from "../../src/scenario/metrics/request-log.ts";
 import { open, resultOf } from "../scenario/open.ts";
@@ -160,4 +161,49 @@ it.each([
   );
   // The request at the instant of the switch still goes to v2.
   expect(metrics["recovery-time"]).toBe(100);
+});
+
+describe("a replica that gets no traffic", () => {
+  const failover = (shop: string, fault: string) =>
+    analyze(shop, {
+      others:
+        "standby: { replicas: 2, replacementDelay: 1h }, dns: { program: registry, records: { shop: shop }, ttl: 2s }",
+      users: `${users(2)}, discovery: dns`,
+      faults: `{ at: 20s, ${fault} }, { at: 25s, reconfigure: dns, to: { records: { shop: standby } } }`,
+      until: "200s",
+      metrics: ["recovery-time"],
+    });
+
+  it.each([
+    ["replacementDelay: 1h", "crash: shop"],
+    ["startupTime: 40s, livenessProbe: {}", "pause: shop"],
+  ])("does not delay the recovery after a failover, with %s and %s", (shop, fault) => {
+    const timeMs = failover(shop, fault).metrics["recovery-time"];
+    // The record changes 5 s after the fault, and a cached answer lasts for up to 2 s more.
+    expect(timeMs).toBeGreaterThanOrEqual(4500);
+    expect(timeMs).toBeLessThanOrEqual(7000);
+  });
+
+  it("is awaited if the failover goes to its service", () => {
+    const { summary } = failover("replacementDelay: 1h", "crash: standby1");
+    expect(JSON.stringify(summary)).toContain("has not been replaced yet");
+  });
+
+  it.each([
+    ["v1", /^Keeping up/],
+    ["v2", /has not been replaced yet/],
+  ])("is awaited only on the serving side of a blue/green deployment: %s", (version, verdict) => {
+    const { summary } = analyze("versions: { v2: {} }, replacementDelay: 1h", {
+      faults: `{ at: 10s, deploy: shop, version: v2, blueGreen: { scaleDownDelay: 1h } }, { at: 30s, crash: shop.${version} }`,
+    });
+    expect([summary, ...summary.others].map(({ title, detail }) => `${title}: ${detail}`).join()).toMatch(
+      verdict,
+    );
+  });
+});
+
+it("uses `but` only once in a reason", () => {
+  expect(withCaveat("a", "b")).toBe("a, but b");
+  expect(withCaveat("a, but b", "c")).toBe("a, but b, and c");
+  expect(withCaveat("a", "b, but c")).toBe("a, and b, but c");
 });

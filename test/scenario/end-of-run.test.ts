@@ -139,6 +139,6 @@ clients: { robot: { calls: api, rate: [[0s, 5/s], [2s, 5/s], [2s, 1000/s], [3s, 
 run: { until: 8s }`);
   expect(summary.title).toBe("Recovered immediately");
   expect(summary.detail).toMatch(
-    /^this covers only the time from 3 s on; of the [\d,]+ requests from 2 s to 3 s, [78]\d\d failed or timed out$/,
+    /^recovery is measured from 3 s on; of the [\d,]+ requests from 2 s to 3 s, [78]\d\d failed or timed out$/,
   );
 });

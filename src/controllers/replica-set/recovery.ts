@@ -1,7 +1,7 @@
 /** Reports a controller's pending changes to the recovery analysis. */
 import type { Countdown, PendingChange, Program } from "../../runtime/index.ts";
 import { restartBackoffUs } from "./replicas.ts";
-import { PROBES, type ControllerState, type Replica } from "./state.ts";
+import { PROBES, type ControllerState, type Replica, type VersionSet } from "./state.ts";
 
 export const recovery: NonNullable<Program<ControllerState>["recovery"]> = {
   isAdaptive: () => true,
@@ -41,7 +41,11 @@ function probeCountdowns({ options, replicas }: ControllerState): Countdown[] {
 function pendingChange(state: ControllerState): PendingChange | undefined {
   const { options, desired, version, history } = state;
   const { system, maxReplicas, restartBackoff, autoscale } = options;
-  const replicas = Array.from(state.replicas.values()).filter(({ phase }) => phase !== "draining");
+  // The side that a blue/green deployment has left serves no caller.
+  const isRetired = (set: VersionSet): boolean => set.isIdle && set.version !== version;
+  const replicas = Array.from(state.replicas.values()).filter(
+    ({ phase, set }) => phase !== "draining" && !isRetired(state.sets[set]!),
+  );
   // Once the backoff has stopped growing, a restart loop is a steady state and not a pending change.
   const isLooping = ({ restarts }: Replica): boolean =>
     restarts > 2 &&

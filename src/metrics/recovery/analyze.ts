@@ -119,14 +119,14 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   if (recovery.kind === "not-recovered" && evidence.isWithoutEffect)
     return inconclusive(
       evidence,
-      `${recovery.reason}, but no fault had an effect`,
+      withCaveat(recovery.reason, "no fault had an effect"),
       changeScenario("Remove the cause of this degradation to get a healthy baseline"),
     );
   const slowed = evidence.groups.find(({ slowedClient }) => slowedClient !== undefined)?.slowedClient;
   if (recovery.kind === "not-recovered" && slowed !== undefined)
     return inconclusive(
       evidence,
-      `${recovery.reason}, but a fault slows down the client ${slowed} itself`,
+      withCaveat(recovery.reason, `a fault slows down the client ${slowed} itself`),
       changeScenario("End that fault to evaluate the system"),
     );
   if (recovery.kind !== "recovered") return recovery;
@@ -516,15 +516,15 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       (improvement.isHint === true
         ? symptom!
         : (abnormal.find(({ owner }) => isOfSystem && owner === improvement.owner) ?? improvement));
-    const isContrast =
-      !main.description!.includes(", but ") &&
-      (improvement.isHint === true || main.state !== improvement.state);
+    const isContrast = improvement.isHint === true || main.state !== improvement.state;
     return undecided(
       evidence,
       improvement,
       main === improvement
         ? improvement.description!
-        : `${main.description!}, ${isContrast ? "but" : "and"} ${improvement.description!}`,
+        : isContrast
+          ? withCaveat(main.description!, improvement.description!)
+          : `${main.description!}, and ${improvement.description!}`,
     );
   }
   if (degraded.length === 0) {
@@ -546,7 +546,7 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   if (!isBlocked && pendingAction !== undefined)
     return inconclusive(
       evidence,
-      `${[...cause, symptoms[0]!].join("; ")}, but ${pendingAction}`,
+      withCaveat([...cause, symptoms[0]!].join("; "), pendingAction),
       evidence.pendingAdvice,
     );
   const repair = evidence.intervals.find(({ isRepaired, toUs }) => isRepaired && toUs === faultEndUs);
@@ -881,7 +881,17 @@ export function inconclusive(
     advice === RUN_LONGER && !hasLoadLeft
       ? NO_LOAD_LEFT
       : advice.needsLongerRun && repeatingFault?.isEndless === true
-        ? changeScenario(`${repeatingFault.description}: set its "until", and end the run well after that`)
+        ? changeScenario(adviseEnding(repeatingFault))
         : advice;
   return { kind: "inconclusive", faultEndUs, reason: `${reason}. ${text}`, needsLongerRun };
+}
+
+/** Returns the advice for a fault that repeats forever, without a final period. A longer run does not help then. */
+export function adviseEnding({ description }: NonNullable<RecoveryEvidence["repeatingFault"]>): string {
+  return `${description}: set its "until", and end the run well after that`;
+}
+
+/** Joins two clauses with "but", or with "and" if either already has a "but". */
+export function withCaveat(clause: string, caveat: string): string {
+  return `${clause}, ${(clause + caveat).includes(", but ") ? "and" : "but"} ${caveat}`;
 }

@@ -132,7 +132,8 @@ export class Control {
 
   /** Records whether the shard of a node is in use from now on. */
   setInUse(id: NodeId, isInUse: boolean): void {
-    const { nodes, nowUs } = this.#cluster;
+    const { nodes, nowUs, recorder } = this.#cluster;
+    recorder.calls?.resources.onUse(nowUs, id, isInUse);
     const ended = nodes[id]!.inUse!.map(({ fromUs, toUs }) => ({ fromUs, toUs: Math.min(toUs, nowUs) }));
     nodes[id]!.inUse = isInUse ? [...ended, { fromUs: nowUs, toUs: Infinity }] : ended;
   }

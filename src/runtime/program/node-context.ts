@@ -9,7 +9,7 @@ import { issueWrite, sync } from "../node/disk.ts";
 import { selectorsOfSlot } from "../faults/select-nodes.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
-import type { Node, NodeStatus } from "../node/node.ts";
+import { isUnusedShard, type Node, type NodeStatus } from "../node/node.ts";
 import type {
   ClientReply,
   ClientRequest,
@@ -229,8 +229,16 @@ export class NodeContext implements Context {
   }
 
   recordResource(name: string, size: number, held: number, waiters: number): void {
-    const { recorder, nowUs } = this.#cluster;
-    recorder.calls?.resources.onChange(nowUs, this.self, name, size, held, waiters);
+    const { recorder, nowUs, nodes } = this.#cluster;
+    recorder.calls?.resources.onChange(
+      nowUs,
+      this.self,
+      name,
+      size,
+      held,
+      waiters,
+      isUnusedShard(nodes[this.self]!),
+    );
   }
 
   recordCall(callee: string | undefined, outcome: CallOutcome, durationUs: number, attempts: number): void {

@@ -20,6 +20,8 @@ interface Resource {
   size: number;
   held: number;
   waiters: number;
+  /** Whether the node belongs to a shard that is not in use. Its permits and holders do not count then. */
+  isUnused: boolean;
   sinceUs: number;
   /** The usage up to `sinceUs`. */
   readonly byWindow: readonly ResourceUsage[];
@@ -36,25 +38,40 @@ export class ResourceRecorder {
   }
 
   /** Adds to the numbers of a resource's permits, holders and waiters. */
-  onChange(nowUs: number, node: NodeId, name: string, size: number, held: number, waiters: number): void {
+  onChange(
+    nowUs: number,
+    node: NodeId,
+    name: string,
+    size: number,
+    held: number,
+    waiters: number,
+    isUnused: boolean,
+  ): void {
     let row = this.#byNode.get(node);
     if (row === undefined) this.#byNode.set(node, (row = new Map()));
     let resource = row.get(name);
     if (resource === undefined) {
       const byWindow = this.#windows.map(() => ({ availableUs: 0, heldUs: 0, waitedUs: 0, maxWaiters: 0 }));
-      row.set(name, (resource = { size: 0, held: 0, waiters: 0, sinceUs: nowUs, byWindow }));
+      row.set(name, (resource = { size: 0, held: 0, waiters: 0, isUnused, sinceUs: nowUs, byWindow }));
     }
     for (let index = 0; index < this.#windows.length; index++)
       accumulate(resource.byWindow[index]!, resource, this.#windows[index]!, nowUs);
     resource.sinceUs = nowUs;
+    resource.isUnused = isUnused;
     resource.size += size;
     resource.held += held;
     resource.waiters += waiters;
   }
 
   onCrash(nowUs: number, node: NodeId): void {
-    for (const [name, { size, held, waiters }] of this.#byNode.get(node) ?? [])
-      this.onChange(nowUs, node, name, -size, -held, -waiters);
+    for (const [name, { size, held, waiters, isUnused }] of this.#byNode.get(node) ?? [])
+      this.onChange(nowUs, node, name, -size, -held, -waiters, isUnused);
+  }
+
+  /** Records whether the shard of a node is in use from now on. */
+  onUse(nowUs: number, node: NodeId, isInUse: boolean): void {
+    for (const name of this.#byNode.get(node)?.keys() ?? [])
+      this.onChange(nowUs, node, name, 0, 0, 0, !isInUse);
   }
 
   /** Returns the usage of each of a node's resources in a window, up to `nowUs`. */
@@ -78,8 +95,10 @@ export class ResourceRecorder {
 function accumulate(usage: ResourceUsage, resource: Resource, window: CallWindow, nowUs: number): void {
   const durationUs = Math.min(nowUs, window.toUs) - Math.max(resource.sinceUs, window.fromUs);
   if (durationUs <= 0) return;
-  usage.availableUs += resource.size * durationUs;
-  usage.heldUs += resource.held * durationUs;
+  if (!resource.isUnused) {
+    usage.availableUs += resource.size * durationUs;
+    usage.heldUs += resource.held * durationUs;
+  }
   usage.waitedUs += resource.waiters * durationUs;
   usage.maxWaiters = Math.max(usage.maxWaiters, resource.waiters);
 }

@@ -11,7 +11,7 @@ import {
   MAX_LISTED,
 } from "../../base/index.ts";
 import { formatLevelVerdict, LEVEL_NAMES } from "../../checkers/index.ts";
-import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../../metrics/index.ts";
+import { formatRecovery, withCaveat, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../../metrics/index.ts";
 import { DELIVERY_CHECKS, type CheckResult } from "./checks.ts";
 import type { ClaimResult } from "../claims/claim.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
@@ -441,7 +441,7 @@ function qualifyRecovery(
 /** Keeps a finding from reporting success for a run with an outage that it does not cover. */
 function withOutage(conclusion: Conclusion, { otherOutage }: RunFacts): Conclusion {
   return otherOutage !== undefined
-    ? { ...conclusion, status: "degraded", title: `${conclusion.title}, but ${otherOutage}` }
+    ? { ...conclusion, status: "degraded", title: withCaveat(conclusion.title, otherOutage) }
     : conclusion;
 }
 
@@ -462,7 +462,7 @@ function formatIdleSpan(recovery: Recovery): string {
 function formatImpact(recovery: Recovery): string {
   if (recovery.kind !== "recovered" || recovery.impact === undefined) return "";
   return recovery.recoveryTimeUs === 0
-    ? `this covers only the time from ${formatInstant(recovery.faultEndUs)} on; ${recovery.impact}`
+    ? `recovery is measured from ${formatInstant(recovery.faultEndUs)} on; ${recovery.impact}`
     : recovery.impact;
 }
 

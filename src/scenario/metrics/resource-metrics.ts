@@ -8,7 +8,7 @@ export interface ResourceTotals {
   readonly service: string;
   readonly kind: "pool" | "lock";
   readonly name: string;
-  /** Null for a lock with `perKey`, and if the replicas were down throughout. */
+  /** Null for a lock with `perKey`, and if the replicas were down, or their shard was not in use, throughout. */
   readonly utilization: number | null;
   /** The mean number of waiters, summed over the replicas. */
   readonly meanWaiters: number;
@@ -24,7 +24,7 @@ export const resourceMetrics: readonly Metric[] = [
     ...define(
       "resource-utilization",
       "utilization",
-      "The mean fraction of a pool's `size` in use, or the fraction of time for which a lock is held. Time during which a replica is down is excluded. A lock with `perKey` has no value.",
+      "The mean fraction of a pool's `size` in use, or the fraction of time for which a lock is held. Time during which a replica is down, or its shard is not in use, is excluded. A lock with `perKey` has no value.",
     ),
     isFraction: true,
     scaling: "independent",
@@ -56,7 +56,7 @@ function define(name: string, field: "utilization" | "meanWaiters" | "maxWaiters
     whyNone: (view) =>
       selectResources(view).length === 0
         ? "none of these nodes has a pool or a local lock"
-        : "it is not defined for a lock with `perKey`, or while all replicas are down",
+        : "it is not defined for a lock with `perKey`, or while all replicas are down or their shard is not in use",
   };
 }
 

@@ -99,6 +99,9 @@ export const serviceMeasures = {
   sent: counter("requests sent", ({ rpc }) =>
     rpc.edges.reduce((sum, { layers }) => sum + layers.counts.attempts, 0),
   ),
+  retried: counter("retries and hedges of calls", ({ rpc }) =>
+    rpc.edges.reduce((sum, { layers: { counts } }) => sum + counts.retries + counts.hedges, 0),
+  ),
   timely: counter("successful responses received in time", ({ rpc }) => rpc.timely),
   late: counter("successful responses received after their timeout", ({ rpc }) => rpc.late),
   "acquire-queue-length": {

@@ -112,6 +112,7 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
         whilePaused: "retries",
       },
       responses: { kind: "counter", description: "requests that received a response" },
+      retried: { kind: "counter", description: "retries and hedges of requests to shards" },
       "keys-moved": { kind: "counter", description: "keys that moved to another shard" },
       "queue-length": {
         kind: "gauge",
@@ -121,10 +122,11 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
       },
       "in-flight": { kind: "gauge", description: "requests in flight at shards" },
     },
-    measure: ({ arrived, repeated, responded, moved, held }) => [
+    measure: ({ arrived, repeated, responded, moved, held, rpc }) => [
       arrived,
       repeated,
       responded,
+      rpc.edges.reduce((sum, { layers: { counts } }) => sum + counts.retries + counts.hedges, 0),
       moved,
       held.length,
       arrived - responded - held.length,
@@ -134,7 +136,7 @@ const shardRouter: Program<RouterState, ClientRequest | ClientReply, RouterOptio
       migration?.step === "drop" ? Array.from(migration.batch) : unconfirmed,
       Array.from(sample),
     ],
-    measureDown: () => [0, 0, 0, 0, 0, 0],
+    measureDown: () => [0, 0, 0, 0, 0, 0, 0],
   },
   recovery: {
     pendingChange: describeMigration,

@@ -1,4 +1,5 @@
 /** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
+import { groupBy, reachable } from "../../../base/index.ts";
 import { isAlwaysCalled, isUnusedShard, type Node, type SystemCall } from "../../../runtime/index.ts";
 import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
@@ -163,6 +164,32 @@ export function nodesIn(nodes: readonly Node[], names: ReadonlySet<string> | und
 /** Returns those of `nodesIn` whose state can still affect the clients. */
 export function neededNodesIn(nodes: readonly Node[], names: ReadonlySet<string> | undefined): Node[] {
   return nodes.filter((node) => node.phase !== "gone" && isIn(node, names) && isNeeded(node));
+}
+
+/**
+ * Returns `names` without the systems that the clients no longer reach after a change of routes or registry records,
+ * and without the controllers of those systems. A queue or stream still needs its consumers for its remaining messages.
+ */
+export function withoutRoutedAround(nodes: readonly Node[], names: ReadonlySet<string>): ReadonlySet<string> {
+  if (nodes.every(({ changed }) => (changed?.["routes"] ?? changed?.["records"]) === undefined)) return names;
+  const systems = groupBy(nodesIn(nodes, names), nameOf);
+  const sources = nodes.filter(
+    ({ isReplica, program }) => !isReplica || program.forwarding?.isAsync === true,
+  );
+  const reachedBy = (calls: (node: Node) => readonly Call[]): ReadonlySet<string> =>
+    reachable(sources.map(nameOf), (name) =>
+      (systems.get(name) ?? []).flatMap((node) => calls(node).map(({ system }) => system)),
+    );
+  const before = reachedBy((node) => (node.isReplica ? callsOf(node) : configuredCalls(node, nodes)));
+  const after = reachedBy((node) => outgoingCalls(node, nodes));
+  const left = new Set(names);
+  for (const name of before) {
+    if (after.has(name)) continue;
+    left.delete(name);
+    const slot = systems.get(name)?.[0]!.spec.slot;
+    if (slot !== undefined) left.delete(nameOf(nodes[slot.controller]!));
+  }
+  return left;
 }
 
 /** Returns whether a node belongs to one of the named client groups or systems. Always true if `names` is undefined. */

@@ -70,7 +70,14 @@ import {
 import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
 import { reachableStores } from "../../topology/stores.ts";
-import { findOutages, isIn, neededNodesIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
+import {
+  findOutages,
+  isIn,
+  neededNodesIn,
+  nodesIn,
+  UNGROUPED_CLIENTS,
+  withoutRoutedAround,
+} from "./outages.ts";
 import {
   findOscillation,
   findRecurringRestarts,
@@ -241,7 +248,8 @@ function collectEvidence(
   const isThrottled = actions.some(
     ({ fault, timeUs }) => fault!.fault.do === "load" && timeUs + (fault!.fault.forUs ?? Infinity) > toUs,
   );
-  const change = toUs >= cluster.nowUs ? pendingChange(cluster, names) : undefined;
+  const inUse = withoutRoutedAround(cluster.nodes, names);
+  const change = toUs >= cluster.nowUs ? pendingChange(cluster, inUse) : undefined;
   const delayed =
     latentCooldown(cluster, names, toUs - faultEndUs) ??
     // After a `slow-link` fault has ended, look for messages that it delayed and that have not arrived yet. They will
@@ -254,7 +262,7 @@ function collectEvidence(
     (effects.isLasting || disturbances.some(({ kind }) => kind === "load")
       ? deferredFlush(cluster, names, faultEndUs)
       : undefined);
-  const unstable = unstableFleet(cluster, names, Math.max(faultEndUs, latest(timed)), toUs);
+  const unstable = unstableFleet(cluster, inUse, Math.max(faultEndUs, latest(timed)), toUs);
   const evidence: RecoveryEvidence = {
     names,
     // If the user set a start time for the measurement (`fromUs`), measure the recovery of the systems in `names` even
@@ -356,7 +364,7 @@ function idsOf({ id, entries }: Disturbance): Disturbance["id"][] {
  * Describes a repeating fault (one with the `every` option) that would continue in a longer run. If there are several,
  * prefers a fault that leaves permanent damage, such as a repeating crash without a restart.
  */
-function repeatingFault(
+export function repeatingFault(
   { spec, notes }: Cluster,
   disturbances: readonly Disturbance[],
 ): RecoveryEvidence["repeatingFault"] {

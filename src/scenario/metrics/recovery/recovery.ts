@@ -23,6 +23,7 @@ import {
   sumBins,
   TOO_MANY_FAULTS,
   withBusyPeriod,
+  withCaveat,
   withSamplingBound,
   WITHOUT_REPETITIONS,
   type ClientGroupEvidence,
@@ -92,11 +93,12 @@ const common = {
         return "no client has a rate or a think time";
       if (disturbancesOf(cluster, view.untilUs).length > 0) return undefined;
       const before = toUs < Infinity ? ` before ${formatInstant(view.untilUs)}` : "";
-      if (
-        valuesOf(cluster.notes).some(
-          ({ fault, timeUs }) => fault?.missed !== undefined && timeUs <= view.untilUs,
-        )
-      )
+      const faults = valuesOf(cluster.notes).flatMap(({ fault, timeUs }) =>
+        fault !== undefined && timeUs <= view.untilUs ? fault : [],
+      );
+      if (faults.some(({ issuer, missed }) => issuer !== undefined && missed === undefined))
+        return `only automatic actions took effect${before}, and recovery is measured only from scheduled faults and load changes`;
+      if (faults.some(({ missed }) => missed !== undefined))
         return `no fault or load change took effect${before}`;
       return toUs < Infinity
         ? `no fault or load change starts${before}`
@@ -586,7 +588,7 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
   const undo = signals.kind !== "recovered" && canContinue ? repeatingUndo(cluster, evidence) : undefined;
   if (undo !== undefined)
     return signals.kind === "not-recovered"
-      ? inconclusive(evidence, `${signals.reason}, but ${undo}`)
+      ? inconclusive(evidence, withCaveat(signals.reason, undo))
       : signals;
   if (signals.kind === "inconclusive" && evidence.pendingAction !== undefined && canContinue)
     return awaitPendingAction(run, evidence, signals);
@@ -603,7 +605,7 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     if (respite !== undefined)
       return inconclusive(
         evidence,
-        `${signals.reason}, but ${respite}, and the system also degrades without the fault`,
+        `${withCaveat(signals.reason, respite)}, and the system also degrades without the fault`,
         { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
       );
   }
@@ -1064,12 +1066,15 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
     // The fault may have left a timer behind, such as a long retry backoff or a timeout that a lost message failed to
     // reset. If such a timer has still not fired, its effect is unknown, so make the verdict inconclusive. Ignore
-    // timers that were set at the very start of the run, because the fault cannot have caused them.
+    // timers that were set at the very start of the run, because the fault cannot have caused them. The controller of
+    // a replica set reports those of its `lifecycle` timers that matter as a pending change.
     const timer = pendingTimer(
       cluster,
       initial.names,
-      (sinceUs) =>
-        sinceUs >= Math.min(1, initial.faultStartUs) && sinceUs <= (initial.faultEndUs + initial.endUs) / 2,
+      (sinceUs, name) =>
+        name !== "lifecycle" &&
+        sinceUs >= Math.min(1, initial.faultStartUs) &&
+        sinceUs <= (initial.faultEndUs + initial.endUs) / 2,
     );
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
@@ -1151,7 +1156,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   // limit before reaching that change. If a change is still ahead, make "not recovered" inconclusive.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
-    return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
+    return inconclusive(initial, withCaveat(recovery.reason, unreached));
   if (countdown !== undefined && recovery.kind === "not-recovered" && later.kind === "not-recovered")
     return withdrawForCountdown(initial, recovery, horizon, countdown);
   const isConfirmed = later.kind === recovery.kind && later.kind !== "inconclusive";

@@ -3,7 +3,7 @@
  * reject requests. Each caller's part of the arrivals is therefore scaled by what the tiers on its routes hold back.
  */
 import { groupBy, mean, reachable, sum } from "../../../../base/index.ts";
-import type { ClientOptions } from "../../../../workloads/index.ts";
+import type { ClientOptions, ClientState } from "../../../../workloads/index.ts";
 import { callsOf } from "../../../topology/stores.ts";
 import { flowThrough, slotUtilization, type Evidence, type Limit } from "./bottleneck.ts";
 import { isAsync, policiesOf, possibleCalls, ratio, type Component, type LoadWindow } from "./load-window.ts";
@@ -562,9 +562,7 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
       : callers;
   // An attempt that follows a store's redirect is counted like a retry, but it repeats no work.
   const mayRepeat = (caller: Component): boolean =>
-    callee.kind !== "store" ||
-    caller.nodes.some(({ changed }) => changed?.["policy"] !== undefined) ||
-    policiesOf(caller).some((policy) => repeatsAllowedBy([policy]).length > 0);
+    callee.kind !== "store" || (hasRepeated(caller, window) ?? kindsOf(caller, entries).length > 0);
   const clients = origins.filter(
     (one) =>
       one.kind === "clients" &&
@@ -587,12 +585,17 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
   };
   const counted = [
     ...(clients.length === 0 ? [] : [ofClients()]),
-    ...origins.filter(isRelay).map((one) => ofSystem(one, window.rate(one.nodes, "retried"))),
+    ...origins
+      .filter(isRelay)
+      .filter(mayRepeat)
+      .map((one) => ofSystem(one, window.rate(one.nodes, "retried"))),
   ];
-  const systems = origins.filter((one) => one.kind !== "clients" && !isRelay(one) && !isIdle(one, window));
+  const systems = origins.filter(
+    (one) => one.kind !== "clients" && !isRelay(one) && !isIdle(one, window) && mayRepeat(one),
+  );
   const allowed = systems.filter((one) => kindsOf(one, entries).length > 0);
   // A `reconfigure` fault can have given a system another policy.
-  const others = allowed.length > 0 ? allowed : systems.filter(mayRepeat);
+  const others = allowed.length > 0 ? allowed : systems;
   const rest = Math.max(
     0,
     window.rate(callee.nodes, "offered-retries") - sum(counted.map(({ rate }) => rate)),
@@ -605,16 +608,24 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
   }));
 }
 
+/** Returns whether a caller has retried or hedged a call, or undefined if it does not count these. */
+function hasRepeated({ kind, nodes }: Component, window: LoadWindow): boolean | undefined {
+  if (window.has(nodes, kind === "clients" ? "retries" : "retried"))
+    return window.rate(nodes, "retries", "hedges", "retried") > 0;
+  if (kind !== "clients") return undefined;
+  // The counters of clients are not always sampled, so use their totals for the run.
+  return nodes.some(({ state }) => {
+    const counts = (state as ClientState | undefined)?.rpc.edges[0]!.layers.counts;
+    return counts === undefined || counts.retries + counts.hedges > 0;
+  });
+}
+
 /** Returns the kinds of repeats that a system's policies allow in its calls to `callees`. */
 function kindsOf({ nodes, kind }: Component, callees: readonly Component[]): Repeater["kinds"] {
   if (kind === "queue" || kind === "stream") return ["redeliveries"];
   const policies = possibleCalls(nodes[0]!)
     .filter(({ system }) => callees.some(({ name }) => name === system))
     .map(({ policy }) => policy as ClientOptions["policy"] | undefined);
-  return repeatsAllowedBy(policies);
-}
-
-function repeatsAllowedBy(policies: readonly (ClientOptions["policy"] | undefined)[]): Repeater["kinds"] {
   const isAllowed = {
     retries: policies.some((policy) => policy === undefined || (policy.retry?.maxAttempts ?? 1) > 1),
     hedges: policies.some((policy) => policy?.hedging !== undefined),

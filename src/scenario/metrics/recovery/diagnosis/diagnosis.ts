@@ -13,7 +13,7 @@ import {
   reachable,
   sum,
 } from "../../../../base/index.ts";
-import { sumBins, type Recovery, type RequestSeries } from "../../../../metrics/index.ts";
+import { adviseEnding, sumBins, type Recovery, type RequestSeries } from "../../../../metrics/index.ts";
 import { hasServices, UNNAMED, type Cluster, type NodeId } from "../../../../runtime/index.ts";
 import { MAX_SAMPLED_REPLICAS } from "../../../compile/recording.ts";
 import { requestLog } from "../../request-log.ts";
@@ -73,6 +73,7 @@ import {
   type LoadWindow,
 } from "./load-window.ts";
 import { describeFaults, labelsOf } from "./fault-labels.ts";
+import { repeatingFault } from "../recovery-evidence.ts";
 import type { Resource } from "./relief.ts";
 import { phaseSpansOf, servingIn } from "../replica-history.ts";
 import { describeRestart, withRestartLoops, withRestarts } from "./restarts.ts";
@@ -413,10 +414,11 @@ function diagnosePart(
         (faults.at(-1)?.kind === "reconfigure" ? beforeLastFault() : undefined)));
   if (found !== undefined || !hasServices(cluster.nodes))
     return found && final ? withOtherCauses(found, atFinal, evidenceOf(final), controls) : found;
-  if (final === undefined)
+  if (final === undefined) {
+    const repeating = repeatingFault(cluster, faults);
     return {
       headline: "Bottleneck unknown",
-      detail: "The time under load after the last change is too short to measure. Make the run longer.",
+      detail: `The time under load after the last change is too short to measure. ${repeating?.isEndless === true ? adviseEnding(repeating) : "Make the run longer"}.`,
       fromUs: lastChangeUs,
       toUs: endUs,
       isOngoing: false,
@@ -424,6 +426,7 @@ function diagnosePart(
       loop: "unknown",
       retrying: [],
     };
+  }
   const ejected = describeEjected(atFinal.components, evidenceOf(final));
   const ejecting = atFinal.components.find((one) => keepsEjected(one, evidenceOf(final)));
   const rest = !isSampled
@@ -708,13 +711,21 @@ function describeEjected(components: readonly Component[], evidence: Evidence): 
   );
 }
 
-/** Names a fault that can make the calls of some components fail. */
+/** Names a fault or automatic action that can make the calls of some components fail. */
 function describeBlocking(
   components: readonly Component[],
   faults: readonly Disturbance[],
 ): string | undefined {
-  const [label] = labelsOf(components.flatMap((one) => blockingFaults(one, faults)));
-  return label && `requests fail during a fault: ${label}`;
+  const during = describeDuring(components.flatMap((one) => blockingFaults(one, faults)));
+  return during && `requests fail ${during}`;
+}
+
+/** Names the first disturbance that has a label, as in "during a fault: crash db". */
+function describeDuring(faults: readonly Disturbance[]): string | undefined {
+  const first = faults.find(({ fault }) => fault !== undefined);
+  return (
+    first && `during ${first.isAction === true ? "an automatic action" : "a fault"}: ${labelsOf([first])[0]!}`
+  );
 }
 
 function describeLoss({ loss }: Evidence): string | undefined {
@@ -1355,7 +1366,8 @@ function measureLoad(
   if (control.outcome !== "overloaded" || control.nodes.length === found.nodes.length)
     return { ...load, control };
   // Retries only spread the overload of a slow or hot replica to the others.
-  const limit = { ...found, nodes: control.nodes, utilization: ownUtilization(control.nodes, window) };
+  const utilization = found.kind === "cpu" ? found.utilization : ownUtilization(control.nodes, window);
+  const limit = { ...found, nodes: control.nodes, utilization };
   return { limit, demand: measureDemand(limit, evidence), repeaters, control };
 }
 
@@ -1396,7 +1408,7 @@ function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence,
   const { window, active } = evidence;
   const { maxInFlight, rateLimit } = nodes[0]!.spec.options as {
     maxInFlight?: number | { minLimit: number; maxLimit: number };
-    rateLimit?: { blockDurationUs: number };
+    rateLimit?: { blockDurationUs: number; per: string };
   };
   if (kind === "lost-calls")
     return [
@@ -1433,10 +1445,18 @@ function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence,
     return [
       `The adaptive limit ${tense("averages", "averaged")} ${formatNumber(window.mean(nodes, "limit") / nodes.length)}, and its range is ${maxInFlight.minLimit} to ${maxInFlight.maxLimit}.`,
     ];
-  if (kind === "rate-limit" && (rateLimit?.blockDurationUs ?? 0) > 0)
+  if (kind === "rate-limit") {
+    const checks = window.rate(nodes, "checked");
+    // With `per: tenant`, health checks do not share a limit with the clients.
+    const isShared = rateLimit?.per === "all" && checks >= MARGIN * window.rate(nodes, "served", "failed");
     return [
-      `Whenever the limit is exceeded, it rejects all requests for ${formatTime(rateLimit!.blockDurationUs)}.`,
-    ];
+      isShared &&
+        checks > 0 &&
+        `Probes and health checks ${tense("use", "used")} another ${formatNumber(checks)} req/s of the limit.`,
+      (rateLimit?.blockDurationUs ?? 0) > 0 &&
+        `Whenever the limit is exceeded, it rejects all requests for ${formatTime(rateLimit!.blockDurationUs)}.`,
+    ].filter((sentence) => sentence !== false);
+  }
   if (kind === "deliveries") {
     const [used, allowed] = [window.mean(nodes, "active"), window.mean(nodes, "concurrency")];
     const skew = `Only ${formatNumber(used)} of ${formatNumber(allowed)} possible deliveries ${tense("are", "were")} in flight on average, so a higher limit may not help.`;
@@ -1531,12 +1551,12 @@ function explainQueue(
   const dependencies = Array.from(reachable(queue.callees, ({ callees }) => callees));
   const stopped = isFinal ? describeStopped(dependencies) : undefined;
   // During a fault of a dependency, redeliveries and rejections are symptoms.
-  const blocking = labelsOf(blockingFaults(queue, active));
-  if (stopped !== undefined || blocking.length > 0) {
+  const during = describeDuring(blockingFaults(queue, active));
+  if (stopped !== undefined || during !== undefined) {
     const event =
       mean(window.backlog(queue.nodes)) < 1 ? tense("fail", "failed") : tense("back up", "backed up");
     return {
-      headline: `Requests ${event} at ${labelOf(queue, queue.nodes)} ${stopped === undefined ? `during a fault: ${blocking[0]!}` : `while ${stopped}`}`,
+      headline: `Requests ${event} at ${labelOf(queue, queue.nodes)} ${stopped === undefined ? during! : `while ${stopped}`}`,
       detail: backlog + faults,
       loop: "unknown",
     };
@@ -1642,7 +1662,7 @@ function nameOf({ kind, resource, path, nodes }: Limit): string {
       : kind === "deliveries" || kind === "in-flight"
         ? `"${resource.split(".").at(-1)!}" limit`
         : `${kind.replace("-", " ")} "${resource}"`;
-  return part === undefined ? system : `the ${part} of ${system}`;
+  return part === undefined ? system : `the ${part} of ${system.replace(/^part of /, "")}`;
 }
 
 function headlineOf({ limit, demand, repeaters, control }: Load, loop: FeedbackLoop, tense: Tense): string {
