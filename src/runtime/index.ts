@@ -33,7 +33,8 @@ export {
 } from "./network/link-set.ts";
 export { unmetCondition } from "./monitors.ts";
 export type { LinkSpec, NetworkSpec } from "./network/network.ts";
-export { countClients, isUnusedShard, untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";
+export { countClients, untriggeredOptions, type Node, type NodeSpec } from "./node/node.ts";
+export { isUnusedShard } from "./node/shard-use.ts";
 export * from "./program/program.ts";
 export * from "./program/demand.ts";
 export * from "./program/scaling.ts";

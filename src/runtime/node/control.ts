@@ -10,7 +10,8 @@ import type { NodeId } from "../program/program.ts";
 import { sumCallCounts, type Subscription } from "../recording/calls.ts";
 import { gaugeReader, measureNode } from "../recording/samples.ts";
 import { execute } from "./lifecycle.ts";
-import { isUnusedShard, STOPPED, type Node } from "./node.ts";
+import { STOPPED, type Node } from "./node.ts";
+import { isUnusedShard } from "./shard-use.ts";
 
 /**
  * The phase of a replica that a controller manages:

@@ -90,11 +90,6 @@ interface Period {
   readonly toUs: number;
 }
 
-/** Returns whether a node belongs to a shard that has no keys now: a reserved one, or one that a resharding removed. */
-export function isUnusedShard({ inUse }: Node): boolean {
-  return inUse !== undefined && inUse.at(-1)?.toUs !== Infinity;
-}
-
 /** The outage of a replica whose process the controller has not started. */
 export const STOPPED = { id: 0, kind: "stopped" } as const;
 

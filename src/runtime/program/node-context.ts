@@ -9,7 +9,8 @@ import { issueWrite, sync } from "../node/disk.ts";
 import { selectorsOfSlot } from "../faults/select-nodes.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
-import { isUnusedShard, type Node, type NodeStatus } from "../node/node.ts";
+import type { Node, NodeStatus } from "../node/node.ts";
+import { isUnusedShard } from "../node/shard-use.ts";
 import type {
   ClientReply,
   ClientRequest,
