@@ -53,7 +53,6 @@ export * from "./text/nearest-name.ts";
 export * from "./statistics.ts";
 export * from "./collections/packed-records.ts";
 export * from "./collections/persistent-map.ts";
-export * from "./collections/map-kinds.ts";
 export * from "./collections/varint.ts";
 export * from "./quantity.ts";
 export * from "./rates-and-sizes.ts";

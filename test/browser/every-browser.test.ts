@@ -31,9 +31,8 @@ for (const name of browserNames) {
     test("an experiment worker computes a result that is not precomputed", async () => {
       await page.goto(`${inject("pageUrl")}#/matrix?seed=4`);
       const cells = "Array.from(document.querySelectorAll('td button'), (cell) => cell.textContent).join()";
-      await until("a cell is computed", async () =>
-        String(await page.evaluate(cells)).includes("% available"),
-      );
+      await until("a cell is computed", async () => String(await page.evaluate(cells)).includes("%"));
+      expect(await page.evaluate(cells)).toMatch(/\d% available/);
     });
     test.runIf(name === "firefox")(
       "the single-file app runs the first lesson with the same fingerprint as Node",

@@ -10,7 +10,8 @@ import type { NodeId } from "../program/program.ts";
 import { sumCallCounts, type Subscription } from "../recording/calls.ts";
 import { gaugeReader, measureNode } from "../recording/samples.ts";
 import { execute } from "./lifecycle.ts";
-import { isUnusedShard, STOPPED, type Node } from "./node.ts";
+import { STOPPED, type Node } from "./node.ts";
+import { isUnusedShard } from "./shard-use.ts";
 
 /**
  * The phase of a replica that a controller manages:
@@ -132,7 +133,8 @@ export class Control {
 
   /** Records whether the shard of a node is in use from now on. */
   setInUse(id: NodeId, isInUse: boolean): void {
-    const { nodes, nowUs } = this.#cluster;
+    const { nodes, nowUs, recorder } = this.#cluster;
+    recorder.calls?.resources.onUse(nowUs, id, isInUse);
     const ended = nodes[id]!.inUse!.map(({ fromUs, toUs }) => ({ fromUs, toUs: Math.min(toUs, nowUs) }));
     nodes[id]!.inUse = isInUse ? [...ended, { fromUs: nowUs, toUs: Infinity }] : ended;
   }

@@ -10,6 +10,7 @@ import { selectorsOfSlot } from "../faults/select-nodes.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
 import type { Node, NodeStatus } from "../node/node.ts";
+import { isUnusedShard } from "../node/shard-use.ts";
 import type {
   ClientReply,
   ClientRequest,
@@ -229,8 +230,16 @@ export class NodeContext implements Context {
   }
 
   recordResource(name: string, size: number, held: number, waiters: number): void {
-    const { recorder, nowUs } = this.#cluster;
-    recorder.calls?.resources.onChange(nowUs, this.self, name, size, held, waiters);
+    const { recorder, nowUs, nodes } = this.#cluster;
+    recorder.calls?.resources.onChange(
+      nowUs,
+      this.self,
+      name,
+      size,
+      held,
+      waiters,
+      isUnusedShard(nodes[this.self]!),
+    );
   }
 
   recordCall(callee: string | undefined, outcome: CallOutcome, durationUs: number, attempts: number): void {
