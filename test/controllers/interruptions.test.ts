@@ -148,6 +148,21 @@ describe("a deployment", () => {
     expect(metrics).toEqual([0]);
   });
 
+  it("restores the old version while a recreate is paused, and continues when it is resumed", () => {
+    const { metrics } = simulate({
+      shop: "replicas: 2, preStopDelay: 10s, versions: { v2: {} }",
+      faults: `${deploy("recreate: {}")}, { at: 3s, admin: shop-controller, command: pause-rollout },
+        { at: 20s, admin: shop-controller, command: resume-rollout }`,
+      until: "40s",
+      metrics: [
+        "replicas max of shop.v2 to 29s",
+        "ready-replicas min of shop.v1 from 4s to 19s",
+        "ready-replicas min of shop.v2 from 31s",
+      ],
+    });
+    expect(metrics).toEqual([0, 2, 2]);
+  });
+
   it("restores the stable version when a paused canary is scaled to zero and back", () => {
     const { metrics } = simulate({
       shop,

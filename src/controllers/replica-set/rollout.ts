@@ -78,8 +78,10 @@ function distribute(controller: Controller): void {
   const active = state.sets.filter(isServing);
   const newest = state.sets.find(({ version }) => version === state.version);
   if (active.length <= 1) {
-    // A paused deployment must not grow a version that is still on trial.
-    const resumed = newest?.isStandby === true ? state.sets[state.trial.stable] : newest;
+    // A paused deployment must not grow a version that is still on trial, or that waits for the old replicas to stop.
+    const isWaiting = strategy.recreate !== undefined && state.replicas.size > (newest?.nodes.length ?? 0);
+    const isHeld = newest?.isStandby === true || (isWaiting && state.isRollingOut);
+    const resumed = isHeld ? state.sets[state.trial.stable] : newest;
     if (active.length === 1 || isPaused)
       resize(controller, active[0] ?? resumed ?? state.sets.at(-1)!, desired);
   } else if (before !== desired) scaleProportionally(controller, active, before);
