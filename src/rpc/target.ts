@@ -132,7 +132,11 @@ export function forgetNode(edge: Edge, node: NodeId, ctx: Context): void {
   if (edge.hint === node) setLeaderHint(edge, undefined);
   if (homeOf(edge, replicas) !== node) return;
   edge.home++;
-  edge.homeNode = replicas[(positionOf(replicas, node) + 1) % replicas.length];
+  // Callers of a replica set reconnect at random. Those that shared a replica would otherwise move together forever.
+  const isDynamic = membersOf(edge, ctx) !== undefined;
+  const random = isDynamic ? callRandom(0, edge.options.ordinal, node, ctx.monotonicTime()) : 0;
+  const step = 1 + Math.floor(random * (replicas.length - 1));
+  edge.homeNode = replicas[(positionOf(replicas, node) + step) % replicas.length];
 }
 
 function targetOf({ options: { target, reads } }: Edge, { isReadOnly }: Call): Target {

@@ -272,6 +272,18 @@ describe("sticky clients", () => {
     ]);
   });
 
+  it("spread over the new replicas after the only old one times out", () => {
+    // Three clients overload a replica, so the clients keep moving until no replica has more than two.
+    const { metrics } = simulate({
+      shop: "concurrency: 1, serviceTime: 200ms, maxReplicas: 5",
+      users: "calls: shop, count: 5, rate: 10/s, arrivals: constant, target: sticky",
+      faults: "{ at: 3s, scale: shop, to: 5 }",
+      until: "100s",
+      metrics: ["availability from 60s"],
+    });
+    expect(metrics).toEqual([1]);
+  });
+
   it("spread evenly, whatever the number of reserved nodes", () => {
     expect(served("replicas: 3, maxReplicas: 4", "", 2_400)).toEqual([800, 800, 800]);
   });
