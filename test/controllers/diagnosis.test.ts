@@ -326,3 +326,23 @@ it("names a resource of some replicas without repeating `part of`", () => {
   });
   expect(headline).toContain("the CPU of shop (2 of 4 replicas)");
 });
+
+it("lists a permanent crash after its replicas have been deleted", () => {
+  const shop = `replicas: 2, maxReplicas: 2, ${SLOTS}, replacementDelay: 20s`;
+  expect(diagnose({ shop, faults: "{ at: 5s, crash: shop }" }).detail).toContain(
+    "Faults in effect: crash shop.",
+  );
+});
+
+it("names the saturated version of a fleet whose versions have different numbers of slots", () => {
+  // Each of the two ready replicas gets 6.5 requests/s. That of v1 can serve 10/s, and that of v2 can serve 10 / 2 s.
+  const { headline, bottleneck } = diagnose({
+    shop: "replicas: 2, concurrency: 1, serviceTime: 100ms, readinessGate: true, versions: { v2: { concurrency: 10, serviceTime: 2s } }",
+    users: users(13),
+    faults: `{ at: 10s, deploy: shop, version: v2, rolling: { maxSurge: 1, maxUnavailable: 0 } },
+      { at: 11s, admin: shop-controller, command: ready, target: shop-v2-1 }`,
+    until: "40s",
+  });
+  expect(headline).toBe("The bottleneck is shop-v2-1");
+  expect(bottleneck!.capacity).toBeCloseTo(5, 0);
+});

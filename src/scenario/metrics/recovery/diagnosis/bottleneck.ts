@@ -382,7 +382,14 @@ function ownLimit(
   const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
   // One replica's long queue is not explained by the others, however busy they are.
   const isUneven = hot.length > 0 && longest >= (LONG_QUEUE * window.mean(hot, "concurrency")) / hot.length;
-  const saturated = isUneven ? hot : utilizationOf(running) >= minUtilization ? running : busy;
+  // The mean utilization of unequal replicas says nothing about the capacity of those that are not busy.
+  const kinds = new Set(
+    running.map(
+      ({ spec }) => `${spec.slot?.version} ${(spec.options as { concurrency?: number }).concurrency}`,
+    ),
+  );
+  const isShared = (kinds.size === 1 || busy.length === 0) && utilizationOf(running) >= minUtilization;
+  const saturated = isUneven ? hot : isShared ? running : busy;
   if (saturated.length === 0) return undefined;
   const hasFewerCores =
     window.rate(saturated, "available-core-time") < window.rate(saturated, "available-slot-time");

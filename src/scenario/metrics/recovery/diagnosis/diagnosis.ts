@@ -307,8 +307,7 @@ function diagnosePart(
       ({ fromUs, toUs, isLasting, nodes, fault }) =>
         fromUs < window.toUs &&
         (isLasting || toUs > window.fromUs) &&
-        // A fault of replicas that have been deleted affects nothing.
-        !(fault !== undefined && "nodes" in fault && nodes.length > 0 && nodes.every(isVacant)),
+        !(fault !== undefined && isReplicaFault(fault) && nodes.length > 0 && nodes.every(isVacant)),
     );
   };
   const evidenceOf = (window: LoadWindow): Evidence => ({
@@ -605,6 +604,11 @@ function beforeResize(system: MeasuredSystem, whole: LoadWindow, earliestUs: num
   return (
     (resize.fromUs - fromUs < MIN_FINAL_US ? undefined : system.window(fromUs, resize.fromUs - 1)) ?? whole
   );
+}
+
+/** Returns whether a fault ends with the replicas that it affects. A node that is down or cut off also blocks new ones. */
+function isReplicaFault(fault: NonNullable<Disturbance["fault"]>): boolean {
+  return "nodes" in fault && fault.do !== "crash" && fault.do !== "isolate";
 }
 
 /** Returns the longest part of a window without automatic changes. Prefers one of the longest that is congested. */
