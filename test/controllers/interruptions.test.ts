@@ -314,3 +314,15 @@ it.each([
   });
   expect(metrics).toEqual(expected);
 });
+
+it("autoscales although the controller is late for every reading", () => {
+  // The load needs 0.8 slots, which is 2 replicas at the target of 50%.
+  const { metrics } = simulate({
+    shop: "maxReplicas: 8, concurrency: 1, serviceTime: 200ms, autoscale: { target: 50% }",
+    users: "calls: shop, rate: 4/s, arrivals: constant",
+    faults: "{ at: 1s, slow-node: shop-controller, add: 8s }",
+    until: "90s",
+    metrics: ["desired-replicas max"],
+  });
+  expect(metrics).toEqual([2]);
+});

@@ -15,7 +15,10 @@ export interface ScalingReading {
 export function observe(controller: Controller): ScalingReading | undefined {
   const { options, desired } = controller.state;
   const config = options.autoscale!;
-  if (config.metric === "queue-length") return observeQueue(controller, config.source, config.target);
+  if (config.metric === "queue-length") {
+    controller.state.readUs = controller.ctx.monotonicTime();
+    return observeQueue(controller, config.source, config.target);
+  }
   const { metric = "cpu-utilization", target } = config;
   const readings = readReplicas(controller);
   const recommendation = recommend(config, readings, desired);
@@ -73,13 +76,18 @@ export function readReplicas(controller: Controller): ReplicaReading[] {
   state.readUs = nowUs;
   const { metric = "cpu-utilization", interval } = state.options.autoscale!;
   const isCpu = metric === "cpu-utilization";
+  // A controller that is always late, because it is slow, still has readings.
+  const isAsUsual = nowUs - fromUs <= MAX_LATENESS * state.readIntervalUs;
+  state.readIntervalUs = nowUs - fromUs;
   const readOne = (replica: Replica): ReplicaReading => {
     const { node, phase, process, readyUs, createdUs, reading: before } = replica;
     const after =
       process === "running" && ctx.control.canReach(node) ? readCounter(controller, node) : undefined;
     replica.reading = after ?? before;
     // After a missed reading, the increase would include load that has long ended.
-    const isRecent = before !== undefined && nowUs - before[2] <= MAX_LATENESS * interval;
+    const isRecent =
+      before !== undefined &&
+      (nowUs - before[2] <= MAX_LATENESS * interval || (isAsUsual && before[2] >= fromUs));
     const hasSample = isRecent && after !== undefined && after[1] > before[1];
     // A new replica served nothing before it started. The others carried its share, which must not count twice.
     // For CPU utilization, Kubernetes sets such a replica aside instead.

@@ -17,7 +17,8 @@ function scaleDownCountdowns({ options, history, desired, readUs }: ControllerSt
   if (autoscale === undefined || desired <= autoscale.minReplicas) return [];
   if (autoscale.behavior?.scaleDown.selectPolicy === "disabled") return [];
   const lower = recommendations[recommendations.findLastIndex(({ replicas }) => replicas >= desired) + 1];
-  if (lower === undefined) return [];
+  // Without a reading, the autoscaler makes no decision, however long the window has passed.
+  if (lower === undefined || recommendations.at(-1)!.atUs < readUs) return [];
   const elapsedUs = readUs - lower.atUs + autoscale.interval;
   return [{ name: `end of the stabilization window, after which "${system}" is scaled down`, elapsedUs }];
 }

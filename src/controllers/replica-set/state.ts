@@ -38,6 +38,8 @@ export interface ControllerState {
   readonly history: AutoscalerHistory;
   /** The time of the autoscaler's previous reading. */
   readUs: number;
+  /** The time between its last two readings. */
+  readIntervalUs: number;
   /** The options that have had an effect. */
   readonly triggered: Set<string>;
   readonly warmPool?: WarmPool;
@@ -161,6 +163,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     hasMembersChanged: false,
     history: createHistory(replicas, 0),
     readUs: 0,
+    readIntervalUs: 0,
     triggered: new Set(),
     ...(options.warmPool && {
       warmPool: {
