@@ -346,3 +346,13 @@ it("names the saturated version of a fleet whose versions have different numbers
   expect(headline).toBe("The bottleneck is shop-v2-1");
   expect(bottleneck!.capacity).toBeCloseTo(5, 0);
 });
+
+it("blames unsupported operations for the failures that remain without the bottleneck", () => {
+  const { headline } = diagnose({
+    shop: "concurrency: 1, serviceTime: 200ms",
+    others: "jobs: { program: queue, consumer: shop }",
+    users: `${users(20, "jobs")}, mix: { read: 1, write: 1 }`,
+    until: "30s",
+  });
+  expect(headline).toMatch(/shop.*; in addition, jobs gets operations that it does not support$/);
+});

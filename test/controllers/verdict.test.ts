@@ -207,3 +207,24 @@ it("uses `but` only once in a reason", () => {
   expect(withCaveat("a, but b", "c")).toBe("a, but b, and c");
   expect(withCaveat("a", "b, but c")).toBe("a, and b, but c");
 });
+
+it("does not mistake the failures of another deployment for random ones", () => {
+  const { recovery } = analyze("", {
+    shop: "replicas: 2, concurrency: 4, serviceTime: 10ms, versions: { v2: { errorRate: 100% } }",
+    users: "calls: shop, rate: 20/s",
+    faults: `{ at: 10s, deploy: shop, version: v2, canary: { steps: [50%], pause: 20s, rollbackIf: metric(availability) < 90% } },
+      { at: 50s, deploy: shop, version: v2, blueGreen: {} }, { at: 55s, deploy: shop, version: v1, blueGreen: {} }`,
+    until: "100s",
+  });
+  expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: expect.closeTo(20e6, -6) as number });
+  expect(recovery).not.toHaveProperty("busyPeriod");
+});
+
+it("expects no scale-down from an autoscaler without readings", () => {
+  const { recovery } = analyze("", {
+    shop: "replicas: 2, maxReplicas: 6, concurrency: 4, serviceTime: 100ms, autoscale: { target: 50% }",
+    faults: "{ at: 40s, crash: shop }",
+    until: "2min",
+  });
+  expect(recovery?.kind).toBe("not-recovered");
+});

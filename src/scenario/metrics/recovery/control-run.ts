@@ -334,13 +334,18 @@ export function withRandomFailures(
   // Estimate the failure rate of the system in its steady state. Use the higher of:
   //
   // - The rate in the run without the faults.
-  // - The rate in this run after the recovery, which includes the effect of permanent faults and changes.
+  // - The rate in this run after the recovery and all later faults. It includes the effect of permanent changes.
   //
   // After a permanent fault, assume that at least one request failed, even if none did. For example, 50 successes give
   // a rate of 2%, because so few requests cannot prove a rate of zero.
+  const afterFaults = (startedBeforeUs: number, minUs: number): number =>
+    evidence.periods
+      .filter((one) => one.fromUs < startedBeforeUs && one.toUs < evidence.endUs)
+      .reduce((us, one) => Math.max(us, one.toUs), minUs);
   const rates = [
-    failureRates(control, faultEndUs, 0),
-    failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
+    // The control run keeps the changes before `faultStartUs`, whose failures are not random either.
+    failureRates(control, afterFaults(evidence.faultStartUs, faultEndUs), 0),
+    failureRates(evidence, afterFaults(Infinity, lastRecoveryUs ?? normalUs), Number(evidence.isLasting)),
   ];
   const us = earlierUs((group, operation) => Math.max(...rates.map((rateOf) => rateOf(group, operation))));
   return us === undefined

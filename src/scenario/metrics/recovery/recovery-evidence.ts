@@ -290,7 +290,7 @@ function collectEvidence(
     ),
     ...effects,
     ...(action && {
-      ruleAction: `${cluster.nodes[action.fault!.issuer!]!.program.controller === undefined ? "the last action of a rule" : "the last rollback"} was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
+      ruleAction: `${cluster.nodes[action.fault!.issuer!]!.program.controller === undefined ? "the last action of a rule" : "the last automatic rollback"} was "${describeFault(action.fault!.fault)}" at ${formatInstant(action.timeUs)}`,
     }),
     groups,
     sampleTimesUs: samples.map(({ timeUs }) => timeUs),

@@ -1060,6 +1060,7 @@ function withOtherCauses(
   const cause =
     describeStopped(components.filter(({ name }) => Array.from(required).some((one) => one.name === name))) ??
     describeInjected(Array.from(required), window) ??
+    describeUnsupported(Array.from(required), window) ??
     (next === undefined
       ? (describeLocalRejections(control.components, window) ??
         describeLateResponses(control.components, window) ??
@@ -1199,6 +1200,7 @@ function describeSpareCapacity(
 function describeBusiest(components: readonly Component[], window: LoadWindow, noun = "service"): string {
   const [busiest] = components
     .filter(({ kind, reserved }) => kind === "service" && reserved.some(({ phase }) => phase !== "gone"))
+    .filter((one) => !isDown(one) || utilizationOf(one.nodes, window) > 0)
     .map(({ name, nodes }) => ({ name, nodes, utilization: utilizationOf(nodes, window) }))
     .sort((a, b) => b.utilization - a.utilization);
   if (busiest === undefined) return "";
@@ -1550,6 +1552,14 @@ function describeInjected(components: readonly Component[], window: LoadWindow):
   return errors === undefined || errors < MARGIN
     ? undefined
     : `the error rate of ${worst!.name} is ${formatPercent(Math.min(1, errors), 0)}`;
+}
+
+/** Names a system that fails requests because it does not support their operation. */
+function describeUnsupported(components: readonly Component[], window: LoadWindow): string | undefined {
+  const system = components.find(
+    ({ nodes }) => ratio(window.rate(nodes, "unsupported"), window.rate(nodes, "offered")) >= MARGIN,
+  );
+  return system && `${system.name} gets operations that it does not support`;
 }
 
 /** Describes a queue whose bottleneck is unknown. */
