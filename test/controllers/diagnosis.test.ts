@@ -356,3 +356,14 @@ it("blames unsupported operations for the failures that remain without the bottl
   });
   expect(headline).toMatch(/shop.*; in addition, jobs gets operations that it does not support$/);
 });
+
+it("includes a new replica that is overloaded too in the bottleneck", () => {
+  const { bottleneck } = diagnose({
+    shop: "replicas: 2, maxReplicas: 3, concurrency: 1, serviceTime: 200ms..200ms",
+    users: users(22),
+    faults: "{ at: 85s, scale: shop, to: 3 }",
+    until: "100s",
+  });
+  expect(bottleneck!.nodes).toEqual(["shop1", "shop2", "shop3"]);
+  expect(bottleneck!.capacity).toBeCloseTo(15, 0);
+});

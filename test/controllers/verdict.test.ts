@@ -228,3 +228,15 @@ it("expects no scale-down from an autoscaler without readings", () => {
   });
   expect(recovery?.kind).toBe("not-recovered");
 });
+
+it("gives no range if a canary's failures end shortly before its rollback", () => {
+  const { recovery } = analyze("", {
+    shop: "replicas: 4, serviceTime: 10ms, startupTime: 2s, versions: { v2: { errorRate: 100% } }",
+    users: users(10),
+    faults: `{ at: 20s, deploy: shop, version: v2, canary: { steps: [50%], pause: 20s, rollbackIf: metric(server-errors of shop.v2) > 20 } },
+      { at: 40s, crash: shop.v2, for: 5s }`,
+    until: "120s",
+  });
+  expect(recovery?.kind).toBe("recovered");
+  expect(recovery).not.toHaveProperty("busyPeriod");
+});

@@ -263,7 +263,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
         ]),
     ...(busyPeriod === undefined
       ? []
-      : [`the recovery time is uncertain because ${busyPeriod.signal} also has random peaks`]),
+      : [`the recovery time is uncertain because chance could explain a change in ${busyPeriod.signal}`]),
     ...(resolutionUs === undefined ? [] : [`backlogs are sampled every ${formatTime(resolutionUs)}`]),
   );
   const timesUs = [

@@ -1237,9 +1237,13 @@ function normalOf({ baseline, control }: Stream): RequestTotals {
 }
 
 function describeNormal(stream: Stream, latency: string): string {
-  return stream.control === undefined
-    ? `up from ${latency} for ${describeBaseline(stream)}`
-    : `against ${latency} in the run without the faults`;
+  if (stream.control === undefined) return `up from ${latency} for ${describeBaseline(stream)}`;
+  const { succeeded, requests } = stream.control.totals;
+  const survivors =
+    succeeded < requests / 2
+      ? `, in which only ${formatPercent(succeeded / requests, 0)} of them succeed`
+      : "";
+  return `against ${latency} in the run without the faults${survivors}`;
 }
 
 /**

@@ -60,6 +60,9 @@ function checkOptionsOf(
         toProblems(parsed.error.issues, OPTIONS_PATH, merged).map((one) => ({
           ...one,
           path: [...path, ...one.path.slice(OPTIONS_PATH.length)],
+          ...(path.at(-2) === "versions" &&
+            one.atKey === true &&
+            one.path.length === OPTIONS_PATH.length + 1 && { getHint: () => VERSION_HINT }),
         })),
       ),
     );
@@ -109,6 +112,7 @@ export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): 
 }
 
 const OPTIONS_PATH: Path = ["cluster", "options"];
+const VERSION_HINT = 'of the keys of a replica set, a version can override only "startupTime"';
 
 export function optionProblem(
   { option, key, problem, found, accepted, names }: OptionProblem,

@@ -348,7 +348,8 @@ export function withRandomFailures(
     failureRates(evidence, afterFaults(Infinity, lastRecoveryUs ?? normalUs), Number(evidence.isLasting)),
   ];
   const us = earlierUs((group, operation) => Math.max(...rates.map((rateOf) => rateOf(group, operation))));
-  return us === undefined
+  // The failures can also end before the fault does, in which case the tolerance makes no difference.
+  return us === undefined || us === earlierUs(() => 0)
     ? recovery
     : { ...recovery, busyPeriod: { signal: "the failure rate", fromUs: us, toUs } };
 }

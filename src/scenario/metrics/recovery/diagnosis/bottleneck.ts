@@ -379,7 +379,11 @@ function ownLimit(
     window,
   ).filter(differsFromFleet(running, window, faults));
   const longest = Math.max(...busy.map((node) => congestionOf([node], window)));
-  const hot = busy.filter((node) => UNEVEN_QUEUES * congestionOf([node], window) >= longest);
+  // A replica that has just started can be overloaded too, although its queue is still much shorter.
+  const hot = busy.filter((node) => {
+    const own = node.spec.slot === undefined ? Infinity : LONG_QUEUE * window.mean([node], "concurrency");
+    return congestionOf([node], window) >= Math.min(own, longest / UNEVEN_QUEUES);
+  });
   // One replica's long queue is not explained by the others, however busy they are.
   const isUneven = hot.length > 0 && longest >= (LONG_QUEUE * window.mean(hot, "concurrency")) / hot.length;
   // The mean utilization of unequal replicas says nothing about the capacity of those that are not busy.
