@@ -112,7 +112,7 @@ export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): 
 }
 
 const OPTIONS_PATH: Path = ["cluster", "options"];
-const VERSION_HINT = 'of the keys of a replica set, a version can override only "startupTime"';
+const VERSION_HINT = 'a version can override only "startupTime" and the options below';
 
 export function optionProblem(
   { option, key, problem, found, accepted, names }: OptionProblem,
