@@ -548,3 +548,13 @@ it("a registry that restarts does not answer with a record that was replaced lon
   });
   expect(metrics).toEqual([0]);
 });
+
+it.each(["2min", "1h"])("fails a replacement as often as any replica, with an mttr of %s", (mttr) => {
+  const { metrics } = simulate({
+    shop: `replicas: 5, maxReplicas: 50, replacementDelay: 1min, failures: { mtbf: 5min, mttr: ${mttr}..${mttr} }`,
+    until: "8h",
+    metrics: ["ready-replicas mean"],
+  });
+  // A replica runs for 5 minutes on average, and is replaced after 1. With 400 failures, the standard error is 0.035.
+  expect(Math.abs(metrics[0]! - (5 * 5) / 6)).toBeLessThan(0.11);
+});

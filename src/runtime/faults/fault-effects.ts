@@ -37,7 +37,8 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
     return;
   }
   const { fault, requiresReplicaOn } = payload.planned;
-  if (requiresReplicaOn !== undefined && cluster.nodeNamed(requiresReplicaOn)!.phase === "gone") return;
+  const host = requiresReplicaOn === undefined ? undefined : cluster.nodeNamed(requiresReplicaOn)!;
+  if (host?.phase === "gone" || host?.outages.some(({ kind }) => kind === "down")) return;
   const id = ++cluster.conditionCount;
   const reason = UNUSED_REASONS[fault.do];
   if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);

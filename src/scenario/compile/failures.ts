@@ -49,6 +49,8 @@ function* drawFailures(
   if (failures === undefined) return;
   const { mtbf, mttr, until = Infinity } = failures;
   const series = until > untilUs && { series: { isEndless: until === Infinity } };
+  // A failure that is skipped needs no repair. Memoryless failures therefore arrive at all times, and are skipped during one.
+  const isPoisson = replicaSet !== undefined && mtbf.kind === "exponential";
   for (const node of replicas) {
     const random = streamOf(node);
     let atUs = Math.max(1, sampleUncappedUs(mtbf, random));
@@ -60,7 +62,7 @@ function* drawFailures(
         ...series,
         ...(replicaSet && { requiresReplicaOn: node }),
       };
-      atUs += forUs + Math.max(1, sampleUncappedUs(mtbf, random));
+      atUs += (isPoisson ? 0 : forUs) + Math.max(1, sampleUncappedUs(mtbf, random));
     }
   }
 }
