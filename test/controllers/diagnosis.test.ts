@@ -41,7 +41,7 @@ describe("the actions of a rule", () => {
   ])("have the same diagnosis as scheduled faults: %s", (action) => {
     const scheduled = diagnose({ faults: `{ at: 20s, ${action} }` });
     const automatic = diagnose({ rules: `push: { at: 20s, do: { ${action} } }` });
-    expect(automatic.headline).toBe(scheduled.headline);
+    expect(automatic.headline).toBe(scheduled.headline.replace("a fault", "an automatic action"));
     expect(/Automatic actions in effect: .*/.exec(automatic.detail)?.[0]).toBe(
       /Faults in effect: .*/.exec(scheduled.detail)?.[0].replace("Faults", "Automatic actions"),
     );

@@ -240,3 +240,14 @@ it("gives no range if a canary's failures end shortly before its rollback", () =
   expect(recovery?.kind).toBe("recovered");
   expect(recovery).not.toHaveProperty("busyPeriod");
 });
+
+it("counts the time in which a rollout's failed requests block closed-loop clients", () => {
+  // Callers use the stopped replicas until 18 s. Each client's requests hang from about 11.1 s, and two time out after 5 s each.
+  const { recovery } = analyze("", {
+    shop: "replicas: 2, concurrency: 2, serviceTime: 100ms, versions: { v2: {} }, terminationGracePeriod: 1s, discoveryDelay: 8s",
+    users: "calls: shop, count: 6, thinkTime: 100ms",
+    faults: "{ at: 10s, deploy: shop, version: v2 }",
+  });
+  expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: expect.closeTo(11.1e6, -6) as number });
+  expect(recovery).not.toHaveProperty("busyPeriod");
+});

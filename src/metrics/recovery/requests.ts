@@ -198,7 +198,8 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
   const latency = checkAll((stream) =>
     rankLatency(checkLatency(stream, evidence, { slowUntilUs: excess?.endUs }), stream, evidence),
   );
-  const blocked = checkBlockedClients(group, streams, evidence);
+  const goodputUs = maximum(goodput.map(({ normalFromUs = 0 }) => normalFromUs));
+  const blocked = checkBlockedClients(group, streams, evidence, goodputUs);
   const findings: Finding[] = [
     ...goodput.flatMap((finding, index) => [asFailures(finding), latency[index]!]),
     excess === undefined || group.closedLoopClients === 0
@@ -1940,11 +1941,14 @@ export function lacksNormalLatency(evidence: RecoveryEvidence): boolean {
 /**
  * Detects closed-loop clients that are blocked waiting for a response. They send nothing, so their missing goodput does
  * not appear as failures.
+ *
+ * @param goodputUs - The time from which new requests succeed. Requests that fail slowly block their clients beyond it.
  */
 function checkBlockedClients(
   group: ClientGroupEvidence,
   streams: readonly Stream[],
   { faultStartUs, faultEndUs, endUs }: RecoveryEvidence,
+  goodputUs = 0,
 ): Finding {
   const { closedLoopClients, stoppedClients } = group;
   const blockedSince = (timeUs: number): number =>
@@ -1976,22 +1980,33 @@ function checkBlockedClients(
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
     // The group has recovered once all but `tolerated` of its clients have completed the requests that the fault
     // delayed.
-    let unblocked = 0;
-    const last = streams
-      .flatMap((stream) => requestsInFlightAt(stream, faultEndUs))
-      .filter(
-        ({ doneUs, durationUs, isFailed }) =>
-          doneUs > faultEndUs + (isFailed || durationUs > overdueUs ? typicalUs : overdueUs),
-      )
-      .sort((a, b) => b.doneUs - a.doneUs)
-      .find(({ requests }) => (unblocked += requests) > tolerated);
-    if (last === undefined) return { state: "normal", normalFromUs: faultEndUs };
-    const endsUs = streams.flatMap(({ bins }) =>
-      bins.lastEndUs.filter(
-        (us, row) => bins.timesUs[row]! < faultEndUs && us < last.doneUs + REQUEST_BIN_US,
-      ),
+    const unblockedUs = (
+      atUs: number,
+      isDelayed: (request: ReturnType<typeof requestsInFlightAt>[number]) => boolean,
+    ): number => {
+      let unblocked = 0;
+      const last = streams
+        .flatMap((stream) => requestsInFlightAt(stream, atUs))
+        .filter(isDelayed)
+        .sort((a, b) => b.doneUs - a.doneUs)
+        .find(({ requests }) => (unblocked += requests) > tolerated);
+      if (last === undefined) return faultEndUs;
+      const endsUs = streams.flatMap(({ bins }) =>
+        bins.lastEndUs.filter((us, row) => bins.timesUs[row]! < atUs && us < last.doneUs + REQUEST_BIN_US),
+      );
+      return Math.max(last.doneUs, maximum(endsUs));
+    };
+    const afterFaultUs = unblockedUs(
+      faultEndUs,
+      ({ doneUs, durationUs, isFailed }) =>
+        doneUs > faultEndUs + (isFailed || durationUs > overdueUs ? typicalUs : overdueUs),
     );
-    return { state: "normal", normalFromUs: Math.max(last.doneUs, maximum(endsUs)) };
+    // The harm of a change such as a rollout begins only after `faultEndUs`.
+    const afterFailuresUs =
+      goodputUs > faultEndUs
+        ? unblockedUs(goodputUs, ({ durationUs, isFailed }) => isFailed && durationUs > overdueUs)
+        : faultEndUs;
+    return { state: "normal", normalFromUs: Math.max(afterFaultUs, afterFailuresUs) };
   }
   const description = `${groupDigits(blockedSince(endUs))} of ${groupDigits(closedLoopClients)} clients${formatOwner(group)} are blocked waiting for a response`;
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };

@@ -62,6 +62,7 @@ function checkOptionsOf(
           path: [...path, ...one.path.slice(OPTIONS_PATH.length)],
           ...(path.at(-2) === "versions" &&
             one.atKey === true &&
+            one.missing === undefined &&
             one.path.length === OPTIONS_PATH.length + 1 && { getHint: () => VERSION_HINT }),
         })),
       ),
