@@ -367,3 +367,13 @@ it("includes a new replica that is overloaded too in the bottleneck", () => {
   expect(bottleneck!.nodes).toEqual(["shop1", "shop2", "shop3"]);
   expect(bottleneck!.capacity).toBeCloseTo(15, 0);
 });
+
+it("lists a deployment whose rollback is paused", () => {
+  const { detail } = diagnose({
+    shop: "replicas: 2, serviceTime: 10ms, versions: { v2: { errorRate: 100% } }",
+    faults: `{ at: 10s, deploy: shop, version: v2 }, { at: 20s, admin: shop-controller, command: pause-rollout },
+      { at: 30s, deploy: shop, version: v1 }`,
+    until: "60s",
+  });
+  expect(detail).toContain("Faults in effect: deploy shop v2;");
+});

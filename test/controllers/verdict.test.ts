@@ -251,3 +251,13 @@ it("counts the time in which a rollout's failed requests block closed-loop clien
   expect(recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: expect.closeTo(11.1e6, -6) as number });
   expect(recovery).not.toHaveProperty("busyPeriod");
 });
+
+it("does not count the reset of a version without replicas as a repair", () => {
+  const { recovery } = analyze("versions: { v2: {} }", {
+    users: users(2),
+    faults: "{ at: 10s, reconfigure: shop, to: { errorRate: 100% } }",
+    rules: `redeploy: { at: 20s, do: { deploy: shop, version: v2 } },
+      fix: { at: 40s, do: { reconfigure: shop.v1, to: { errorRate: 0% } } }`,
+  });
+  expect(recovery).toMatchObject({ kind: "not-recovered", faultEndUs: 10e6 });
+});

@@ -620,8 +620,10 @@ interface Step {
   readonly toUs: number;
   /** Whether the node was down or paused and did not apply the step, so that the setting is unchanged. */
   readonly isUnapplied?: boolean;
-  /** Whether the node has no replica. The step still undoes earlier ones, because the next replica will start with it. */
+  /** Whether the node has no replica. The step still undoes earlier ones, together with those of the other replicas. */
   readonly isVacant?: boolean;
+  /** Whether the step is a deployment that has not replaced all replicas, and therefore undoes no earlier one. */
+  readonly isPartial?: boolean;
 }
 
 function changeSteps(
@@ -663,7 +665,14 @@ function changeSteps(
               `${replicas.filter(({ spec }) => spec.slot!.isInitial).length}`,
               `${fault.replicas}${isAutoscaled ? ` by fault ${id}` : ""}`,
             ];
-      return replicas.map((node): Step => ({ ...common, node: node.id, setting: fault.do, initial, value }));
+      return replicas.map((node): Step => ({
+        ...common,
+        node: node.id,
+        setting: fault.do,
+        initial,
+        value,
+        isPartial,
+      }));
     }
     if (fault.do === "reshard")
       return targets.map((node): Step => ({
@@ -674,6 +683,7 @@ function changeSteps(
         value: `fault ${id}`,
       }));
     if (fault.do !== "reconfigure") return [];
+    const hasReplica = targets.some((node) => nodes[node]!.phase !== "gone");
     return targets.flatMap((node) =>
       Object.entries(fault.settings)
         .filter(([setting]) => nodes[node]!.program.config?.reconfigurable?.includes(setting))
@@ -687,7 +697,7 @@ function changeSteps(
           ),
           value: JSON.stringify(value),
           isUnapplied: isUnapplied(nodes[node]!, id, setting),
-          isVacant: nodes[node]!.phase === "gone",
+          isVacant: hasReplica && nodes[node]!.phase === "gone",
         })),
     );
   });
@@ -783,9 +793,9 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
     const key = `${step.node} ${step.setting}`;
     const stack = open.get(key) ?? open.set(key, []).get(key)!;
     const isApplied = step.isUnapplied !== true;
+    const canUndoOthers = (isApplied || step.isVacant === true) && step.isPartial !== true;
     const index = stack.findIndex(
-      (excursion) =>
-        (isApplied || step.isVacant === true) && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
+      (excursion) => canUndoOthers && isUndoneBy(step, excursion, firstFaultUs, firstStepUs),
     );
     const undone = index >= 0 ? stack.splice(index) : [];
     for (const one of undone) one.undo = step;

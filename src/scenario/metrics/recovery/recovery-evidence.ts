@@ -502,10 +502,14 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
 }
 
 /** Returns the zones, versions or reconfigured services that a fault selects. Their nodes would include replicas that start later. */
-function replicaSelectorsOf({ fault, nodes }: Disturbance, cluster: Cluster): readonly string[] | undefined {
+function replicaSelectorsOf(
+  { fault, nodes, plan, isLasting }: Disturbance,
+  cluster: Cluster,
+): readonly string[] | undefined {
   if (fault === undefined || !("nodes" in fault) || nodes.length === 0) return undefined;
   if (nodes.some((id) => cluster.nodes[id]!.spec.slot === undefined)) return undefined;
-  if (fault.do === "reconfigure") return fault.nodes;
+  // A reconfiguration that ends on some nodes can remain on the others.
+  if (fault.do === "reconfigure") return isLasting || plan === undefined ? fault.nodes : undefined;
   return nodes.length > 1 && fault.nodes.every((name) => name.includes(".")) ? fault.nodes : undefined;
 }
 
