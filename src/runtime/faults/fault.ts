@@ -216,7 +216,7 @@ export interface PlannedFault {
    * the series has no `until`. Random failures have no `everyUs`.
    */
   readonly series?: { readonly everyUs?: number; readonly isEndless: boolean };
-  /** Set for a random failure in a replica set. It occurs only if the node with this name has a replica at that time. */
+  /** Set for a random failure in a replica set. It occurs only if the named node has a replica and is not down already. */
   readonly requiresReplicaOn?: string;
 }
 
