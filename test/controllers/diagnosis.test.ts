@@ -377,3 +377,12 @@ it("lists a deployment whose rollback is paused", () => {
   });
   expect(detail).toContain("Faults in effect: deploy shop v2;");
 });
+
+it.each([
+  [10, undefined],
+  [150, expect.closeTo(100, -1) as number],
+])("does not count cold starts as service time, at %i requests/s", (rate, capacity) => {
+  const shop = "concurrency: 1, serviceTime: 10ms..10ms, coldStart: 4s, idleTimeout: 50ms";
+  const { bottleneck } = diagnose({ shop, users: users(rate), until: "60s" });
+  expect(bottleneck!.capacity).toEqual(capacity);
+});

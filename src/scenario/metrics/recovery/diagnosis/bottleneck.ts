@@ -409,6 +409,19 @@ interface SlowdownOptions {
   readonly pauses?: Readonly<Record<"interval" | "duration", Distribution>>;
   readonly contention?: Readonly<Record<"halfSpeedAt" | "exponent", number>>;
   readonly warmUp?: { readonly duration: number };
+  readonly coldStart?: Distribution;
+}
+
+/**
+ * Returns whether a node with a `coldStart` can have become idle in a window, because its queue held less than a second of
+ * arrivals. Its busy time then includes cold starts, which a higher load would avoid.
+ */
+export function mayStartCold(nodes: readonly Node[], window: LoadWindow): boolean {
+  return nodes.some(
+    (node) =>
+      (node.spec.options as SlowdownOptions).coldStart !== undefined &&
+      window.backlog([node]).some((length) => length < window.rate([node], "offered")),
+  );
 }
 
 /** Names the options that slow down a service noticeably in a time span. */
@@ -424,6 +437,7 @@ export function slowdownsOf(nodes: readonly Node[], { window, faults }: Evidence
     warmUp &&
       [0, ...startsUs].some((us) => us < window.toUs && us + warmUp.duration > window.fromUs) &&
       "The warm-up after a start",
+    mayStartCold(nodes, window) && "Any cold start after an idle period",
     contention && factors.reduce((a, b) => a * b) >= MIN_SLOWDOWN && "Contention",
   ].filter((cause) => typeof cause === "string");
 }
