@@ -134,6 +134,12 @@ function nodeConfig(): UserConfig {
         // Modules locate workers and scenarios by relative path, so all output files must be in one folder.
         output: {
           comments: { ...comments, jsdoc: false },
+          // Function names keep stack traces readable. Line breaks stay because Node prints the line of an uncaught error.
+          minify: {
+            compress: { keepNames: { function: true, class: true } },
+            mangle: { keepNames: true },
+            codegen: { removeWhitespace: false },
+          },
           entryFileNames: "[name].js",
           chunkFileNames: "[name]-[hash].js",
         },
