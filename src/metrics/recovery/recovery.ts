@@ -123,6 +123,8 @@ export type Recovery =
        * replicas that are down, paused or partitioned away, and stores that do not report their replication progress.
        */
       readonly unmeasuredReplication?: readonly string[];
+      /** Describes the backlogs that remain at replicas that get no more requests. The verdict does not wait for them. */
+      readonly bypassedBacklogs?: readonly string[];
       /** Names the rival leaders if a store ends the run with several, although its clients are served normally. */
       readonly splitBrain?: string;
       /**
@@ -228,8 +230,11 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
     stragglers,
     repeatingFault,
     unmeasuredReplication = [],
+    bypassedBacklogs = [],
   } = recovery;
-  const unmeasured = unmeasuredReplication.length === 0 ? [] : [formatList(unmeasuredReplication, "; ")];
+  const unmeasured = [unmeasuredReplication, bypassedBacklogs].flatMap((notes) =>
+    notes.length === 0 ? [] : formatList(notes, "; "),
+  );
   const notes = repeatingFault === undefined ? [] : [repeatingFault];
   const persisting =
     hasLastingFault && !isOverridden

@@ -246,6 +246,8 @@ export interface SystemCall {
   readonly isCached?: boolean;
   /** Whether later steps depend on the value that the call returns. */
   readonly isTested?: boolean;
+  /** Whether the call deletes its key. */
+  readonly deletes?: boolean;
   /**
    * Set if the program makes this downstream call only when it serves reads, or only when it serves writes. By default,
    * it makes the call for both.

@@ -346,6 +346,8 @@ class Linker {
       else if (endpoint === "read" && (isAsync(caller) || isStore(caller)))
         report("messages are delivered as writes, so a consumer cannot be a `read` endpoint", [callee.name!]);
       else this.#checkOperation(callee, endpoint, path);
+    } else if (endpoint === "delete" && stores.length > 0 && !graph.hasEndpoint(callee, endpoint)) {
+      report("a delete is a kind of write", [`{ call: ${callee.name}.write, delete: true }`]);
     } else if (endpoint !== undefined) {
       this.#checkEndpoint(callee, endpoint, path, false, stores.length > 0 ? ["read", "write"] : []);
     } else if (from !== undefined) {
@@ -374,6 +376,12 @@ class Linker {
       report(`\`ifValue\` tests this call, but "${found}" is not a read of a store or of a proxy for one`, [
         "a read of a store, such as db.read",
       ]);
+    const hasOwnSteps = reached.some((one) => graph.endpointsOf(one) !== undefined);
+    if (call.deletes === true && (access !== "write" || stores.length === 0 || hasOwnSteps))
+      report(
+        `\`delete\` applies to this call, but "${found}" is not a write to a store or to a proxy for one`,
+        ["a write to a store, such as db.write"],
+      );
     if (call.isCached === true && access === "write")
       report(
         "this step writes, and a hit in `cache` would discard the write; cache only the steps that read",

@@ -156,13 +156,16 @@ function routesToStores(graph: EndpointGraph, entry: System, { isRead, endpoint 
   return Array.from(routes.values()).filter(({ system }) => isStore(system));
 }
 
-function describeChange(site: Site, { use = "call", system }: SystemCall): string {
+function describeChange(site: Site, { use = "call", system, deletes }: SystemCall): string {
   const action = {
     update: `computes the values that it writes to "${system}"`,
     lease: `keeps a lease in "${system}"`,
     renewal: `renews a lease at "${system}"`,
     compensation: `sends compensations to "${system}"`,
-    call: `calls "${system}" with another key, or can respond without its result`,
+    call:
+      deletes === true
+        ? `deletes keys of "${system}"`
+        : `calls "${system}" with another key, or can respond without its result`,
   }[use];
   return `"${formatSite(site)}" ${action}`;
 }

@@ -431,6 +431,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     hasWrites: isModelChecked || hasOwnCaller || flows.some(({ kind }) => kind === "writes"),
     hasDeletes:
       isModelChecked ||
+      topology.systems.some((one) => topology.edgesFrom(one).some(({ deletes }) => deletes === true)) ||
       flows.some(({ group }) => ["delete", "remove"].some((f) => topology.operationsOf(group).has(f))),
     hasSessionTokens: flows.some(({ group, contextFields }) => {
       if (!contextFields.has("session")) return false;

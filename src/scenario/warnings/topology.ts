@@ -40,6 +40,7 @@ export interface Edge {
   readonly retriesByDefault?: boolean | undefined;
   readonly isCanceledBySibling?: boolean | undefined;
   readonly isCached?: boolean | undefined;
+  readonly deletes?: boolean | undefined;
   readonly isOptional?: boolean | undefined;
 }
 
@@ -137,6 +138,7 @@ export class Topology {
               retriesByDefault,
               isCanceledBySibling,
               isCached,
+              deletes,
               isOptional,
             }) => ({
               from,
@@ -147,6 +149,7 @@ export class Topology {
               retriesByDefault,
               isCanceledBySibling,
               isCached,
+              deletes,
               isOptional,
               policy: policy as CallPolicy | undefined,
               policyAt: [...from.optionsAt, ...policyAt],

@@ -130,8 +130,10 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
     // All reads (or all writes) are certain to call a system only if every read (or write) endpoint always calls it.
     const isCertain = certainCallers.get(groupOf(site)) === byKind.get(kind)!.length;
     const step = steps[site.step]!;
+    const deletes = step.kind === "call" && step.deletes;
     const isReplaced =
       use !== "call" ||
+      deletes === true ||
       keySource !== undefined ||
       (sends === "reads" && site.isSkippable && withFallback.has(from));
     return {
@@ -144,6 +146,7 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       isFenced,
       isCached,
       ...(tested.has(at.join()) && { isTested: true }),
+      ...(deletes && { deletes }),
       isOptional: site.isOptional,
       sends,
       only: sends === "reads" ? sends : kind,

@@ -82,3 +82,25 @@ run: { until: 45s }
   expect(diagnosis!.headline).toBe("The load exceeded the capacity of diskb");
   expect(diagnosis!.detail).not.toContain("miss ratio");
 });
+
+it("states the backlog that remains at a replica that gets no more requests", () => {
+  const { recovery } = finish(`lightcone: 2
+title: A flag is turned off again
+services:
+  web:
+    concurrency: 1000
+    flags: { report: 0% }
+    endpoints: { page: [{ serviceTime: 1ms }, { flag: report, call: db, policy: { timeout: 100ms } }] }
+  db: { concurrency: 1, serviceTime: 1s }
+clients:
+  users: { calls: web.page, rate: 20/s, arrivals: constant, policy: { timeout: 1s } }
+faults:
+  - { at: 10s, reconfigure: web, to: { flags: { report: 100% } } }
+  - { at: 20s, reconfigure: web, to: { flags: { report: 0% } } }
+run: { until: 40s }`).result();
+  // Of the 200 calls, db has finished 29 and is working on one.
+  expect(recovery).toMatchObject({
+    kind: "recovered",
+    bypassedBacklogs: ["this ignores a backlog of 170 at db1, where no new requests arrive"],
+  });
+});

@@ -30,6 +30,11 @@ describe("ifValue", () => {
     expect(metricsOf(COUNTS, servicesOf(`db.read, ${BRANCHES}`), callsOf("xxxx"), faults)).toEqual([2, 2]);
   });
 
+  it("repeats the work after a step has deleted the key", () => {
+    const steps = `db.read, ${CHARGE}, { ifValue: present, steps: [again, { call: db.write, delete: true }] }`;
+    expect(metricsOf(COUNTS, servicesOf(steps), callsOf("xxxxx"))).toEqual([3, 2]);
+  });
+
   it("lets concurrent requests race between the read and the write", () => {
     expect(metricsOf(COUNTS, servicesOf(`db.read, ${BRANCHES}`), callsOf("xxx", [1, 1.1, 2]))).toEqual([
       2, 1,
@@ -45,6 +50,9 @@ describe("ifValue", () => {
 
   it.each([
     [BRANCHES, /must follow a step that reads/],
+    [`db.delete, db.read, ${BRANCHES}`, /a delete is a kind of write/],
+    [`{ call: db.read, delete: true }, ${BRANCHES}`, /"db.read" is not a write to a store/],
+    [`{ call: again.write, delete: true }, db.read, ${BRANCHES}`, /"again.write" is not a write to a store/],
     [`db.read, { serviceTime: 1ms }, ${BRANCHES}`, /must follow a step that reads/],
     [`db.write, ${BRANCHES}`, /"db.write" is not a read of a store/],
     [`again.read, ${BRANCHES}`, /"again.read" is not a read of a store/],

@@ -1,5 +1,6 @@
 /** Finds the replicas that a failover or another change of routing has left without traffic. */
-import { countLeading, valuesOf } from "../../../base/index.ts";
+import { countLeading, formatList, groupBy, groupDigits, valuesOf } from "../../../base/index.ts";
+import { MIN_REPORTED_BACKLOG } from "../../../metrics/index.ts";
 import type { Cluster, Fault, NodeId } from "../../../runtime/index.ts";
 import { requestLog } from "../request-log.ts";
 import { phaseSpansOf } from "./replica-history.ts";
@@ -48,4 +49,24 @@ export function bypassedReplicas(cluster: Cluster): Map<NodeId, number> {
       bypassed.set(id, timeUs);
   }
   return bypassed;
+}
+
+/** Describes, for each system, the requests that still wait at its bypassed replicas at the end of the run. */
+export function describeBypassedBacklogs(cluster: Cluster): string[] {
+  const { nodes, samples } = cluster;
+  const last = valuesOf(samples.taken).slice(-1);
+  const queues = Array.from(bypassedReplicas(cluster).keys(), (id) => {
+    const { name, spec, program } = nodes[id]!;
+    const columns = Object.entries(program.metrics?.measures ?? {}).flatMap(([measure, { role }]) =>
+      role === "backlog" ? samples.columnsOf(id, measure) : [],
+    );
+    return { name, group: spec.group, length: samples.sumOf(columns, last)[0]! };
+  }).filter(({ length }) => length > 0);
+  return Array.from(groupBy(queues, ({ group }) => group).values()).flatMap((members) => {
+    const total = members.reduce((sum, { length }) => sum + length, 0);
+    const names = formatList(members.map(({ name }) => name));
+    return total < MIN_REPORTED_BACKLOG
+      ? []
+      : `this ignores a backlog of ${groupDigits(total)} at ${names}, where no new requests arrive`;
+  });
 }

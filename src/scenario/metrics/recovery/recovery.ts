@@ -31,6 +31,7 @@ import {
   type RecoveryEvidence,
   type RunMetrics,
 } from "../../../metrics/index.ts";
+import { describeBypassedBacklogs } from "./bypassed-replicas.ts";
 import {
   compareWithControl,
   createControl,
@@ -403,6 +404,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     return all.length === 0 ? [] : [[key, formatList(all, "; ")] as const];
   });
   const unmeasured = unmeasuredReplication(cluster);
+  const bypassedBacklogs = describeBypassedBacklogs(cluster);
   const longest = longestOf(recovered);
   const stragglers = worstStragglers([longest, ...recovered].map((one) => one.stragglers));
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
@@ -452,6 +454,7 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
     ...(recovered.some((verdict) => verdict.coversLastFaultOnly) && { coversLastFaultOnly: true }),
     ...(asyncSystems.length > 0 && { asyncSystems }),
     ...(unmeasured.length > 0 && { unmeasuredReplication: unmeasured }),
+    ...(bypassedBacklogs.length > 0 && { bypassedBacklogs }),
   };
 }
 

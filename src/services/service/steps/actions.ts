@@ -96,11 +96,12 @@ function operationOf(job: Job, task: Task, step: StepOf<"call">): Operation {
   const { request } = job;
   if (step.relays && step.endpoint === undefined && step.f === undefined) return request;
   const { f = request.f, undoes } = step;
+  // A write needs a value even if the request has none, because a write of null is a delete.
+  const value = f === request.f ? request.value : f === "read" ? null : (request.operationId ?? 0);
   return {
     f,
     key: task.key,
-    // A write needs a value even if the request has none, because a write of null is a delete.
-    value: f === request.f ? request.value : f === "read" ? null : (request.operationId ?? 0),
+    value: step.deletes ? null : value,
     operationId: request.operationId,
     endpoint: step.endpoint,
     idempotencyKey: stepKey(job, task, step.salt),

@@ -8,6 +8,7 @@ import { allSteps, visitSteps } from "./validate.ts";
 /** The keys from which the call graph, the callers' retry rules and the checks are derived before the run. */
 const FIXED_KEYS: readonly (keyof StepConfig)[] = [
   "call",
+  "delete",
   "update",
   "add",
   "compensate",

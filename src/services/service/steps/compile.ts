@@ -273,7 +273,8 @@ class Compiler {
   #action(config: StepConfig, at: OptionPath, scope: Scope): number {
     const { call, update, saga, steps, parallel, policy, serviceTime, serviceTimePerItem, errorRate } =
       config;
-    if (call !== undefined) return this.#call(call, policy, [...at, "call"], scope, "call");
+    if (call !== undefined)
+      return this.#call(call, policy, [...at, "call"], scope, "call", config.delete && { deletes: true });
     if (update !== undefined) return this.#update(config, at, scope);
     if (saga !== undefined) return this.#saga(config, at, scope);
     if (steps !== undefined) return this.#sequence(steps, [...at, "steps"], scope);
@@ -295,7 +296,7 @@ class Compiler {
     at: OptionPath,
     scope: Scope,
     use: CallSite["use"],
-    undoes?: StepOf<"call">["undoes"],
+    extras?: Pick<StepOf<"call">, "deletes" | "undoes">,
   ): number {
     const { endpoint, f } = resolveTarget(this.#options, target, scope.from);
     const edge = this.#site(target, policy, at, scope, use);
@@ -308,7 +309,7 @@ class Compiler {
       relays,
       returnsValue: scope.keySource === undefined,
       salt: this.#callSalt(at),
-      undoes,
+      ...extras,
     });
   }
 
@@ -414,7 +415,7 @@ class Compiler {
     return this.#withKey(
       step,
       at,
-      this.#call(compensate, policy, [...at, "compensate"], scope, "compensation", undoes),
+      this.#call(compensate, policy, [...at, "compensate"], scope, "compensation", { undoes }),
     );
   }
 }

@@ -36,6 +36,7 @@ export interface StepConfig {
   readonly crashRate?: number | undefined;
   readonly call?: string | undefined;
   readonly policy?: CallPolicy | undefined;
+  readonly delete?: true | undefined;
   readonly compensate?: string | undefined;
   readonly update?: string | undefined;
   readonly add?: number | undefined;
@@ -111,6 +112,11 @@ const step: z.ZodType<StepConfig> = z
     policy: callPolicy.describe(
       "With `call` or `update`: a call policy that replaces the service's policy for this step. The step gets its own circuit breaker, retry budget, rate limit and bulkhead.",
     ),
+    delete: z
+      .literal(true)
+      .describe(
+        "With a `call` that writes to a store: deletes the key instead of storing a value, as when a cache entry is invalidated.",
+      ),
     compensate: target.describe("With a step of a `saga`: the endpoint that undoes the step."),
     add: z.number().int().describe("With `update`: the amount to add. It may be negative. Default: 1."),
     write: z

@@ -142,6 +142,7 @@ interface CallStep {
   readonly endpoint: string | undefined;
   /** The operation to send. Defaults to the request's operation. */
   readonly f: "read" | "write" | undefined;
+  readonly deletes?: true;
   /** Whether the step relays the request unchanged, as a service without `endpoints` does. */
   readonly relays: boolean;
   /** Whether a value that the call returns belongs to the request's key. */
@@ -152,7 +153,7 @@ interface CallStep {
    * For a compensation, the salts of the call that it undoes and of that call's endpoint. Set only if the same node
    * deduplicates both calls, so that an early compensation can suppress the late call.
    */
-  readonly undoes: { readonly callSalt: number; readonly endpointSalt: number } | undefined;
+  readonly undoes?: { readonly callSalt: number; readonly endpointSalt: number } | undefined;
 }
 
 interface UpdateStep {

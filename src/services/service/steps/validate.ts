@@ -22,6 +22,7 @@ const ACTIONS: readonly Key[] = ["call", "update", "saga", "parallel", "steps", 
 /** Maps a key to the keys that it depends on. At least one of those keys must be in the same step. */
 const REQUIRES: Partial<Readonly<Record<Key, readonly Key[]>>> = {
   policy: ["call", "update"],
+  delete: ["call"],
   add: ["update"],
   write: ["update"],
   saga: ["steps"],

@@ -14,6 +14,7 @@ const action = fc.constantFrom<object>(
   { call: "b.put" },
   { call: "b.put", policy: { timeout: "4ms", bulkhead: { maxConcurrent: 1, queueSize: 2 } } },
   { call: "db.read" },
+  { call: "db.write", delete: true },
   { steps: ["db.read", { ifValue: "missing", call: "b.put" }, { ifValue: "present", serviceTime: "1ms" }] },
   { update: "db", write: "cas", maxAttempts: 2 },
 );
@@ -43,7 +44,7 @@ function step(depth: number): fc.Arbitrary<object> {
   return fc
     .tuple(body, recovery, fc.array(modifier, { maxLength: 2 }))
     .map(([first, second, modifiers]) => Object.assign({}, first, second, ...modifiers) as object)
-    .filter((one) => !("cache" in one) || !/put|update|idempotent/.test(JSON.stringify(one)))
+    .filter((one) => !("cache" in one) || !/put|update|delete|idempotent/.test(JSON.stringify(one)))
     .filter((one) => !("lockMode" in one && "lock" in one && one.lock === "lease"));
 }
 
