@@ -76,5 +76,6 @@ export function formatInputError(error: InputError): string {
   if (error.nearest !== undefined) lines.push(`  did you mean "${error.nearest}"?`);
   if (error.accepted !== undefined && error.accepted.length > 0)
     lines.push(`  expected: ${error.accepted.join(", ")}`);
-  return lines.join("\n");
+  // Control characters from a damaged file are invisible, and a terminal may act on them.
+  return lines.join("\n").replaceAll(/[^\P{Cc}\n\t]/gu, "\ufffd");
 }

@@ -328,6 +328,16 @@ it("sweep stops while it validates its combinations", () => {
   expect(files().filter((file) => file.startsWith("wide"))).toEqual([]);
 });
 
+it("init stops during its search, and writes no file", () => {
+  const script = `
+    import { isMainThread } from "node:worker_threads";
+    if (!isMainThread) process.kill(process.pid, "SIGINT");`;
+  const flags = ["--product", "etcd", "--symptom", "errors", "--out", "canceled.yaml"];
+  const { code, err } = runAfter(script, "init", ...flags);
+  expect([code, err]).toEqual([2, "Stopped (by Ctrl+C). No file was written.\n"]);
+  expect(files()).not.toContain("canceled.yaml");
+});
+
 it("sweep counts validation toward --time-limit", () => {
   const { code, out } = runAlone("sweep", "endless.yaml", ...WIDE, "--time-limit", "20ms", "--json");
   expect([code, JSON.parse(out)]).toEqual([2, { verdict: "unknown", ended: "time" }]);

@@ -413,6 +413,35 @@ describe("a time series", () => {
     for (const [time, value] of points) expect(value).toBeCloseTo(3000 * Number.parseFloat(time), 1);
   });
 
+  it("keeps a long outage that only two of 10,000 samples mark", async () => {
+    const seconds = Array.from({ length: 13_600 }, (_, at) => at).filter((at) => at <= 5000 || at >= 8599);
+    const rows = seconds.map((at) => `${at}s,${at === 5000 || at === 8599 ? 0 : 100}`);
+    const { at } = await imported(rows.join("\n"), { as: "load" });
+    const points = (at("workload", "rate") as [string, string][]).map((point) =>
+      point.map(Number.parseFloat),
+    );
+    const during = points.filter(([time]) => time! > 5010 && time! < 8590);
+    expect(new Set(during.map(([, rate]) => rate))).toEqual(new Set([0]));
+    const requests = points
+      .slice(1)
+      .reduce(
+        (total, [time, rate], before) =>
+          total + ((time! - points[before]![0]!) * (rate! + points[before]![1]!)) / 2,
+        0,
+      );
+    expect(requests).toBeCloseTo(100 * (13_599 - 3_600), -1);
+  });
+
+  it("points out a last row that may be cut off", async () => {
+    const hint = expect.stringContaining("has no line break") as string;
+    expect((await imported("0s,1\n1s,20", { as: "load" })).notes).toContainEqual(hint);
+    expect((await imported("0s,1\n1s,200\n", { as: "load" })).notes).not.toContainEqual(hint);
+  });
+
+  it("does not echo control characters", async () => {
+    expect(await errorsOf("0s,1\n1s,2\u0000\u00003", { as: "load" })).toContain("2\ufffd\ufffd3");
+  });
+
   it.each<[string, string[], number[]]>([
     ["goodput", ["1.2 K", "3K req/s", "120 ops/m", "2 Mil", "1e3"], [1200, 3000, 2, 2e6, 1000]],
     ["latency-p99", ["35 ms", "1.5 s", "250 µs", "2 mins", "7"], [35, 1500, 0.25, 120_000, 7]],

@@ -12,10 +12,11 @@ import {
   type Product,
   type Symptom,
 } from "../../importers/index.ts";
-import { createRun, parseScenario } from "../../scenario/index.ts";
+import { STOP_REASON_TEXT } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { rejectExisting, writeNew } from "../output/new-file.ts";
 import { printInputErrors, printLine } from "../output/print.ts";
+import { withTaskThread } from "../tasks/thread.ts";
 
 interface Options {
   readonly product?: readonly string[];
@@ -66,7 +67,14 @@ async function init(options: Options): Promise<ExitCode> {
     return EXIT.unknown;
   }
   const { products, symptom, out } = answers;
-  const created = await createScenario(products, symptom, (text) => Promise.resolve(showsSymptom(text)));
+  const created = await withTaskThread(async (runTask, cancellation) => {
+    const result = await createScenario(products, symptom, (text) => runTask("symptom", text));
+    return cancellation.why === undefined ? result : undefined;
+  });
+  if (created === undefined) {
+    printLine(`Stopped (${STOP_REASON_TEXT.interrupted}). No file was written.`, true);
+    return EXIT.unknown;
+  }
   if (!created.ok) {
     printLine(created.error, true);
     return EXIT.invalid;
@@ -75,14 +83,6 @@ async function init(options: Options): Promise<ExitCode> {
   if (out !== undefined)
     printLine(`Wrote ${out}. ${created.value.trigger}\nRun it: lightcone run ${shellQuote(out)}`, false);
   return EXIT.valid;
-}
-
-function showsSymptom(text: string): boolean | undefined {
-  const parsed = parseScenario(text, DEFAULT_FILE);
-  if (!parsed.ok) return undefined;
-  const run = createRun(parsed.value, { record: "least" });
-  run.advance();
-  return run.result({ acceptsOutage: true }).claims[0]?.verdict === "valid";
 }
 
 /**

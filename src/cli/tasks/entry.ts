@@ -13,6 +13,7 @@ const TASKS = {
   import: () => import("./import.ts"),
   observe: () => import("./observe.ts"),
   shrink: () => import("./shrink.ts"),
+  symptom: () => import("./symptom.ts"),
   validate: () => import("./validate.ts"),
   verify: () => import("./verify.ts"),
 };

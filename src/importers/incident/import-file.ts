@@ -96,6 +96,9 @@ export async function importFile(
     checkOptions(options);
     const locate = (options.as === "faults" ? importFaults : importSamples)(source, draft, options);
     const errors = await validate(draft.text);
+    // A row that was cut off can still be valid: `200ms` becomes `200m`.
+    if (/[^\r\n\]})]$/.test(source.text) && /[\r\n]/.test(source.text))
+      draft.notes.push("The last row has no line break. Check that it is complete.");
     return errors.length > 0
       ? err(withoutRepeats(errors.map(locate)))
       : ok({ text: draft.text, notes: draft.notes });
@@ -387,7 +390,7 @@ function importSamples({ file, text }: TextFile, draft: Draft, options: ImportOp
     ...(points === kept
       ? []
       : [
-          `Averaged them to ${pluralize(points.length, "point")}, about ${formatTime(points[2]![0] - points[1]![0])} apart, with a peak of ${peakOf(points)} ${unit}.`,
+          `Averaged them to ${pluralize(points.length, "point")}, about ${formatTime((points.at(-1)![0] - points[0]![0]) / Math.max(1, points.length - 2))} apart, with a peak of ${peakOf(points)} ${unit}.`,
         ]),
   );
   if (isLoad) setLoad(points, of, draft);

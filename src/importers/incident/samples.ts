@@ -6,7 +6,6 @@ import {
   InvalidInputError,
   pluralize,
   shorten,
-  sum,
   unknownName,
 } from "../../base/index.ts";
 import { findJsonLocation, parseJsonText } from "../../history/index.ts";
@@ -184,17 +183,30 @@ const MAX_NAMES = 20;
 /** A time in microseconds and a value. */
 export type Point = readonly [timeUs: number, value: number];
 
-/** Averages runs of consecutive points so that at most `max` remain. The first and the last point are kept. */
+/**
+ * Reduces a curve, which joins its points by lines, to at most `max` points: its ends, and its mean over intervals of
+ * equal length. The area under the curve stays the same, however unevenly it was sampled.
+ */
 export function downsample(points: readonly Point[], max: number): readonly Point[] {
   if (points.length <= max) return points;
-  const inner = points.slice(1, -1);
-  const size = Math.ceil(inner.length / (max - 2));
-  const means = Array.from({ length: Math.ceil(inner.length / size) }, (_, at): Point => {
-    const run = inner.slice(at * size, (at + 1) * size);
-    return [
-      Math.round(sum(run.map(([us]) => us)) / run.length),
-      sum(run.map(([, value]) => value)) / run.length,
-    ];
+  const [first, last] = [points[0]!, points.at(-1)!];
+  const count = Math.min(max - 2, Math.floor((last[0] - first[0]) / 2));
+  const widthUs = (last[0] - first[0]) / count;
+  let next = 1;
+  let [timeUs, value] = first;
+  const means = Array.from({ length: count }, (_, at): Point => {
+    const endUs = Math.min(last[0], first[0] + (at + 1) * widthUs);
+    let area = 0;
+    while (timeUs < endUs) {
+      const [pointUs, pointValue] = points[next]!;
+      const toUs = Math.min(pointUs, endUs);
+      const reached =
+        toUs === pointUs ? pointValue : value + ((pointValue - value) * (toUs - timeUs)) / (pointUs - timeUs);
+      area += ((value + reached) / 2) * (toUs - timeUs);
+      [timeUs, value] = [toUs, reached];
+      if (toUs === pointUs) next++;
+    }
+    return [Math.round(endUs - widthUs / 2), area / widthUs];
   });
-  return [points[0]!, ...means, points.at(-1)!];
+  return [first, ...means, last];
 }
