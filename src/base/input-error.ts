@@ -48,6 +48,14 @@ export function firstErrors(errors: readonly InputError[], total = errors.length
   ];
 }
 
+/** Like `firstErrors`, but creates only the errors that are reported. Finding a source location can be slow. */
+export function describeFirstErrors<T>(
+  problems: readonly T[],
+  describe: (problem: T) => InputError,
+): InputError[] {
+  return firstErrors(problems.slice(0, MAX_REPORTED_ERRORS).map(describe), problems.length);
+}
+
 /** Creates the error for an unknown name. The error lists the valid names and suggests the closest one. */
 export function unknownName(
   location: { file: string; line: number; column: number },

@@ -1,11 +1,9 @@
-import { nearestName, type InputError } from "../base/index.ts";
+import { firstErrors, MAX_REPORTED_ERRORS, nearestName, type InputError } from "../base/index.ts";
 import { isObservedMismatch, TRANSACTION, type LocatedEntry, type Operation } from "../history/index.ts";
 import type { AnyModel, ModelMismatch } from "./model.ts";
 import { models } from "./models/index.ts";
 import { findTransactionMismatch } from "./transactions/steps.ts";
 import type { LevelResult } from "./level-result.ts";
-
-const MAX_ERRORS = 20;
 
 /**
  * Validates a history file against a model, reporting unknown operations and malformed values. The operations can be
@@ -18,16 +16,16 @@ export function validateHistoryForModel(
   model: AnyModel,
 ): InputError[] {
   const errors: InputError[] = [];
+  let total = 0;
   const isTransactional = operations.some(({ f }) => f === TRANSACTION);
   for (const operation of operations) {
     const mismatch = findMismatch(operation, model, isTransactional);
-    if (mismatch === undefined) continue;
+    if (mismatch === undefined || total++ >= MAX_REPORTED_ERRORS) continue;
     const { line, column } =
       entries[mismatch.part === "output" ? operation.completeEntry : operation.invokeEntry]!;
     errors.push({ file, line, column, ...describeMismatch(operation, mismatch) });
-    if (errors.length === MAX_ERRORS) break;
   }
-  return errors;
+  return firstErrors(errors, total);
 }
 
 function findMismatch(

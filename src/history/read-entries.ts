@@ -1,4 +1,4 @@
-import { formatList, shorten, type InputError } from "../base/index.ts";
+import { firstErrors, MAX_REPORTED_ERRORS, formatList, shorten, type InputError } from "../base/index.ts";
 import { addSkipped, type SkippedProcess } from "./caller.ts";
 import type { EntryFormat } from "./formats/detect-format.ts";
 import { parseEdn } from "./formats/edn.ts";
@@ -26,9 +26,6 @@ import { storeStepsInColumns } from "./normalize/transaction-entry.ts";
 import { FieldAliasResolver, isFieldAlias } from "./normalize/aliases.ts";
 import { TRANSACTION } from "./transaction.ts";
 import { toCanonicalJson, type Value } from "./value.ts";
-
-/** Maximum number of errors to report. */
-export const MAX_ERRORS = 20;
 
 export const READERS: Readonly<
   Record<
@@ -61,6 +58,10 @@ export function readEntries(chunks: Iterable<string>, file: string, format: Entr
   let locator = createSourceLocator(file, "");
   const entries: LocatedEntry[] = [];
   const errors: InputError[] = [];
+  let errorCount = 0;
+  const addError = (error: InputError): void => {
+    if (errorCount++ < MAX_REPORTED_ERRORS) errors.push(error);
+  };
   const skipped = new Map<string, SkippedProcess>();
   const faults: FaultEntry[] = [];
   const steps = new StepColumns();
@@ -80,7 +81,7 @@ export function readEntries(chunks: Iterable<string>, file: string, format: Entr
     const read = aliasError ?? toEntry(raw, locator);
     const entry = isInputError(read) ? read : (ignoredFields.inspect(raw, locator) ?? read);
     if (!isInputError(entry)) entries.push(storeStepsInColumns(entry, steps, raw.steps));
-    else if (errors.length < MAX_ERRORS) errors.push(entry);
+    else addError(entry);
     hasUnitlessTimes ||= typeof raw.fields.time === "number" && !Number.isInteger(raw.fields.time);
   };
   for (const chunk of chunks) {
@@ -89,13 +90,13 @@ export function readEntries(chunks: Iterable<string>, file: string, format: Entr
       READERS[format](chunk, onEntry, steps, locator.at(0).line > 1);
     } catch (problem) {
       if (!(problem instanceof HistorySyntaxError)) throw problem;
-      errors.push(syntaxErrorToInputError(problem, locator, chunk));
+      addError(syntaxErrorToInputError(problem, locator, chunk));
       break;
     }
   }
   return {
     entries,
-    errors,
+    errors: firstErrors(errors, errorCount),
     skipped: [...skipped.values()],
     faults,
     hasUnitlessTimes: hasUnitlessTimes || aliasResolver.hasUnitlessTimes,

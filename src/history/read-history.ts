@@ -1,4 +1,4 @@
-import { decodeUtf8, err, ok, type InputError, type Result } from "../base/index.ts";
+import { firstErrors, decodeUtf8, err, ok, type InputError, type Result } from "../base/index.ts";
 import { numberProcesses, type SkippedProcess } from "./caller.ts";
 import {
   checkPairing,
@@ -29,7 +29,7 @@ import {
   parsePorcupine,
   type ParsedPorcupine,
 } from "./formats/porcupine/parse-porcupine.ts";
-import { MAX_ERRORS, READERS, readEntries, type Entries } from "./read-entries.ts";
+import { READERS, readEntries, type Entries } from "./read-entries.ts";
 import { markAmbiguousCasFailures, markRefusals } from "./normalize/failed-cas.ts";
 import {
   detectSessionBinaryFormat,
@@ -233,7 +233,7 @@ function toRecording(
   if (read.errors.length > 0) return err(read.errors);
   const { entries, skipped } = numberProcesses(read.entries);
   const keyed = withKeys(fileName, withNamedTransactions(entries), options.independent);
-  if (keyed.errors.length > 0) return err(keyed.errors.slice(0, MAX_ERRORS));
+  if (keyed.errors.length > 0) return err(firstErrors(keyed.errors));
   if (hasCompletionsOnly(keyed.entries))
     return ok({
       entries: withInvocations(keyed.entries),
@@ -246,7 +246,7 @@ function toRecording(
   const ordered = orderByTime(fileName, invoked);
   const orderErrors =
     ordered.errors.length > 0 ? ordered.errors : findOrderErrors(fileName, invoked, ordered);
-  if (orderErrors.length > 0) return err(orderErrors.slice(0, MAX_ERRORS));
+  if (orderErrors.length > 0) return err(firstErrors(orderErrors));
   const { entries: explained, evidence } = markAmbiguousCasFailures(ordered.entries);
   const { entries: marked, evidence: refusal } = markRefusals(explained);
   const notes = [

@@ -71,6 +71,8 @@ it.each([
 });
 
 it("suggests the nearest product, and rejects two of one tier", () => {
-  expect(findProducts(["rabitmq"], "--product")).toMatchObject({ error: [{ nearest: "rabbitmq" }] });
+  expect(findProducts(["rabitmq", "etcd", "kafak"], "--product")).toMatchObject({
+    error: [{ nearest: "rabbitmq" }, { nearest: "kafka" }],
+  });
   expect(findProducts(["etcd", "redis"], "--product")).toMatchObject({ ok: false });
 });

@@ -420,8 +420,10 @@ class Linker {
     const lacking = graph.hasEndpoint(system, name)
       ? graph.servicesBehind(system, "any", name).find((one) => !graph.endpointsOf(one)!.has(name))
       : (graph.servicesBehind(system, "any", name)[0] ?? graph.servicesBehind(system)[0] ?? system);
-    // Limit the number of problems, because each one lists all endpoints and there can be thousands.
-    if (lacking === undefined || this.problems.length >= MAX_REPORTED_ERRORS) return;
+    if (lacking === undefined) return;
+    // Only the first problems list the endpoints, of which there can be thousands.
+    if (this.problems.length >= MAX_REPORTED_ERRORS)
+      return void this.problems.push({ path, atKey, problem: `unknown endpoint "${name}"`, found: name });
     const known = this.#graph.endpointsOf(lacking)?.keys();
     const noun = known === undefined ? "operation" : "endpoint";
     const unknown = unknownAt(path, noun, name, known ?? others);

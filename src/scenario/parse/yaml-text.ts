@@ -11,7 +11,7 @@ import {
   type Scalar,
   type YAMLError,
 } from "yaml";
-import { MAX_REPORTED_ERRORS, decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
+import { decodeUtf8, describeFirstErrors, err, ok, type InputError, type Result } from "../../base/index.ts";
 
 /** The source text of a scenario and its parsed data. */
 export interface ScenarioData {
@@ -151,29 +151,26 @@ const ERROR_MESSAGES: Readonly<Record<string, string>> = {
 
 function syntaxErrors(document: Document, file: string, text: string, lines: LineCounter): InputError[] {
   const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
-  const reported = errors
-    .slice(0, MAX_REPORTED_ERRORS)
-    .map((error) => toInputError(error, file, text, lines));
-  return reported.filter((one, index) => reported.findIndex((other) => isSame(one, other)) === index);
+  const distinct = new Map(errors.map((error) => [`${error.pos[0]} ${problemOf(error)}`, error]));
+  return describeFirstErrors(Array.from(distinct.values()), (error) =>
+    toInputError(error, file, text, lines),
+  );
 }
 
-function isSame(one: InputError, other: InputError): boolean {
-  return one.line === other.line && one.column === other.column && one.problem === other.problem;
+function problemOf({ code, message }: YAMLError): string {
+  if (code === "BAD_INDENT" && message.startsWith("Flow")) return "a [ or { is not closed";
+  return ERROR_MESSAGES[code] ?? message.split("\n")[0]!;
 }
 
 function toInputError(error: YAMLError, file: string, text: string, lines: LineCounter): InputError {
   const offset = Math.min(error.pos[0], text.length);
   const { line, col } = lines.linePos(offset);
   const found = excerptAt(text, offset);
-  const isOpen = error.code === "BAD_INDENT" && error.message.startsWith("Flow");
-  const problem = isOpen
-    ? "a [ or { is not closed"
-    : (ERROR_MESSAGES[error.code] ?? error.message.split("\n")[0]!);
   return {
     file,
     line: Math.max(1, line),
     column: Math.max(1, col),
-    problem,
+    problem: problemOf(error),
     ...(found === "" ? {} : { found }),
   };
 }
@@ -222,7 +219,7 @@ function expandAliases(
     const data = toPlain(document.contents, state, 0);
     const { duplicateKeys } = state;
     if (duplicateKeys.length === 0) return ok({ file, text, document, lines, targets, data });
-    return err(duplicateKeys.slice(0, MAX_REPORTED_ERRORS).map((key) => duplicateKeyError(key, file, lines)));
+    return err(describeFirstErrors(duplicateKeys, (key) => duplicateKeyError(key, file, lines)));
   } catch (error) {
     if (!(error instanceof ExpansionError)) throw error;
     const { line, col } = lines.linePos(error.node.range?.[0] ?? 0);

@@ -1,5 +1,13 @@
 import * as z from "zod";
-import { err, isRecord, ok, validateSeed, type InputError, type Result } from "../../base/index.ts";
+import {
+  describeFirstErrors,
+  err,
+  isRecord,
+  ok,
+  validateSeed,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
 import { findJsonLocation, parseJsonText, type Value } from "../../history/index.ts";
 import type { SavedRun } from "../api.ts";
 
@@ -73,9 +81,6 @@ const MIGRATIONS: readonly ((json: JsonObject) => JsonObject)[] = [];
 
 type JsonObject = Readonly<Record<string, unknown>>;
 
-/** Maximum number of errors to report. */
-const MAX_ERRORS = 20;
-
 /** Returns whether the text looks like a saved run, regardless of key order and even if it is malformed. */
 export function isRunFile(text: string): boolean {
   // Test with a regex first to avoid parsing a large trace. An embedded saved run does not match, because its quotes
@@ -103,7 +108,7 @@ export function readSavedRun(json: Value, locate: LocateFn): Result<SavedRun, In
   if (!migrated.ok) return err([migrated.error]);
   const checked = savedRunSchema.safeParse(migrated.value);
   if (!checked.success)
-    return err(checked.error.issues.slice(0, MAX_ERRORS).map((issue) => toInputError(issue, locate)));
+    return err(describeFirstErrors(checked.error.issues, (issue) => toInputError(issue, locate)));
   const { page: _page, ...saved } = checked.data;
   return ok(saved);
 }

@@ -37,6 +37,11 @@ const sample: SavedRun = {
 };
 
 describe("a run file", () => {
+  it("has its first 20 errors listed, and the rest counted", () => {
+    const problems = problemsOf(spoilt((json) => (json["set"] = Array.from({ length: 30 }, () => 1))));
+    expect(problems.slice(19)).toEqual([expect.stringContaining("error 20 of 30")]);
+  });
+
   it("round-trips arbitrary text", () => {
     fc.assert(
       fc.property(savedRun, (saved) => {

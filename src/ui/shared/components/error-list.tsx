@@ -1,11 +1,11 @@
 import type { ReactNode } from "react";
-import type { InputError } from "../../../base/index.ts";
+import { firstErrors, type InputError } from "../../../base/index.ts";
 import { createUniqueKeys } from "./unique-keys.ts";
 
 /** Lists the first input errors, each with its source location, message, and accepted values. */
 export function ErrorList({ errors }: { readonly errors: readonly InputError[] }): ReactNode {
   const uniqueKey = createUniqueKeys();
-  const items = errors.slice(0, 20).map(({ file, line, column, problem, accepted, nearest, found }) => (
+  const items = firstErrors(errors).map(({ file, line, column, problem, accepted, nearest, found }) => (
     <li key={uniqueKey(`${line}:${column} ${problem}`)} className="input-error">
       <code>{line > 0 ? `${file}:${line}:${column}` : file}</code>
       <p>
