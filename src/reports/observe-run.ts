@@ -1,5 +1,5 @@
 /** Simulates a run as the web app does, so that a report shows the same results and figures as its links. */
-import { formatDisconnect, InvalidInputError } from "../base/index.ts";
+import { formatDisconnect, formatList, InvalidInputError } from "../base/index.ts";
 import {
   EventKind,
   figureOf,
@@ -72,23 +72,31 @@ export async function observeRun(
   const { computedUs, done } = progress;
   const run: RunSoFar = { info, data, computedUs, done, checks: report.checks };
   const charts = figuresOf(run, report).map((figure) => runChartOf(run, figure, computedUs));
+  // The engine implements `initiallyDown` as a crash, which precedes all faults.
+  const spares = info.nodes.flatMap(({ name, isSpare }) => (isSpare ? name : []));
+  const faults = Array.from({ length: data.keyEvents.count("fault") }, (_, rank) =>
+    data.keyEvents.at("fault", rank)!,
+  ).slice(spares.length === 0 ? 0 : 1);
+  const initial = spares.length === 0 ? [] : [{ timeUs: 0, text: `Initially down: ${formatList(spares)}` }];
   return {
     title: info.title,
     params: info.params,
     ...(info.pair && { pair: info.pair }),
     endUs: computedUs,
     report,
-    faults: Array.from({ length: data.keyEvents.count("fault") }, (_, rank) =>
-      data.keyEvents.at("fault", rank)!,
-    ),
-    events: [...keyEventsOf(data), ...connectionTimeoutsOf(run), ...violationsOf(run, report)],
+    faults,
+    events: [
+      ...initial,
+      ...keyEventsOf(data, faults[0]?.event ?? 0),
+      ...connectionTimeoutsOf(run),
+      ...violationsOf(run, report),
+    ],
     charts: charts.filter((chart, index) => index === 0 || isInformative(chart, charts.slice(0, index))),
   };
 }
 
-function keyEventsOf({ keyEvents }: RunData): RunEvent[] {
-  // The elections with which a run starts are not part of an incident.
-  const firstFault = keyEvents.at("fault", 0)?.event ?? 0;
+/** @param firstFault - The event of the first fault. The elections before it are not part of an incident. */
+function keyEventsOf({ keyEvents }: RunData, firstFault: number): RunEvent[] {
   return EVENT_KINDS.flatMap(([kind, noun]) => {
     const first = kind === "leader" ? keyEvents.rankFrom(kind, firstFault) : 0;
     return abridge(keyEvents.count(kind) - first, noun, (rank) => keyEvents.at(kind, first + rank)!);

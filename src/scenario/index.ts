@@ -157,7 +157,7 @@ export { findParamPath, settablePaths, type SettingText } from "./settings/setti
 export { clientsOfStores, keyNames, withKeyNames } from "./evaluate/store-histories.ts";
 export { calledReplicas, historyMismatchOf } from "./topology/stores.ts";
 export { hasNoStore } from "./topology/reachability.ts";
-export { clientGroupsOf, initialReplicasOf, isController, systemsOf } from "./topology/systems.ts";
+export { clientGroupsOf, initialReplicasOf, isController, sparesOf, systemsOf } from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
 export {
@@ -170,6 +170,7 @@ export {
 export { callsBetween } from "./topology/call-graph.ts";
 export { namesInUse, systemsInUse } from "./topology/reachability.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
+export { linksOf } from "./warnings/ineffective-settings.ts";
 export { describeLargeRun } from "./warnings/history-size.ts";
 export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";

@@ -92,6 +92,13 @@ run: { until: 135s, record: metrics }
     expect(text).not.toMatch(/Trigger|Mitigations/);
   });
 
+  it("does not take a false claim for a harm", async () => {
+    const claims = "claims: [{ description: Requests fail, expect: metric(availability) < 50% }]";
+    const { section } = await postmortemOf(steady("{ at: 2s, crash: spare, for: 2s }", claims));
+    expect(section("Summary")).toContain("No incident was found");
+    expect(section("Summary")).not.toContain("Claim");
+  });
+
   it("says that a run ends during its incident, and that its SLO is assumed", async () => {
     const { section } = await postmortemOf(steady("{ at: 8s, crash: api }"));
     expect(section("Summary")).toContain("The run ends during the incident");
@@ -449,10 +456,20 @@ run: { until: 5s }
 
   it("has a precondition that is not a factor", () => {
     expect(listed("Trigger")).toHaveLength(2);
-    expect(listed("Contributing factors")).toEqual([]);
+    expect(listed("Contributing factors")).toEqual([
+      "etcd4 is initially down (compared with running from the start)",
+    ]);
     expect(section("Not established as factors")).toMatch(
       /preconditions of the trigger.*\n\n- "etcd" has membership set to single-server/,
     );
+  });
+
+  it("is initially down in the timeline, and not crashed", () => {
+    expect(section("Timeline")).toContain("| 0 ms | Initially down: etcd4 |\n| 1 s | crash etcd3 |");
+  });
+
+  it("is rejected by strictReconfigCheck", () => {
+    expect(section("Mitigations tried")).toMatch(/Strict reconfiguration check.* \| Prevents the incident/);
   });
 
   it("makes the leader step down in the timeline", () => {
@@ -478,12 +495,13 @@ faults: [{ at: 2s, crash: metadata, for: 4s }]
 run: { until: 9s }
 `;
 
-  it("is in the timeline, and has an unknown effect if the scenario needs the lease", async () => {
-    const { section } = await postmortemOf(leased(""));
+  it("is in the timeline, and is a factor although only the lease uses its store", async () => {
+    const { section, listed } = await postmortemOf(leased(""));
     expect(section("Timeline")).toMatch(
       /its lease has expired.*\| 6\.\d+ s \| storage1: acquires its lease/s,
     );
-    expect(section("Not established as factors")).toMatch(/is unknown.*\n\n- "storage" has lease set to/);
+    expect(listed("Contributing factors")).toEqual([expect.stringMatching(/^"storage" has lease set to/)]);
+    expect(section("Contributing factors")).toContain("| 0 failed or slow requests |");
   });
 
   it("is a factor if the scenario is valid without the lease", async () => {
@@ -494,16 +512,58 @@ run: { until: 9s }
   });
 });
 
-it("lists the timeout of a half-open connection in the timeline", async () => {
+it("tries strictReconfigCheck in a scenario without clients", async () => {
+  const { section } = await postmortemOf(`
+cluster:
+  nodes: 4
+  program: raft
+  initiallyDown: [n4]
+  options: { membership: single-server, initialVoters: 3, initialLeader: n1, checkQuorum: true }
+faults: [{ at: 500ms, crash: n3 }, { at: 1s, admin: leader, command: add-voter, target: n4 }]
+run: { until: 4s }
+metrics: [leaderless]
+`);
+  expect(section("Mitigations tried")).toMatch(/Strict reconfiguration check.* \| Prevents the incident/);
+});
+
+it("names a harm that no factor explains, and the harm that the other seeds test", async () => {
+  const { section } = await postmortemOf(`
+cluster: { nodes: 3, program: certification }
+workload: { kind: transactions, style: list-append, clients: 4, rate: 30/s, keys: 4, policy: { timeout: 200ms } }
+faults: [{ at: 2s, crash: all, for: 2s }]
+run: { until: 5s }
+`);
+  expect(section("Summary")).toContain('**No confirmed cause:** the check "strict-serializable" fails.');
+  expect(section("Trigger")).toMatch(/The harm \(\d+ failed requests\) is lower/);
+});
+
+it("keeps the timeout of a default policy in the run without its retries", () => {
+  const text = `lightcone: 2\ntitle: Defaults${steady("{ at: 2s, crash: api }")
+    .replace(", policy: { timeout: 50ms }", "")
+    .replace("concurrency: 10,", "concurrency: 10, calls: spare,")}`;
+  const output = runCounterfactualJob(
+    { file: "a.yaml", text, set: [] },
+    { kind: "changes", seed: "1", harms: [] },
+  );
+  const candidates = output.ok && output.value.kind === "changes" ? output.value.candidates : [];
+  expect(Object.fromEntries(candidates.flatMap(({ set }) => set))).toMatchObject({
+    "clients.users.policy": "{ preset: failover, retry: { maxAttempts: 1 } }",
+    "services.api.policy": "{ preset: failover, retry: { maxAttempts: 1 } }",
+  });
+});
+
+it("lists the timeout of a half-open connection, and tries the settings that replace it", async () => {
   const { section } = await postmortemOf(
     steady(
       "{ at: 1950ms, cut: [users, api], connections: established }",
-      "network: { connections: { timeout: 3s } }",
+      "network: { connections: { timeout: 8s } }",
     ),
   );
   expect(section("Timeline")).toMatch(
-    /\| 5(\.\d+)? s \| users\d* closes its connection to api1, which is not/,
+    /\| 10(\.\d+)? s \| users\d* closes its connection to api1, which is not/,
   );
+  for (const name of ["Keepalive", "Close on timeout", "Maximum connection age"])
+    expect(section("Mitigations tried")).toMatch(new RegExp(`${name}.* \\| (Reduces|Prevents) the`));
 });
 
 it("says that the consumers had read the messages that a log lost", async () => {

@@ -12,14 +12,17 @@ import {
 } from "../../base/index.ts";
 import {
   clientGroupsOf,
+  DEFAULT_POLICY,
   schemasAt,
   formatFlowYaml,
   formatPath,
   hasFailures,
   isController,
+  isSystem,
   parsePath,
   plannedFaults,
   scenarioJsonSchema,
+  sparesOf,
   systemsOf,
   toFault,
   toSettingTexts,
@@ -101,6 +104,7 @@ export function candidatesOf(scenario: Scenario, seed: string, vary: Vary): Cand
     })),
     ...policies(scenario),
     ...conflictRetries(scenario, scenario.written, []),
+    ...spares(scenario),
     ...options(scenario, vary),
     ...alternatives(scenario),
     ...replacedDesign(scenario),
@@ -212,6 +216,20 @@ function randomFaults({ document, untilUs }: Scenario): Candidate[] {
   ];
 }
 
+/** Covers the nodes that are `initiallyDown`. */
+function spares({ document }: Scenario): Candidate[] {
+  return systemsOf(document).flatMap((system): Candidate | [] => {
+    const names = sparesOf(system);
+    if (names.length === 0) return [];
+    return {
+      kind: "setting",
+      name: `${formatList(names)} ${names.length === 1 ? "is" : "are"} initially down`,
+      instead: "running from the start",
+      set: [setting([...system.path, "initiallyDown"], 0)],
+    };
+  });
+}
+
 /** Covers the triggers that are part of a workload: a changing rate, a group that joins later, and scripted requests. */
 function trafficEvents(scenario: Scenario): Candidate[] {
   const { document, written, untilUs } = scenario;
@@ -268,8 +286,12 @@ function withoutLoad(keys: Readonly<Record<string, unknown>>): Record<string, un
 }
 
 function policies(scenario: Scenario): Candidate[] {
-  return new Topology(scenario).edges.flatMap(({ policy, policyAt }): Candidate[] => {
-    const written = valueAtPath(scenario.written, policyAt);
+  return new Topology(scenario).edges.flatMap((edge): Candidate[] => {
+    const { from, policyAt, retriesByDefault } = edge;
+    const policy = edge.policy ?? (retriesByDefault === true ? DEFAULT_POLICY : undefined);
+    // An omitted policy must name its preset, or the change would also remove its timeout.
+    const isDefault = retriesByDefault === true || !isSystem(from);
+    const written = valueAtPath(scenario.written, policyAt) ?? (isDefault ? "failover" : undefined);
     const retries: Candidate = {
       kind: "policy",
       name: `${retriesAt(scenario, policyAt.at(-1) === "policy" ? policyAt.slice(0, -1) : policyAt)}, ${formatAttempts(policy?.retry?.maxAttempts ?? 1)}`,
@@ -328,10 +350,12 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
   const { document, written } = scenario;
   const systems = systemsOf(document);
   const names = new Set(systems.flatMap(({ path, replicas }) => [String(path.at(-1)), ...replicas]));
-  const namesSystem = (value: unknown): boolean =>
+  const namesIn = (value: unknown): string[] =>
     typeof value === "object" && value !== null
-      ? Object.values(value).some(namesSystem)
-      : names.has(String(value).split(".")[0]!);
+      ? Object.values(value).flatMap(namesIn)
+      : String(value)
+          .split(".", 1)
+          .filter((name) => names.has(name));
   const mapsIn = (path: Path): Path[] =>
     Object.entries(asRecord(valueAtPath(written, path))).flatMap(([key, value]) =>
       isRecord(value) ? [[...path, key]] : [],
@@ -364,9 +388,11 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
         value === 0 || value === 1 || (typeof value === "string" && /^[a-z][a-z-]*$/.test(value));
       const isOptional = key === "flushInterval" || (isRecord(value) && isMechanism(key));
       if (!(isMode || isOptional) || STRUCTURAL.includes(key)) return [];
-      const isDependency = namesSystem(value);
+      const used = namesIn(value);
+      const isDependency = used.length > 0;
       if (isDependency && !(isOptional && hasFixedKeys(owner) && hasFixedKeys(path))) return [];
-      const set = [setting(owner, withoutKeys(all, [key]))];
+      const removal = [setting(owner, withoutKeys(all, [key]))];
+      const set = isDependency && !vary(removal).ok ? [...removal, ...used.map(idleClient)] : removal;
       const changed = vary(set);
       const fallback = changed.ok
         ? unwrittenValue(changed.value, path, typeof value === "number")
@@ -376,6 +402,11 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
       return { kind: "setting", name, instead, isDependency, set };
     });
   });
+}
+
+/** Adds a client group that sends nothing. A system must have a caller, and must remain because faults may name it. */
+function idleClient(system: string): SweepSet[number] {
+  return setting(["clients", `idle-${system}`], { calls: system, rate: [["0s", "0/s"]] });
 }
 
 /** Covers the single settings for which the scenario itself suggests another value: in `pair`, `claims` or `params`. */

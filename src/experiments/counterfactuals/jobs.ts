@@ -17,6 +17,7 @@ import {
 } from "../../scenario/index.ts";
 import { claimedMitigations, hasLoad, planMitigations } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
+import { safeguardsOf } from "../mitigations/safeguards.ts";
 import { metricsSetting } from "../sweep/prepare-sweep.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { candidatesOf, type Candidate } from "./candidates.ts";
@@ -108,7 +109,7 @@ function changesOf(source: SweepSource, scenario: Scenario, seed: string, harms:
   const isOverload = harms.some(
     ({ id, atUs }) => id === BAD_REQUESTS || id === BLOCKED_CLIENTS || atUs !== undefined,
   );
-  const standard = isOverload ? planMitigations(source, seed, () => false) : undefined;
+  const standard = isOverload && hasLoad(scenario) ? planMitigations(source, seed, () => false) : undefined;
   const second = scenario.document.pair?.sides[1];
   const mitigations = [
     ...(second === undefined
@@ -120,7 +121,7 @@ function changesOf(source: SweepSource, scenario: Scenario, seed: string, harms:
       change: "",
       set: one.set,
     })),
-    ...(standard?.ok === true ? standard.value.variants : []),
+    ...(standard?.ok === true ? standard.value.variants : safeguardsOf(scenario)),
   ];
   /** Keeps the first of the changes that give the same scenario, if it differs from the original. */
   const distinct = <T>(

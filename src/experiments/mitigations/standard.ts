@@ -19,6 +19,7 @@ import {
 import type { SweepSet } from "../sweep/sweep.ts";
 import type { Mitigation, SkippedMitigation } from "./mitigation.ts";
 import { writtenFaultsOf } from "./reconfigured.ts";
+import { safeguardsOf } from "./safeguards.ts";
 
 type System = Topology["systems"][number];
 type Edge = Topology["edges"][number];
@@ -166,12 +167,13 @@ export function standardMitigations(
     }),
     ...((isUnprovoked || canSlowDown) && { "Longer timeouts": longerTimeouts }),
   };
-  return Object.entries(proposers).map(([name, propose]) => {
+  const proposed = Object.entries(proposers).map(([name, propose]) => {
     const proposal = others.map(propose).reduce(extend, propose(site));
     return typeof proposal === "string"
       ? { name, reason: proposal }
       : { name, ...proposal, set: withNodeOptions(site, proposal.set) };
   });
+  return [...proposed, ...safeguardsOf(scenario, site.timeoutUs)];
 }
 
 /** Returns the next increase in capacity if a run ends overloaded, and no feedback loop is known to cause that. */

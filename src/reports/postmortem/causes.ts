@@ -146,7 +146,7 @@ export function causesSection(incident: Incident): string[] {
           ["These are preconditions of the trigger, which has no effect without them:"],
           linked(preconditions),
         ),
-        ...titled(["A run without any one of these is about as harmful:"], linked(neutral)),
+        ...titled(["Without any one of these, the incident's harms are about the same:"], linked(neutral)),
         ...titled(["Without one of these, a check fails or writes are lost:"], tableOf("Setting", safeguard)),
         ...titled(
           ["These change the incident's run, but the other seeds do not rule out chance:"],
@@ -213,6 +213,12 @@ const VERDICTS = [
 
 export function isEffective(mitigation: Counterfactual): boolean {
   return effectsOf(mitigation, "lower").length > 0;
+}
+
+/** Returns the harms of the incident that are confirmed to be lower with at least one of some changes. */
+export function harmsLoweredBy({ harms }: Incident, changes: readonly Counterfactual[]): Incident["harms"] {
+  const ids = new Set(changes.flatMap((one) => effectsOf(one, "lower").map(({ id }) => id)));
+  return harms.filter(({ id }) => ids.has(id));
 }
 
 export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
@@ -293,11 +299,20 @@ export function outcomeOf(incident: Incident, { set, impact }: Counterfactual): 
   ].join("; ");
 }
 
+/** Describes the test with other seeds: for each confirmed effect, or else for the first effect. */
 function agreementOf(incident: Incident, tried: Counterfactual): string {
-  const [effect] = [...effectsOf(tried, "lower"), ...effectsOf(tried, "higher"), ...tried.effects];
-  if (effect === undefined) return "Not run";
-  const run = { ...variantOf(incident, tried.set), seed: incident.analysis.otherSeeds[0]! };
-  const { direction, seeds, agreeing, opposing, recurring } = effect;
+  const { doc, harms, analysis } = incident;
+  if (tried.effects.length === 0) return "Not run";
+  const confirmed = [...effectsOf(tried, "lower"), ...effectsOf(tried, "higher")];
+  const shown = confirmed.length > 0 ? confirmed : tried.effects.slice(0, 1);
+  const sentences = Array.from(groupBy(shown, describeAgreement), ([predicate, same]) => {
+    const names = harms.filter(({ id }) => same.some((one) => one.id === id)).map(({ text }) => text);
+    return `The harm${names.length === harms.length ? "" : ` (${names.join("; ")})`} ${predicate}`;
+  });
+  return doc.link(sentences.join(". "), { ...variantOf(incident, tried.set), seed: analysis.otherSeeds[0]! });
+}
+
+function describeAgreement({ direction, seeds, agreeing, opposing, recurring }: HarmEffect): string {
   const outOf = (count: number, total: number): string =>
     count === total && total > 1 ? `all ${total}` : `${count} of ${total}`;
   const opposite =
@@ -305,9 +320,9 @@ function agreementOf(incident: Incident, tried: Counterfactual): string {
   // A change cannot lower a harm that does not occur.
   const text =
     direction === "higher" || recurring === seeds || agreeing > recurring
-      ? `The harm is ${direction} with ${outOf(agreeing, seeds)} seeds`
-      : `The harm recurs with ${recurring} of ${seeds} seeds${recurring === 0 ? "" : `; it is lower with ${outOf(agreeing, recurring)}`}`;
-  return incident.doc.link(text + opposite, run);
+      ? `is ${direction} with ${outOf(agreeing, seeds)} seeds`
+      : `recurs with ${recurring} of ${seeds} seeds${recurring === 0 ? "" : `; it is lower with ${outOf(agreeing, recurring)}`}`;
+  return text + opposite;
 }
 
 /** Puts `heading` before some blocks, unless there are none. */

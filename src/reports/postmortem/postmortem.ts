@@ -12,6 +12,7 @@ import type { ObservedRun } from "../observe-run.ts";
 import {
   causesSection,
   factorsOf,
+  harmsLoweredBy,
   isEffective,
   mitigationsSection,
   outcomeOf,
@@ -33,7 +34,9 @@ export async function writePostmortem(
   observe: (source: ScenarioSource) => Promise<ObservedRun | undefined>,
 ): Promise<Report | undefined> {
   const { seed, impact } = analysis;
-  const { file, text, set } = subject.source;
+  const { file, text } = subject.source;
+  // A false claim is a wrong expectation of the scenario's author, not a finding about the incident.
+  const set = [...subject.source.set, ["claims", "[]"] as const];
   const observed = await observe({ file, text, seed, set });
   if (observed === undefined) return undefined;
   const doc = new ReportDocument(subject, observed.params);
@@ -103,7 +106,7 @@ function summarySection(incident: Incident): string[] {
   if (harms.length === 0) {
     const opening = findings.every(({ status }) => status === "ok")
       ? "No incident was found"
-      : "The result above needs attention, and this report cannot quantify its harm";
+      : "The result above needs attention, but no significant harm was measured";
     const scope =
       "no check fails, and lost data, split brain, backlogs, latency rises and failed or slow requests are insignificant or could not be counted";
     return [
@@ -118,6 +121,8 @@ function summarySection(incident: Incident): string[] {
     const names = new Set(removals.flatMap(({ candidates }) => candidates.map(({ name }) => name)));
     return names.size === 0 ? [] : [`**${label}:** ${doc.cite(formatList([...names], "; "), run)}.`];
   };
+  const explained = harmsLoweredBy(incident, [...triggers, ...factors]);
+  const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
   const best = rankedMitigations(incident).find(isEffective);
   const proposed = proposedFixOf(incident);
   const tried = (label: string, one: typeof best): string[] =>
@@ -136,6 +141,9 @@ function summarySection(incident: Incident): string[] {
       verdict,
       ...named("Trigger", triggers),
       ...named("Contributing factors", factors),
+      ...(unexplained.length === 0
+        ? []
+        : [`**No confirmed cause:** ${unexplained.map(({ text }) => doc.link(text, run)).join("; ")}.`]),
       ...(proposed === best ? [] : tried("Proposed fix", proposed)),
       ...tried("Best mitigation tried", best),
     ]),

@@ -1,0 +1,87 @@
+/** Mitigations that follow from the kinds of faults in a scenario. They need no load and no diagnosis. */
+import { formatDuration, formatTime } from "../../base/index.ts";
+import {
+  formatFlowYaml,
+  formatPath,
+  isSystem,
+  linksOf,
+  Topology,
+  type Scenario,
+} from "../../scenario/index.ts";
+import type { Mitigation } from "./mitigation.ts";
+
+const MIN_PING_INTERVAL_US = 1_000_000;
+/** The faults that drop messages without closing their connections. */
+const SILENCING = ["cut", "partition", "isolate", "packet-loss"];
+const MEMBERSHIP_COMMANDS = ["add-voter", "add-learner", "promote-learner", "remove-member", "set-voters"];
+
+/** @param timeoutUs - The timeout of the requests that the mitigations protect. */
+export function safeguardsOf(scenario: Scenario, timeoutUs = 0): Mitigation[] {
+  const topology = new Topology(scenario);
+  return [
+    ...connectionSafeguards(topology, Math.max(MIN_PING_INTERVAL_US, timeoutUs)),
+    strictReconfiguration(topology),
+  ].filter(({ set }) => set.length > 0);
+}
+
+/** A half-open connection outlives its requests. Each of these replaces it before the connection's own `timeout`. */
+function connectionSafeguards(topology: Topology, intervalUs: number): Mitigation[] {
+  const kinds = topology.scenario.document.nemesis?.kinds ?? [];
+  const canSilence = SILENCING.some(
+    (kind) => topology.faults.some((fault) => kind in fault) || kinds.some((one) => one.startsWith(kind)),
+  );
+  const links = linksOf(topology).flatMap(([path, { connections }]) =>
+    canSilence && connections !== undefined ? { path, ...connections } : [],
+  );
+  const setOn = (some: typeof links, key: string, value: string): Mitigation["set"] =>
+    some.map(({ path }) => [formatPath([...path, "connections", key]), value]);
+  const [interval, maxAgeUs] = [formatDuration(intervalUs), 5 * intervalUs];
+  return [
+    {
+      name: "Keepalive",
+      change: `Ping interval and timeout of ${formatTime(intervalUs)} on connections`,
+      set: setOn(
+        links.filter(
+          ({ keepalive }) =>
+            keepalive === undefined || keepalive.interval + keepalive.timeout > 2 * intervalUs,
+        ),
+        "keepalive",
+        formatFlowYaml({ interval, timeout: interval }),
+      ),
+    },
+    {
+      name: "Close on timeout",
+      change: "A request timeout closes its connection",
+      set: setOn(
+        links.filter(({ closeOnTimeout }) => closeOnTimeout !== true),
+        "closeOnTimeout",
+        "true",
+      ),
+    },
+    {
+      name: "Maximum connection age",
+      change: `Connections replaced after ${formatTime(maxAgeUs)}`,
+      set: setOn(
+        links.filter(({ maxAge = Infinity }) => maxAge > maxAgeUs),
+        "maxAge",
+        formatDuration(maxAgeUs),
+      ),
+    },
+  ];
+}
+
+function strictReconfiguration(topology: Topology): Mitigation {
+  const changed = topology.faults.flatMap((fault) =>
+    "admin" in fault && MEMBERSHIP_COMMANDS.includes(fault.command) ? topology.ownersOf(fault.admin) : [],
+  );
+  const lenient = Array.from(new Set(changed))
+    .filter(isSystem)
+    .filter(
+      ({ settings }) => (settings.options as { strictReconfigCheck?: boolean }).strictReconfigCheck === false,
+    );
+  return {
+    name: "Strict reconfiguration check",
+    change: "strictReconfigCheck rejects membership changes that put the quorum at risk",
+    set: lenient.map(({ optionsAt }) => [formatPath([...optionsAt, "strictReconfigCheck"]), "true"]),
+  };
+}
