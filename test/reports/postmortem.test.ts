@@ -469,7 +469,8 @@ run: { until: 5s }
   });
 
   it("is rejected by strictReconfigCheck", () => {
-    expect(section("Mitigations tried")).toMatch(/Strict reconfiguration check.* \| Prevents the incident/);
+    // Requests to the crashed node still fail.
+    expect(section("Mitigations tried")).toMatch(/Strict reconfiguration check.* \| Reduces the harm/);
   });
 
   it("makes the leader step down in the timeline", () => {
