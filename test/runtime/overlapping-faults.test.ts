@@ -164,6 +164,13 @@ run: { until: 8s }`);
       SERVICE,
       2002,
     ],
+    ["{ at: 0.5s, disk-stall: s }, { at: 4.5s, heal: all }", STORE, 3500 + 11],
+    ["{ at: 0.5s, disk-stall: s, for: 1h }, { at: 4.5s, heal: all }", STORE, 3500 + 11],
+    [
+      "{ at: 0.5s, disk-stall: s, for: 2s }, { at: 2s, disk-stall: s }, { at: 4.5s, heal: all }",
+      STORE,
+      3500 + 11,
+    ],
     ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, crash: s, for: 0.1s }", STORE, 3500 + 11],
     ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, disk-slow: s, factor: 3 }", STORE, 3500 + 31],
   ])("all have an effect: %s", (faults, system, latencyMs) => {

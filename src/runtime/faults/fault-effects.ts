@@ -11,7 +11,7 @@ import type { Condition } from "../network/network.ts";
 import { countClients, type Node } from "../node/node.ts";
 import type { FaultNote } from "../recording/recorder.ts";
 import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
-import { stallDisk } from "../node/disk.ts";
+import { ENDLESS_STALL_US } from "../node/disk.ts";
 import { UNUSED_REASONS } from "./unused-faults.ts";
 
 /**
@@ -97,8 +97,10 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       });
     case "clock-drift":
       return startOutage(cluster, fault.nodes, { id, kind: "drift", ppm: fault.ppm });
-    case "disk-stall":
-      return onNodes(cluster, fault.nodes, (node) => stallDisk(cluster, node, fault.forUs, id));
+    case "disk-stall": {
+      const untilUs = fault.forUs === undefined ? ENDLESS_STALL_US : cluster.nowUs + fault.forUs;
+      return startOutage(cluster, fault.nodes, { id, kind: "stall", untilUs });
+    }
     case "disk-slow": {
       const { factor, addUs } = fault;
       return startOutage(cluster, fault.nodes, { id, kind: "slow-disk", factor, addUs });
@@ -367,7 +369,7 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
 }
 
 const HEAL_SCOPES = {
-  all: "use `restart` for a crashed node, `resume` for a paused node, and `for` to end a `disk-stall` or `load`",
+  all: "use `restart` for a crashed node, `resume` for a paused node, and `for` to end a `load`",
   partitions: "`partitions` ends only `partition`, `isolate` and `cut`",
   links: "`links` ends only `slow-link`, `packet-loss`, `duplicate` and `reorder`",
 };

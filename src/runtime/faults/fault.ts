@@ -67,7 +67,7 @@ export type Fault =
     }
   | { readonly do: "clock-step"; readonly nodes: Selector; readonly byUs: number }
   | { readonly do: "clock-drift"; readonly nodes: Selector; readonly ppm: number; readonly forUs?: number }
-  | { readonly do: "disk-stall"; readonly nodes: Selector; readonly forUs: number }
+  | { readonly do: "disk-stall"; readonly nodes: Selector; readonly forUs?: number }
   | {
       readonly do: "disk-slow";
       readonly nodes: Selector;

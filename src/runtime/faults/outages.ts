@@ -1,7 +1,7 @@
 import { setDrift } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { requeue, suspendCpu } from "../node/cpu-queue.ts";
-import { flushInterval, startLosingWrites, stopLosingWrites } from "../node/disk.ts";
+import { flushInterval, startLosingWrites, stopLosingWrites, updateStall } from "../node/disk.ts";
 import { crash, execute, pause, restart, resume } from "../node/lifecycle.ts";
 import { STOPPED, type Node } from "../node/node.ts";
 import { updateWorkClock } from "../node/timers.ts";
@@ -25,6 +25,7 @@ export type Outage =
       readonly takeover?: { readonly timeUs: number; readonly reason: string };
     }
   | { readonly id: number; readonly kind: "stopped"; readonly exitReason?: string }
+  | { readonly id: number; readonly kind: "stall"; readonly untilUs: number }
   | { readonly id: number; readonly kind: "drift"; readonly ppm: number }
   | { readonly id: number; readonly kind: "cost"; readonly costUs: number; readonly factor: number }
   | {
@@ -141,6 +142,9 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     case "lie":
       if (isActive) startLosingWrites(node.disk, flushInterval(cluster, node));
       else stopLosingWrites(node.disk);
+      return;
+    case "stall":
+      updateStall(cluster, node);
       return;
     case "drift":
       setDrift(node.clock, cluster.nowUs, driftOf(node));

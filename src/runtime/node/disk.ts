@@ -16,6 +16,12 @@ import type { Node } from "./node.ts";
 import { removeSlot } from "./timers.ts";
 import { markUsed } from "../faults/unused-faults.ts";
 
+/**
+ * The end of a stall without a duration, in microseconds: about 35 years. It is finite so that a sync that is scheduled
+ * after it keeps its latency if the stall is healed.
+ */
+export const ENDLESS_STALL_US = 1_100_000_000_000_000;
+
 /** The sync latency and flush policy of a disk. */
 export interface DiskSpec {
   readonly fsyncLatency: Distribution;
@@ -257,26 +263,33 @@ function diskOf({ spec }: Cluster, node: Node): DiskSpec {
   return node.spec.disk ?? spec.disk;
 }
 
-/** Stalls a disk, so that syncs in flight and new syncs complete only after the stall. */
-export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: number): void {
+/**
+ * Applies the active `disk-stall` faults, so that syncs in flight and new syncs complete only after the last of them.
+ * If a `heal` has ended them early, the syncs in flight move up.
+ */
+export function updateStall(cluster: Cluster, node: Node): void {
   const { queue } = cluster.kernel;
-  const endUs = queue.nowUs + forUs;
-  const extensionUs = endUs - Math.max(queue.nowUs, node.disk.stalledUntilUs);
-  if (extensionUs <= 0) return;
-  if (queue.nowUs >= node.disk.stalledUntilUs) node.disk.stalledSinceUs = queue.nowUs;
-  node.disk.stalledUntilUs = endUs;
-  node.disk.stalledBy = faultId;
+  const { disk } = node;
+  let last = { id: -1, untilUs: queue.nowUs };
+  for (const outage of node.outages)
+    if (outage.kind === "stall" && outage.untilUs > last.untilUs) last = outage;
+  const shiftUs = last.untilUs - Math.max(queue.nowUs, disk.stalledUntilUs);
+  if (shiftUs === 0) return;
+  if (queue.nowUs >= disk.stalledUntilUs) disk.stalledSinceUs = queue.nowUs;
+  disk.stalledUntilUs = last.untilUs;
+  disk.stalledBy = last.id;
+  if (disk.busyUntilUs > queue.nowUs) disk.busyUntilUs += shiftUs;
   // Select only syncs that the disk is still working on. A completed sync that is waiting for the CPU has flags set in
   // its `kind`, so it does not match.
   const inFlight = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
-  if (inFlight.length > 0) cluster.recorder.unusedFaults.delete(faultId);
+  if (inFlight.length > 0) cluster.recorder.unusedFaults.delete(last.id);
   inFlight.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
   for (const slot of inFlight) {
-    const dueUs = queue.time[slot]! + extensionUs;
+    const dueUs = queue.time[slot]! + shiftUs;
     scheduleSync(cluster, node, dueUs, queue.extra[slot]!, queue.cause[slot]!);
     removeSlot(node.syncSlots, slot);
     queue.cancel(slot);
-    node.disk.busyUntilUs = Math.max(node.disk.busyUntilUs, dueUs);
+    disk.busyUntilUs = Math.max(disk.busyUntilUs, dueUs);
   }
 }
 

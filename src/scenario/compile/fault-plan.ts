@@ -106,7 +106,7 @@ export function toFault(entry: FaultEntry): Fault {
   if ("clock-step" in entry) return { do: "clock-step", nodes: entry["clock-step"], byUs: entry.by };
   if ("clock-drift" in entry)
     return { do: "clock-drift", nodes: entry["clock-drift"], ppm: entry.by, ...forUs };
-  if ("disk-stall" in entry) return { do: "disk-stall", nodes: entry["disk-stall"], forUs: entry.for };
+  if ("disk-stall" in entry) return { do: "disk-stall", nodes: entry["disk-stall"], ...forUs };
   if ("disk-slow" in entry)
     return { do: "disk-slow", nodes: entry["disk-slow"], factor: entry.factor, addUs: entry.add, ...forUs };
   if ("disk-lose-writes" in entry)

@@ -57,8 +57,6 @@ export function planNemesis(
 /**
  * Returns the actions that start the quiet period, the fault-free time between the end of the nemesis and the end of
  * the run. They heal all faults, and resume and restart all nodes.
- *
- * `heal` does not end a disk stall, so `planNemesis` also shortens each fault to end by `endUs`.
  */
 function planQuietPeriod(endUs: number, untilUs: number): PlannedFault[] {
   if (endUs >= untilUs) return [];

@@ -174,7 +174,7 @@ const faultForms = (known: typeof workloads) => ({
     heal: z
       .enum(["all", "partitions", "links"])
       .describe(
-        "Faults to end. `partitions` ends `partition`, `isolate` and `cut`. `links` ends `slow-link`, `packet-loss`, `duplicate` and `reorder`. `all` ends both sets, as well as `slow-node`, `clock-drift`, `disk-slow` and `disk-lose-writes`.",
+        "Faults to end. `partitions` ends `partition`, `isolate` and `cut`. `links` ends `slow-link`, `packet-loss`, `duplicate` and `reorder`. `all` ends both sets, as well as `slow-node`, `clock-drift`, `disk-stall`, `disk-slow` and `disk-lose-writes`.",
       ),
   }),
   "slow-link": z.strictObject({
@@ -221,7 +221,7 @@ const faultForms = (known: typeof workloads) => ({
   "disk-stall": z.strictObject({
     ...timingFields,
     "disk-stall": selector.describe("Nodes whose fsyncs do not complete during the stall."),
-    for: duration.describe("Duration of the stall."),
+    for: span,
   }),
   "disk-slow": z.strictObject({
     ...timingFields,

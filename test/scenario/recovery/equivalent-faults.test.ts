@@ -266,6 +266,7 @@ it.each([
   "reorder: [db1, db2], probability: 0.5",
   "clock-drift: db1, by: 10%",
   "disk-slow: db1, add: 1ms",
+  "disk-stall: db1",
   "disk-lose-writes: db1",
   "slow-node: db1, add: 1ms",
 ])("keeps %s active until its `for` elapses or a `heal` occurs", (fault) => {
@@ -277,7 +278,6 @@ it.each([
 });
 
 it.each([
-  ["a disk stall ends by itself", ["1 disk-stall: db1, for: 200ms"], ["db1 1-3"]],
   ["a purge acts once", ["9 admin: c1, command: purge"], ["c1 9-9"]],
   ["a restart in the same instant ends a crash", ["1 crash: s1", "1 restart: s1"], ["s1 1-1"]],
   [

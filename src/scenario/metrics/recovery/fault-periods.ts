@@ -408,7 +408,6 @@ function findEnds(
         // The next process of a replica may never start.
         fault.do === "pause" ? nextUs(`killed ${target![0]}`) : Infinity,
       );
-    if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
     if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;
     if (fault.do !== "admin") return Infinity;
     const undo = nodes[target![0]]!.program.admin?.undoCommands?.[fault.request];
