@@ -65,6 +65,8 @@ export type Target = "leader-hint" | "random" | "sticky" | "named" | "selector" 
 export interface EdgeOptions {
   /** The key under `services` of the system to call. Undefined in a scenario with a single system. */
   readonly to: string | undefined;
+  /** The nodes of `to` that the edge chooses from, in ascending order. A redirect can lead to others. Default: all. */
+  readonly nodes?: readonly NodeId[] | undefined;
   readonly policy: CallPolicy;
   readonly target: Target;
   /** The target for reads, if it differs from `target`. */

@@ -90,6 +90,7 @@ export function createEdge(options: EdgeOptions, ctx: Context, discovery?: Edge[
  */
 function withUniformShape({
   to,
+  nodes,
   policy,
   target,
   reads,
@@ -99,7 +100,7 @@ function withUniformShape({
   returnsRedirects,
   resolver,
 }: EdgeOptions): EdgeOptions {
-  return { to, policy, target, reads, ordinal, hasToken, isProbe, returnsRedirects, resolver };
+  return { to, nodes, policy, target, reads, ordinal, hasToken, isProbe, returnsRedirects, resolver };
 }
 
 /**

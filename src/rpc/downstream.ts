@@ -5,6 +5,7 @@ import {
   type Context,
   type NodeId,
   type Operation,
+  type OptionProblem,
   type PendingUpdate,
 } from "../runtime/index.ts";
 import { admit, failCall, sendAttempt } from "./attempts.ts";
@@ -33,6 +34,26 @@ export function isSessionOf(node: NodeId, session: number, nodeCount: number): b
  */
 export function edgeTo(to: string, policy: CallPolicy, ctx: Context): EdgeOptions {
   return { to, policy, ordinal: ctx.index, target: ctx.hasRoles(to) ? "leader-hint" : "random" };
+}
+
+/** Returns a problem for each name in the list option `option` that is not among the `nodes` of the called system. */
+export function unknownHosts(
+  option: string,
+  hosts: readonly string[],
+  system: string,
+  nodes: readonly string[],
+): OptionProblem[] {
+  return hosts.flatMap((host, index) =>
+    nodes.includes(host)
+      ? []
+      : {
+          option: [option, index],
+          problem: `"${system}" has no node "${host}"`,
+          found: host,
+          accepted: nodes,
+          names: nodes,
+        },
+  );
 }
 
 /** Starts a call for a component, and draws its random numbers. `handle` identifies the call's result. */

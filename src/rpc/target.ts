@@ -12,8 +12,8 @@ import { copiesOf, retriesOf, type Call, type Edge, type Target } from "./call.t
 import { callRandom } from "./policy/plan-retry.ts";
 
 /** Returns the nodes of the system that an edge calls, in order. Never empty. */
-export function nodesOf({ options: { to } }: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
-  return to === undefined ? ctx.replicas : ctx.resolve(to);
+export function nodesOf({ options: { to, nodes } }: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
+  return nodes ?? (to === undefined ? ctx.replicas : ctx.resolve(to));
 }
 
 /** Like `nodesOf`, but returns only the members of a replica set, or a registry's latest answer. It can be empty. */

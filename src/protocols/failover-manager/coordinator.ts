@@ -14,7 +14,7 @@ import {
 } from "../../rpc/index.ts";
 import type { Context, Operation } from "../../runtime/index.ts";
 import type { ManagerOptions } from "./options.ts";
-import type { AgentState, LeaderRecord, LeaseState } from "./state.ts";
+import type { AgentState, LeaderRecord, LeaseState, MemberRecord } from "./state.ts";
 
 /** The handles of calls. The read of a member key has that member's position as its handle. */
 export const HANDLE = { watch: -1, read: -2, propose: -3, touch: -4 } as const;
@@ -35,13 +35,17 @@ const RETRY_POLICY = callPolicy.parse({
   },
 });
 
-export function createLease({ coordinator, retryTimeout, ttl }: ManagerOptions, ctx: Context): LeaseState {
+export function createLease(options: ManagerOptions, ctx: Context): LeaseState {
+  const { coordinator, coordinatorHosts, retryTimeout, ttl } = options;
+  const nodes = ctx
+    .resolve(coordinator!)
+    .filter((node) => coordinatorHosts?.includes(ctx.nameOf(node)) ?? true);
   const policy = { ...RETRY_POLICY, timeoutUs: Math.ceil(retryTimeout / 3) };
   return {
-    rpc: createRpcClient([edgeTo(coordinator!, policy, ctx)], ctx),
+    rpc: createRpcClient([{ ...edgeTo(coordinator!, policy, ctx), nodes }], ctx),
     record: null,
     minVersion: 0,
-    members: ctx.replicas.map(() => 0),
+    members: ctx.replicas.map(() => null),
     // The initial primary gets one `ttl` to create the leader key.
     graceUntilUs: ttl,
     wasRefused: false,
@@ -58,12 +62,14 @@ export function isLeaseHeld({ record, graceUntilUs }: LeaseState, nowUs: number)
   return record?.isReleased !== true && nowUs < Math.max(record?.expiresUs ?? 0, graceUntilUs);
 }
 
-export function isMemberAlive(
+/** Returns the `syncPriority` that the agent at `position` has published, or 0 if its member key has expired. */
+export function syncPriorityOf(
   { members, graceUntilUs }: LeaseState,
   position: number,
   nowUs: number,
-): boolean {
-  return members[position]! > 0 && nowUs < Math.max(members[position]!, graceUntilUs);
+): number {
+  const member = members[position];
+  return member && nowUs < Math.max(member.expiresUs, graceUntilUs) ? member.syncPriority : 0;
 }
 
 /** Starts a cycle's reads: the leader key and, for a synchronous primary, the member keys. */
@@ -97,7 +103,8 @@ export function propose(
 }
 
 export function touchMemberKey(state: AgentState, ctx: Context): void {
-  const value = ctx.monotonicTime() + state.options.ttl;
+  const { ttl, syncPriority } = state.options;
+  const value: MemberRecord = { expiresUs: ctx.monotonicTime() + ttl, syncPriority };
   beginStep(state, "write", ctx);
   call(state, HANDLE.touch, { f: "write", key: memberKey(state, ctx.index), value }, ctx);
 }
@@ -117,9 +124,13 @@ export function recordResult(state: AgentState, result: CallResult, ctx: Context
   lease.wasRefused ||= (retries?.lastError ?? "timeout") !== "timeout";
   if (error !== undefined || type === "info") return false;
   // etcd renews all leases when it restarts or elects a leader. Clients see both as refused requests.
-  if (lease.wasRefused) lease.graceUntilUs = ctx.monotonicTime() + state.options.ttl;
+  if (lease.wasRefused) {
+    state.observed.refusal = true;
+    if (state.options.failureDetector === "lease")
+      lease.graceUntilUs = ctx.monotonicTime() + state.options.ttl;
+  }
   lease.wasRefused = false;
-  if (handle >= 0) lease.members[handle] = (value as number | null) ?? 0;
+  if (handle >= 0) lease.members[handle] = value as MemberRecord | null;
   else if (handle === HANDLE.propose && type === "fail") lease.minVersion = 0;
   else if (handle === HANDLE.propose) adopt(state, lease.proposal!.record);
   else if (handle !== HANDLE.touch) adopt(state, value as LeaderRecord | null);

@@ -71,6 +71,7 @@ export function follow(state: AgentState, primary: NodeId, ctx: Context): void {
 /** Runs once per loop, after a query. Restarts a database that is down, and starts the watchdog's test of one that is up. */
 export function supervise(state: AgentState, ctx: Context): void {
   const { restart, startupTime, watchdog, maintenance } = state.options;
+  if (!maintenance) countFailure(state);
   if (state.report === undefined) {
     state.observed.crash = true;
     state.disk = "idle";
@@ -89,6 +90,18 @@ export function supervise(state: AgentState, ctx: Context): void {
     state.disk = "testing";
     ctx.setTimer("watchdog", watchdog);
   }
+}
+
+/** Counts a crash or a failed watchdog test once, however many loops it lasts. */
+function countFailure(state: AgentState): void {
+  const isFailing = roleOf(state) === "down";
+  if (isFailing && !state.isFailing) state.failCount++;
+  state.isFailing = isFailing;
+  if (isBanned(state)) state.observed.banned = true;
+}
+
+export function isBanned({ failCount, options }: AgentState): boolean {
+  return failCount >= (options.maxFailures ?? Infinity);
 }
 
 export function restartDatabase(state: AgentState, ctx: Context): void {

@@ -23,6 +23,8 @@ export function describe(state: AgentState, names: NodeNames, nowUs: number): No
   }
   const failures = monitor?.failures ?? 0;
   if (failures > 0) rows.push(["failed checks", String(failures)]);
+  const { maxFailures } = state.options;
+  if (maxFailures !== undefined) rows.push(["failures", `${state.failCount} of ${maxFailures}`]);
   if (switchover !== undefined) rows.push(["switchover", switchover.step]);
   if (state.options.maintenance) rows.push(["mode", "maintenance"]);
   if (objection !== undefined) rows.push(["not promoted", objection]);
@@ -70,7 +72,12 @@ export function untriggeredOptions(
     failsafe: isOnline,
     attempts: noFailure,
     attemptInterval: noFailure,
+    failureDetector:
+      observed.refusal !== true && isOnline && noElection && "no agent found the lease expired",
     priority: noCandidate,
+    syncPriority: isAsynchronous && "`synchronous` was never on",
+    maxFailures:
+      observed.banned === true ? noCandidate : "no agent counted that many failures of its database",
     maxLag: noCandidate,
     writeSize: noCandidate,
     quorum: noCandidate,

@@ -1,6 +1,6 @@
 /** Surveys of the other agents, and the promotion rules that are applied to their replies. */
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { roleOf } from "./database.ts";
+import { isBanned, roleOf } from "./database.ts";
 import type { Status, StatusReply } from "./messages.ts";
 import type { AgentState, Survey } from "./state.ts";
 
@@ -35,16 +35,27 @@ export function statusOf(state: AgentState, survey: number): StatusReply {
   const { database, epoch, report, options } = state;
   const { priority } = options;
   const offset = report?.offset ?? 0;
-  return { kind: "StatusReply", survey, database, priority, role: roleOf(state), offset, epoch };
+  return {
+    kind: "StatusReply",
+    survey,
+    database,
+    priority,
+    isBanned: isBanned(state),
+    role: roleOf(state),
+    offset,
+    epoch,
+  };
 }
 
 /** Returns why the promotion rules exclude a database, or undefined if they do not. */
 export function exclusionOf(
   { options, publishedOffset, lease }: AgentState,
-  { database, role, priority, offset }: StatusReply,
+  status: StatusReply,
 ): string | undefined {
+  const { database, role, priority, offset } = status;
   if (role === "down") return "it is down";
   if (priority === 0) return "its priority is 0";
+  if (status.isBanned) return "it has reached `maxFailures`";
   const record = options.synchronous === false ? null : lease!.record;
   if (record !== null && database !== record.standby && database !== record.leader)
     return "it is not the synchronous standby";
@@ -55,6 +66,11 @@ export function exclusionOf(
 /** Orders candidates from best to worst: by log position, and then by priority. */
 export function byRank(a: StatusReply, b: StatusReply): number {
   return b.offset - a.offset || b.priority - a.priority;
+}
+
+/** Returns whether a primary whose lease has expired counts as failed, so that any eligible standby takes precedence. */
+export function yieldsOnExpiry({ options }: AgentState): boolean {
+  return options.failureDetector === "heartbeat" && !options.maintenance;
 }
 
 /** Returns whether this agent may promote its database, given the replies of the other agents. */
@@ -80,15 +96,17 @@ function objectionOf(state: AgentState, replies: readonly StatusReply[], ctx: Co
   const hasVoted = ({ role }: StatusReply): boolean => (mustDetach ? role === "detached" : role !== "down");
   if (!hasVoted(own)) return "it has not stopped replicating";
   if (1 + replies.filter(hasVoted).length < options.quorum) return "too few nodes report their position";
-  // The synchronous standby has every acknowledged write, even if the old primary's log is longer.
-  const ignored = options.synchronous === false ? undefined : lease!.record?.leader;
+  const leader = lease?.record?.leader;
+  const mustYield = yieldsOnExpiry(state) && leader === own.database;
+  // The old primary is no rival if it yields, or if the standby is synchronous and so has every acknowledged write.
+  const ignored = yieldsOnExpiry(state) || options.synchronous !== false ? leader : undefined;
   // With a coordinator, its compare-and-set breaks a tie.
   const winsTie = (rival: StatusReply): boolean => lease === undefined && rival.database < own.database;
   const better = replies.find(
     (rival) =>
       rival.database !== ignored &&
       exclusionOf(state, rival) === undefined &&
-      (byRank(rival, own) < 0 || (byRank(rival, own) === 0 && winsTie(rival))),
+      (mustYield || byRank(rival, own) < 0 || (byRank(rival, own) === 0 && winsTie(rival))),
   );
   return better && `${ctx.nameOf(better.database)} is a better candidate`;
 }

@@ -119,9 +119,9 @@ export const failoverManager: Program<AgentState, AgentMessage, ManagerOptions> 
   },
   network: { onDisconnect: onConnectionLost },
   timing: { ignoresWallClock: true },
-  admin: { commands: ["switchover", "failover"], commandTargets: "one", onCommand },
+  admin: { commands: ["switchover", "failover", "clear-failures"], commandTargets: "one", onCommand },
   config: {
-    sharedOptions: ["preset", "manages", "coordinator", "synchronous", "maintenance"],
+    sharedOptions: ["preset", "manages", "coordinator", "failureDetector", "synchronous", "maintenance"],
     reconfigurable: ["synchronous", "maintenance"],
     onReconfigure(state, to) {
       state.options = { ...state.options, ...to };
@@ -238,6 +238,7 @@ function onCommand(
   const isSwitchover = command === "switchover";
   const successor = target ?? (isSwitchover && database === primary ? undefined : database);
   if (!state.isStarted) return `${ctx.nameOf(ctx.self)} is starting`;
+  if (command === "clear-failures") return clearFailures(state, target ?? database, ctx);
   if (successor !== undefined && !databases.includes(successor))
     return `${ctx.nameOf(successor)} is not a node of "${options.manages}"`;
   if (successor === primary) return `${ctx.nameOf(primary)} is already the primary`;
@@ -254,6 +255,14 @@ function onCommand(
   } else if (isSwitchover && state.switchover !== undefined) return "a switchover is already in progress";
   else onMessage(state, agent, message, ctx);
   advance(state, ctx);
+  return undefined;
+}
+
+function clearFailures(state: AgentState, target: NodeId, ctx: Context): string | undefined {
+  if (target !== state.database) return `${ctx.nameOf(ctx.self)} does not manage ${ctx.nameOf(target)}`;
+  if (state.options.maxFailures === undefined) return "the command requires `maxFailures`";
+  if (state.failCount === 0) return `${ctx.nameOf(target)} has no failures`;
+  state.failCount = 0;
   return undefined;
 }
 

@@ -9,15 +9,15 @@ import {
   cancelStep,
   HANDLE,
   isLeaseHeld,
-  isMemberAlive,
   propose,
   readKeys,
   recordResult,
+  syncPriorityOf,
   touchMemberKey,
   watchLeaderKey,
 } from "./coordinator.ts";
 import { assign, demote, follow, query, roleOf, supervise } from "./database.ts";
-import { exclusionOf, startSurvey, statusOf, winsElection } from "./election.ts";
+import { exclusionOf, startSurvey, statusOf, winsElection, yieldsOnExpiry } from "./election.ts";
 import type { Status, StatusReply, Switchover } from "./messages.ts";
 import { agentOf, announce, nextEpoch, type AgentState } from "./state.ts";
 import { connectedReplicas, endSwitchover, readySuccessor, startSwitchover } from "./switchover.ts";
@@ -86,7 +86,8 @@ export function decide(state: AgentState, ctx: Context): void {
   const isHeld = isLeaseHeld(lease, ctx.monotonicTime());
   const isPrimary = roleOf(state) === "primary";
   supervise(state, ctx);
-  if (record === null ? isPrimary : record.leader === state.database && (isHeld || isPrimary)) {
+  const mayRenew = isHeld || (isPrimary && !yieldsOnExpiry(state));
+  if (record === null ? isPrimary : record.leader === state.database && mayRenew) {
     renew(state, ctx);
     return;
   }
@@ -99,7 +100,9 @@ export function decide(state: AgentState, ctx: Context): void {
     return;
   }
   if (!isHeld) {
-    if (isPrimary) demote(state, "another node has held the lease", ctx);
+    const reason =
+      record?.leader === state.database ? "its heartbeat has expired" : "another node has held the lease";
+    if (isPrimary) demote(state, reason, ctx);
     else if (state.report !== undefined) assign(state, NO_NODE, ctx);
     query(state, { kind: "election" }, ctx);
     return;
@@ -149,14 +152,20 @@ function acquire(state: AgentState, ctx: Context): void {
   propose(state, { ...fields, standby: NO_NODE }, NO_NODE, ctx);
 }
 
-/** Returns the standby that commits should wait for. It must be connected, and its agent's member key must be alive. */
+/**
+ * Returns the standby that commits should wait for. It must be connected, and its agent's member key must be alive.
+ * Among those with the highest `syncPriority`, the current one is preferred, and then the one with the longest log.
+ */
 function chooseStandby(state: AgentState, ctx: Context): NodeId | undefined {
   if (state.options.synchronous === false) return undefined;
   const lease = state.lease!;
-  const available = connectedReplicas(state)
-    .filter(({ node }) => isMemberAlive(lease, state.databases.indexOf(node), ctx.monotonicTime()))
+  const priorityOf = (node: NodeId): number =>
+    syncPriorityOf(lease, state.databases.indexOf(node), ctx.monotonicTime());
+  const connected = connectedReplicas(state)
     .sort((a, b) => b.offset - a.offset)
     .map(({ node }) => node);
+  const highest = Math.max(1, ...connected.map(priorityOf));
+  const available = connected.filter((node) => priorityOf(node) === highest);
   return [lease.record?.standby, state.report!.synchronous, ...available].find(
     (node) => node !== undefined && available.includes(node),
   );

@@ -22,6 +22,8 @@ export interface StatusReply {
   readonly survey: number;
   readonly database: NodeId;
   readonly priority: number;
+  /** Whether the database has reached `maxFailures`. */
+  readonly isBanned: boolean;
   /** `detached` is a standby that replicates no primary. `down` includes a database that fails the watchdog's test. */
   readonly role: "primary" | "standby" | "detached" | "down";
   readonly offset: number;

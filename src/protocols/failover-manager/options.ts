@@ -1,8 +1,9 @@
 import * as z from "zod";
-import { findPreset, type Versioned } from "../../rpc/index.ts";
+import { findPreset, unknownHosts, type Versioned } from "../../rpc/index.ts";
 import {
   bytes,
   duration,
+  identifier,
   positiveDuration,
   wholeNumber,
   type Callee,
@@ -18,6 +19,8 @@ export interface ManagerOptions {
   readonly preset?: string | undefined;
   readonly manages: string;
   readonly coordinator?: string | undefined;
+  readonly coordinatorHosts?: readonly string[] | undefined;
+  readonly failureDetector: "lease" | "heartbeat";
   readonly loopInterval: number;
   readonly connectTimeout: number;
   readonly ttl: number;
@@ -27,6 +30,8 @@ export interface ManagerOptions {
   readonly attempts: number;
   readonly attemptInterval: number;
   readonly priority: number;
+  readonly syncPriority: number;
+  readonly maxFailures?: number | undefined;
   readonly maxLag: number;
   readonly writeSize: number;
   readonly quorum: number;
@@ -103,6 +108,19 @@ export const managerOptions = z
       .describe(
         "Store that holds the leader lease, such as a `raft` cluster. Without it, each standby's agent checks the primary directly.",
       ),
+    coordinatorHosts: z
+      .array(identifier)
+      .min(1)
+      .optional()
+      .describe(
+        "Nodes of `coordinator` that an agent sends its requests to. It still follows a redirect to another node. Set it per agent in `nodeOptions`. Default: all nodes.",
+      ),
+    failureDetector: z
+      .enum(["lease", "heartbeat"])
+      .default("lease")
+      .describe(
+        "How an outage of the coordinator affects the primary. A `lease` is extended when the coordinator restarts or elects a leader, as in etcd. With `heartbeat`, it is not, and a primary that has not renewed it for `ttl` counts as failed and yields to any eligible standby.",
+      ),
     loopInterval: positiveDuration
       .optional()
       .describe(
@@ -137,6 +155,16 @@ export const managerOptions = z
       .default(1)
       .describe(
         "Among standbys with equally long logs, the one with the highest priority is promoted. With 0, only an operator's `failover` promotes it. Set it per node or region in `nodeOptions`.",
+      ),
+    syncPriority: wholeNumber(0)
+      .default(1)
+      .describe(
+        "The available standby with the highest value becomes the synchronous standby. With 0, it never does. Corresponds to the tags `sync_priority` and `nosync` in Patroni. Set it per node or region in `nodeOptions`.",
+      ),
+    maxFailures: wholeNumber(1)
+      .optional()
+      .describe(
+        "Number of failures of its database after which an agent does not promote it, until the command `clear-failures`. Corresponds to `migration-threshold` in Pacemaker. Default: unlimited.",
       ),
     maxLag: bytes
       .optional()
@@ -217,7 +245,7 @@ function presetOf(name: string | undefined): Preset | undefined {
 }
 
 export function managerProblems(
-  { preset, coordinator, manages, quorum, synchronous }: ManagerOptions,
+  { preset, coordinator, manages, quorum, synchronous, failsafe, failureDetector }: ManagerOptions,
   agents: readonly string[],
 ): OptionProblem[] {
   const found = preset === undefined ? undefined : findPreset(PRESETS, preset);
@@ -249,6 +277,13 @@ export function managerProblems(
       found: coordinator,
       accepted: [],
     });
+  if (failsafe && failureDetector === "heartbeat")
+    problems.push({
+      option: "failsafe",
+      problem: "`failsafe` extends the lease, so it requires `failureDetector: lease`",
+      found: "true",
+      accepted: ["false"],
+    });
   if (quorum > agents.length)
     problems.push({
       option: "quorum",
@@ -276,7 +311,7 @@ export function managerWarnings(options: ManagerOptions): OptionWarning[] {
 }
 
 export function managerCalls(options: ManagerOptions): SystemCall[] {
-  const { manages, coordinator } = options;
+  const { manages, coordinator, coordinatorHosts = [] } = options;
   const calls = [
     managementCall("manages", manages, (nodes, callee) => storeProblems(options, nodes, callee)),
   ];
@@ -287,6 +322,7 @@ export function managerCalls(options: ManagerOptions): SystemCall[] {
       sends: "both",
       accepts: ({ store, server }) =>
         store?.log !== undefined && server?.unsupportedOperations?.includes("cas") !== true,
+      problems: (nodes) => unknownHosts("coordinatorHosts", coordinatorHosts, coordinator, nodes),
     });
   return calls;
 }
@@ -318,6 +354,9 @@ export function ineffectiveOptions({ coordinator, selfDemotion, maxLag }: Manage
   const noLease = coordinator === undefined && "it requires `coordinator`";
   const hasLease = coordinator !== undefined && "with a `coordinator`, the lease detects failures";
   return {
+    coordinatorHosts: noLease,
+    failureDetector: noLease,
+    syncPriority: noLease,
     ttl: noLease,
     retryTimeout: noLease,
     selfDemotion: noLease,

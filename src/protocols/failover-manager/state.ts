@@ -10,7 +10,16 @@ export interface AgentState {
   /** What has happened, recorded only to report options that had no effect. */
   readonly observed: Partial<
     Record<
-      "election" | "switchover" | "crash" | "failure" | "offline" | "restart" | "synchronous" | "maintenance",
+      | "election"
+      | "switchover"
+      | "crash"
+      | "failure"
+      | "offline"
+      | "restart"
+      | "synchronous"
+      | "maintenance"
+      | "refusal"
+      | "banned",
       true
     >
   >;
@@ -36,6 +45,9 @@ export interface AgentState {
   /** The steps that wait for the answer to a query, oldest first. */
   readonly waiters: Waiter[];
   downSinceUs: number | undefined;
+  /** The number of failures of the database since the last `clear-failures`, and whether the latest one continues. */
+  failCount: number;
+  isFailing: boolean;
   /** The state of the watchdog's test write. */
   disk: "idle" | "testing" | "stalled";
 
@@ -95,13 +107,16 @@ export type LeaderRecord = {
   readonly standby: NodeId;
 };
 
+/** The value under the member key of a standby's agent. */
+export type MemberRecord = { readonly expiresUs: number; readonly syncPriority: number };
+
 export interface LeaseState {
   readonly rpc: RpcClient;
   record: LeaderRecord | null;
   /** A read that returns a lower version is stale. */
   minVersion: number;
-  /** The expiration time of each agent's member key, by position. */
-  readonly members: number[];
+  /** The value of each agent's member key, by position. */
+  readonly members: (MemberRecord | null)[];
   /** No key expires before this time, whatever its own expiration time. */
   graceUntilUs: number;
   /** Whether the coordinator has refused a request since its last response. */
@@ -149,6 +164,8 @@ export function createAgentState(
     answered: 0,
     waiters: [],
     downSinceUs: undefined,
+    failCount: 0,
+    isFailing: false,
     disk: "idle",
     surveys: [],
     lastSurvey: 0,

@@ -4,7 +4,7 @@ import type { Linked, OptionProblem, ProgramEntry } from "../../runtime/index.ts
 import { valueAtPath, type Path } from "./source-location.ts";
 import { schemaViolation, unknownKeys, type Diagnostic } from "./diagnostic.ts";
 import { programs } from "../programs.ts";
-import type { System } from "../topology/systems.ts";
+import { findSystem, type System } from "../topology/systems.ts";
 import type { ScenarioData } from "./yaml-text.ts";
 
 /** Parses each replica's options: the system's options, overridden by those of its version and its `nodeOptions`. */
@@ -12,7 +12,7 @@ export function checkOptions(
   systems: readonly System[],
   yaml: ScenarioData,
 ): { replicaOptions: unknown[]; problems: Diagnostic[] } {
-  const checked = systems.map((system) => checkOptionsOf(system, yaml));
+  const checked = systems.map((system) => checkOptionsOf(system, systems, yaml));
   return {
     replicaOptions: checked.flatMap(({ replicaOptions }) => replicaOptions),
     problems: checked.flatMap(({ problems }) => problems),
@@ -20,9 +20,11 @@ export function checkOptions(
 }
 
 function checkOptionsOf(
-  { settings, replicas, path: location, optionsAt }: System,
+  system: System,
+  systems: readonly System[],
   yaml: ScenarioData,
 ): { replicaOptions: unknown[]; problems: Diagnostic[] } {
+  const { settings, replicas, path: location, optionsAt } = system;
   const { program, options, nodeOptions, replicaSet } = settings;
   const entry = programs[program]!;
   const problems: Diagnostic[] = [
@@ -46,7 +48,9 @@ function checkOptionsOf(
     if (parsed.success) {
       pushAll(
         problems,
-        entry.problems(parsed.data, replicas).map((problem) => optionProblem(problem, path)),
+        [...entry.problems(parsed.data, replicas), ...addedCallProblems(system, parsed.data, systems)].map(
+          (problem) => optionProblem(problem, path),
+        ),
       );
       pushAll(problems, checkSameCallees(entry, options, parsed.data, path));
       const { linked } = options as { readonly linked?: Linked };
@@ -83,6 +87,23 @@ function checkOptionsOf(
       : (byVersion.get(version) ?? options);
   });
   return { replicaOptions, problems };
+}
+
+/** Validates `options` against the systems that they call. Leaves out the problems of the system's own options. */
+export function addedCallProblems(
+  { settings, replicas }: System,
+  options: unknown,
+  systems: readonly System[],
+): OptionProblem[] {
+  const problemsOf = (one: unknown): OptionProblem[] =>
+    programs[settings.program]!.calls(one).flatMap(({ system, accepts, problems }) => {
+      const callee = findSystem(systems, system);
+      if (callee === undefined || accepts?.(callee.program) === false) return [];
+      const { program, settings: own } = callee;
+      return problems?.(callee.replicas, { program, options: own.options, callers: replicas.length }) ?? [];
+    });
+  const initial = new Set(problemsOf(settings.options).map(({ problem }) => problem));
+  return problemsOf(options).filter(({ problem }) => !initial.has(problem));
 }
 
 /**

@@ -2,7 +2,6 @@
 import type { ZodObject, ZodPipe } from "zod";
 import { groupBy, isRecord } from "../../base/index.ts";
 import { CONTROLLER_PROGRAM } from "../../controllers/index.ts";
-import type { OptionProblem } from "../../runtime/index.ts";
 import {
   changedOptions,
   withSettings,
@@ -10,7 +9,7 @@ import {
   writtenSettings,
 } from "../compile/restart-settings.ts";
 import { schemaViolation, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
-import { optionProblem } from "../parse/node-options.ts";
+import { addedCallProblems, optionProblem } from "../parse/node-options.ts";
 import { systemsSelectedBy, type Nodes } from "../parse/parsed-sections.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs, serviceSupport } from "../programs.ts";
@@ -330,21 +329,9 @@ function changeProblems({ program, settings }: System, options: unknown, path: P
 }
 
 /** Validates a system's new options, both by themselves and against the systems that it calls. */
-function optionProblems(
-  { settings, replicas }: System,
-  options: unknown,
-  nodes: Nodes,
-  path: Path,
-): Diagnostic[] {
+function optionProblems(system: System, options: unknown, nodes: Nodes, path: Path): Diagnostic[] {
+  const { settings, replicas } = system;
   const entry = programs[settings.program]!;
-  const problemsOf = (one: unknown): OptionProblem[] =>
-    entry.calls(one).flatMap(({ system, accepts, problems }) => {
-      const callee = findSystem(nodes.systems, system);
-      if (callee === undefined || accepts?.(callee.program) === false) return [];
-      const { program, settings: own } = callee;
-      return problems?.(callee.replicas, { program, options: own.options, callers: replicas.length }) ?? [];
-    });
-  const initial = new Set(problemsOf(settings.options).map(({ problem }) => problem));
-  const added = problemsOf(options).filter(({ problem }) => !initial.has(problem));
+  const added = addedCallProblems(system, options, nodes.systems);
   return [...entry.problems(options, replicas), ...added].map((one) => optionProblem(one, [...path, "to"]));
 }

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { callPolicy, findPreset, type CallPolicy } from "../../rpc/index.ts";
+import { callPolicy, findPreset, unknownHosts, type CallPolicy } from "../../rpc/index.ts";
 import {
   distribution,
   identifier,
@@ -115,18 +115,7 @@ export function poolerCalls(config: PoolerConfig): SystemCall[] {
       at: ["calls"],
       system: calls,
       concurrency: { option: "poolSize", value: poolSize },
-      problems: (nodes) =>
-        hosts.flatMap((host, index) =>
-          nodes.includes(host)
-            ? []
-            : {
-                option: ["hosts", index],
-                problem: `"${calls}" has no node "${host}"`,
-                found: host,
-                accepted: nodes,
-                names: nodes,
-              },
-        ),
+      problems: (nodes) => unknownHosts("hosts", hosts, calls, nodes),
     },
   ];
 }

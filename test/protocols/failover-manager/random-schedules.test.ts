@@ -62,6 +62,58 @@ it("ends with one writable primary, and loses no write in synchronous mode", () 
   );
 });
 
+it("ends with one writable primary under any detector, hosts, sync priorities and cleared failure limit", () => {
+  const options = fc.record({
+    synchronous: fc.boolean(),
+    failureDetector: fc.constantFrom("lease", "heartbeat"),
+    selfDemotion: fc.boolean(),
+    maxFailures: fc.constantFrom(undefined, 1, 2),
+    startTimeout: fc.constantFrom("0s", "5s"),
+    watchdog: fc.constantFrom(undefined, "2s"),
+  });
+  const members = ["etcd1", "etcd2", "etcd3"];
+  const agent = fc.record({
+    syncPriority: fc.nat(2),
+    coordinatorHosts: fc.subarray(members, { minLength: 1 }),
+  });
+  const agents = fc.record({ ha1: agent, ha2: agent, ha3: agent });
+  const timing = {
+    coordinator: "etcd",
+    ttl: "6s",
+    loopInterval: "1s",
+    retryTimeout: "2s",
+    replicationTimeout: "5s",
+  };
+  const raft = { heartbeatInterval: "300ms", electionTimeout: "1s..2s", forwarding: { timeout: "7s" } };
+  fc.assert(
+    fc.property(
+      options,
+      agents,
+      faultsOf([...HOSTS, ...members]),
+      fc.nat(),
+      (own, nodeOptions, faults, seed) => {
+        const run = runManaged({
+          manager: { ...timing, ...own },
+          nodes: 3,
+          services: {
+            db: { disk: { fsyncLatency: "1ms" } },
+            ha: { nodeOptions },
+            etcd: { program: "raft", nodes: 3, options: raft },
+          },
+          faults: [...faults, [50, { admin: "ha", command: "clear-failures" }]],
+          until: 70,
+          seed,
+        });
+        expect(run.cluster.violations).toEqual([]);
+        expect(run.primaries).toHaveLength(1);
+        expect(run.gap.to).toBeLessThan(65);
+        if (own.synchronous) expect(run.lost()).toEqual([]);
+      },
+    ),
+    { numRuns: scaledRuns(100) },
+  );
+});
+
 it("ends with one writable primary if `synchronous` changes, and loses no write unless it is turned off", () => {
   const mode = fc.constantFrom<boolean | string>(false, true, "strict");
   const timing = {

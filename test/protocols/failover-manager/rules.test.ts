@@ -324,12 +324,152 @@ describe("reconfiguration", () => {
   });
 });
 
+describe("`coordinatorHosts`", () => {
+  const etcd = {
+    program: "raft",
+    nodes: 3,
+    options: { initialLeader: "etcd3", preVote: true, forwarding: { timeout: "7s" } },
+  };
+  const setupWith = (coordinatorHosts: string[], fault: Record<string, unknown>, own = etcd): Setup => ({
+    manager: FAST,
+    services: { etcd: own, ha: { nodeOptions: { ha1: { coordinatorHosts } } } },
+    faults: [[0, fault]],
+    until: 15,
+  });
+
+  it.each([{ crash: "etcd1" }, { partition: [["etcd1"], ["etcd3"]] }])(
+    "loses the lease if the only host fails by %j, but not if there is another",
+    (fault) => {
+      const { promotion, timesOf } = runManaged(setupWith(["etcd1"], fault));
+      // The next loop starts within 1 s, and gives up in the last third of the 2 s of `retryTimeout`.
+      expectBetween(timesOf("demoted")[0], 2 - 2 / 3, 1 + 2);
+      // The last renewal was up to 1 s before the fault and lasts for 6 s. The standby's next loop is within 1 s.
+      expectBetween(promotion, 5, 7.02);
+      expect(runManaged(setupWith(["etcd2", "etcd1"], fault)).timesOf("demoted")).toEqual([]);
+    },
+  );
+
+  it("follows a redirect to a node that is not listed", () => {
+    const redirecting = { ...etcd, options: { initialLeader: "etcd3" } } as typeof etcd;
+    const { timesOf, primaries } = runManaged(setupWith(["etcd1"], { crash: "etcd2" }, redirecting));
+    expect([timesOf("demoted"), primaries]).toEqual([[], ["db1"]]);
+  });
+});
+
+describe("`failureDetector`", () => {
+  const runWith = (manager: Record<string, unknown>, seconds: number, more: Partial<Setup> = {}) =>
+    runManaged({
+      manager: { ...FAST, failureDetector: "heartbeat", ...manager },
+      faults: [[0, { crash: "etcd1", for: `${seconds}s` }]],
+      until: 20,
+      ...more,
+    });
+
+  it.each([false, true].flatMap((a) => [false, true].map((b) => ({ synchronous: a, selfDemotion: b }))))(
+    "fails over after a coordinator outage longer than `ttl` only with `heartbeat`: %j",
+    (manager) => {
+      for (const seed of [1, 2, 3]) {
+        const { promotion, primaries } = runWith(manager, 10, { seed });
+        // The primary's agent retries within 1 s, and the standby's next election is at most 1 s later.
+        expectBetween(promotion, 10, 12.02);
+        expect(primaries).toEqual(["db2"]);
+        expect(runWith({ ...manager, failureDetector: "lease" }, 10, { seed }).primaries).toEqual(["db1"]);
+      }
+    },
+  );
+
+  it("keeps the primary if the outage is shorter than `ttl`", () => {
+    expect(runWith({}, 3.5).primaries).toEqual(["db1"]);
+  });
+
+  it("keeps the primary if no standby is eligible", () => {
+    const services = { ha: { nodeOptions: { ha2: { priority: 0 } } } };
+    expect(runWith({}, 10, { services }).primaries).toEqual(["db1"]);
+  });
+
+  it("does not interrupt the primary in maintenance mode", () => {
+    const { primaries, gap } = runWith({ maintenance: true }, 10);
+    expect(primaries).toEqual(["db1"]);
+    expect(gap.to - gap.from).toBeLessThan(0.3);
+  });
+});
+
+describe("`syncPriority`", () => {
+  const primariesWith = (second: number, third: number, faults: Setup["faults"] = []): string[] =>
+    runManaged({
+      manager: { ...FAST, synchronous: true },
+      nodes: 3,
+      services: { ha: { nodeOptions: { ha2: { syncPriority: second }, ha3: { syncPriority: third } } } },
+      faults: [...faults, [15, { crash: HOST1 }]],
+      until: 25,
+    }).primaries;
+
+  it.each([
+    [2, 1, ["db2"]],
+    [1, 2, ["db3"]],
+    [0, 1, ["db3"]],
+    [0, 0, []],
+  ])("with %d for db2 and %d for db3, promotes %j", (second, third, primaries) => {
+    expect(primariesWith(second, third)).toEqual(primaries);
+  });
+
+  it("uses a lower priority while the preferred standby is down, but never 0", () => {
+    expect(primariesWith(2, 1, [[0, { crash: "db2" }]])).toEqual(["db3"]);
+    expect(primariesWith(2, 1, [[0, { crash: "db2", for: "7s" }]])).toEqual(["db2"]);
+    expect(primariesWith(2, 0, [[0, { crash: "db2" }]])).toEqual([]);
+  });
+});
+
+describe.each(LOOPS)("`maxFailures` %s", (_, loop) => {
+  // Each failure lasts for at least two loops.
+  const failureAt = (at: number, kind = "crash") => [at, { [kind]: "db2", for: "5s" }] as const;
+  const runWith = (faults: NonNullable<Setup["faults"]>) =>
+    runManaged({
+      manager: { ...loop, maxFailures: 2, watchdog: "500ms" },
+      faults: [...faults, [20, { crash: HOST1 }]],
+      until: 35,
+    });
+
+  it("counts a failure once", () => {
+    expect(runWith([failureAt(0)]).primaries).toEqual(["db2"]);
+  });
+
+  it.each(["crash", "disk-stall"])("promotes only after `clear-failures`, if the second is a %s", (kind) => {
+    const clear = [30, { admin: "ha2", command: "clear-failures" }] as const;
+    const { promotion, skipped } = runWith([failureAt(0), failureAt(10, kind), clear]);
+    // An election is repeated after 1 s.
+    expectBetween(promotion, 30, 31.02);
+    expect(skipped).toEqual([]);
+  });
+
+  it("does not count a failure in maintenance mode", () => {
+    const mode = (maintenance: boolean) => ({ reconfigure: "ha", to: { maintenance } });
+    const faults = [failureAt(0), [9, mode(true)], failureAt(10), [18, mode(false)]] as const;
+    expect(runWith(faults).primaries).toEqual(["db2"]);
+  });
+
+  it("reports a `clear-failures` that has nothing to clear", () => {
+    const clear = { admin: "ha2", command: "clear-failures" };
+    const { skipped } = runWith([
+      [1, clear],
+      [2, { ...clear, target: "db1" }],
+    ]);
+    expect(skipped).toEqual(["db2 has no failures", "ha2 does not manage db1"]);
+  });
+});
+
 describe("validation", () => {
   it.each<[Partial<Setup>, string]>([
     [{ manager: { preset: "patrony" } }, 'did you mean "patroni"?'],
     [{ manager: { preset: "patroni" } }, "requires `coordinator`"],
     [{ manager: { preset: "repmgr", coordinator: "etcd" } }, "repmgr has no coordinator"],
     [{ manager: { synchronous: true } }, "`synchronous` requires a `coordinator`"],
+    [{ manager: { ...FAST, coordinatorHosts: ["etcd2"] } }, '"etcd" has no node "etcd2"'],
+    [{ services: { ha: { nodeOptions: { ha1: { coordinatorHosts: ["etcd"] } } } } }, 'did you mean "etcd1"?'],
+    [
+      { manager: { ...FAST, failureDetector: "heartbeat", failsafe: true } },
+      "requires `failureDetector: lease`",
+    ],
     [{ store: { failover: "automatic" } }, "failover: managed"],
     [{ services: { ha: { nodes: 3 } } }, "there are 2 nodes and 3 agents"],
     [{ services: { etcd: { program: "quorum", nodes: 3 } } }, 'cannot call "etcd"'],
