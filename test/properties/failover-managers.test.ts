@@ -43,7 +43,7 @@ it.each(stores.filter(({ program }) => accepts!(program)))(
         faults: [
           { at: "500ms", [random.pick(["crash", "pause"])]: random.pick(["c", "c1", "db2"]), for: "600ms" },
           { at: "1200ms", [random.pick(["crash", "disk-stall"])]: "db1" },
-          { at: "1800ms", admin: "m2", command: random.pick(manager.program.admin!.commands!) },
+          { at: "1800ms", admin: "m2", command: random.pick(manager.program.admin!.commands) },
         ],
         run: { until: "2500ms", limits: { events: 40_000 } },
       };
