@@ -10,6 +10,7 @@ export {
   type Selector,
   type Target,
 } from "./call.ts";
+export * from "./background.ts";
 export * from "./client.ts";
 export * from "./downstream.ts";
 export * from "./deferred.ts";

@@ -85,11 +85,19 @@ function drawReplicaSet(seed: number): { data: Generated; name: string } | undef
     resumeTime: time(50),
   };
   const warm = random.chance(0.3) && { startupTime: time(300), warmPool };
-  const service = { ...base.services[name], ...fixed, ...Object.fromEntries(keys), ...warm };
+  const replacing = random.chance(0.15) && { livenessProbe: { ...probe(), action: "replace" } };
+  const service = { ...base.services[name], ...fixed, ...Object.fromEntries(keys), ...warm, ...replacing };
+  const hasControlPlane = random.chance(0.4);
+  const controlPlane = { call: "control", retryInterval: "50ms", policy: { timeout: "100ms" } };
+  const outage = { at: time(1_200), [random.pick(["crash", "pause", "isolate"])]: "control", for: "500ms" };
   const data = {
     ...base,
-    services: { ...base.services, [name]: service },
-    faults: [...base.faults, ...faults],
+    services: {
+      ...base.services,
+      [name]: { ...service, ...(hasControlPlane && { controlPlane }) },
+      ...(hasControlPlane && { control: { serviceTime: time(50) } }),
+    },
+    faults: [...base.faults, ...faults, ...(hasControlPlane ? [outage] : [])],
     ...(random.chance(0.5) && { controllers: { watchdog: rule } }),
   };
   return tryParse(data) === undefined ? undefined : { data, name };

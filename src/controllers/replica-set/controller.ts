@@ -1,6 +1,14 @@
 /** The node that manages the replicas of a service. */
 import { clone, pluralize } from "../../base/index.ts";
-import { onCallTimer, onDisconnect, onResponse, RPC_TIMERS, takeResult } from "../../rpc/index.ts";
+import {
+  describeBackgroundCall,
+  untriggeredLayers,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
+  RPC_TIMERS,
+  takeResult,
+} from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
   createProgramEntry,
@@ -16,7 +24,13 @@ import { OBSERVABLE_METRICS } from "../observer.ts";
 import { ACTIONS, STRATEGY_KEYS } from "./actions.ts";
 import { decide } from "./autoscaler.ts";
 import { analyze } from "./canary.ts";
-import { publish, updateMembers } from "./members.ts";
+import {
+  callControlPlane,
+  CONTROL_PLANE_EDGE,
+  onControlPlaneResult,
+  requestReconcile,
+} from "./control-plane.ts";
+import { publish } from "./members.ts";
 import { replicaSetSchema, type ControllerOptions, type ReplicaSetConfig } from "./options.ts";
 import { planReplicaSet } from "./plan.ts";
 import { observe, readReplicas } from "./readings.ts";
@@ -30,9 +44,9 @@ import {
   UNREACHABLE_RETRY_US,
   updateReadiness,
 } from "./replicas.ts";
-import { abort, deploy, isServing, reconcile, resumeRollout, scale, totalOf } from "./rollout.ts";
+import { abort, deploy, isServing, resumeRollout, scale, totalOf } from "./rollout.ts";
 import {
-  createProber,
+  createClient,
   createState,
   explain,
   PROBES,
@@ -45,7 +59,7 @@ import {
 const RESYNC_INTERVAL_US = 10_000_000;
 
 /** The timers that change the service as a whole. They wait while the controller is cut off from it. */
-const FLEET_TIMERS = ["reconcile", "publish", "autoscale", "analysis"];
+const FLEET_TIMERS = ["reconcile", "publish", "autoscale", "analysis", "control-plane"];
 
 /** For each option that may have no effect in a run, the reason that is reported if it had none. */
 const NO_EFFECT_REASONS = {
@@ -58,6 +72,8 @@ const NO_EFFECT_REASONS = {
   "readinessProbe.successThreshold": "no unready replica passed a probe",
   livenessProbe: "the probe never restarted a replica",
   restartBackoff: "no restart followed another closely enough to be delayed",
+  controlPlane: "no replica was added, replaced or removed",
+  "controlPlane.retryInterval": "no call failed",
   replacementDelay: "no replica was replaced",
   terminationGracePeriod: "no replica was killed with requests in flight",
 };
@@ -83,7 +99,7 @@ const replicaCounts: Invariant<ControllerState> = {
 /** Runs the probes, restarts, rollouts and autoscaler of one service, and publishes its ready replicas to its callers. */
 export const controllerProgram: Program<ControllerState, ClientReply, ControllerOptions> = {
   name: "controller",
-  messages: { Request: CLIENT_MESSAGES["Request"]! },
+  messages: { Request: CLIENT_MESSAGES["Request"]!, Cancel: { family: "client" } },
   timers: [
     "lifecycle",
     "reconcile",
@@ -94,13 +110,18 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     ...RPC_TIMERS,
     "analysis",
     "check",
+    "control-plane",
   ],
   init: (options, ctx) => start(createState(options, ctx), ctx),
   onRestart(_durable, ctx, options, saved) {
     const state = saved === undefined ? createState(options, ctx) : clone(saved as ControllerState);
     ctx.setTimer("reconcile", 0);
     ctx.setTimer("publish", 0);
-    const restarted = start({ ...state, options, rpc: createProber(options, ctx) }, ctx, 0);
+    const restarted = start(
+      { ...state, options, rpc: createClient(options, ctx), awaitsControlPlane: false },
+      ctx,
+      0,
+    );
     const controller = { state: restarted, rpc: restarted.rpc, ctx };
     resumeRollout(controller);
     // Begin the autoscaler's first interval.
@@ -127,10 +148,13 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
       handle(state, ctx, (controller) => onCommand(controller, command, target)),
   },
   config: {
-    untriggeredOptions: ({ triggered }) =>
-      Object.fromEntries(
+    untriggeredOptions: ({ triggered, options, rpc }) => ({
+      ...Object.fromEntries(
         Object.entries(NO_EFFECT_REASONS).map(([key, text]) => [key, !triggered.has(key) && text]),
       ),
+      ...(options.controlPlane &&
+        untriggeredLayers("controlPlane.policy", [rpc.edges[CONTROL_PLANE_EDGE]!.layers])),
+    }),
   },
   metrics: {
     measures: {
@@ -151,7 +175,7 @@ export const controllerProgram: Program<ControllerState, ClientReply, Controller
     keyEvents: ["decision"],
     assumptions: [
       "A controller does the work of both the Kubernetes control plane and the kubelets. While it is down, paused or cut off from a replica, that replica is not probed, started, restarted or stopped.",
-      "A controller's state is durable. Its commands and metric readings take no time, and all callers learn of a change at the same time.",
+      "A controller's state is durable. Its commands and metric readings take no time, except for its calls to a `controlPlane`, and all callers learn of a change at the same time.",
       "A probe queues like a request and takes the service's own `serviceTime`, but makes no calls unless it has an `endpoint`. A failed liveness probe kills the process immediately.",
     ],
   },
@@ -161,6 +185,9 @@ export const entry = createProgramEntry({
   program: controllerProgram,
   options: replicaSetSchema as never,
   observes: OBSERVABLE_METRICS,
+  calls: ({ controlPlane }) =>
+    controlPlane === undefined ? [] : [describeBackgroundCall(controlPlane, ["controlPlane"])],
+  link: (options, linked) => (options.controlPlane === undefined ? options : { ...options, linked }),
   manages: {
     actions: ACTIONS,
     exclusiveKeys: STRATEGY_KEYS,
@@ -177,12 +204,14 @@ function start(state: ControllerState, ctx: Context, resyncUs = RESYNC_INTERVAL_
   return state;
 }
 
-/** Runs an event handler, and then processes the results of any probes that completed during it. */
+/** Runs an event handler, and then processes the results of any calls that completed during it. */
 function handle<T>(state: ControllerState, ctx: Context, handler: (controller: Controller) => T): T {
   const controller = { state, rpc: state.rpc, ctx };
   const value = handler(controller);
   for (let result = takeResult(state.rpc); result !== undefined; result = takeResult(state.rpc))
-    onProbeResult(controller, result);
+    if (result.call.edge !== CONTROL_PLANE_EDGE) onProbeResult(controller, result);
+    else if (isCutOff(controller)) ctx.setTimer("control-plane", UNREACHABLE_RETRY_US);
+    else onControlPlaneResult(controller, result);
   return value;
 }
 
@@ -195,10 +224,9 @@ function onTimer(controller: Controller, name: string, key: number): void {
   else if (name === "publish") publish(controller);
   else if (name === "analysis") {
     if (analyze(controller)) abort(controller);
-  } else if (name === "reconcile") {
-    reconcile(controller);
-    updateMembers(controller);
-  } else if (name === "resync") {
+  } else if (name === "reconcile") requestReconcile(controller);
+  else if (name === "control-plane") callControlPlane(controller);
+  else if (name === "resync") {
     ctx.setTimer("resync", RESYNC_INTERVAL_US);
     checkNodes(controller, state.replicas.keys());
   } else if (name === "check") checkNodes(controller, [key]);
@@ -218,21 +246,25 @@ function isCutOff({ state, ctx }: Controller): boolean {
 }
 
 function onAction(controller: Controller, action: ControllerAction): string | undefined {
-  const { state } = controller;
+  const { state, ctx } = controller;
   if (isCutOff(controller)) return `the controller cannot reach ${state.options.system}`;
   if (action.do === "scale") {
     if (action.replicas === state.desired)
       return `the desired number of replicas is already ${state.desired}`;
     scale(controller, action.replicas);
   } else {
-    if (action.version === state.version && !state.isRollingOut)
+    if (action.version === state.version && !state.isRollingOut && state.deferred === undefined)
       return `${action.version} is already deployed`;
     const serving = state.sets.filter(isServing);
     const serves = serving.some(({ version }) => version === action.version);
     const needsStable = "canary" in action.strategy || "shadow" in action.strategy;
     if (needsStable && (serves || serving.length === 0 || state.desired === 0))
       return serves ? `${action.version} already serves traffic` : "no other version serves traffic";
-    deploy(controller, action.version, action.strategy);
+    if (state.options.controlPlane === undefined) deploy(controller, action.version, action.strategy);
+    else {
+      state.deferred = { version: action.version, strategy: action.strategy };
+      ctx.setTimer("reconcile", 0);
+    }
   }
   return undefined;
 }
@@ -304,9 +336,11 @@ function describe({
   isRollingOut,
   version,
   warmPool,
+  isControlPlaneFailing,
 }: ControllerState): NodeDescription {
   const draining = sets.reduce((count, { nodes }) => count - nodes.length, replicas.size);
   return {
+    ...(isControlPlaneFailing && { obstacles: ["control plane failing"] }),
     brief: `${totalOf(sets, "ready")} of ${desired} ready`,
     rows: [
       ["desired", String(desired)],

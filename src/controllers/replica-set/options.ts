@@ -8,10 +8,13 @@ import {
   identifier,
   positiveDuration,
   rate,
+  target,
   wholeNumber,
   type Condition,
   type Distribution,
+  type Linked,
 } from "../../runtime/index.ts";
+import { callPolicy } from "../../rpc/index.ts";
 import { err, ok } from "../../base/index.ts";
 
 const MAX_REPLICAS = 10_000;
@@ -187,10 +190,30 @@ export const replicaSetSchema = z
       .describe(
         "A replica that fails this probe receives no traffic. Without this probe, a replica is ready as soon as it accepts requests.",
       ),
-    livenessProbe: probe.describe("A replica that fails this probe is restarted."),
+    livenessProbe: probe
+      .extend({
+        action: z
+          .enum(["restart", "replace"])
+          .optional()
+          .describe(
+            "Whether a replica that fails is restarted in place, as by a kubelet, or deleted and replaced by a new one, as by an Auto Scaling group. Default: restart.",
+          ),
+      })
+      .describe("A replica that fails this probe is restarted or replaced."),
     readinessGate: z
       .boolean()
       .describe("Whether a new replica stays unready until its controller gets the `admin` command `ready`."),
+    controlPlane: z
+      .strictObject({
+        call: target.describe("System or endpoint that must accept each change. The call is a read."),
+        retryInterval: positiveDuration
+          .prefault("1s")
+          .describe("Time from a failed call, including the retries of its policy, until the next call."),
+        policy: callPolicy.optional().describe("Policy for this call. Default: the `failover` preset."),
+      })
+      .describe(
+        "System that the controller must call before it deploys, scales or replaces replicas. These changes wait while the call fails. See [Control planes](replica-sets.md#control-planes).",
+      ),
     autoscale: autoscale.describe(
       "Adjusts the number of replicas, as the Kubernetes 1.34 HorizontalPodAutoscaler does. Requires `maxReplicas`.",
     ),
@@ -219,6 +242,8 @@ export type ControllerOptions = Omit<ReplicaSetConfig, keyof typeof DEFAULTS> &
     readonly nodesPerVersion: number;
     /** Whether callers may have cached the addresses of deleted replicas, so that new ones should get other nodes. */
     readonly avoidsReuse: boolean;
+    /** Set if the replica set has a `controlPlane`. */
+    readonly linked?: Linked;
     /** The parsed `rollbackIf` conditions of the deployments, by their text. */
     readonly conditions?: Readonly<Record<string, Condition>>;
   };

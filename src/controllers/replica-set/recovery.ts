@@ -69,6 +69,8 @@ function pendingChange(state: ControllerState): PendingChange | undefined {
       restartBackoffUs(options, restarts - 1) === restartBackoff.maxBackoff);
   const settling = replicas.filter((one) => !isLooping(one));
   const recommended = history.recommendations.at(-1)?.replicas ?? desired;
+  if (state.awaitsControlPlane)
+    return `a change to "${system}" waits for its control plane, ${options.controlPlane!.call}`;
   if (replicas.some(({ process }) => process === "failed"))
     return `a failed replica of "${system}" has not been replaced yet`;
   if (state.sets.some((set) => set.ready > 0 && set.nodes.length < set.desired))

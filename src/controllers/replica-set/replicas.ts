@@ -191,6 +191,17 @@ function replace(controller: Controller, replica: Replica): void {
   remove(controller, replica);
 }
 
+/** Deletes a replica that has failed its liveness probe. The next reconciliation creates a new one. */
+function replaceUnhealthy(controller: Controller, replica: Replica, reason: string): void {
+  const { state, ctx } = controller;
+  // A replica that was just created waits for its next probe. Otherwise, simulated time would never advance.
+  if (replica.createdUs === ctx.monotonicTime()) return;
+  const { nodes } = state.sets[replica.set]!;
+  explain(controller, `replaces ${ctx.nameOf(replica.node)}: ${reason}`);
+  nodes.splice(nodes.indexOf(replica.node), 1);
+  terminate(controller, replica);
+}
+
 /** Reacts if a replica's node has failed or recovered, or if its process has exited. */
 export function checkProcess(controller: Controller, replica: Replica): void {
   const { state, ctx } = controller;
@@ -306,7 +317,9 @@ function recordProbe(controller: Controller, replica: Replica, name: ProbeName, 
   } else if (name === "startupProbe" && hasPassed) replica.hasPassedStartup = true;
   else if (!hasPassed) {
     state.triggered.add(name);
-    restart(controller, replica, reason);
+    if (name === "livenessProbe" && state.options[name]!.action === "replace")
+      replaceUnhealthy(controller, replica, reason);
+    else restart(controller, replica, reason);
   }
   updateReadiness(controller, replica);
 }

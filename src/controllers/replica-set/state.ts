@@ -1,5 +1,12 @@
-import { callPolicy, createRpcClient, type Caller, type RpcClient } from "../../rpc/index.ts";
-import type { Context, NodeId, ReplicaPhase } from "../../runtime/index.ts";
+import {
+  callPolicy,
+  createRpcClient,
+  DEFAULT_POLICY,
+  edgeTo,
+  type Caller,
+  type RpcClient,
+} from "../../rpc/index.ts";
+import { splitTarget, type Context, type NodeId, type ReplicaPhase } from "../../runtime/index.ts";
 import type { Observer } from "../observer.ts";
 import { rollingSchema, type Strategy } from "./actions.ts";
 import { createHistory, type AutoscalerHistory } from "./autoscaler.ts";
@@ -27,6 +34,11 @@ export interface ControllerState {
   isPaused: boolean;
   /** Whether the latest deployment is still in progress. */
   isRollingOut: boolean;
+  /** The latest deployment, while it waits for the control plane. */
+  deferred: { readonly version: string; readonly strategy: Strategy } | undefined;
+  /** Whether a call to the control plane is in flight, or will be retried. */
+  awaitsControlPlane: boolean;
+  isControlPlaneFailing: boolean;
   /** All replicas, including draining ones. */
   readonly replicas: Map<NodeId, Replica>;
   /** The changes of the member list that have not been published to callers yet, oldest first. */
@@ -148,7 +160,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
   for (let index = 0; index < replicas; index++) first.zoneSizes[index % first.zoneSizes.length]!++;
   return {
     options,
-    rpc: createProber(options, ctx),
+    rpc: createClient(options, ctx),
     desired: replicas,
     distributed: replicas,
     sets: [first],
@@ -157,6 +169,9 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     trial: createTrial(),
     isPaused: false,
     isRollingOut: false,
+    deferred: undefined,
+    awaitsControlPlane: false,
+    isControlPlaneFailing: false,
     replicas: new Map(nodes.map((node) => [node, initial(node)])),
     unpublished: [],
     changedNodes: new Set(),
@@ -174,7 +189,8 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
   };
 }
 
-export function createProber(options: ControllerOptions, ctx: Context): RpcClient {
+/** Returns an RPC client with an edge for each of `PROBES`, followed by one for the control plane. */
+export function createClient(options: ControllerOptions, ctx: Context): RpcClient {
   const edges = PROBES.map((name) => ({
     to: options.system,
     policy: { ...NO_POLICY, timeoutUs: options[name]?.timeout ?? Infinity },
@@ -182,7 +198,11 @@ export function createProber(options: ControllerOptions, ctx: Context): RpcClien
     ordinal: 0,
     isProbe: true,
   }));
-  return createRpcClient(edges, ctx);
+  const { call, policy = DEFAULT_POLICY } = options.controlPlane ?? {};
+  return createRpcClient(
+    call === undefined ? edges : [...edges, edgeTo(splitTarget(call).system, policy, ctx)],
+    ctx,
+  );
 }
 
 export function createSet(version: string, { zones }: ControllerOptions): VersionSet {

@@ -211,8 +211,8 @@ export interface SystemCall {
   readonly endpoint?: string | undefined;
   /** The endpoint that makes the call. If omitted, the call is not specific to an endpoint. */
   readonly from?: string;
-  /** The purpose of the call. Set only together with `from`. A `renewal` is a read that no request causes, so its `from` names no endpoint. */
-  readonly use?: "call" | "compensation" | "update" | "lease" | "renewal";
+  /** The purpose of the call. Set only together with `from`. A `background` call is a read that no request causes, so its `from` names no endpoint. */
+  readonly use?: "call" | "compensation" | "update" | "lease" | "background";
   /** The kind of request that the call sends. Default: the kind that the program received. */
   readonly sends?: "reads" | "writes" | "both" | undefined;
   /** Set if a request can succeed without this call for a reason other than `probability`, such as a fallback. */

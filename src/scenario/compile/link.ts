@@ -362,8 +362,9 @@ class Linker {
         ]);
     }
     const access = graph.accessOfCall(call);
-    if (use === "renewal") {
-      if (access === "write") report(`the renewal of a lease is a read, but a call to "${found}" writes`, []);
+    if (use === "background") {
+      if (access === "write")
+        report(`the call of \`${call.at[0]}\` is a read, but a call to "${found}" writes`, []);
     } else if (
       from !== undefined &&
       access === "write" &&

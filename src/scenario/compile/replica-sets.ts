@@ -71,6 +71,7 @@ export function expandReplicaSets(sections: Sections): {
       program: CONTROLLER_PROGRAM,
       disk: settings.disk,
       options: replicaSet.options,
+      writtenIn: settings.shardOf ?? name,
     };
   }
   for (const [name, { program, options }] of Object.entries(services))

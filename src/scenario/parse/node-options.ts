@@ -1,6 +1,6 @@
 import { pushAll } from "../../base/index.ts";
 import type { ZodObject } from "zod";
-import type { Linked, OptionProblem, ProgramEntry } from "../../runtime/index.ts";
+import type { Linked, OptionProblem, ProgramEntry, SystemCall } from "../../runtime/index.ts";
 import { valueAtPath, type Path } from "./source-location.ts";
 import { schemaViolation, unknownKeys, type Diagnostic } from "./diagnostic.ts";
 import { programs } from "../programs.ts";
@@ -89,7 +89,10 @@ function checkOptionsOf(
  * Reports per-node options (`nodeOptions`) that make a node call an additional system. Calls are defined between
  * systems, so a node may call only the systems that its system-level options name.
  */
-function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
+function checkSameCallees(entry: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
+  const background = checkBackgroundTargets(entry, common, own, path);
+  if (background.length > 0) return background;
+  const { calls } = entry;
   const callees = calls(common).map(({ system }) => system);
   return calls(own)
     .filter(({ system }) => !callees.includes(system))
@@ -100,6 +103,26 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
         : `this node cannot call "${system}", because the other nodes in its system do not call "${system}"; move this node to a separate system`,
       found: system,
       accepted: callees,
+    }));
+}
+
+/** Reports background calls in the options `own` whose targets were not resolved and validated with `common`. */
+export function checkBackgroundTargets(
+  { calls }: ProgramEntry,
+  common: unknown,
+  own: unknown,
+  path: Path,
+): Diagnostic[] {
+  const targetOf = ({ system, endpoint }: SystemCall): string =>
+    endpoint === undefined ? system : `${system}.${endpoint}`;
+  const known = Array.from(new Set(calls(common).map(targetOf)));
+  return calls(own)
+    .filter((call) => call.use === "background" && !known.includes(targetOf(call)))
+    .map((call) => ({
+      path: [...path, ...call.at],
+      problem: `\`${call.at.join(".")}\` must be a target that the system calls from the start: to switch between targets, call a load balancer and reconfigure its \`routes\``,
+      found: targetOf(call),
+      accepted: known,
     }));
 }
 

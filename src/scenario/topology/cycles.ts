@@ -31,10 +31,11 @@ interface DeclaredCycle extends Cycle {
   readonly isRunning?: boolean;
 }
 
-/** The options of a system that cause periodic behavior: recurring pauses and expiration after a TTL. */
+/** The options of a system that cause periodic behavior: recurring pauses and calls, and expiration after a TTL. */
 export interface CycleOptions {
   readonly pauses?: { readonly interval: Distribution };
   readonly ttl?: number;
+  readonly periodic?: Readonly<Record<string, { readonly interval: number }>>;
 }
 
 /** The workload options that can make arrivals periodic. */
@@ -81,19 +82,24 @@ const MIN_PATTERNS_PER_BEAT = 100;
 const RATE_EPSILON = 1e-14;
 
 /**
- * Returns the periodic behaviors that the systems are configured with (recurring pauses and TTLs), longest period
+ * Returns the periodic behaviors that the systems are configured with (pauses, calls and TTLs), longest period
  * first.
  */
 export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   const cycles: DeclaredCycle[] = [];
   for (const { name: own = "cluster", program, settings, optionsAt } of systems) {
     const name = settings.shardOf ?? own;
-    const { pauses, ttl = Infinity } = settings.options as CycleOptions;
+    const { pauses, ttl = Infinity, periodic = {} } = settings.options as CycleOptions;
     if (pauses !== undefined) {
       const periodUs = Math.round(meanUs(pauses.interval));
       const description = `"${name}" pauses about every ${formatDuration(periodUs)}`;
       const mayActEarly = pauses.interval.kind !== "constant";
       cycles.push({ path: [...optionsAt, "pauses"], description, periodUs, mayActEarly });
+    }
+    for (const [call, { interval }] of Object.entries(periodic)) {
+      const description = `"${name}" makes its call "${call}" every ${formatDuration(interval)}`;
+      const path = [...optionsAt, "periodic", call];
+      cycles.push({ path, description, periodUs: interval, mayActEarly: true, isRunning: true });
     }
     if (ttl < Infinity) {
       const items = program.forwarding?.isAsync === true ? "messages" : "entries";

@@ -160,7 +160,7 @@ function describeChange(site: Site, { use = "call", system }: SystemCall): strin
   const action = {
     update: `computes the values that it writes to "${system}"`,
     lease: `keeps a lease in "${system}"`,
-    renewal: `renews a lease at "${system}"`,
+    background: `calls "${system}" in the background`,
     compensation: `sends compensations to "${system}"`,
     call: `calls "${system}" with another key, or can respond without its result`,
   }[use];

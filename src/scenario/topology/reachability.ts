@@ -16,14 +16,19 @@ import { type Name, type Call, callsBetween } from "./call-graph.ts";
 import { programs } from "../programs.ts";
 
 /**
- * Returns the systems that requests can reach, including discovery systems. If no client sends requests, the scenario
- * is about its protocols, so all systems count.
+ * Returns the systems that requests can reach, including discovery systems, and those that make or receive background
+ * calls. If no client sends requests, the scenario is about its protocols, so all systems count.
  */
 export function systemsInUse(document: ScenarioDocument): readonly System[] {
   const entries = clientGroupsOf(document)
     .filter((group) => maySend(group, document))
     .flatMap(({ name, calls, discovery }) => [name, calls, discovery ?? calls]);
-  const reached = reachableVia(callsBetween(document))(entries);
+  const sources = systemsOf(document)
+    .filter(({ settings }) =>
+      programs[settings.program]!.calls(settings.options).some(({ use }) => use === "background"),
+    )
+    .map(({ name }) => name);
+  const reached = reachableVia(callsBetween(document))([...entries, ...sources]);
   return systemsOf(document).filter(({ name }) => entries.length === 0 || reached.has(name));
 }
 

@@ -38,6 +38,8 @@ export type ClusterSettings = NonNullable<ScenarioDocument["cluster"]> & {
   readonly shardOf?: string;
   /** For a system that another system's program has added, the name of that system. */
   readonly companionOf?: string;
+  /** For the controller of a replica set, the key under `services` at which its options are written. */
+  readonly writtenIn?: string;
   /** Set for a shard that is not in use before a resharding. */
   readonly isReserved?: true;
 };
@@ -213,15 +215,16 @@ export function firstIdsOf(systems: readonly System[]): ReadonlyMap<System, Node
 }
 
 function toSystem(name: string | undefined, path: Path, settings: ClusterSettings): System {
-  const { program, nodes } = settings;
+  const { program, nodes, writtenIn } = settings;
   const replicas = typeof nodes === "number" ? numberedNames(name ?? "n", nodes) : nodes;
   const entry = programs[program]!;
   const isFlat = entry.isFlat === true && name !== undefined;
+  const ownOptionsAt = isFlat ? path : [...path, entry.repeats === undefined ? "options" : "shards"];
   return {
     name,
     path,
     nodesAt: [...path, isFlat ? "replicas" : "nodes"],
-    optionsAt: isFlat ? path : [...path, entry.repeats === undefined ? "options" : "shards"],
+    optionsAt: writtenIn === undefined ? ownOptionsAt : ["services", writtenIn],
     settings,
     program: entry.program,
     replicas,

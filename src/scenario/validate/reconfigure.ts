@@ -10,7 +10,7 @@ import {
   writtenSettings,
 } from "../compile/restart-settings.ts";
 import { schemaViolation, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
-import { optionProblem } from "../parse/node-options.ts";
+import { checkBackgroundTargets, optionProblem } from "../parse/node-options.ts";
 import { systemsSelectedBy, type Nodes } from "../parse/parsed-sections.ts";
 import { formatPath, type Path } from "../parse/source-location.ts";
 import { programs, serviceSupport } from "../programs.ts";
@@ -284,7 +284,10 @@ function checkRestart(
     const parsed = entry.options.safeParse(merged);
     if (!parsed.success) return checkSchema(system, merged, path);
     const options = { ...(initial as object), ...(parsed.data as object) };
-    const refused = changeProblems(system, options, path);
+    const refused = [
+      ...changeProblems(system, options, path),
+      ...checkBackgroundTargets(entry, initial, options, to),
+    ];
     if (refused.length > 0) return refused;
     const callsOf = (one: unknown): string =>
       JSON.stringify([

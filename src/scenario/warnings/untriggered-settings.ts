@@ -103,7 +103,8 @@ export function untriggeredSettings(
         ];
   const settings = [
     ...commonToShards(topology.systems, (system) => [
-      ...untriggeredOnAll(system.replicas, system.optionsAt),
+      // `replicaSetSettings` covers the controller of a replica set.
+      ...(system.settings.writtenIn === undefined ? untriggeredOnAll(system.replicas, system.optionsAt) : []),
       ...untriggeredFailures(system, cluster),
       ...perNodeSettings(system, "nodeOptions", system.settings.nodeOptions),
       ...replicaSetSettings(system),

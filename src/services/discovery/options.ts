@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { discoverySchema, recordsSchema } from "../../rpc/index.ts";
-import { distribution, duration, wholeNumber, type OptionProblem } from "../../runtime/index.ts";
+import { distribution, duration, wholeNumber, type Linked, type OptionProblem } from "../../runtime/index.ts";
+import { servingLeaseSchema } from "../serving-lease.ts";
 
 export const registryOptions = z.strictObject({
   records: recordsSchema
@@ -24,6 +25,17 @@ export const registryOptions = z.strictObject({
     .describe(
       "With `discovery`: whether a cached answer is passed on with its full TTL instead of its remaining TTL. Default: false.",
     ),
+  lease: servingLeaseSchema
+    .optional()
+    .describe(
+      "Lease that each replica renews by calling another system, such as the source of its records. See [Dependence on another system](discovery.md#dependence-on-another-system).",
+    ),
+  withoutLease: z
+    .enum(["fail", "freeze"])
+    .optional()
+    .describe(
+      "What a replica does while it has no `lease`: `fail` every lookup, or `freeze` its records and keep answering from them. Default: fail.",
+    ),
   concurrency: wholeNumber(1, 100_000)
     .prefault(1)
     .describe("Number of lookups that a replica serves at a time."),
@@ -35,7 +47,7 @@ export const registryOptions = z.strictObject({
     ),
 });
 
-export type RegistryOptions = z.output<typeof registryOptions>;
+export type RegistryOptions = z.output<typeof registryOptions> & { readonly linked?: Linked };
 
 export const DEFAULT_TTL_US = 30_000_000;
 
@@ -48,8 +60,19 @@ export function registryProblems(options: RegistryOptions): OptionProblem[] {
       { option: [], problem: "a registry requires `records` or `discovery`", found: "neither", accepted },
     ];
   }
+  if (options.withoutLease !== undefined && options.lease?.ttl === undefined) {
+    const problem = "`withoutLease` requires a `lease` with a `ttl`";
+    return [
+      {
+        option: "withoutLease",
+        problem,
+        found: options.withoutLease,
+        accepted: ["lease: { call: apiserver, ttl: 30s }"],
+      },
+    ];
+  }
   const misplaced = isCache
-    ? (["records", "ttl", "negativeTtl", "propagationDelay"] as const)
+    ? (["records", "ttl", "negativeTtl", "propagationDelay", "withoutLease"] as const)
     : (["resetTtl"] as const);
   return misplaced
     .filter((option) => options[option] !== undefined)

@@ -15,6 +15,18 @@ import {
 import {
   acceptAnswer,
   createResolver,
+  createRpcClient,
+  cooldownsOf,
+  DEFAULT_POLICY,
+  describeBackgroundCall,
+  edgeTo,
+  onCallTimer,
+  onDisconnect,
+  onResponse,
+  RPC_TIMERS,
+  takeResult,
+  untriggeredLayers,
+  type RpcClient,
   describeNodes,
   describeResolver,
   isNegative,
@@ -31,7 +43,10 @@ import {
   type Resolver,
 } from "../../rpc/index.ts";
 import {
+  CLIENT_MESSAGES,
   createProgramEntry,
+  splitTarget,
+  type ClientReply,
   type Context,
   type Invariant,
   type Members,
@@ -40,11 +55,29 @@ import {
   type NodeNames,
   type Program,
 } from "../../runtime/index.ts";
+import {
+  checkLease,
+  createServingLease,
+  LEASE_NOTES,
+  LEASE_TIMERS,
+  onLeaseTimer,
+  onRenewalEnded,
+  servingLeaseCooldowns,
+  untriggeredLease,
+  type ServingLease,
+} from "../serving-lease.ts";
 import { DEFAULT_TTL_US, registryOptions, registryProblems, type RegistryOptions } from "./options.ts";
 
 interface RegistryState {
   options: RegistryOptions;
-  readonly restartedUs?: number;
+  readonly restartedUs: number | undefined;
+  readonly lease: ServingLease | undefined;
+  /** Has one edge if the registry has a `lease`, and none otherwise. */
+  readonly rpc: RpcClient;
+  /** The names that have changed while the replica had no lease. */
+  readonly missed: Set<string>;
+  /** Whether the replica has read its records. After a restart, that requires the lease. */
+  hasRecords: boolean;
   /** The current answer for each name in `records`. */
   readonly answers: Map<string, Members>;
   /** The changes that wait for the `propagationDelay`, oldest first. */
@@ -93,15 +126,25 @@ const lookupsAccounted: Invariant<RegistryState> = {
   },
 };
 
-const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
+const registry: Program<RegistryState, Lookup | Answer | ClientReply, RegistryOptions> = {
   name: "registry",
-  messages: { Lookup: { family: "other" }, Answer: { family: "other", reply: true } },
-  timers: ["work", "propagate", ...RESOLVER_TIMERS],
-  init,
-  onRestart: (_durable, ctx, options) => ({ ...init(options, ctx), restartedUs: ctx.monotonicTime() }),
+  messages: {
+    Lookup: { family: "other" },
+    Answer: { family: "other", reply: true },
+    Request: CLIENT_MESSAGES["Request"]!,
+    Cancel: { family: "client" },
+  },
+  timers: ["work", "propagate", ...RESOLVER_TIMERS, ...LEASE_TIMERS, ...RPC_TIMERS],
+  init: (options, ctx) => init(options, false, ctx),
+  onRestart: (_durable, ctx, options) => init(options, true, ctx),
   onMessage(state, from, message, ctx) {
     if (message.kind === "Lookup") {
       onLookup(state, { from, lookup: message }, ctx);
+      return;
+    }
+    if (message.kind === "Response") {
+      onResponse({ rpc: state.rpc, ctx }, from, message);
+      settleRenewal(state, ctx);
       return;
     }
     const index = state.entryIndexes.get(message.name);
@@ -112,9 +155,17 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
   onTimer(state, name, ctx, key) {
     if (name === "work") onWorkDone(state, key, ctx);
     else if (name === "propagate") onPropagated(state);
-    else release(state, key, onResolverTimer(state.entries[key]!.resolver, name, ctx), ctx);
+    else if (RESOLVER_TIMERS.includes(name))
+      release(state, key, onResolverTimer(state.entries[key]!.resolver, name, ctx), ctx);
+    else if (LEASE_TIMERS.includes(name)) onLeaseTimer({ state, rpc: state.rpc, ctx }, name, 0);
+    else onCallTimer({ rpc: state.rpc, ctx }, name, key);
+    settleRenewal(state, ctx);
   },
   network: {
+    onDisconnect(state, peer, reason, ctx) {
+      onDisconnect({ rpc: state.rpc, ctx }, peer, reason);
+      settleRenewal(state, ctx);
+    },
     onMembership(state, system, ctx) {
       for (const [name, record] of Object.entries(state.options.records ?? {}))
         if (record === system) publish(state, name, ctx);
@@ -140,6 +191,9 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
       propagationDelay: state.changeCount === 0 && "no answer changed",
       queueSize: state.rejected === 0 && "no lookup was dropped",
       ...untriggeredDiscovery(resolversOf(state)),
+      ...untriggeredLease(state),
+      ...(state.lease && untriggeredLayers("lease.policy", [state.rpc.edges[0]!.layers])),
+      withoutLease: state.lease?.expirations === 0 && "the lease never expired",
     }),
   },
   metrics: {
@@ -153,6 +207,8 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
       },
       "queue-length": { kind: "gauge", description: "lookups waiting for a slot", role: "backlog" },
       ...LOOKUP_MEASURES,
+      "lease-expirations": { kind: "counter", description: "times that the `lease` expired" },
+      "lease-rejections": { kind: "counter", description: "lookups failed for lack of the `lease`" },
     },
     measure: (state) => [
       state.arrived,
@@ -162,6 +218,8 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
       ...(["lookups", "failures", "stale"] as const).map((count) =>
         sum(state.entries.map(({ resolver }) => resolver.counts[count])),
       ),
+      state.lease?.expirations ?? 0,
+      state.lease?.rejections ?? 0,
     ],
     isSteady: () => true,
   },
@@ -170,6 +228,12 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
       serviceTime.kind === "constant" && serviceTime.us === 0 ? [] : ["repeated lookups at"],
     cooldowns: (state, nowUs) => [
       ...resolversOf(state).flatMap((resolver) => resolverCooldowns(resolver, nowUs)),
+      ...state.rpc.edges.flatMap((edge) => cooldownsOf(edge, nowUs)),
+      ...servingLeaseCooldowns(state),
+      // Cached answers and frozen records hide the loss of the lease from callers.
+      ...(state.lease?.isHeld === false
+        ? [{ name: "lost lease", durationUs: state.options.ttl ?? DEFAULT_TTL_US, isLatent: true as const }]
+        : []),
       ...(fifoLength(state.changes) === 0
         ? []
         : [{ name: "propagation delay", durationUs: state.options.propagationDelay! }]),
@@ -179,9 +243,11 @@ const registry: Program<RegistryState, Lookup | Answer, RegistryOptions> = {
   display: {
     kind: "registry",
     describe,
-    describeMessage: ({ name }) => name,
+    describeMessage: (message) => ("name" in message ? message.name : "lease renewal"),
+    notes: LEASE_NOTES,
+    keyEvents: LEASE_NOTES,
     assumptions: [
-      "A registry receives every change to its records and their replicas, even while it is partitioned.",
+      "A registry that has no `lease` option, or holds its lease, receives every change to its records and their replicas, even while it is partitioned.",
       "A registry that restarts has the current records, and an empty cache.",
       "A new replica gets the address of a deleted one only after all reserved nodes of its version and zone have been used.",
       "Lookups are datagrams: a caller detects a lost or dropped lookup only when it times out.",
@@ -196,6 +262,8 @@ export const entry = createProgramEntry({
   isFlat: true,
   discovery: ({ discovery }) => discovery,
   records: ({ records }) => records,
+  calls: ({ lease }) => (lease === undefined ? [] : [describeBackgroundCall(lease, ["lease"])]),
+  link: (options, linked) => (options.lease === undefined ? options : { ...options, linked }),
   scaling: { reason: "the rate of lookups depends on the number of callers" },
   metrics: [
     {
@@ -221,9 +289,17 @@ export const entry = createProgramEntry({
   ],
 });
 
-function init(options: RegistryOptions, ctx: Context): RegistryState {
+function init(options: RegistryOptions, isRestart: boolean, ctx: Context): RegistryState {
+  const { lease } = options;
+  const edges =
+    lease === undefined ? [] : [edgeTo(splitTarget(lease.call).system, lease.policy ?? DEFAULT_POLICY, ctx)];
   return {
     options,
+    restartedUs: isRestart ? ctx.monotonicTime() : undefined,
+    lease: lease && createServingLease(lease, isRestart, ctx),
+    rpc: createRpcClient(edges, ctx),
+    missed: new Set(),
+    hasRecords: !isRestart,
     answers: new Map(Object.keys(options.records ?? {}).map((name) => [name, membersOf(options, name, ctx)])),
     changes: createFifo(),
     changeCount: 0,
@@ -248,7 +324,29 @@ function membersOf({ records }: RegistryOptions, name: string, ctx: Context): Me
   return { nodes: ctx.resolve(name).filter((node) => listed.has(ctx.nameOf(node))), unready: [] };
 }
 
+function lacksLease({ lease }: RegistryState, ctx: Context): boolean {
+  return lease !== undefined && !checkLease(lease, ctx);
+}
+
+/** Handles the end of a renewal. A replica that has its lease again catches up on the changes that it missed. */
+function settleRenewal(state: RegistryState, ctx: Context): void {
+  const { rpc, missed, answers, options } = state;
+  const result = takeResult(rpc);
+  if (result === undefined) return;
+  onRenewalEnded({ state, rpc, ctx }, result);
+  if (lacksLease(state, ctx)) return;
+  for (const name of missed)
+    if (state.hasRecords) publish(state, name, ctx);
+    else answers.set(name, membersOf(options, name, ctx));
+  missed.clear();
+  state.hasRecords = true;
+}
+
 function publish(state: RegistryState, name: string, ctx: Context): void {
+  if (lacksLease(state, ctx)) {
+    state.missed.add(name);
+    return;
+  }
   const { propagationDelay = 0 } = state.options;
   enqueue(state.changes, { name, members: membersOf(state.options, name, ctx) });
   state.changeCount++;
@@ -277,7 +375,10 @@ function startWork({ active, options }: RegistryState, query: Query, ctx: Contex
 function onWorkDone(state: RegistryState, slot: number, ctx: Context): void {
   const query = state.active.items[slot]!;
   slabRemove(state.active, slot);
-  if (state.options.discovery === undefined) answerFromRecords(state, query, ctx);
+  if (lacksLease(state, ctx) && !(state.options.withoutLease === "freeze" && state.hasRecords)) {
+    state.lease!.rejections++;
+    answer(state, query, undefined, 0, ctx);
+  } else if (state.options.discovery === undefined) answerFromRecords(state, query, ctx);
   else {
     const { resolver, waiting } = cacheEntryOf(state, query.lookup.name, ctx);
     if (resolve(resolver, ctx)) {
@@ -369,6 +470,7 @@ const MAX_DESCRIBED_NAMES = 8;
 function describe(state: RegistryState, names: NodeNames, nowUs: number): NodeDescription {
   const queued = fifoLength(state.queue);
   return {
+    ...(state.lease?.isHeld === false && { obstacles: ["no lease"] }),
     brief: queued > 0 ? `${queued} queued` : `${state.served} answered`,
     rows: [
       ...Array.from(state.answers)

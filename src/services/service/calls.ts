@@ -1,6 +1,6 @@
 /** Describes a service's endpoints and calls to the rest of the simulator, for validation and analysis. */
 import { groupBy } from "../../base/index.ts";
-import { callsInProgress } from "../../rpc/index.ts";
+import { callsInProgress, describeBackgroundCall } from "../../rpc/index.ts";
 import {
   splitTarget,
   type Amounts,
@@ -112,6 +112,8 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
   return sites.map((site): SystemCall => {
     const { at, from, target, use, probability, only, keySource, isFenced, isCached } = site;
     const { to: system, policy, policyAt } = edges[site.edge]!;
+    if (use === "background")
+      return { ...describeBackgroundCall({ call: target, policy }, at.slice(0, -1)), policyAt };
     const call = {
       at,
       system,
@@ -123,7 +125,6 @@ function describeCalls(options: ServiceOptions): readonly SystemCall[] {
       policy,
       policyAt,
     };
-    if (use === "renewal") return { ...call, from, use, keySource, sends: "reads", isConditional: true };
     const sends = kindSent(options, site);
     if (from === DEFAULT_ENDPOINT) return { ...call, sends, only: sends === "reads" ? sends : only };
     const kind = kindOf(options, from);

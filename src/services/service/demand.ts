@@ -32,6 +32,7 @@ export function serviceDemand(
     coldStart,
     discovery: options.discovery,
     lease: options.lease,
+    periodic: options.periodic,
     maxInFlight: isAdaptive,
   });
   const { loadShedding, queueTimeout, queueSize = Infinity, memory } = options;

@@ -97,7 +97,7 @@ export const serviceMetrics: readonly ProgramMetric[] = [
     kind: "counter",
     measure: "lease-rejections",
     description:
-      "Requests that replicas rejected because they had no `lease`. They also count in `requests-failed`.",
+      "Requests and lookups that replicas rejected because they had no `lease`. The requests also count in `requests-failed`.",
   },
   {
     name: "sagas-completed",

@@ -32,7 +32,8 @@ import {
 } from "../../rpc/index.ts";
 import { adaptiveLimitSchema, type AdaptiveLimitPolicy } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
-import { servingLeaseSchema, type ServingLeaseConfig } from "./serving-lease.ts";
+import { servingLeaseSchema, type ServingLeaseConfig } from "../serving-lease.ts";
+import { periodicSchema, type PeriodicCall } from "./periodic.ts";
 import { shedding, type Shedding } from "./shedding.ts";
 
 /** Queue disciplines. `fair` is round robin across tenants, and `priority` serves 0 first and 9 last. */
@@ -56,6 +57,7 @@ export interface ServiceOptions {
   readonly pools: Readonly<Record<string, PoolConfig>>;
   readonly locks: Readonly<Record<string, LockConfig>>;
   readonly lease?: ServingLeaseConfig | undefined;
+  readonly periodic?: Readonly<Record<string, PeriodicCall>> | undefined;
   readonly idempotencyTtl: number;
   readonly forwardSession: boolean;
   /** The resolved targets of the service's calls. Set after all systems in the scenario have been parsed. */
@@ -195,6 +197,11 @@ export const serviceOptions = z.strictObject({
     .optional()
     .describe(
       "Lease that each replica needs in order to serve. The replica renews it by calling another system, and rejects requests and health checks while it has none. See [Serving leases](services.md#serving-leases).",
+    ),
+  periodic: periodicSchema
+    .optional()
+    .describe(
+      "Calls that each replica makes at an interval, without a request, by name. See [Periodic calls](services.md#periodic-calls).",
     ),
   forwardSession: z
     .boolean()
@@ -356,9 +363,12 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
     ]),
   );
   const usedFlags = new Set(plan.steps.flatMap((step) => (step.kind === "flag" ? step.name : [])));
+  const periodicFlags = new Set(plan.periodic.map(({ flag }) => flag));
   const unusedFlags = Object.keys(options.flags ?? {}).map((name) => [
     `flags.${name}`,
-    !usedFlags.has(name) && `no step has \`flag: ${name}\` or \`unlessFlag: ${name}\``,
+    !usedFlags.has(name) &&
+      !periodicFlags.has(name) &&
+      `no step has \`flag: ${name}\` or \`unlessFlag: ${name}\``,
   ]);
   const isOneSlot = takesOneSlot(options);
   const bounded = `its callers keep at most ${pluralize(usage.maxInFlight, "request")} in flight per node unless one times out`;
@@ -447,14 +457,38 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
 
 /** Validates combinations of options. */
 export function serviceProblems(options: ServiceOptions): readonly OptionProblem[] {
-  return [...queueProblems(options), ...leaseProblems(options), ...stepProblems(options)];
+  return [
+    ...queueProblems(options),
+    ...coldStartProblems(options),
+    ...periodicProblems(options),
+    ...stepProblems(options),
+  ];
 }
 
-function leaseProblems({ lease, coldStart }: ServiceOptions): readonly OptionProblem[] {
-  if (lease === undefined || coldStart === undefined) return [];
-  const problem =
-    "`lease` cannot be combined with `coldStart`, because a node that has shut down cannot renew it";
-  return [{ option: "lease", problem, found: lease.call, accepted: [] }];
+function coldStartProblems(options: ServiceOptions): readonly OptionProblem[] {
+  if (options.coldStart === undefined) return [];
+  return (["lease", "periodic"] as const)
+    .filter((option) => options[option] !== undefined)
+    .map((option) => ({
+      option,
+      problem: `\`${option}\` cannot be combined with \`coldStart\`, because a node that has shut down makes no calls`,
+      found: option,
+      accepted: [],
+    }));
+}
+
+function periodicProblems({ periodic = {}, flags = {} }: ServiceOptions): readonly OptionProblem[] {
+  const names = Object.keys(flags);
+  return Object.entries(periodic).flatMap(([name, { flag }]) =>
+    flag === undefined || names.includes(flag)
+      ? []
+      : {
+          option: ["periodic", name, "flag"],
+          problem: `unknown flag "${flag}"`,
+          found: flag,
+          accepted: names.length > 0 ? names : [`flags: { ${flag}: 10% } in this service`],
+        },
+  );
 }
 
 function queueProblems({

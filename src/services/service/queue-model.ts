@@ -20,6 +20,7 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     idempotencyTtl: true,
     forwardSession: true,
     lease: options.lease === undefined,
+    periodic: options.periodic === undefined,
     queueDiscipline: options.queueDiscipline === "fifo",
     tenantWeights: true,
     maxInFlight: typeof options.maxInFlight !== "object",

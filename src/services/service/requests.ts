@@ -34,7 +34,7 @@ import { checkRate } from "../rate-limit.ts";
 import { updateAdaptiveLimit } from "./adaptive-limit.ts";
 import { createJob, remainingWaitUs, waitOf, type Job } from "./job.ts";
 import type { ServiceOptions } from "./options.ts";
-import { checkLease } from "./serving-lease.ts";
+import { checkLease } from "../serving-lease.ts";
 import { onEmptyQueue, shouldShed, trackCpuBacklog, type Shedding } from "./shedding.ts";
 import { countsOf, inFlightCount, inFlightLimit, type ServiceState } from "./state.ts";
 import { advance } from "./steps/run.ts";

@@ -67,6 +67,7 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       pools: false,
       locks: Object.keys(locks).length > 0 && SHARED_STATE,
       lease: options.lease !== undefined && "the rate of renewals depends on the number of replicas",
+      periodic: options.periodic !== undefined && "the rate of its calls depends on the number of replicas",
       idempotencyTtl: false,
       forwardSession: options.forwardSession && SHARED_STATE,
       queueDiscipline: options.queueDiscipline === "fair" && PER_TENANT,

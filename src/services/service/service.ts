@@ -20,7 +20,14 @@ import {
   serviceEndpoints,
 } from "./calls.ts";
 import { enableProcessorSharing, onPause, resampleServiceTimes, startProcess } from "./work.ts";
-import { LEASE_TIMERS, onLeaseTimer, servingLeaseCooldowns } from "./serving-lease.ts";
+import {
+  LEASE_NOTES,
+  LEASE_TIMERS,
+  onLeaseTimer,
+  servingLeaseCooldowns,
+  untriggeredLease,
+} from "../serving-lease.ts";
+import { onPeriodicTimer } from "./periodic.ts";
 import {
   cancelRunning,
   executionOf,
@@ -203,6 +210,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     ...RESOLVER_TIMERS,
     "idle",
     ...LEASE_TIMERS,
+    "periodic",
   ],
   init(options, ctx) {
     recordResources(options, ctx);
@@ -237,7 +245,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     else if (name === "connect") onConnected(execution, key);
     else if (RESOLVER_TIMERS.includes(name)) onLookupTimer(execution, name, key);
     else if (name === "idle") onIdleTimeout(state);
-    else if (LEASE_TIMERS.includes(name)) onLeaseTimer(execution, name);
+    else if (LEASE_TIMERS.includes(name)) onLeaseTimer(execution, name, state.plan.renewalEdge!);
+    else if (name === "periodic") onPeriodicTimer(execution, key);
     else onCallTimer(execution, name, key);
     settle(execution);
     if (state.crashedBy !== undefined) ctx.control.exit("a request crashed its process", state.crashedBy);
@@ -279,9 +288,10 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     reconfigurable: RECONFIGURABLE_OPTIONS,
     defaults: { errorRate: 0 },
     onReconfigure: reconfigureService,
-    sharedOptions: ["endpoints", "discovery"],
+    sharedOptions: ["endpoints", "discovery", "periodic"],
     partialOptions: { endpoints: endpointChangeProblems },
     fixedReasons: {
+      periodic: "give the call a `flag`, and reconfigure `flags` instead",
       discovery: "the systems that a node calls are fixed; reconfigure the `records` of the registry instead",
     },
     untriggeredOptions,
@@ -351,8 +361,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   safety: { invariants: [littlesLaw] },
   display: {
     kind: "service",
-    notes: ["skipped-call", "lease-expired", "lease-acquired", "lock-takeover"],
-    keyEvents: ["lease-expired", "lease-acquired"],
+    notes: ["skipped-call", ...LEASE_NOTES, "lock-takeover"],
+    keyEvents: LEASE_NOTES,
     describe: describeService,
     assumptions: [
       "A service's requests, locks and cached results are lost when it crashes. Its idempotency keys and durable sagas are stored on disk and survive a crash.",
@@ -404,8 +414,13 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     concurrency: options.concurrency > 1 && isOneSlot && !state.hadOverlap && "never two concurrent requests",
     ...(options.discovery !== undefined && untriggeredDiscovery(resolversOf(rpc))),
     maxInFlight: refused === 0 && "no request rejected",
-    lease: state.lease?.hadCall === false && "never renewed or acquired",
-    "lease.retryInterval": state.lease?.hadFailure === false && "no renewal failed",
+    ...untriggeredLease(state),
+    ...Object.fromEntries(
+      plan.periodic.map(({ name }, index) => [
+        `periodic.${name}`,
+        !state.periodicCalls.has(index) && "never called",
+      ]),
+    ),
     memory: !isOutOfMemory(state) && "never exceeded",
     queueSize: refused === 0 && "no request rejected",
     "maxInFlight.minLimit":

@@ -29,7 +29,8 @@ import type { ClientRequest, Context, Durable } from "../../runtime/index.ts";
 import { createOccupancy, type Occupancy } from "../occupancy.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import { createAdaptiveLimit, type AdaptiveLimit } from "./adaptive-limit.ts";
-import { createServingLease, type ServingLease } from "./serving-lease.ts";
+import { createServingLease, type ServingLease } from "../serving-lease.ts";
+import { startPeriodicCalls } from "./periodic.ts";
 import { createCodel, type Codel, type CpuBacklog } from "./shedding.ts";
 import type { ServiceOptions } from "./options.ts";
 import { createProcessorSharing, needsProcessorSharing, type ProcessorSharing } from "./processor-sharing.ts";
@@ -104,6 +105,8 @@ export interface ServiceState extends StepCounts {
   adaptiveLimit: AdaptiveLimit | undefined;
   /** Set if the service has a `lease`. */
   readonly lease: ServingLease | undefined;
+  /** The state of the latest call of each of `plan.periodic` that has been made, by index. */
+  readonly periodicCalls: Map<number, "in-flight" | "ended">;
   /** An RPC client with the edges of `plan`. */
   readonly rpc: RpcClient;
   /**
@@ -216,6 +219,7 @@ const NO_COUNTS: Counts = {
 export function createService(options: ServiceOptions, ctx: Context, durable?: Durable): ServiceState {
   if (options.pauses !== undefined) ctx.setTimer("pause", ctx.sampleUs(options.pauses.interval));
   const plan = planOf(options);
+  startPeriodicCalls(plan, durable !== undefined, ctx);
   const resolver = options.discovery === undefined ? undefined : toResolverOptions(options.discovery);
   return {
     options,
@@ -250,6 +254,7 @@ export function createService(options: ServiceOptions, ctx: Context, durable?: D
     adaptiveLimit:
       typeof options.maxInFlight === "object" ? createAdaptiveLimit(options.maxInFlight) : undefined,
     lease: options.lease && createServingLease(options.lease, durable !== undefined, ctx),
+    periodicCalls: new Map(),
     rpc: createRpcClient(
       plan.edges.map(({ to, policy = DEFAULT_POLICY }) => ({ ...edgeTo(to, policy, ctx), resolver })),
       ctx,

@@ -175,12 +175,29 @@ describe("lease", () => {
     expect(values[1]).not.toBe(1);
   });
 
+  it("moves its renewals with the routes of a load balancer", () => {
+    const metrics = ["requests of spare from 2s", "lease-expirations"];
+    const faults = `${RESTART}, { at: 10s, reconfigure: grantor, to: { routes: [{ to: spare }] } }, { at: 10s, crash: main }`;
+    const text = scenario({ grantor: "program: load-balancer, calls: main", faults, metrics }).replace(
+      "clients:",
+      "  main: { serviceTime: 1ms }\n  spare: { serviceTime: 1ms }\nclients:",
+    );
+    const result = resultOf(open(text.replace("calls: main", "routes: [{ to: { main: 100%, spare: 0% } }]")));
+    // The renewals from 11 s to 39 s.
+    expect(metrics.map((name) => result.metrics[name])).toEqual([15, 0]);
+  });
+
   it.each([
     [{ lease: "call: grantor, ttl: 2s, renewInterval: 2s" }, "`renewInterval` requires a longer `ttl`"],
     [{ lease: "call: grantor, renewInterval: 2s" }, "`renewInterval` requires a longer `ttl`"],
     [{ app: "coldStart: 1s" }, "cannot be combined with `coldStart`"],
     [{ lease: "call: grantr" }, "grantr"],
-    [{ lease: "call: grantor.write", grantor: "program: single-node" }, "the renewal of a lease is a read"],
+    [{ app: "versions: { v2: { lease: { call: grantor.get } } }" }, "`lease.call` must be a target that"],
+    [
+      { faults: "{ at: 1s, reconfigure: app, restartNodes: true, to: { lease: { call: grantor.get } } }" },
+      "`lease.call` must be a target that",
+    ],
+    [{ lease: "call: grantor.write", grantor: "program: single-node" }, "the call of `lease` is a read"],
   ])("rejects %j", (setup, problem) => {
     const parsed = parseScenario(scenario(setup), "test.yaml");
     expect(parsed.ok ? "" : parsed.error[0]!.problem).toContain(problem);

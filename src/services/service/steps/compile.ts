@@ -3,7 +3,7 @@
  * compiles to one unnamed endpoint. The options must have passed `stepProblems`.
  */
 import { hashText } from "../../../base/index.ts";
-import type { CallPolicy } from "../../../rpc/index.ts";
+import { BACKGROUND, type BackgroundCall, type CallPolicy } from "../../../rpc/index.ts";
 import { splitTarget, type LinkedTarget, type OptionPath } from "../../../runtime/index.ts";
 import type { DownstreamCall } from "../call-list.ts";
 import type { ServiceOptions } from "../options.ts";
@@ -16,9 +16,6 @@ import {
   type StepOf,
   type StepTimeout,
 } from "./step.ts";
-
-/** Stands for the endpoint of a call that no request causes. It is not a valid name for an endpoint. */
-const BACKGROUND = "(background)";
 
 const plans = new WeakMap<ServiceOptions, Plan>();
 
@@ -68,7 +65,7 @@ class Compiler {
   }
 
   compile(): Plan {
-    const { endpoints, calls } = this.#options;
+    const { endpoints, calls, lease, periodic = {} } = this.#options;
     const common = this.#add({ kind: "work", isCommon: true });
     const root = (steps: readonly number[]): number =>
       steps.length === 0 ? common : this.#add({ kind: "sequence", steps: [common, ...steps] });
@@ -83,9 +80,13 @@ class Compiler {
               root(listed.map(([step, at]) => this.#step(step, at, scopeOf(name), isWhole))),
             ] as const;
           });
-    const renewal = this.#renewal();
     return {
-      renewal,
+      renewalEdge: lease && this.#background(lease, ["lease"]),
+      periodic: Object.entries(periodic).map(([name, call]) => ({
+        ...call,
+        name,
+        edge: this.#background(call, ["periodic", name]),
+      })),
       steps: this.#steps,
       endpoints: new Map(roots),
       edges: Array.from(this.#edges.values()),
@@ -96,14 +97,10 @@ class Compiler {
     };
   }
 
-  #renewal(): Plan["renewal"] {
-    const { lease } = this.#options;
-    if (lease === undefined) return undefined;
+  /** Adds a call that belongs to no step, and returns its edge. */
+  #background({ call, policy }: BackgroundCall, at: OptionPath): number {
     const scope = { ...scopeOf(BACKGROUND), only: "reads", isSkippable: true, keySource: "own" } as const;
-    return {
-      edge: this.#site(lease.call, lease.policy, ["lease", "call"], scope, "renewal"),
-      endpoint: resolveTarget(this.#options, lease.call, BACKGROUND).endpoint,
-    };
+    return this.#site(call, policy, [...at, "call"], scope, "background");
   }
 
   #add(step: Step): number {

@@ -1,4 +1,6 @@
 /** The control-flow steps, which determine how other steps run. */
+import type { Context } from "../../../runtime/index.ts";
+import type { ServiceOptions } from "../options.ts";
 import { hashToUnit } from "../../../base/index.ts";
 import { deriveKey } from "../../../rpc/index.ts";
 import { isReadOnly, keyName, routingKeyOf } from "../../../runtime/index.ts";
@@ -60,11 +62,14 @@ export const onFlag: Handler<StepOf<"flag">> = (
 ) => {
   if (frame.phase++ > 0) return error ?? DONE;
   const job = jobOf(state, task);
-  const { flags, flagStickiness } = state.options;
-  const unit = flagStickiness === "tenant" ? tenantOf(job, ctx) : routingKeyOf(job.request);
-  const isOn = hashToUnit(`${ctx.seedHash} ${name} ${unit}`) < flags![name]!;
-  return isOn === runsIfOn ? body : DONE;
+  const unit = state.options.flagStickiness === "tenant" ? tenantOf(job, ctx) : routingKeyOf(job.request);
+  return isFlagOn(state.options, name, unit, ctx) === runsIfOn ? body : DONE;
 };
+
+/** Returns whether a feature flag is on for a key, a tenant or a replica. */
+export function isFlagOn({ flags }: ServiceOptions, name: string, unit: string, ctx: Context): boolean {
+  return hashToUnit(`${ctx.seedHash} ${name} ${unit}`) < flags![name]!;
+}
 
 /** Runs a step depending on the preceding read. The step's own calls do not affect a later test of the same read. */
 export const onIfValue: Handler<StepOf<"if-value">> = (

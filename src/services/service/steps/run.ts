@@ -1,7 +1,8 @@
 /** The interpreter of steps. */
 import { dequeue, slabRemove } from "../../../base/index.ts";
 import { addCallLatency, LATENCY_COMPONENT, takeResult, type CallResult } from "../../../rpc/index.ts";
-import { onRenewalEnded, RENEWAL_HANDLE } from "../serving-lease.ts";
+import { onRenewalEnded, RENEWAL_HANDLE } from "../../serving-lease.ts";
+import { FIRST_PERIODIC_HANDLE, onPeriodicCallEnded } from "../periodic.ts";
 import { onCall, onUpdate, onWork } from "./actions.ts";
 import {
   onChance,
@@ -45,6 +46,7 @@ export function settle(execution: Execution): void {
     const result = takeResult(rpc);
     if (result === undefined) return;
     if (result.call.handle === RENEWAL_HANDLE) onRenewalEnded(execution, result);
+    else if (result.call.handle <= FIRST_PERIODIC_HANDLE) onPeriodicCallEnded(execution, result);
     else onCallEnded(execution, state.tasks.items[result.call.handle]!, result);
   }
 }

@@ -1,6 +1,7 @@
 /** The compiled form of a service's endpoints. Plain data. A step refers to another by its index in `Plan.steps`. */
 import type { CallPolicy } from "../../../rpc/index.ts";
 import type { Distribution, EndpointInfo, OptionPath, SystemCall } from "../../../runtime/index.ts";
+import type { PeriodicCall } from "../periodic.ts";
 import type { LockConfig, StepConfig } from "./schema.ts";
 
 export interface Plan {
@@ -13,9 +14,10 @@ export interface Plan {
     readonly policy: CallPolicy | undefined;
     readonly policyAt: OptionPath;
   }[];
-  /** The call that renews the service's `lease`. It is the last of `sites`, and belongs to no step. */
-  readonly renewal: { readonly edge: number; readonly endpoint: string | undefined } | undefined;
-  /** The steps that make calls, in the order in which they are written. */
+  /** The edge on which the service renews its `lease`. */
+  readonly renewalEdge: number | undefined;
+  readonly periodic: readonly (PeriodicCall & { readonly name: string; readonly edge: number })[];
+  /** The steps that make calls, in the order in which they are written, followed by the background calls. */
   readonly sites: readonly CallSite[];
   /** The steps that cache or lock by key, and the endpoints that they belong to. */
   readonly keyUses: readonly (EndpointInfo["keyUses"][number] & { readonly from: string })[];
@@ -39,7 +41,7 @@ export interface CallSite {
   readonly from: string;
   /** The target as written, such as `stock.reserve`. */
   readonly target: string;
-  readonly use: "call" | "compensation" | "update" | "lease" | "renewal";
+  readonly use: "call" | "compensation" | "update" | "lease" | "background";
   /** NaN behind a feature flag or `ifValue`, because the fraction can change during the run. */
   readonly probability: number | undefined;
   readonly only: "reads" | "writes" | undefined;

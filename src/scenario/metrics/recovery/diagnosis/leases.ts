@@ -14,7 +14,7 @@ export function describeUnleased(
   const service = components.find((one) => shareOf(one) >= MARGIN);
   if (service === undefined) return undefined;
   // A version or a `reconfigure` fault can add a lease that the first replica does not declare.
-  const renewal = possibleCalls(service.nodes[0]!).find(({ use }) => use === "renewal");
+  const renewal = possibleCalls(service.nodes[0]!).find(({ at }) => at?.[0] === "lease");
   const source = renewal === undefined ? "" : ` from ${renewal.system}`;
   return `${service.name} ${isOngoing ? "rejects" : "rejected"} ${formatPercent(shareOf(service), 0)} of its requests for lack of a lease${source}`;
 }

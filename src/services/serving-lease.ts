@@ -5,18 +5,27 @@
  * Every successful call grants the lease. The model omits exclusivity, revocation and clock drift.
  */
 import * as z from "zod";
-import { callDownstream, callPolicy, type CallPolicy, type CallResult } from "../../rpc/index.ts";
-import { positiveDuration, target, type Context, type Cooldown } from "../../runtime/index.ts";
-import type { ServiceState } from "./state.ts";
-import type { Execution } from "./steps/task.ts";
+import {
+  callInBackground,
+  callPolicy,
+  type BackgroundCall,
+  type Caller,
+  type CallResult,
+} from "../rpc/index.ts";
+import {
+  positiveDuration,
+  target,
+  type Context,
+  type Cooldown,
+  type Ineffective,
+  type Linked,
+} from "../runtime/index.ts";
 
 /** Durations are in microseconds. */
-export interface ServingLeaseConfig {
-  readonly call: string;
+export interface ServingLeaseConfig extends BackgroundCall {
   readonly ttl?: number | undefined;
   readonly renewInterval?: number | undefined;
   readonly retryInterval: number;
-  readonly policy?: CallPolicy | undefined;
 }
 
 export const servingLeaseSchema = z
@@ -33,7 +42,11 @@ export const servingLeaseSchema = z
     retryInterval: positiveDuration
       .prefault("1s")
       .describe("Time from a failed call, including the retries of its policy, until the next call."),
-    policy: callPolicy.optional().describe("Policy that replaces the service's policy for this call."),
+    policy: callPolicy
+      .optional()
+      .describe(
+        "Policy for this call. Default: the service's policy, or for a registry the `failover` preset.",
+      ),
   })
   .refine(({ ttl = 0, renewInterval = -1 }) => renewInterval < ttl, {
     message: "`renewInterval` requires a longer `ttl`",
@@ -53,9 +66,21 @@ export interface ServingLease {
   rejections: number;
 }
 
+/** The part of a program's state that concerns its lease. */
+interface LeaseState {
+  readonly lease: ServingLease | undefined;
+  readonly options: { readonly lease?: ServingLeaseConfig | undefined; readonly linked?: Linked | undefined };
+}
+
+interface LeaseHolder extends Caller {
+  readonly state: LeaseState;
+}
+
+export const LEASE_NOTES = ["lease-expired", "lease-acquired"];
+
 export const LEASE_TIMERS = ["lease-renewal", "lease-expiry"];
 
-/** The handle of a renewal in the RPC client. The handles of all other calls are those of tasks. */
+/** The handle of a renewal in the RPC client. */
 export const RENEWAL_HANDLE = -1;
 
 /**
@@ -81,19 +106,18 @@ export function createServingLease(
   return lease;
 }
 
-export function onLeaseTimer(execution: Execution, name: string): void {
-  const { state, ctx } = execution;
+/** Handles one of `LEASE_TIMERS`. `edge` is the index of the RPC client's edge for renewals. */
+export function onLeaseTimer(holder: LeaseHolder, name: string, edge: number): void {
+  const { state, ctx } = holder;
   if (name === "lease-expiry") {
     checkLease(state.lease!, ctx);
     return;
   }
-  const { edge, endpoint } = state.plan.renewal!;
-  const operation = { f: "read", key: ctx.nameOf(ctx.self), value: null, endpoint };
   state.lease!.hadCall = true;
-  callDownstream(execution, edge, RENEWAL_HANDLE, operation, undefined);
+  callInBackground(holder, edge, RENEWAL_HANDLE, state.options.lease!.call, state.options.linked);
 }
 
-export function onRenewalEnded({ state, ctx }: Execution, { call, error }: CallResult): void {
+export function onRenewalEnded({ state, ctx }: LeaseHolder, { call, error }: CallResult): void {
   const [lease, config] = [state.lease!, state.options.lease!];
   const wasHeld = checkLease(lease, ctx);
   const ageUs = ctx.monotonicTime() - call.sentUs;
@@ -113,16 +137,23 @@ export function checkLease(lease: ServingLease, ctx: Context): boolean {
     lease.isHeld = false;
     lease.isFailing = true;
     lease.expirations++;
-    ctx.annotate("lease-expired", "rejects requests because its lease has expired");
+    ctx.annotate("lease-expired", "loses its lease, which it has not renewed in time");
   }
   return lease.isHeld;
 }
 
 /** Returns a latent cooldown while a replica serves on a lease that it has failed to renew. */
-export function servingLeaseCooldowns({ lease, options }: ServiceState): Cooldown[] {
+export function servingLeaseCooldowns({ lease, options }: LeaseState): Cooldown[] {
   return lease?.isHeld === true && lease.isFailing
     ? [{ name: "unrenewed lease", durationUs: options.lease!.ttl!, isLatent: true }]
     : [];
+}
+
+export function untriggeredLease({ lease }: LeaseState): Ineffective {
+  return {
+    lease: lease?.hadCall === false && "never renewed or acquired",
+    "lease.retryInterval": lease?.hadFailure === false && "no renewal failed",
+  };
 }
 
 function extend(lease: ServingLease, config: ServingLeaseConfig, ageUs: number, ctx: Context): void {
