@@ -107,7 +107,7 @@ describe("controlPlane", () => {
     [{ call: "api.gte", api: "endpoints: { get: { serviceTime: 1ms } }" }, "unknown endpoint"],
     [{ call: "api.write", api: "program: single-node" }, "the call of `controlPlane` is a read"],
   ])("rejects %j at the service's key", (setup, problem) => {
-    expect(parseScenario(scenario(setup))).toMatchObject({
+    expect(parseScenario(scenario(setup), "test.yaml")).toMatchObject({
       error: [{ line: 6, column: 29, problem: expect.stringContaining(problem) }],
     });
   });

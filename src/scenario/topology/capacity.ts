@@ -275,9 +275,11 @@ class FlowModel {
     this.#omit("controllers", document.controllers ?? {});
     for (const system of this.#systems.values()) {
       const { demand, calls } = programs[system.settings.program]!;
-      if (demand !== undefined) continue;
-      for (const call of calls(system.settings.options).filter(({ sends }) => sends !== undefined))
-        this.#omitted.add(`the requests from ${nameOf(system)} to ${call.system}`);
+      for (const { system: callee, sends, use } of calls(system.settings.options))
+        if (use === "background")
+          this.#omitted.add(`the background calls from ${nameOf(system)} to ${callee}`);
+        else if (demand === undefined && sends !== undefined)
+          this.#omitted.add(`the requests from ${nameOf(system)} to ${callee}`);
     }
     const groups = clientGroupsOf(document).map((group) => ({ group, arrivals: this.#arrivalsOf(group) }));
     const closed = groups.filter(({ group }) => settingsOf(group).thinkTime !== undefined);

@@ -31,8 +31,6 @@ export function serviceDemand(
     warmUp,
     coldStart,
     discovery: options.discovery,
-    lease: options.lease,
-    periodic: options.periodic,
     maxInFlight: isAdaptive,
   });
   const { loadShedding, queueTimeout, queueSize = Infinity, memory } = options;

@@ -94,6 +94,6 @@ describe("a registry's lease", () => {
     ["lease: { call: apj }", "unknown system"],
     ["lease: { call: dns }", "cannot call"],
   ])("rejects %s", (dns, problem) => {
-    expect(JSON.stringify(parseScenario(scenario(dns, "")))).toContain(problem);
+    expect(JSON.stringify(parseScenario(scenario(dns, ""), "test.yaml"))).toContain(problem);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseScenario, warningsOf } from "../../../src/scenario/index.ts";
+import { estimateCapacity, parseScenario, warningsOf } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 
 interface Setup {
@@ -96,6 +96,11 @@ describe("periodic", () => {
     expect(callsIn({ poll: FLAGGED, agent, faults }, "to 10s", "from 10s")).toEqual([0, 15]);
   });
 
+  it("is listed as not included in the capacity estimate", () => {
+    const text = `${scenario({})}\nclients: { users: { calls: api, rate: 1/s } }`;
+    expect(estimateCapacity(open(text)).omitted).toEqual(["the background calls from agent to api"]);
+  });
+
   it.each<[Setup, string]>([
     [{ poll: "call: apj, interval: 1s" }, 'unknown system \\"apj\\"'],
     [
@@ -111,6 +116,6 @@ describe("periodic", () => {
     [{ agent: "versions: { v2: { periodic: {} } }" }, "must be the same in all versions"],
     [{ faults: "{ at: 1s, reconfigure: agent, to: { periodic: {} } }" }, "reconfigure `flags` instead"],
   ])("rejects %j", (setup, problem) => {
-    expect(JSON.stringify(parseScenario(scenario(setup)))).toContain(problem);
+    expect(JSON.stringify(parseScenario(scenario(setup), "test.yaml"))).toContain(problem);
   });
 });
