@@ -31,7 +31,6 @@ export function serviceDemand(
     warmUp,
     coldStart,
     discovery: options.discovery,
-    lease: options.lease,
     maxInFlight: isAdaptive,
   });
   const { loadShedding, queueTimeout, queueSize = Infinity, memory } = options;
