@@ -30,7 +30,7 @@ pair:
     - { name: With the fix, description: The master needs a quorum to keep its role, with: { services.module.options.selfDemotion: true } }
   outcomes:
     - { label: Time with two masters, metric: split-brain of storage }
-    - { label: Writes of router-a lost, metric: discarded-writes of router-a }
+    - { label: Acknowledged writes lost, metric: discarded-writes }
     - { label: Writes of router-a acknowledged, metric: availability of router-a }
 claims:
   - { description: "Two masters accept writes until the partition ends, each from one router.", expect: "metric(split-brain of storage) > 20s and metric(writes-ok of router-a from 20s to 35s) > 100 and metric(writes-ok of router-b from 20s to 35s) > 100" }

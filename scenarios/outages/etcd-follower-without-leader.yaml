@@ -1,7 +1,7 @@
 lightcone: 2
 title: "etcd: a follower that cannot reach the leader"
 concept: outages
-summary: One link fails between the leader and a follower. The leader keeps its majority, so that follower serves no client until the link returns.
+summary: The link between the leader z and the follower y fails. With the third member, x, the leader keeps its majority, so y serves no client until the link returns.
 keywords: [etcd, partial partition, CheckQuorum, leader stickiness, Raft]
 cluster:
   nodes: [x, y, z]

@@ -25,17 +25,17 @@ faults:
   - { at: 5s, every: 5s, until: 115s, pause: [workers.random, workers.random], for: 4s, label: Pause }
 run: { until: 2min }
 checks: [mutual-exclusion: invalid, no-lost-updates: invalid]
-metrics: [operations-ok, operations-fail]
+metrics: [lost-increments, operations-ok, operations-fail]
 pair:
   sides:
     - { name: As it happened, description: The lock alone guards the state }
     - { name: With the fix, description: The state checks a fencing token, with: &fix { services.workers.locks.state.fencing: true } }
   outcomes:
-    - { label: Free of lost updates, check: no-lost-updates }
+    - { label: Updates lost, metric: lost-increments }
     - { label: Acknowledged updates, metric: operations-ok }
-    - { label: Rejected updates, metric: operations-fail }
+    - { label: Late writes rejected, metric: operations-fail }
 claims:
-  - { description: "Two processes hold the lock at the same time, and acknowledged updates are lost, although no update fails.", expect: "count(lock-takeover) > 0 and violated(mutual-exclusion) and violated(no-lost-updates) and metric(operations-fail) == 0" }
+  - { description: "Two processes hold the lock at the same time, and acknowledged updates are lost, although no update fails.", expect: "count(lock-takeover) > 0 and violated(mutual-exclusion) and violated(no-lost-updates) and metric(lost-increments) > 0 and metric(operations-fail) == 0" }
   - { description: "With fencing, the late writes are rejected, and no acknowledged update is lost.", with: *fix, expect: "check(no-lost-updates) == valid and metric(operations-fail) > 0 and metric(operations-ok) > 50" }
 view:
-  figure: { kind: time-series, title: Late writes that the state rejects, series: [errors as Rejected], cumulative: true, annotations: [lock-takeover as Lock taken over] }
+  figure: { kind: history, title: Updates around the first expired lease, lanes: [jepsen], from: 8s, to: 18s }

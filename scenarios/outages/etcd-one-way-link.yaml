@@ -38,4 +38,4 @@ claims:
     with: { cluster.options.preVote: true }
     expect: "count(elected, from=1s) == 0 and leader() == n1 and metric(max-term) == 1"
 view:
-  figure: { kind: time-series, title: p99 latency during repeated elections, series: [latency-p99], interval: 1s, annotations: [elected as Election] }
+  figure: { kind: time-series, title: "p99 latency, including retries", series: [latency-p99], interval: 1s, annotations: [elected as Election] }

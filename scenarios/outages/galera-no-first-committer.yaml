@@ -26,7 +26,7 @@ pair:
       description: The first committer wins
       with: &fix { cluster.options.firstCommitterWins: true }
   outcomes:
-    - { label: Snapshot isolation, check: snapshot-isolation }
+    - { label: Snapshot-isolated, check: snapshot-isolation }
     - { label: Transactions that commit, metric: operations-ok }
 claims:
   - description: Certification aborts some conflicts, but commits others over a concurrent write.

@@ -1,5 +1,5 @@
 lightcone: 2
-title: "HARP: a cache stampede every ten minutes"
+title: "HARP: a cache stampede after every cleanup"
 concept: outages
 summary: A cleanup job empties the cache of an API proxy. The proxy does not coalesce misses, so nearly every concurrent client causes its own fetch from the origin.
 keywords: [HARP, cache stampede, request coalescing, single flight, thundering herd, proxy]

@@ -47,7 +47,8 @@ pair:
       with: &fix { services.postgres.flags.soft-delete: 100%, "faults[0].disabled": true, "faults[1].disabled": true }
   outcomes:
     - { label: "Unrelated queries served, 80 s to 129 s", metric: availability of platform from 80s to 129s }
-    - { label: Most queries waiting for one lock, metric: resource-waiters max of postgres }
+    - { label: Most retries waiting for the account, metric: resource-waiters max of postgres resource user }
+    - { label: Most queries waiting for other rows, metric: resource-waiters max of postgres resource shared-rows }
     - { label: Most clients waiting in PgBouncer, metric: queue-length max of pgbouncer }
 claims:
   - { description: "Ten retries queue behind the first deletion and hold connections, but no other query fails yet.", expect: "metric(resource-waiters max of postgres resource user) == 10 and metric(utilization of pgbouncer from 45s to 60s) > 50% and metric(availability of platform to 60s) == 1" }
@@ -56,4 +57,4 @@ claims:
   - { description: "Canceling the queries ends the outage.", expect: "metric(availability of platform from 131s) == 1" }
   - { description: "With a soft delete, the first attempt succeeds, and so does every query.", with: *fix, expect: "metric(server-requests of postgres endpoint delete-account) == 1 and metric(availability) == 1" }
 view:
-  figure: { kind: time-series, title: Requests blocked by the deletion, series: [resource-waiters of postgres as Waiting for a lock, queue-length of pgbouncer as Waiting in PgBouncer], interval: 2s }
+  figure: { kind: time-series, title: Requests blocked by the deletion that starts at 10 s, series: [resource-waiters of postgres as Waiting for either lock, queue-length of pgbouncer as Waiting in PgBouncer], interval: 2s }

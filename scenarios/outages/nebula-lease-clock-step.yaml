@@ -16,8 +16,8 @@ workload:
   overrides: { c1: { target: n1 } }
 faults:
   # The leader is cut off, and its clock steps back while its last lease is still valid.
-  - { at: 5s, partition: [[n1, c1], [n2, n3, c2]], for: 10s }
-  - { at: 5.2s, clock-step: n1, by: -30s }
+  - { at: 5s, partition: [[n1, c1], [n2, n3, c2]], for: 10s, label: n1 cut off }
+  - { at: 5.2s, clock-step: n1, by: -30s, label: Clock steps back }
 run: { until: 20s }
 checks: [linearizable: invalid, raft/*]
 metrics: [stale-reads, leaders]
@@ -38,4 +38,4 @@ claims:
     with: *fix
     expect: leaders(at=14s) == 2 and metric(stale-reads) == 0 and check(linearizable) == valid
 view:
-  figure: { kind: time-series, title: Goodput and stale reads, series: [goodput, stale-reads], interval: 1s }
+  figure: { kind: time-series, title: Stale reads so far, series: [stale-reads], cumulative: true, interval: 1s }

@@ -1,7 +1,7 @@
 lightcone: 2
 title: A standby acknowledges commits after it has voted
 concept: outages
-summary: A PostgreSQL standby votes before its WAL receiver has stopped. The old primary returns and gets commits acknowledged that the winner lacks.
+summary: A PostgreSQL replica (standby) votes for a new primary while it is still attached to the old one. The old primary returns and gets commits acknowledged that the winner lacks.
 keywords: [pgconsul, PostgreSQL, walreceiver, quorum commit, failover election, lost writes]
 services:
   pg:
@@ -30,8 +30,8 @@ checks: []
 metrics: [discarded-writes, writes-ok of job from 19s to 25s, availability of app]
 pair:
   sides:
-    - { name: As it happened, description: A standby votes as soon as it has asked its receiver to stop }
-    - { name: With the fix, description: A standby votes only after its receiver has stopped, with: { services.pgconsul.options.waitForDetach: true } }
+    - { name: As it happened, description: A standby votes as soon as it starts to detach }
+    - { name: With the fix, description: A standby votes only after it has detached, with: { services.pgconsul.options.waitForDetach: true } }
   outcomes:
     - { label: Acknowledged commits lost, metric: discarded-writes }
 claims:
@@ -41,4 +41,4 @@ claims:
     with: { services.pgconsul.options.waitForDetach: true }
     expect: "metric(writes-ok of job from 19s to 25s) > 20 and role(pg3) == primary and metric(discarded-writes) == 0"
 view:
-  figure: { kind: history, title: Primaries and discarded log entries, lanes: [pg], annotations: ["truncate as discards {value} log entries"], from: 5s, to: 35s }
+  figure: { kind: history, title: Primaries and lost commits, lanes: [pg], annotations: [truncate as discards commits that pg2 lacks], from: 5s, to: 35s }

@@ -30,7 +30,7 @@ checks: [linearizable: invalid, raft/*, raft/leader-completeness: invalid, raft/
 metrics: [stale-reads, leaders]
 pair:
   sides:
-    - { name: As it happened, description: "n1 and n2 both lead a majority, so c1 misses the write of c2" }
+    - { name: As it happened, description: "Each leader has 2 of its 3 members, so c1 misses c2's write" }
     - { name: With the fix, description: A new leader must first commit an entry, with: &fix { cluster.options.bug: none } }
   outcomes:
     - { label: Stale reads, metric: stale-reads }

@@ -1,7 +1,7 @@
 lightcone: 2
-title: A manual Redis failover loses 10 s of writes
+title: A manual Redis failover loses about 10 s of writes
 concept: outages
-summary: An operator promotes a replica. The old primary keeps acknowledging writes for ten seconds, and then discards them.
+summary: An operator promotes a replica. The old primary keeps acknowledging writes for about ten seconds, and then discards them.
 keywords: [Redis Sentinel, SENTINEL FAILOVER, manual failover, coordinated failover, lost writes]
 services:
   redis: { program: redis, nodes: 2 }

@@ -48,4 +48,4 @@ claims:
   - description: If the tombstone outlives the hint, the same replay changes nothing, even after the purge.
     with: *fix
     expect: count(handoff, from=8s) == 1 and count(forget, from=15s) == 3 and outcome(app, 4) == ok and check(linearizable) == valid
-view: { figure: { kind: history, title: A deleted row returns, lanes: [clients, n1, n4], annotations: [hint as stores a hint, forget as purges the tombstone, handoff as replays the hint] } }
+view: { figure: { kind: history, title: "A write, its deletion and three reads", lanes: [clients, n1, n4], annotations: [hint as stores a hint, forget as purges the tombstone, handoff as replays the hint] } }

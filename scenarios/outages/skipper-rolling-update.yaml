@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Skipper: pods stop before their routes are removed"
 concept: outages
-summary: In a rolling update, each old pod exits as soon as it is idle. The ingress learns of that three seconds later, and sends it requests in the meantime.
+summary: In a rolling update, each old instance (pod) exits as soon as it is idle. The proxy in front of it learns of that three seconds later, and sends it requests in the meantime.
 keywords: [Skipper, Kubernetes, ingress, rolling update, graceful shutdown, preStop, connection draining]
 services:
   skipper: { program: load-balancer, calls: app }

@@ -44,4 +44,4 @@ claims:
   - { description: "Without throttling, the outage continues.", with: { "faults[1].disabled": true, "faults[2].disabled": true, "faults[3].disabled": true }, expect: "metric(availability from 90s) < 90%" }
   - { description: "If a miss queries one shard, the node refills by itself.", with: *fix, expect: "metric(hit-ratio of memcached1 from 30s to 40s) > 80% and metric(availability) > 99%" }
 view:
-  figure: { kind: time-series, title: The emptied cache node and the database, series: [hit-ratio of memcached1 as Hit ratio, utilization of vitess as Database utilization], interval: 2s }
+  figure: { kind: time-series, title: The emptied cache node and the database, series: [utilization of vitess as Database utilization, hit-ratio of memcached1 as Hit ratio], interval: 2s }

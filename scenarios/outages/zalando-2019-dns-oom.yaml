@@ -1,7 +1,7 @@
 lightcone: 2
 title: "Zalando, 2019: cluster DNS runs out of memory"
 concept: outages
-summary: Retries multiply uncached DNS queries, and the CoreDNS pods exceed their memory limit. The failures cause more retries, so each restart ends in another OOM kill.
+summary: Retries multiply uncached DNS queries, and the DNS servers are killed for exceeding their memory limit. The failures cause more retries, so each restart ends in another kill.
 keywords: [Zalando, Kubernetes, CoreDNS, OOM kill, ndots, CrashLoopBackOff, retries, DNS]
 # The load is scaled down, and more than an hour is shortened to a minute.
 services:
@@ -37,7 +37,7 @@ pair:
     - { name: With the fix, description: CoreDNS has a memory limit of 2000 MiB, with: &fix { services.coredns.memory.limit: 2000Mi, "faults[1].disabled": true } }
   outcomes:
     - { label: Successful requests from 30 s to 70 s, metric: availability from 30s to 70s }
-    - { label: OOM kills, metric: restarts }
+    - { label: Out-of-memory kills, metric: restarts }
 claims:
   - { description: "At the normal load, CoreDNS stays within its memory limit.", expect: "metric(restarts to 10s) == 0 and metric(availability to 8s) == 1" }
   - { description: "Long after the downstream service has recovered, the pods are killed whenever they start, and almost every page fails.", expect: "metric(restarts from 25s to 80s) >= 2 and metric(ready-replicas mean from 30s to 70s) < 0.3 and metric(availability from 30s to 70s) < 10%" }
@@ -45,4 +45,4 @@ claims:
   - { description: "With the higher limit from the start, retries still triple the queries, but the outage ends with its trigger.", with: *fix, expect: "metric(requests of coredns from 18s to 22s) > 3 * metric(requests of coredns from 4s to 8s) and metric(restarts) == 0 and metric(availability from 23s) == 1" }
   - { description: "A DNS cache in the application prevents it too.", with: { "services.aggregator.endpoints.page[0]": { cache: { ttl: 30s, per: all }, steps: { call: coredns, repeat: 10, concurrency: 2 } } }, expect: "metric(restarts) == 0 and metric(availability from 23s) == 1" }
 view:
-  figure: { kind: time-series, title: Page requests and their retries, series: [offered-load of shop as Requests with retries, goodput of shop as Successful, errors of shop as Failed], interval: 2s }
+  figure: { kind: time-series, title: Page requests and their retries, series: [offered-load of shop as Requests with retries, goodput of shop as Successful, errors of shop as Failed], interval: 2s, annotations: [crash as DNS server out of memory] }

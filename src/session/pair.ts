@@ -40,9 +40,10 @@ export function pairOutcome(
 }
 
 /**
- * Summarizes each run by the first row that it fails: `CP: not available · AP: not consistent`. A run that passes every
- * row lists them all, followed by `in this run`, because one run can refute a guarantee but cannot prove it.
- * Any other run is summarized by the last row. If the first row is a quantity, the headline compares its values instead.
+ * Summarizes each run by the first row that it fails: `CP: not available · AP: not consistent`. A run that fails no row is
+ * summarized by the row that the other run fails, or else by the last row. If it passes that row, it lists all that it
+ * passes, followed by `in this run`, because one run can refute a guarantee but cannot prove it. If the first row is a
+ * quantity, the headline compares its values instead.
  *
  * @param isBrief - Whether to omit the names of the sides from a comparison of values.
  */
@@ -55,9 +56,13 @@ export function pairHeadline(
   const firsts = reports.map((report) => pairOutcome(outcomes[0]!, report));
   if (firsts.every(({ holds }) => holds === undefined) && firsts[0]!.text !== firsts[1]!.text)
     return `${outcomes[0]!.label}: ${firsts.map(({ text }, side) => (isBrief ? text : `${text} (${names[side]!})`)).join(isBrief ? " vs. " : " · ")}`;
-  const results = reports.map((report) => {
-    const cells = outcomes.map((row) => ({ label: row.label.toLowerCase(), ...pairOutcome(row, report) }));
-    const { label, holds, text } = cells.find((cell) => cell.holds === false) ?? cells.at(-1)!;
+  const columns = reports.map((report) =>
+    outcomes.map((row) => ({ label: row.label.toLowerCase(), ...pairOutcome(row, report) })),
+  );
+  const failed = columns.map((cells) => cells.findIndex(({ holds }) => holds === false));
+  const results = columns.map((cells, side) => {
+    const row = [failed[side]!, failed[1 - side]!].find((index) => index >= 0) ?? cells.length - 1;
+    const { label, holds, text } = cells[row]!;
     const passed = cells.filter((cell) => cell.holds === true).map((cell) => cell.label);
     if (holds === undefined) return `${label} ${text}`;
     return holds ? `${passed.join(" and ")} in this run` : `not ${label}`;
@@ -70,7 +75,8 @@ function checkOutcome(name: string, report: Results): PairOutcome {
   const verdict = report.checks.find((check) => check.name === name)?.verdict;
   if (verdict !== "valid" && verdict !== "invalid")
     return { holds: undefined, text: "Unknown", brief: "Unknown" };
-  const words = name.replace(/^strict-/, "strictly-").replaceAll("-", " ");
+  // The name of a program's invariant starts with that of the program.
+  const words = name.replace(/^.*\//, "").replace(/^strict-/, "strictly-").replaceAll("-", " ");
   const label = capitalize(words);
   const isAdjective = name.endsWith("able");
   const holds = verdict === "valid";

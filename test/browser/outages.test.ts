@@ -27,6 +27,11 @@ browserTest("an outage compares both runs, and its timeline opens the run at a s
   expect(problems).toEqual([]);
 });
 
+browserTest("a timeline without reported times says why", async ({ visit }) => {
+  const { page } = await visit("#/outages/hikaricp-pool-deadlock");
+  await page.getByText("The sources give no times for these steps.").waitFor();
+});
+
 browserTest("a concept lists its outages, and an unknown outage is reported", async ({ visit }) => {
   const { page } = await visit("#/learn/failover");
   await page.locator('aside a[href^="#/outages/"]').first().click();

@@ -50,7 +50,7 @@ test.each([
   ["lww-or-merge", /^Last write wins: lost updates 1 · Merge: lost updates 0$/],
   ["leases", /^Slow clock: not consistent · Good clock: not available$/],
   ["prevote", /^Elections: \d+ \(Without PreVote\) · \d+ \(With PreVote\)$/],
-  ["commit-wait", /^Without commit wait: not consistent · With commit wait: max latency 4\d(\.\d)? ms$/],
+  ["commit-wait", /^Without commit wait: not consistent · With commit wait: consistent in this run$/],
 ])("the two sides of %s have different outcomes", async (name, headline) => {
   const { pair, reports } = await runPair(name);
   expect(pairHeadline(pair, reports)).toMatch(headline);
@@ -98,6 +98,12 @@ test.each([
     text,
     brief: text,
   });
+});
+
+test("names an invariant without its program", () => {
+  const check = "stream-broker/leader-completeness";
+  const report = { checks: [{ name: check, verdict: "invalid" }], metrics: [] } as unknown as RunReport;
+  expect(pairOutcome({ label: "Free of data loss", check }, report).text).toBe("Leader completeness is violated");
 });
 
 test("a side that passes every row is not said to guarantee them", async () => {

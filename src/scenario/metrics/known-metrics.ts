@@ -24,7 +24,7 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", true, "clients", undefined, "exact", ["availability", "error-rate", "degraded-rate", "operations-in-flight", "operations", "operations-ok", "operations-fail", "operations-info", "reads", "reads-ok", "reads-fail", "reads-info", "writes", "writes-ok", "writes-fail", "writes-info", "cas", "cas-ok", "cas-fail", "cas-info"]],
   ["ms", true, "clients", "history", undefined, ["completion-time", "staleness mean", "staleness p50", "staleness p90", "staleness p95", "staleness p99", "staleness p99.9", "staleness max"]],
   ["", true, "clients", "history", undefined, ["stale-reads", "fresh-reads", "staleness-versions mean", "staleness-versions p50", "staleness-versions p90", "staleness-versions p95", "staleness-versions p99", "staleness-versions p99.9", "staleness-versions max", "resurrected-keys", "discarded-writes"]],
-  ["", false, undefined, "history", undefined, ["lost-updates"]],
+  ["", false, undefined, "history", undefined, ["lost-updates", "lost-increments"]],
   ["", false, "replicas", "history", undefined, ["updates-undelivered", "updates-duplicated", "updates-reordered"]],
   ["ms", true, undefined, "recovery", undefined, ["recovery-time"]],
   ["1 or 0", true, undefined, "recovery", undefined, ["recovered"]],

@@ -6,6 +6,7 @@ import { unknownIfMismatched } from "./stores/down-stores.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
 import { inDoubtMetric } from "./stores/in-doubt.ts";
 import { latencyBreakdownMetrics, operationMetrics } from "./operation-metrics.ts";
+import { lostIncrements } from "./stores/lost-increments.ts";
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
@@ -40,6 +41,7 @@ export const commonMetrics: readonly Metric[] = [
   ...clockMetrics,
   ...operationMetrics,
   ...dataMetrics.map(unknownIfMismatched),
+  lostIncrements,
   ...recoveryMetrics,
   ...sampledMetrics,
   messagesLost(),

@@ -272,6 +272,15 @@ describe("no-lost-updates", () => {
     expect(found.witness).toHaveLength(4);
   });
 
+  it.each([
+    ["write: plain", concurrent, 10],
+    ["write: plain", ["s.e@0ms", "s.e@1s"], 0],
+    ["write: plain", ["s.put@0ms"], null],
+  ])("measures `lost-increments` with %s and the requests %j", (write, requests, amount) => {
+    const result = resultOf(scenarioOf(counter(write), requests, "checks: []\nmetrics: [lost-increments]"));
+    expect(result.metrics["lost-increments"]).toBe(amount);
+  });
+
   it("holds if concurrent updates use compare-and-set", () => {
     expect(check("no-lost-updates", counter("write: cas, maxAttempts: 3"), concurrent).why).toBe(
       "the stored values of 1 key match 3 applied updates",

@@ -83,6 +83,20 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
 }
 
 /**
+ * Returns the amount by which the keys' final values certainly fall short of their applied updates.
+ *
+ * @returns The amount, the reason why it is unknown, or undefined if there is no update to examine.
+ */
+export function countLostIncrements(traces: Traces, accounts: readonly Account[]): number | string | undefined {
+  const missing = accounts
+    .filter(({ isOverwritten, whyUnknown }) => !isOverwritten && whyUnknown === undefined)
+    .reduce((total, { writes, values }) => total + Math.max(0, sumOf(writes).low - rangeOf(values).high), 0);
+  if (missing > 0) return missing;
+  const { verdict, why } = checkLostUpdates(traces, accounts);
+  return verdict === "valid" ? 0 : verdict === "inapplicable" ? undefined : why;
+}
+
+/**
  * Describes a lost update that a key's final value does not reveal. This happens if another error cancels it out, or if
  * the sum is known only as a range. A compare-and-set cannot overwrite a value that it has not seen.
  */

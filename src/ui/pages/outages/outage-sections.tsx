@@ -118,7 +118,7 @@ interface TimelineProps {
 /** Shows each step's reported time, if the sources give any, above its simulated time, which opens the run at that moment. */
 function Timeline({ text: { timeline, variants }, timesUs }: TimelineProps): ReactNode {
   const hasReported = timeline.some(({ reported }) => reported !== undefined);
-  return (
+  const steps = (
     <ol className={hasReported ? "outage-timeline" : "outage-timeline simulated-only"}>
       {timeline.map(({ event, reported }, index) => {
         const timeUs = timesUs?.[index];
@@ -145,5 +145,12 @@ function Timeline({ text: { timeline, variants }, timesUs }: TimelineProps): Rea
         );
       })}
     </ol>
+  );
+  if (hasReported) return steps;
+  return (
+    <>
+      <p className="quiet">The sources give no times for these steps.</p>
+      {steps}
+    </>
   );
 }

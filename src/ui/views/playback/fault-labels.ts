@@ -8,7 +8,7 @@ export type FaultLabels = ReadonlyMap<FaultMark, { readonly text: string; readon
 const GAP = 8;
 
 /**
- * Lays out fault labels in one row. Each starts as the kind of its fault, and gets its full text if space remains.
+ * Lays out fault labels in one row. Each starts in its shortest form, and grows if space remains.
  * Partitions go first, because they give context for the other faults. The rest follow, longest duration first.
  */
 export function faultLabels(
@@ -28,10 +28,18 @@ export function faultLabels(
     if (!overlaps && width <= right) labels.set(mark, { text, x });
   };
   const ranked = marks.toSorted(byPriority);
-  for (const mark of ranked) place(mark, kindOf(mark));
-  for (const mark of ranked)
-    place(mark, mark.label + (mark.isDisabled ? " (disabled)" : mark.isManual ? " (manual)" : ""));
+  for (const mark of ranked) place(mark, formsOf(mark)[0]!);
+  for (const mark of ranked) for (const text of formsOf(mark).slice(1)) place(mark, text);
   return labels;
+}
+
+/** Returns the forms of a label, shortest first. An author's label loses words, and any other becomes the fault's kind. */
+function formsOf(mark: FaultMark): string[] {
+  const { label, hasOwnLabel, isDisabled, isManual } = mark;
+  const short = hasOwnLabel
+    ? Array.from(label.matchAll(/ /g), ({ index }) => `${label.slice(0, index)}…`)
+    : [kindOf(mark)];
+  return [...short, label + (isDisabled ? " (disabled)" : isManual ? " (manual)" : "")];
 }
 
 function byPriority(a: FaultMark, b: FaultMark): number {

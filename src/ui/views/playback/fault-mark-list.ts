@@ -9,6 +9,8 @@ export interface FaultMark {
   readonly text: string;
   /** Short form of `text`. */
   readonly label: string;
+  /** Whether the scenario's author wrote `label`. */
+  readonly hasOwnLabel?: true;
   /** Whether this is a scheduled client operation rather than a failure. */
   readonly isOperation: boolean;
   readonly isInstant: boolean;
@@ -42,7 +44,7 @@ export function faultMarks(
       fromUs: atUs,
       toUs: span === undefined ? atUs : (span.endUs ?? computedUs),
       ...labelsOf(span?.text ?? text),
-      ...(label !== undefined && { label }),
+      ...(label !== undefined && { label, hasOwnLabel: true }),
       isInstant: span === undefined || isInstant(span),
       isManual,
       isDisabled: disabled,

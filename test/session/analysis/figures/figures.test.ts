@@ -97,6 +97,12 @@ test.each([
   expect([report.lessonResult, report.warnings]).toEqual([expected, warnings]);
 });
 
+test("says that the timeout of a client that retries applies to each attempt", async () => {
+  const paused = await run(PAUSED.replace("timeout: 5s", "timeout: 500ms, retry: { maxAttempts: 3 }"));
+  const { limits } = timeSeriesOf(paused, standardCharts(paused).main[1]!, Infinity);
+  expect(limits).toEqual([{ label: "Timeout per attempt", value: 500 }]);
+});
+
 test("shows the age of the oldest request while none succeeds", async () => {
   const paused = await run(PAUSED);
   const { series, limits } = timeSeriesOf(paused, standardCharts(paused).main[1]!, Infinity);

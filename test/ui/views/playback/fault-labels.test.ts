@@ -42,6 +42,13 @@ test("labels as many of five faults within a second as fit without overlap", () 
   expect(wordsOf(marks)).toEqual(["Crash", undefined, undefined, "crash n3", undefined]);
 });
 
+test("shortens an author's label instead of replacing it with the fault's kind", () => {
+  const marks = ["broker2 cut off", "broker1 loses power"].map(
+    (label, place): FaultMark => ({ ...mark("isolate n1", place * 1e6), label, hasOwnLabel: true }),
+  );
+  expect(wordsOf(marks)).toEqual(["broker2 cut…", "broker1 loses power"]);
+});
+
 test("keeps a label at the end of the run within bounds", () => {
   const late = mark("partition n1 n2 | n3 n4 n5", 9.9e6, 10e6);
   const { x, text } = faultLabels([late], xOf, 12, 1_030).get(late)!;
