@@ -41,4 +41,4 @@ claims:
     with: { services.pgconsul.options.waitForDetach: true }
     expect: "metric(writes-ok of job from 19s to 25s) > 20 and role(pg3) == primary and metric(discarded-writes) == 0"
 view:
-  figure: { kind: history, title: Primaries and lost commits, lanes: [pg], annotations: [truncate as discards commits that pg2 lacks], from: 5s, to: 35s }
+  figure: { kind: history, title: Primaries and lost commits, lanes: [pg], annotations: [truncate as discards the end of its log], from: 5s, to: 35s }

@@ -76,7 +76,10 @@ function checkOutcome(name: string, report: Results): PairOutcome {
   if (verdict !== "valid" && verdict !== "invalid")
     return { holds: undefined, text: "Unknown", brief: "Unknown" };
   // The name of a program's invariant starts with that of the program.
-  const words = name.replace(/^.*\//, "").replace(/^strict-/, "strictly-").replaceAll("-", " ");
+  const words = name
+    .replace(/^.*\//, "")
+    .replace(/^strict-/, "strictly-")
+    .replaceAll("-", " ");
   const label = capitalize(words);
   const isAdjective = name.endsWith("able");
   const holds = verdict === "valid";

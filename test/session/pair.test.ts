@@ -103,7 +103,9 @@ test.each([
 test("names an invariant without its program", () => {
   const check = "stream-broker/leader-completeness";
   const report = { checks: [{ name: check, verdict: "invalid" }], metrics: [] } as unknown as RunReport;
-  expect(pairOutcome({ label: "Free of data loss", check }, report).text).toBe("Leader completeness is violated");
+  expect(pairOutcome({ label: "Free of data loss", check }, report).text).toBe(
+    "Leader completeness is violated",
+  );
 });
 
 test("a side that passes every row is not said to guarantee them", async () => {

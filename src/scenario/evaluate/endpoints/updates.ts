@@ -87,7 +87,10 @@ export function checkLostUpdates(traces: Traces, all: readonly Account[]): Outco
  *
  * @returns The amount, the reason why it is unknown, or undefined if there is no update to examine.
  */
-export function countLostIncrements(traces: Traces, accounts: readonly Account[]): number | string | undefined {
+export function countLostIncrements(
+  traces: Traces,
+  accounts: readonly Account[],
+): number | string | undefined {
   const missing = accounts
     .filter(({ isOverwritten, whyUnknown }) => !isOverwritten && whyUnknown === undefined)
     .reduce((total, { writes, values }) => total + Math.max(0, sumOf(writes).low - rangeOf(values).high), 0);

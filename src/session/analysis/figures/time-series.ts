@@ -349,7 +349,10 @@ function limitsOf(info: RunInfo, name: SeriesName, nodes: readonly number[]): Li
   // The latency of a request that is retried can exceed the timeout.
   const hasRetries = nodes.some((node) => (info.nodes[node]!.policy?.maxAttempts ?? 1) > 1);
   return [
-    ...limit(hasRetries ? "Timeout per attempt" : "Client timeout", ({ policy }) => (policy?.timeoutUs ?? Infinity) / 1e3),
+    ...limit(
+      hasRetries ? "Timeout per attempt" : "Client timeout",
+      ({ policy }) => (policy?.timeoutUs ?? Infinity) / 1e3,
+    ),
     ...limit("SLO", ({ sloLatencyUs = Infinity }) => sloLatencyUs / 1e3),
   ];
 }

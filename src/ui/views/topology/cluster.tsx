@@ -152,8 +152,11 @@ function SideCaptions({ info: { nodes }, data, scene, sides, bridges, partitions
   );
   const isUp = (node: number): boolean => up.split(",").includes(String(node));
   // After a membership change, the nodes need not agree on the total.
-  const hasNewMembers = usePlayhead(({ event }) => (data.notesOf("configuration")[0]?.event ?? Infinity) <= event);
-  if (isDrawing || hasNewMembers || replicas.some((node) => nodes[node]!.group !== nodes[0]!.group)) return null;
+  const hasNewMembers = usePlayhead(
+    ({ event }) => (data.notesOf("configuration")[0]?.event ?? Infinity) <= event,
+  );
+  if (isDrawing || hasNewMembers || replicas.some((node) => nodes[node]!.group !== nodes[0]!.group))
+    return null;
   return sides.map((side, index) => {
     const count = {
       own: side.length,

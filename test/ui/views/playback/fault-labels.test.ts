@@ -43,9 +43,11 @@ test("labels as many of five faults within a second as fit without overlap", () 
 });
 
 test("shortens an author's label instead of replacing it with the fault's kind", () => {
-  const marks = ["broker2 cut off", "broker1 loses power"].map(
-    (label, place): FaultMark => ({ ...mark("isolate n1", place * 1e6), label, hasOwnLabel: true }),
-  );
+  const marks = ["broker2 cut off", "broker1 loses power"].map((label, place): FaultMark => ({
+    ...mark("isolate n1", place * 1e6),
+    label,
+    hasOwnLabel: true,
+  }));
   expect(wordsOf(marks)).toEqual(["broker2 cut…", "broker1 loses power"]);
 });
 
