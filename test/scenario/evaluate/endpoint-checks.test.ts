@@ -275,10 +275,17 @@ describe("no-lost-updates", () => {
   it.each([
     ["write: plain", concurrent, 10],
     ["write: plain", ["s.e@0ms", "s.e@1s"], 0],
-    ["write: plain", ["s.put@0ms"], null],
   ])("measures `lost-increments` with %s and the requests %j", (write, requests, amount) => {
-    const result = resultOf(scenarioOf(counter(write), requests, "checks: []\nmetrics: [lost-increments]"));
+    const result = resultOf(
+      scenarioOf(counter(write), requests, "checks: [no-lost-updates]\nmetrics: [lost-increments]"),
+    );
     expect(result.metrics["lost-increments"]).toBe(amount);
+  });
+
+  it("has no value for `lost-increments` without the check", () => {
+    const rest = "checks: []\nmetrics: [lost-increments]";
+    const { metrics } = resultOf(scenarioOf(counter("write: plain"), concurrent, rest));
+    expect(metrics["lost-increments"]).toBeNull();
   });
 
   it("holds if concurrent updates use compare-and-set", () => {

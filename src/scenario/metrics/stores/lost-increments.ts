@@ -9,7 +9,7 @@ export const lostIncrements: Metric = {
   unit: "",
   description:
     "The amount that `update` steps added to keys and that is certainly missing from their final values. Keys that other " +
-    "writes also change do not count. Unknown instead of 0 if the `no-lost-updates` check does not hold. None if no `update` step wrote a value.",
+    "writes also change do not count. Requires the `no-lost-updates` check, and is unknown instead of 0 if that does not hold. None if no `update` step wrote a value.",
   hasWindow: false,
   needsHistory: true,
   compute(view) {
@@ -23,7 +23,8 @@ export const lostIncrements: Metric = {
 };
 
 function measure({ cluster, operations }: RunView): number | string | undefined {
-  const spans = cluster.recorder.spans?.all() ?? [];
+  const spans = cluster.recorder.spans?.all();
+  if (spans === undefined) return "the run does not record `update` steps. Add `no-lost-updates` to `checks`";
   const traces = new Traces(cluster, spans, operations, new Budget({ maxSteps: Infinity }));
   return countLostIncrements(traces, accountsOf(traces));
 }
