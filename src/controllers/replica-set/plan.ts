@@ -1,5 +1,6 @@
 /** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
-import { formatDuration, memoize, withoutKeys } from "../../base/index.ts";
+import { formatDuration, formatList, memoize, withoutKeys } from "../../base/index.ts";
+import { meanUs } from "../../kernel/index.ts";
 import {
   SELECTOR_KEYWORDS,
   type OptionProblem,
@@ -9,6 +10,7 @@ import {
 import {
   DEFAULTS,
   FIRST_VERSION,
+  startupTimeOf,
   versionNames,
   zoneAt,
   type ControllerOptions,
@@ -66,7 +68,26 @@ export function planReplicaSet(
       return endpoint === undefined ? [] : { at: [name, "endpoint"], endpoint };
     }),
     problems: problemsOf(config, options, queues),
+    warnings: startupWarnings(config),
   };
+}
+
+/** Warns about a probe that restarts replicas before they can finish starting. */
+function startupWarnings(config: ReplicaSetConfig): ReplicaSetPlan["warnings"] {
+  // A startup probe disables the liveness probe until the replica has started.
+  const name = config.startupProbe === undefined ? "livenessProbe" : "startupProbe";
+  const probe = config[name];
+  if (probe === undefined) return [];
+  const deadlineUs = probe.initialDelay + (probe.failureThreshold - 1) * probe.interval;
+  const slow = versionNames(config).filter((version) => {
+    const startupTime = startupTimeOf(config, version);
+    return startupTime !== undefined && meanUs(startupTime) > deadlineUs;
+  });
+  if (slow.length === 0) return [];
+  const versions = slow.length < versionNames(config).length ? ` of ${formatList(slow, " and ")}` : "";
+  const remedy = name === "livenessProbe" ? ", or add a `startupProbe`" : "";
+  const warning = `the probe restarts a replica that has not started after ${formatDuration(deadlineUs)}, which is less than the mean \`startupTime\`${versions}, so a new or restarted replica can end up in a restart loop. Increase its \`initialDelay\` or \`failureThreshold\`${remedy}`;
+  return [{ at: [name], warning }];
 }
 
 function problemsOf(

@@ -306,7 +306,9 @@ function recordProbe(controller: Controller, replica: Replica, name: ProbeName, 
   } else if (name === "startupProbe" && hasPassed) replica.hasPassedStartup = true;
   else if (!hasPassed) {
     state.triggered.add(name);
-    restart(controller, replica, reason);
+    const ranUs = ctx.monotonicTime() - replica.bootedUs;
+    const early = `${reason} within ${formatDuration(ranUs)} of the start, before the startupTime had passed`;
+    restart(controller, replica, replica.process === "booting" ? early : reason);
   }
   updateReadiness(controller, replica);
 }

@@ -60,6 +60,7 @@ import {
   isBetweenFailures,
   lacksNormalLatency,
   MIN_GOODPUT,
+  MINOR_SHARE,
   requestRate,
   worstOf,
 } from "./requests.ts";
@@ -156,12 +157,17 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
 
 /**
  * Whether a client group stopped sending after the fault but before the system had recovered. The run then proves
- * nothing, because removing load ends even a metastable failure.
+ * nothing, because removing load ends even a metastable failure. A group that sent at most `MINOR_SHARE` of the requests until
+ * then is too small for that.
  */
-function stopsEarly({ stoppedUs }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
+function stopsEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
+  const { stoppedUs } = group;
+  const requestsOf = (groups: RecoveryEvidence["groups"]): number =>
+    countRequests({ ...evidence, groups }, evidence.baselineStartUs, stoppedUs + REQUEST_BIN_US, "requests");
   return (
     stoppedUs >= evidence.faultEndUs &&
     stoppedUs < evidence.endUs &&
+    requestsOf([group]) > MINOR_SHARE * requestsOf(evidence.groups) &&
     analyzeSignals(truncate(evidence, stoppedUs)).kind !== "recovered"
   );
 }

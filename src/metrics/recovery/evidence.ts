@@ -203,7 +203,7 @@ export interface LastingEffects {
   readonly hasLastingFault: boolean;
   /** Set if each lasting fault is a `scale` whose size has changed since, for example by an autoscaler. */
   readonly isOverridden?: true;
-  /** A clause that describes the latest action of a rule, if any. */
+  /** A clause that describes the latest action of a rule on these systems, if it follows the start of the last fault. */
   readonly ruleAction?: string | undefined;
   /** Whether a load change is still in effect at the end of the run. */
   readonly isLoadChanged: boolean;

@@ -100,8 +100,8 @@ export type Recovery =
       readonly hasLastingFault?: true;
       /** Set if each of those faults is a `scale` whose size has changed since. */
       readonly isOverridden?: true;
-      /** A clause that describes the latest action of a rule, if any. */
-      readonly ruleAction?: string;
+      /** A clause that describes the latest action of a rule, unless it belongs to another incident. */
+      readonly ruleAction?: string | undefined;
       /**
        * Text for the report that compares a message loss rate or a mean latency with its value before the fault. Set if
        * a permanent fault or load change leaves the value clearly higher.

@@ -67,6 +67,8 @@ import {
 
 /** For the system to count as recovered, goodput must reach this fraction of the rate of new requests. */
 export const MIN_GOODPUT = 0.95;
+/** A client group or operation with at most this fraction of the requests does not keep the others from giving a verdict. */
+export const MINOR_SHARE = 0.1;
 /**
  * A baseline failure rate up to this value, not counting the errors from `errorRate`, is normal for the system. Above
  * it, the system was not healthy to begin with.
@@ -225,9 +227,37 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     findings.push(...(group.pool?.members ?? []).flatMap((one) => checkMember(one, normalUs, evidence)));
   }
   // Check the tail latency only if all checks above passed. Otherwise, the group is already known to be unhealthy.
-  return findings.some(({ state }) => state !== "normal")
+  if (findings.every(({ state }) => state === "normal"))
+    findings.push(...checkAll((stream) => checkTailLatency(stream, evidence)));
+  const isUndecided = ({ state }: Finding): boolean => state === "unclear";
+  const stoppedUs = findings.some(isUndecided) ? endOfSharedIncident(group, evidence) : undefined;
+  return stoppedUs === undefined
     ? findings
-    : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
+    : findings.map((one) => (isUndecided(one) ? { state: "normal", normalFromUs: stoppedUs } : one));
+}
+
+/**
+ * Returns the time of a group's last request if the group has been idle in the second half of the observation, and
+ * another group can show the outcome in its place. That group must have been failing or slow at the same time, and
+ * must still send requests. A group that suffered alone, such as one that is cut off, has no such substitute.
+ */
+function endOfSharedIncident(group: ClientGroupEvidence, evidence: RecoveryEvidence): number | undefined {
+  const { groups, baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
+  const middleUs = (faultEndUs + endUs) / 2;
+  const own = allRequestsOf(group).byStart;
+  const lastUs = (own.timesUs.at(-1) ?? Infinity) + REQUEST_BIN_US;
+  if (lastUs > middleUs || countInFlight(own, 0, Infinity) > 0) return undefined;
+  const isShared = groups.some((other) => {
+    const { byStart } = allRequestsOf(other);
+    const before = sumBins(byStart, baselineStartUs, faultStartUs);
+    const then = sumBins(byStart, Math.max(faultStartUs, lastUs - MIN_STRAGGLER_US), lastUs);
+    return (
+      sumBins(byStart, middleUs, Infinity).requests >= MIN_REQUESTS &&
+      (then.succeeded / then.requests < (MIN_GOODPUT * before.succeeded) / before.requests ||
+        meanLatency(then) > MAX_LATENCY_FACTOR * meanLatency(before))
+    );
+  });
+  return isShared ? Math.max(faultEndUs, lastUs) : undefined;
 }
 
 /** Sets the severity of an abnormal goodput to 1 plus the failure rate in the second half of the observation. */
@@ -426,7 +456,7 @@ export function worstOf(findings: readonly Finding[]): Finding | undefined {
 /**
  * Checks that an operation type, such as reads, has a latency from before a permanent fault to compare with. If its
  * requests succeeded only after the fault started, the fault may have slowed them down by an unknown amount, so the
- * result is `unclear`.
+ * result is `unclear`. Rare requests that are about as fast as the others were before the fault count as normal.
  */
 function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
@@ -447,6 +477,11 @@ function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
       ),
     };
   }
+  const all = mergeSeries(evidence.groups.map(allRequestsOf));
+  const own = sumBins(bins, evidence.faultEndUs, Infinity);
+  const others = sumBins(all.byEnd, stream.baselineFromUs, stream.baselineToUs);
+  const isRare = own.requests <= MINOR_SHARE * sumBins(all.byStart, evidence.faultEndUs, Infinity).requests;
+  if (isRare && others.succeeded >= MIN_REQUESTS && meanLatency(own) <= limitOf(others)) return { state: "normal" };
   return {
     state: "unclear",
     description: `the ${label} have no baseline`,
@@ -599,7 +634,7 @@ function checkGoodput(
   const symptom = describeFailures(stream, late.failed === 0 ? faultEndUs : (faultEndUs + endUs) / 2, endUs);
   const failedBefore = `${formatPercent(before, 1)} failed among ${describeBaseline(stream)}`;
   if (isOver && isProven) {
-    const normalFromUs = last?.toUs ?? faultEndUs;
+    const normalFromUs = last === undefined ? faultEndUs : endOfOutage(stream, last.toUs, evidence);
     const since = outcomesIn(stream, normalFromUs, Infinity);
     if (!isHealthy && dependsOnBackground(stream, normalFromUs, evidence))
       return {
@@ -867,6 +902,23 @@ function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: num
   return Math.abs(settledRate - rate) > MAX_CENSORING_BIAS * rate
     ? describe(settledRate, settledUs)
     : describe(rate, endUs);
+}
+
+/**
+ * Returns the time at which an outage ends, given the end of its last failed request's bin (`failedUs`). If a fault ends
+ * or a change takes effect within a few requests of that time, and before the next success, the outage lasts until then.
+ */
+function endOfOutage(stream: Stream, failedUs: number, { periods, endUs }: RecoveryEvidence): number {
+  const nextUs = periods.reduce((us, { toUs }) => (toUs >= failedUs ? Math.min(us, toUs) : us), endUs);
+  const { baseline, baselineFromUs, baselineToUs, completed } = stream;
+  const expected = (baseline.requests * (nextUs - failedUs - REQUEST_BIN_US)) / (baselineToUs - baselineFromUs);
+  const isUntested =
+    nextUs < endUs &&
+    baseline.requests > 0 &&
+    expected < MIN_REQUESTS / 4 &&
+    periods.every(({ fromUs }) => fromUs < failedUs || fromUs >= nextUs) &&
+    sumBins(completed, failedUs, nextUs - (nextUs % REQUEST_BIN_US)).succeeded === 0;
+  return isUntested ? nextUs : failedUs;
 }
 
 function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {

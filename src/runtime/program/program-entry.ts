@@ -126,6 +126,8 @@ export interface ReplicaSetPlan {
   /** The probes that call an endpoint of the replicas. */
   readonly deepChecks: readonly DeepCheck[];
   readonly problems: readonly OptionProblem[];
+  /** Valid settings that are probably mistakes. Each `warning` is text without a final period. */
+  readonly warnings: readonly { readonly at: OptionPath; readonly warning: string }[];
 }
 
 /** A health check or probe that is sent as a read. */

@@ -164,6 +164,8 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   cachehitrate: ["hit-ratio"],
   cachehitratio: ["hit-ratio"],
   consumerlag: ["consumer-lag max"],
+  leaderchanges: ["leaders"],
+  failovers: ["leaders"],
   timetorecover: ["recovery-time"],
   mttr: ["recovery-time"],
   // Terms for the version of the file format.

@@ -2,7 +2,7 @@
  * Finds the settings, such as a timeout or a `maxInFlight` limit, that a scenario configures but that a run never
  * triggered. Another seed or load may trigger them.
  */
-import { valuesOf } from "../../base/index.ts";
+import { isRecord, reachable, valuesOf } from "../../base/index.ts";
 import {
   untriggeredOptions,
   type Cluster,
@@ -11,13 +11,13 @@ import {
   type Node,
   type Saturation,
 } from "../../runtime/index.ts";
+import { planOf } from "../compile/plan.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { commonToShards, controllerOf, tokenReceivers, type System } from "../topology/systems.ts";
 import { isNeutral, linksOf, optionPath, optionsReadByControllers } from "./ineffective-settings.ts";
 import { isService, isSystem, settingsOf, Topology, type Owner } from "./topology.ts";
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
-import { isRecord, reachable } from "../../base/index.ts";
 
 /**
  * A concurrency limit counts as saturated if, over the whole run, it delayed or rejected at least this many requests
@@ -101,6 +101,9 @@ export function untriggeredSettings(
             ),
           ),
         ];
+  const started = new Set(
+    planOf(scenario, cluster.kernel.seed).entries.flatMap(({ atUs, entry }) => (atUs <= cluster.spec.untilUs ? entry : [])),
+  );
   const settings = [
     ...commonToShards(topology.systems, (system) => [
       ...untriggeredOnAll(system.replicas, system.optionsAt),
@@ -116,7 +119,7 @@ export function untriggeredSettings(
       ...perNodeSettings(group, "overrides", settingsOf(group).overrides),
     ]),
     ...scenario.document.faults.flatMap((fault, index) =>
-      "reconfigure" in fault && !fault.disabled
+      "reconfigure" in fault && !fault.disabled && started.has(index)
         ? untriggeredOnAll(topology.ownersOf(fault.reconfigure).flatMap(namesOf), ["faults", index, "to"])
         : [],
     ),

@@ -64,6 +64,7 @@ export function warningsOf(
     ]),
     ...topology.systems.flatMap((system) => [
       ...optionWarnings(system, system.settings.options, system.optionsAt),
+      ...(system.settings.replicaSet?.warnings ?? []).map((one) => formatWarning(system.path, one)),
       ...programCallWarnings(system, topology, minLatency),
       ...shortTtls(system, minLatency),
       ...balancedStores(system, topology),
@@ -165,9 +166,11 @@ function optionWarnings(
   options: unknown,
   optionsAt: Path,
 ): string[] {
-  return (programs[program]!.warnings?.(options, replicas.length) ?? []).map(
-    ({ at, warning }) => `\`${formatPath([...optionsAt, ...at])}\`: ${warning}.`,
-  );
+  return (programs[program]!.warnings?.(options, replicas.length) ?? []).map((one) => formatWarning(optionsAt, one));
+}
+
+function formatWarning(parent: Path, { at, warning }: { readonly at: Path; readonly warning: string }): string {
+  return `\`${formatPath([...parent, ...at])}\`: ${warning}.`;
 }
 
 /**

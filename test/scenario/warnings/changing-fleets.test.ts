@@ -105,3 +105,15 @@ it.each([
   const warnings = warningsFor(services, "calls: jobs, rate: 1/s, keys: 10, mix: { write: 1 }");
   expect(warnings.filter((one) => one.includes('is the router of "w"'))).toHaveLength(count);
 });
+
+it.each([
+  // The third probe fails at 10 s.
+  ["startupTime: 11s, livenessProbe: { interval: 5s }", /^`services.shop.livenessProbe`: .* after 10s, /],
+  ["startupTime: 9s, livenessProbe: { interval: 5s }", /^$/],
+  ["startupTime: 11s, livenessProbe: { interval: 5s, initialDelay: 2s }", /^$/],
+  ["startupTime: 11s, livenessProbe: { interval: 5s }, startupProbe: {}", /^$/],
+  ["startupTime: 11s, startupProbe: { interval: 1s }", /^`services.shop.startupProbe`: .* after 2s, /],
+])("compares the deadline of a probe with the startup time in { %s }", (keys, warning) => {
+  const warnings = warningsFor(`shop: { ${keys} }`, "calls: shop, rate: 1/s", "{ at: 5s, crash: shop, for: 1s }");
+  expect(warnings.filter((one) => one.includes("restart loop")).join()).toMatch(warning);
+});

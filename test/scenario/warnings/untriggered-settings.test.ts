@@ -580,3 +580,19 @@ it.each([
   const services = `s: { program: cache, calls: d, ttl: ${ttl}, negativeTtl: 1min }, d: { program: single-node, nodes: 1 }`;
   expect(run(services).includes("services.s.negativeTtl")).toBe(isListed);
 });
+
+it.each([
+  [3e6, []],
+  [9e6, ["faults[0].to.policy.timeout"]],
+])("lists the settings of a reconfiguration at 5 s in a run that stops at %d µs: %j", (untilUs, expected) => {
+  const scenario = open(`lightcone: 2
+title: T
+services: { s: { calls: t, policy: { timeout: 1s } }, t: { serviceTime: 1ms } }
+clients: { p: { calls: s, rate: 10/s } }
+faults: [{ at: 5s, reconfigure: s, to: { policy: { timeout: 2s } } }]
+run: { until: 10s }`);
+  const simulation = createRun(scenario, { untilUs });
+  simulation.advance();
+  const settings = untriggeredSettings(scenario, simulation.cluster, []).map(({ setting }) => setting);
+  expect(settings.filter((one) => one.startsWith("faults"))).toEqual(expected);
+});

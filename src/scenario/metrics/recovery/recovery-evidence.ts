@@ -280,7 +280,14 @@ function collectEvidence(
   const actions = valuesOf(cluster.notes).filter(
     ({ fault, timeUs }) => fault?.issuer !== undefined && fault.missed === undefined && timeUs <= toUs,
   );
-  const action = actions.at(-1);
+  // An action before the latest fault does not respond to it. The actions of other programs, such as the steps of a
+  // warm-up, are a part of their protocols.
+  const action = actions.findLast(
+    ({ fault, timeUs }) =>
+      cluster.nodes[fault!.issuer!]!.program.display.kind === "controller" &&
+      appliesTo(fault!, cluster, names) &&
+      disturbances.every((one) => one.fromUs <= timeUs),
+  );
   const isThrottled = actions.some(
     ({ fault, timeUs }) => fault!.fault.do === "load" && timeUs + (fault!.fault.forUs ?? Infinity) > toUs,
   );
@@ -467,7 +474,7 @@ function lastingIn(cluster: Cluster, { names, endUs }: RecoveryEvidence): Distur
   );
 }
 
-function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<string>): boolean {
+function appliesTo({ nodes }: Pick<Disturbance, "nodes">, cluster: Cluster, names: ReadonlySet<string>): boolean {
   return nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
 }
 
@@ -1514,10 +1521,9 @@ export function runningCountdown(
   return undefined;
 }
 
-/** Names the latest action of a controller, of a rule, which sends no messages, or of another program. */
-function describeIssuer({ program, name }: Node): string {
-  if (program.controller !== undefined) return "the last automatic rollback";
-  return `the last action of ${Object.keys(program.messages).length === 0 ? "a rule" : name}`;
+/** Names the latest action of a replica set's controller or of a rule. */
+function describeIssuer({ program }: Node): string {
+  return program.controller === undefined ? "the last action of a rule" : "the last automatic rollback";
 }
 
 function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {

@@ -164,6 +164,7 @@ export function withLongestRecovery(
           faultEndUs: longest.origin.toUs,
           recoveryTimeUs: longest.recoveryTimeUs,
           origin: longest.origin.endEvent,
+          ...(longest.stage.ruleAction !== evidence.ruleAction && { ruleAction: undefined }),
         };
   const normalUs = timed.faultEndUs + timed.recoveryTimeUs;
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];

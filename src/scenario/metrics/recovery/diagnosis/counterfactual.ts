@@ -2,15 +2,17 @@
  * Tests a suspected feedback loop by experiment. A control run has the same scenario, seed and faults, but no repeats or
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
-import { formatPercent, mean, reachable, sum, valuesOf, withoutKeys } from "../../../../base/index.ts";
+import { formatPercent, isLeadingRole, mean, reachable, sum, valuesOf, withoutKeys } from "../../../../base/index.ts";
 import {
   describeFault,
   type Cluster,
   type ClusterSpec,
   type Mechanism,
+  type Node,
   type NodeId,
   type Suppression,
 } from "../../../../runtime/index.ts";
+import { leaderAt, roleChanges } from "../../stores/role-history.ts";
 import { createControl } from "../control-run.ts";
 import type { Disturbance } from "../disturbances.ts";
 import { runExtra, type ExtraRunOptions, type Stop } from "../extra-run.ts";
@@ -115,12 +117,18 @@ export class ControlRuns {
   /**
    * Returns `window` with the busy CPUs and disks that do harm in it. A device can be busy without delaying anything, as
    * at a follower, so it counts only if the clients or the backlogs are better off in a run in which it takes no time.
+   *
+   * That comparison says nothing about a former leader, which may keep its role in the control run. Its device counts
+   * only if requests arrive and have to wait for it.
    */
   confirmDevices({ components }: MeasuredSystem, window: LoadWindow): LoadWindow {
     const harmful = components.flatMap(({ name, nodes }) =>
       (["cpu", "disk"] as const).flatMap((kind) => {
         const busy = nodes.filter(
-          (node) => busyDevice(node, window) === kind && saturatedDevice(node, window) === undefined,
+          (node) =>
+            busyDevice(node, window) === kind &&
+            saturatedDevice(node, window) === undefined &&
+            (!isDemoted(node, this.#cluster, window) || (kind === "cpu" && receivesRequests(node, window))),
         );
         if (busy.length === 0) return [];
         const ids = busy.map(({ id }) => id);
@@ -248,6 +256,20 @@ function isWorseOff(component: Component, window: LoadWindow, control: LoadWindo
     own.succeeded < (1 - MARGIN) * other.succeeded - chance ||
     ratio(own.latencyUs, own.succeeded) > 2 * ratio(other.latencyUs, other.succeeded) + MIN_DELAY_US
   );
+}
+
+/** Returns whether a node has been a leader, but is not its store's latest leader at the start or the end of `span`. */
+function isDemoted({ id, spec }: Node, { nodes, notes }: Cluster, { fromUs, toUs }: Span): boolean {
+  const own = valuesOf(notes).filter(({ node, timeUs }) => nodes[node]?.spec.group === spec.group && timeUs < toUs);
+  return (
+    roleChanges(own).some(({ node, role }) => node === id && isLeadingRole(role)) &&
+    [fromUs, toUs].every((us) => leaderAt(own, us)?.node !== id)
+  );
+}
+
+function receivesRequests(busy: Node, window: LoadWindow): boolean {
+  const waits = window.waits(busy, "CPU");
+  return waits.at(-1)!.offered > waits[0]!.offered;
 }
 
 /** A smaller difference in latency can be due to another leader or route in the control run. */

@@ -606,8 +606,9 @@ function repeatsInto(callee: Component, window: LoadWindow, fraction: number): R
       .filter(mayRepeat)
       .map((one) => ofSystem(one, window.rate(one.nodes, "retried"))),
   ];
+  // A system without callers, such as a failover manager, has no requests to repeat.
   const systems = origins.filter(
-    (one) => one.kind !== "clients" && !isRelay(one) && !isIdle(one, window) && mayRepeat(one),
+    (one) => one.callers.length > 0 && !isRelay(one) && !isIdle(one, window) && mayRepeat(one),
   );
   const allowed = systems.filter((one) => kindsOf(one, entries).length > 0);
   // A `reconfigure` fault can have given a system another policy.
