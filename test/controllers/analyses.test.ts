@@ -175,7 +175,9 @@ describe("the recovery verdict of a replica set", () => {
     });
     expect(recovery).toMatchObject({
       kind: "inconclusive",
-      reason: expect.stringMatching(/shop-v2-1 is in a restart loop.*3 liveness probes failed within 10s of the start, before the startupTime had passed/),
+      reason: expect.stringMatching(
+        /shop-v2-1 is in a restart loop.*3 liveness probes failed within 10s of the start, before the startupTime had passed/,
+      ),
     });
   });
 

@@ -60,6 +60,11 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
+   * The times at which a fault ends or a change other than of the load takes effect, any of which can end an outage.
+   * Includes the harmless changes that `periods` omits.
+   */
+  readonly fixesUs?: readonly number[];
+  /**
    * True if every fault, reconfiguration and load change was ineffective, like a partition that no message tried to
    * cross. If false, the other fields describe only the effective ones.
    */

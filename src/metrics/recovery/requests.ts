@@ -481,7 +481,8 @@ function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const own = sumBins(bins, evidence.faultEndUs, Infinity);
   const others = sumBins(all.byEnd, stream.baselineFromUs, stream.baselineToUs);
   const isRare = own.requests <= MINOR_SHARE * sumBins(all.byStart, evidence.faultEndUs, Infinity).requests;
-  if (isRare && others.succeeded >= MIN_REQUESTS && meanLatency(own) <= limitOf(others)) return { state: "normal" };
+  if (isRare && others.succeeded >= MIN_REQUESTS && meanLatency(own) <= limitOf(others))
+    return { state: "normal" };
   return {
     state: "unclear",
     description: `the ${label} have no baseline`,
@@ -908,10 +909,15 @@ function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: num
  * Returns the time at which an outage ends, given the end of its last failed request's bin (`failedUs`). If a fault ends
  * or a change takes effect within a few requests of that time, and before the next success, the outage lasts until then.
  */
-function endOfOutage(stream: Stream, failedUs: number, { periods, endUs }: RecoveryEvidence): number {
-  const nextUs = periods.reduce((us, { toUs }) => (toUs >= failedUs ? Math.min(us, toUs) : us), endUs);
+function endOfOutage(
+  stream: Stream,
+  failedUs: number,
+  { periods, fixesUs = [], endUs }: RecoveryEvidence,
+): number {
+  const nextUs = fixesUs.reduce((first, us) => (us >= failedUs ? Math.min(first, us) : first), endUs);
   const { baseline, baselineFromUs, baselineToUs, completed } = stream;
-  const expected = (baseline.requests * (nextUs - failedUs - REQUEST_BIN_US)) / (baselineToUs - baselineFromUs);
+  const expected =
+    (baseline.requests * (nextUs - failedUs - REQUEST_BIN_US)) / (baselineToUs - baselineFromUs);
   const isUntested =
     nextUs < endUs &&
     baseline.requests > 0 &&

@@ -102,7 +102,9 @@ export function untriggeredSettings(
           ),
         ];
   const started = new Set(
-    planOf(scenario, cluster.kernel.seed).entries.flatMap(({ atUs, entry }) => (atUs <= cluster.spec.untilUs ? entry : [])),
+    planOf(scenario, cluster.kernel.seed).entries.flatMap(({ atUs, entry }) =>
+      atUs <= cluster.spec.untilUs ? entry : [],
+    ),
   );
   const settings = [
     ...commonToShards(topology.systems, (system) => [

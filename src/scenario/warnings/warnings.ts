@@ -166,10 +166,15 @@ function optionWarnings(
   options: unknown,
   optionsAt: Path,
 ): string[] {
-  return (programs[program]!.warnings?.(options, replicas.length) ?? []).map((one) => formatWarning(optionsAt, one));
+  return (programs[program]!.warnings?.(options, replicas.length) ?? []).map((one) =>
+    formatWarning(optionsAt, one),
+  );
 }
 
-function formatWarning(parent: Path, { at, warning }: { readonly at: Path; readonly warning: string }): string {
+function formatWarning(
+  parent: Path,
+  { at, warning }: { readonly at: Path; readonly warning: string },
+): string {
   return `\`${formatPath([...parent, ...at])}\`: ${warning}.`;
 }
 

@@ -51,6 +51,7 @@ it.each([
   ["p50", "latency p50"],
   ["p99 latency", "latency p99"],
   ["latency", "latency mean"],
+  ["leader-changes", "leaders"],
   ["queue_depth", "queue-length max"],
 ])("suggests for the metric %s: %s", (name, nearest) => {
   const source = `${SOURCE}metrics: [${name}]\nclaims: [{ description: S, expect: "metric(${name}) > 0" }]`;

@@ -68,7 +68,12 @@ faults: [${faults}]
 run: { until: ${seconds}s }`;
 
   it("does not report the steps of a warm-up as actions", () => {
-    const text = managed("warmUp: { duration: 4s, initialSpeed: 50% }", "", "{ at: 10s, crash: [db1, ha1] }", 50);
+    const text = managed(
+      "warmUp: { duration: 4s, initialSpeed: 50% }",
+      "",
+      "{ at: 10s, crash: [db1, ha1] }",
+      50,
+    );
     const { title, reason } = formatRecovery(resultOf(text).recovery!);
     expect(title).toMatch(/^Recovered after/);
     expect(reason).not.toContain("last action");
@@ -87,6 +92,7 @@ it("does not date a recovery before the change that causes it", () => {
     replication: { factor: 3, acks: all, minInSyncReplicas: 2, brokerSessionTimeout: 2s } }, w: { serviceTime: 5ms }`;
   const faults = `{ at: 5s, crash: [s-broker2, s-broker3] },
     { at: 20s, reconfigure: s, to: { replication: { minInSyncReplicas: 1 } } }`;
-  const clients = "p: { calls: s, rate: 1.43/s, arrivals: constant, mix: { write: 1 }, policy: { timeout: 1s } }";
+  const clients =
+    "p: { calls: s, rate: 1.43/s, arrivals: constant, mix: { write: 1 }, policy: { timeout: 1s } }";
   expect(verdictOf(stream, clients, faults, 40)).toMatch(/^Caught up after 15 s: counted from 5 s/);
 });

@@ -114,6 +114,10 @@ it.each([
   ["startupTime: 11s, livenessProbe: { interval: 5s }, startupProbe: {}", /^$/],
   ["startupTime: 11s, startupProbe: { interval: 1s }", /^`services.shop.startupProbe`: .* after 2s, /],
 ])("compares the deadline of a probe with the startup time in { %s }", (keys, warning) => {
-  const warnings = warningsFor(`shop: { ${keys} }`, "calls: shop, rate: 1/s", "{ at: 5s, crash: shop, for: 1s }");
+  const warnings = warningsFor(
+    `shop: { ${keys} }`,
+    "calls: shop, rate: 1/s",
+    "{ at: 5s, crash: shop, for: 1s }",
+  );
   expect(warnings.filter((one) => one.includes("restart loop")).join()).toMatch(warning);
 });

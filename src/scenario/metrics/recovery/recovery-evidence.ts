@@ -324,6 +324,7 @@ function collectEvidence(
     faults: new Set([...everywhere, ...relief].map((one) => (one.isRepaired ? one.id : one))).size,
     startsUs: faults.filter((one) => counted.has(one)).map((one) => one.fromUs),
     periods: disturbances.map((one) => ({ fromUs: one.fromUs, toUs: one.toUs })),
+    fixesUs: own.flatMap((one) => (one.kind === "load" ? [] : one.toUs)),
     isWithoutEffect: noted.length > 0 && isUntested && (fromUs === undefined || effective.length === 0),
     hasUnusedFault,
     repeatingFault: toUs < cluster.spec.untilUs ? undefined : repeatingFault(cluster, faults.filter(applies)),
@@ -474,7 +475,11 @@ function lastingIn(cluster: Cluster, { names, endUs }: RecoveryEvidence): Distur
   );
 }
 
-function appliesTo({ nodes }: Pick<Disturbance, "nodes">, cluster: Cluster, names: ReadonlySet<string>): boolean {
+function appliesTo(
+  { nodes }: Pick<Disturbance, "nodes">,
+  cluster: Cluster,
+  names: ReadonlySet<string>,
+): boolean {
   return nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
 }
 

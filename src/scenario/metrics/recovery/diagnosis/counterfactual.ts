@@ -2,7 +2,15 @@
  * Tests a suspected feedback loop by experiment. A control run has the same scenario, seed and faults, but no repeats or
  * no ejections. The mechanism sustains an overload only if the control run does not have that overload.
  */
-import { formatPercent, isLeadingRole, mean, reachable, sum, valuesOf, withoutKeys } from "../../../../base/index.ts";
+import {
+  formatPercent,
+  isLeadingRole,
+  mean,
+  reachable,
+  sum,
+  valuesOf,
+  withoutKeys,
+} from "../../../../base/index.ts";
 import {
   describeFault,
   type Cluster,
@@ -260,7 +268,9 @@ function isWorseOff(component: Component, window: LoadWindow, control: LoadWindo
 
 /** Returns whether a node has been a leader, but is not its store's latest leader at the start or the end of `span`. */
 function isDemoted({ id, spec }: Node, { nodes, notes }: Cluster, { fromUs, toUs }: Span): boolean {
-  const own = valuesOf(notes).filter(({ node, timeUs }) => nodes[node]?.spec.group === spec.group && timeUs < toUs);
+  const own = valuesOf(notes).filter(
+    ({ node, timeUs }) => nodes[node]?.spec.group === spec.group && timeUs < toUs,
+  );
   return (
     roleChanges(own).some(({ node, role }) => node === id && isLeadingRole(role)) &&
     [fromUs, toUs].every((us) => leaderAt(own, us)?.node !== id)
