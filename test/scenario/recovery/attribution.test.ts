@@ -93,6 +93,6 @@ it("does not date a recovery before the change that causes it", () => {
   const faults = `{ at: 5s, crash: [s-broker2, s-broker3] },
     { at: 20s, reconfigure: s, to: { replication: { minInSyncReplicas: 1 } } }`;
   const clients =
-    "p: { calls: s, rate: 1.43/s, arrivals: constant, mix: { write: 1 }, policy: { timeout: 1s } }";
+    "p: { calls: s, rate: 6.14/s, arrivals: constant, mix: { write: 1 }, policy: { timeout: 1s } }";
   expect(verdictOf(stream, clients, faults, 40)).toMatch(/^Caught up after 15 s: counted from 5 s/);
 });
