@@ -317,9 +317,14 @@ function recordProbe(controller: Controller, replica: Replica, name: ProbeName, 
   } else if (name === "startupProbe" && hasPassed) replica.hasPassedStartup = true;
   else if (!hasPassed) {
     state.triggered.add(name);
-    if (name === "livenessProbe" && state.options[name]!.action === "replace")
-      replaceUnhealthy(controller, replica, reason);
-    else restart(controller, replica, reason);
+    const ranUs = ctx.monotonicTime() - replica.bootedUs;
+    const early = `${reason} within ${formatDuration(ranUs)} of the start, before the startupTime had passed`;
+    const replaces = name === "livenessProbe" && state.options[name]!.action === "replace";
+    (replaces ? replaceUnhealthy : restart)(
+      controller,
+      replica,
+      replica.process === "booting" ? early : reason,
+    );
   }
   updateReadiness(controller, replica);
 }

@@ -60,6 +60,11 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
+   * The times at which a fault ends or a change other than of the load takes effect, any of which can end an outage.
+   * Includes the harmless changes that `periods` omits.
+   */
+  readonly fixesUs?: readonly number[];
+  /**
    * True if every fault, reconfiguration and load change was ineffective, like a partition that no message tried to
    * cross. If false, the other fields describe only the effective ones.
    */
@@ -203,7 +208,7 @@ export interface LastingEffects {
   readonly hasLastingFault: boolean;
   /** Set if each lasting fault is a `scale` whose size has changed since, for example by an autoscaler. */
   readonly isOverridden?: true;
-  /** A clause that describes the latest action of a rule, if any. */
+  /** A clause that describes the latest action of a rule on these systems, if it follows the start of the last fault. */
   readonly ruleAction?: string | undefined;
   /** Whether a load change is still in effect at the end of the run. */
   readonly isLoadChanged: boolean;
