@@ -1,4 +1,7 @@
 import { createRun, parseScenario } from "../../scenario/index.ts";
+import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
+
+await loadThreadPrograms();
 
 /** Runs a scenario, and returns whether its first claim holds. Returns undefined if the scenario is invalid. */
 export default function showsSymptom(text: string): boolean | undefined {

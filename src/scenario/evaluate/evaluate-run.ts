@@ -54,7 +54,7 @@ import { storesWithForwarded } from "./forwarded-updates.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
 import { storesOf } from "../topology/published-stores.ts";
 import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
-import { hasUnstoredWrites } from "../topology/reachability.ts";
+import { backgroundCallers, hasUnstoredWrites } from "../topology/reachability.ts";
 import { historyMismatchOf, isResharded } from "../topology/stores.ts";
 import { systemsOf } from "../topology/systems.ts";
 import {
@@ -64,7 +64,7 @@ import {
   evaluateSlos,
   findLastingDegradation,
 } from "./service-quality.ts";
-import { summarizeRun, type Summary } from "./summary.ts";
+import { reportedChecks, summarizeRun, type Summary } from "./summary.ts";
 
 const RUN_UNFINISHED = "the run is not over";
 
@@ -287,7 +287,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const requests = outcomesOfRun(view);
   // A finished run that sent no requests is idle: it tested nothing. The exception is a scenario that has no clients
   // and tests invariants or claims, for example about an election.
-  const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
+  const hasSubject = claims.length > 0 || reportedChecks(checks).some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
   // A default check runs on only some of the stores. If those stores received no requests, the check tested nothing, so
@@ -371,6 +371,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     claims,
     requests,
     isIdle,
+    hasBackgroundCalls: isIdle && backgroundCallers(scenario.document).length > 0,
     failedTakeovers: done ? failedTakeovers(view) : [],
     failedElections: done ? failedElections(view) : [],
     splitSessions: findSplitSessions(scenario, view, checks),

@@ -50,6 +50,8 @@ interface RunFacts {
    * tests only claims or invariants does not count as idle.
    */
   readonly isIdle?: boolean;
+  /** Whether a system calls another one without a request, as with `periodic` or `lease`. */
+  readonly hasBackgroundCalls?: boolean;
   /** For each system that never had a leader, the number of elections that it held. */
   readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
   /** The nodes that an admin command promoted, but that never took over. */
@@ -178,7 +180,7 @@ export function summarizeRun(facts: RunFacts): Summary {
     concludeLoss(facts) ?? concludeUnflushed(facts),
     ifStatus("failed", recovery),
     stopped,
-    facts.isIdle === true ? IDLE : undefined,
+    facts.isIdle !== true ? undefined : facts.hasBackgroundCalls === true ? ONLY_BACKGROUND : IDLE,
     recovery?.status === "ok" ? undefined : ifStatus("failed", requests),
     concludeElections(facts),
     concludeTakeovers(facts),
@@ -259,6 +261,12 @@ function qualifyUnfinished(checks: Conclusion | undefined, facts: RunFacts): Con
 }
 
 const IDLE: Conclusion = { status: "unknown", title: "No request was sent", detail: "" };
+
+const ONLY_BACKGROUND: Conclusion = {
+  status: "unknown",
+  title: "No client sent a request",
+  detail: "to evaluate the background calls, add a claim about a metric such as `call-error-rate`",
+};
 
 const COMPLETED: Conclusion = {
   status: "ok",

@@ -23,11 +23,7 @@ export function systemsInUse(document: ScenarioDocument): readonly System[] {
   const entries = clientGroupsOf(document)
     .filter((group) => maySend(group, document))
     .flatMap(({ name, calls, discovery }) => [name, calls, discovery ?? calls]);
-  const sources = systemsOf(document)
-    .filter(({ settings }) =>
-      programs[settings.program]!.calls(settings.options).some(({ use }) => use === "background"),
-    )
-    .map(({ name }) => name);
+  const sources = backgroundCallers(document).map(({ name }) => name);
   const reached = reachableVia(callsBetween(document))([...entries, ...sources]);
   return systemsOf(document).filter(({ name }) => entries.length === 0 || reached.has(name));
 }
@@ -157,4 +153,11 @@ export function entrySystemsOf({ nodes }: Nodes): (string | undefined)[] {
 export function hasNoStore(cluster: Nodes): boolean {
   const called = calledReplicas(cluster);
   return called.length > 0 && called.every(({ program }) => programs[program.name]?.isFlat === true);
+}
+
+/** Returns the systems that call another one without a request, as with `periodic` or `lease`. */
+export function backgroundCallers(document: ScenarioDocument): readonly System[] {
+  return systemsOf(document).filter(({ settings }) =>
+    programs[settings.program]!.calls(settings.options).some(({ use }) => use === "background"),
+  );
 }

@@ -40,6 +40,13 @@ const RESTART = "{ at: 0s, crash: agent, for: 1500ms }";
 const FLAGGED = "call: api, interval: 2s, flag: new";
 
 describe("periodic", () => {
+  it("does not give a valid verdict by itself, because its calls may all fail", () => {
+    expect(resultOf(scenario({ api: "errorRate: 100%" }))).toMatchObject({
+      verdict: "unknown",
+      summary: { status: "unknown", title: "No client sent a request" },
+    });
+  });
+
   it("spreads the calls of a fleet evenly, at one per replica and interval", () => {
     const [half, all] = callsIn({ agent: "replicas: 400" }, "to 1s", "to 20s");
     // The count in half an interval is binomial, with a mean of 200 and a standard deviation of 10.
