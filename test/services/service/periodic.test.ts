@@ -41,7 +41,7 @@ const FLAGGED = "call: api, interval: 2s, flag: new";
 
 describe("periodic", () => {
   it("does not give a valid verdict by itself, because its calls may all fail", () => {
-    expect(resultOf(scenario({ api: "errorRate: 100%" }))).toMatchObject({
+    expect(resultOf(open(scenario({ api: "errorRate: 100%" })))).toMatchObject({
       verdict: "unknown",
       summary: { status: "unknown", title: "No client sent a request" },
     });
