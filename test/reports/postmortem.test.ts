@@ -499,7 +499,7 @@ run: { until: 9s }
   it("is in the timeline, and is a factor although only the lease uses its store", async () => {
     const { section, listed } = await postmortemOf(leased(""));
     expect(section("Timeline")).toMatch(
-      /its lease has expired.*\| 6\.\d+ s \| storage1: acquires its lease/s,
+      /loses its lease.*\| 6\.\d+ s \| storage1: acquires its lease/s,
     );
     expect(listed("Contributing factors")).toEqual([expect.stringMatching(/^"storage" has lease set to/)]);
     expect(section("Contributing factors")).toContain("| 0 failed or slow requests |");
