@@ -123,3 +123,8 @@ export function valuesWith(union: JsonSchema, word: string): unknown[] {
     );
   });
 }
+
+/** Schemas of the settings that a `reconfigure` fault can change, by key. */
+export const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).find(({ required }) =>
+  required!.includes("reconfigure"),
+)!.properties!["to"]!.properties!;

@@ -5,11 +5,7 @@ import { createRun, type JsonSchema } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
 import { OUTCOMES, withHangGuard } from "./check-run.ts";
 import { components, servicesOf, tryParse } from "./components.ts";
-import { drawValue, format, formsOf, type Data } from "./draw-value.ts";
-
-const changeable = formsOf(format.properties!["faults"]!.items as JsonSchema).find(({ required }) =>
-  required!.includes("reconfigure"),
-)!.properties!["to"]!.properties!;
+import { changeable, drawValue, type Data } from "./draw-value.ts";
 
 /** Returns every value of an enum, or up to `count` distinct random values of any other schema. */
 function valuesOf(schema: JsonSchema, count: number, name: string): unknown[] {

@@ -122,9 +122,11 @@ function onResult(pooler: Pooler, result: CallResult): void {
   // After a redirect, the connection follows the leader.
   connection.node = call.node;
   connection.releasedUs = nowUs;
+  const isSurplus = countOpen(state) >= state.options.poolSize + state.options.reservePoolSize;
+  if (isSurplus) state.triggered.add("poolSize");
   // Without a response, the server may still be using the connection, so it is closed.
   if (error === "no-leader" && state.hosts === undefined) leaveNode(pooler, connection.node);
-  else if (response !== undefined && !state.isPaused && isReusable(pooler, connection))
+  else if (response !== undefined && !state.isPaused && !isSurplus && isReusable(pooler, connection))
     state.idle.push(connection);
   if (state.isPaused && state.busy === 0) ctx.annotate("drained", "has no request in flight");
   if (error === "timeout") state.triggered.add("queryTimeout");
