@@ -131,8 +131,10 @@ function findSkippedActions(
     if (missed.length === 0) return [];
     const { fault, timeUs, value } = missed[0]!;
     const rule = Object.keys(controllers).indexOf(cluster.nodes[fault!.issuer!]!.spec.group!);
+    // Other programs also issue faults, which the scenario does not contain.
+    if (rule < 0) return [];
     return {
-      line: rule < 0 ? 0 : lineOf(scenario, faults.length + rule),
+      line: lineOf(scenario, faults.length + rule),
       timeUs,
       text: describeFault(fault!.fault),
       why: reasons.get(value)! + (fault!.fault.do === "restart" ? RESTART_HINT : ""),
