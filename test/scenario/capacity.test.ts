@@ -502,3 +502,19 @@ it("counts only the exclusive holders of a lock", () => {
   expect(percentsOf(estimate)["s lock m"]).toBe("10");
   expect(JSON.stringify(estimate)).toContain("waits between shared and exclusive steps");
 });
+
+it("does not compare the exclusive time of a lock with the time in which it has any holder", () => {
+  const estimate = simulated(
+    `s: { concurrency: 100, locks: { m: {}, n: {} }, endpoints: { get: { lock: m, lockMode: shared, serviceTime: 50ms }, put: [{ lock: m, serviceTime: 1ms }, { lock: n, serviceTime: constant(10ms) }] } }`,
+    "r: { calls: s.get, rate: 100/s }, w: { calls: s.put, rate: 20/s, arrivals: constant }",
+  );
+  const { rows, notes } = describeCapacity(estimate);
+  const locks = rows.filter(({ resource }) => resource.startsWith("lock"));
+  expect(locks.map((row) => [row.resource, row.utilization, row.simulatedUtilization])).toEqual([
+    ["lock m", "2%", "–"],
+    ["lock n", "20%", "20%"],
+  ]);
+  expect(notes).toContain(
+    "The utilization of s (lock m) counts only exclusive holders. It has no simulated value, because a run also counts shared holders.",
+  );
+});

@@ -34,6 +34,8 @@ export interface ResourceUse {
   readonly timeUs: number;
   /** Whether the unit stays held while the request waits for another resource, so that queueing adds to the time. */
   readonly includesWaiting: boolean;
+  /** Set for a shared hold of a lock, which takes no capacity. */
+  readonly isShared?: true;
   /** Set if a shortage of the resource does not delay the response. */
   readonly isBackground?: true;
 }

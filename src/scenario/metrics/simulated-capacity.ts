@@ -27,6 +27,8 @@ export function withSimulatedValues(
   const utilizationOf = (nodes: readonly Node[], row: ResourceEstimate): number | undefined => {
     const { resource = "", units = 1, demandUs = [0] } = row;
     const total = (counter: string): number => sum(nodes.map((node) => measureAt(node, counter, untilUs)));
+    // A run measures the time with any holder, which is not comparable with an estimate of the exclusive time.
+    if (row.isShared) return undefined;
     if (resource === "prefetch" || resource.startsWith("partitions")) {
       const isShared = estimate.resources.some(
         (one) => one.system === row.system && one !== row && one.resource !== CPU,

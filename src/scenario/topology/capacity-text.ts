@@ -49,6 +49,11 @@ export function describeCapacity(estimate: CapacityEstimate): CapacityText {
         whyUnknown !== undefined &&
         `The utilization of ${system} (${resource!}) is unknown, because ${whyUnknown}.`,
     ),
+    ...resources.map(
+      ({ system, resource, isShared }) =>
+        isShared === true &&
+        `The utilization of ${system} (${resource!}) counts only exclusive holders.${simulated ? " It has no simulated value, because a run also counts shared holders." : ""}`,
+    ),
     hasClosedLoop &&
       "Queueing lowers the load of closed-loop clients. Rejections and timeouts raise it, because those requests return sooner.",
     omitted.length > 0 && `Not included: ${formatList(omitted)}.`,

@@ -50,6 +50,8 @@ export interface ResourceEstimate {
   readonly whyUnknown?: string;
   /** Whether the resource is held while requests wait for another one, so that queueing there adds to its demand. */
   readonly includesWaiting?: boolean;
+  /** Set for a lock that also has shared holders. The demand and the utilization cover only the exclusive ones. */
+  readonly isShared?: true;
   /** The means over a run, including its faults and retries. Some resources have no measured utilization. */
   readonly simulated?: { readonly load: number; readonly utilization?: number };
 }
@@ -92,7 +94,7 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
       const common = { system: nameOf(system), load: boundsOf(({ load }) => load * 1e6) };
       if (loaded.length === 0) return [common];
       const used = new Map(loaded.flatMap((flow) => Array.from(flow!.resources)));
-      const rows = Array.from(used, ([resource, { units, includesWaiting }]): ResourceEstimate => {
+      const rows = Array.from(used, ([resource, { units, includesWaiting, isShared }]): ResourceEstimate => {
         const utilization = boundsOf(({ resources: own }) => own.get(resource)?.utilization);
         if (utilization[1] === Infinity)
           return {
@@ -108,7 +110,15 @@ export function estimateCapacity(scenario: Scenario): CapacityEstimate {
           ({ load, resources: own }) => (own.get(resource)?.busy ?? 0) / load,
           loaded,
         );
-        return { ...common, resource, units, includesWaiting, demandUs, utilization };
+        return {
+          ...common,
+          resource,
+          units,
+          includesWaiting,
+          ...(isShared && { isShared }),
+          demandUs,
+          utilization,
+        };
       });
       rows.push(...unmodeledResources(system).map((row) => ({ ...common, ...row })));
       return rows.length === 0 ? [common] : rows;
@@ -166,6 +176,7 @@ interface Usage {
   readonly units: number;
   readonly utilization: number;
   readonly includesWaiting: boolean;
+  readonly isShared: true | undefined;
 }
 
 type Flows = ReadonlyMap<System, Flow>;
@@ -551,7 +562,14 @@ class FlowModel {
         const before = flow.resources.get(use.resource);
         const [busy, units] = [(before?.busy ?? 0) + (rate && rate * use.timeUs), use.units * replicas];
         const includesWaiting = use.includesWaiting || before?.includesWaiting === true;
-        flow.resources.set(use.resource, { busy, units, utilization: busy / units, includesWaiting });
+        const isShared = use.isShared ?? before?.isShared;
+        flow.resources.set(use.resource, {
+          busy,
+          units,
+          utilization: busy / units,
+          includesWaiting,
+          isShared,
+        });
       }
     }
     return flows;

@@ -134,7 +134,10 @@ function demandOfStep(
           (one) => one.kind === "hold" && one.resource === "lock" && one.name === step.name && !one.isShared,
         );
         context.omit({ [`locks.${step.name} (waits between shared and exclusive steps)`]: hasExclusive });
-        return inner(step.body);
+        const body = inner(step.body);
+        if (!hasExclusive || options.locks[step.name]!.perKey) return body;
+        const use = { resource: `lock ${step.name}`, units: 1, timeUs: 0, includesWaiting: false };
+        return { ...body, uses: [...body.uses, { ...use, isShared: true }] };
       }
       const isPerKey = step.resource === "lock" && options.locks[step.name]!.perKey;
       context.omit({ [`locks.${step.name}`]: isPerKey });
