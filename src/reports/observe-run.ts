@@ -1,5 +1,5 @@
 /** Simulates a run as the web app does, so that a report shows the same results and figures as its links. */
-import { formatDisconnect, formatList, InvalidInputError } from "../base/index.ts";
+import { formatDisconnect, formatList, groupBy, InvalidInputError } from "../base/index.ts";
 import {
   EventKind,
   figureOf,
@@ -84,7 +84,7 @@ export async function observeRun(
     ...(info.pair && { pair: info.pair }),
     endUs: computedUs,
     report,
-    faults,
+    faults: withLabels(faults, run),
     events: [
       ...initial,
       ...keyEventsOf(data, faults[0]?.event ?? 0),
@@ -93,6 +93,22 @@ export async function observeRun(
     ],
     charts: charts.filter((chart, index) => index === 0 || isInformative(chart, charts.slice(0, index))),
   };
+}
+
+/** Prefixes the start of each fault with its `label`, if it has one. */
+function withLabels(faults: readonly (RunEvent & { event: number })[], { info, data }: RunSoFar): RunEvent[] {
+  // Identical faults at the same time start in the order of their entries.
+  const planned = groupBy(
+    info.faults.filter(({ entry, disabled }) => entry !== undefined && !disabled),
+    ({ atUs }) => atUs,
+  );
+  return faults.map(({ event, timeUs, text }) => {
+    const recorded = data.faults.texts.get(event)!;
+    const due = planned.get(timeUs) ?? [];
+    const index = due.findIndex((one) => recorded === one.text || recorded.startsWith(`${one.text} [`));
+    const label = index < 0 ? undefined : due.splice(index, 1)[0]!.label;
+    return { timeUs, text: label === undefined ? text : `${label}: ${text}` };
+  });
 }
 
 /** @param firstFault - The event of the first fault. The elections before it are not part of an incident. */

@@ -95,7 +95,7 @@ describe("a rule", () => {
       {
         line: text.split("\n").findIndex((line) => line.includes("when:")) + 1,
         timeUs: 20_000_000,
-        text: "reconfigure shop: errorRate 0",
+        text: "reconfigure shop: errorRate 0%",
         why: "guard1 cannot reach those nodes",
         count: 1,
       },
@@ -147,7 +147,7 @@ describe("a rule", () => {
     const result = run(`${IS_DOWN}, delay: 10s, do: ${REPAIR}`, { faults });
     expect([result.triggers, result.faults.at(-1)]).toEqual([
       [30, 65],
-      "75 reconfigure shop: errorRate 0 [shop1 shop2]",
+      "75 reconfigure shop: errorRate 0% [shop1 shop2]",
     ]);
   });
 

@@ -499,7 +499,7 @@ run: { until: 9s }
   it("is in the timeline, and is a factor although only the lease uses its store", async () => {
     const { section, listed } = await postmortemOf(leased(""));
     expect(section("Timeline")).toMatch(
-      /its lease has expired.*\| 6\.\d+ s \| storage1: acquires its lease/s,
+      /storage1: loses its lease.*\| 6\.\d+ s \| storage1: acquires its lease/s,
     );
     expect(listed("Contributing factors")).toEqual([expect.stringMatching(/^"storage" has lease set to/)]);
     expect(section("Contributing factors")).toContain("| 0 failed or slow requests |");
@@ -704,3 +704,30 @@ checks: []`);
   expect(section("Trigger")).toContain("crash db1");
   expect(section("Trigger")).not.toContain("failover");
 }, 120_000);
+
+describe("timeline entries", () => {
+  it("shows the label of a fault and what the fault does", async () => {
+    const { section } = await postmortemOf(
+      steady(`{ at: 2s, reconfigure: api, to: { errorRate: 100% }, label: bad cert },
+        { at: 2s, crash: spare, for: 1s }, { at: 4s, reconfigure: api, to: { errorRate: 0.05% } }`),
+    );
+    expect(section("Timeline")).toContain("| 2 s | bad cert: reconfigure api: errorRate 100% ");
+    expect(section("Timeline")).toContain("| 2 s | crash spare for 1 s");
+    expect(section("Timeline")).toContain("| 4 s | reconfigure api: errorRate 0.05% ");
+  });
+
+  it("lists the recovery after its cause in the same bin", async () => {
+    const { section } = await postmortemOf(`
+services:
+  db: { program: primary-backup, nodes: 2, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  patroni: { program: failover-manager, nodes: 2, options: { preset: patroni, manages: db, coordinator: etcd } }
+  etcd: { program: single-node, nodes: 1 }
+clients:
+  app: { calls: db, rate: 20/s, keys: 100, policy: { timeout: 1s } }
+network: { latency: 200us, connections: {} }
+faults: [{ at: 20s, crash: [db1, patroni1] }]
+run: { until: 60s }
+checks: []`);
+    expect(section("Timeline")).toMatch(/promotes db2.*\n.*db2 leads.*\n.*43\.503 s.*back to normal/);
+  });
+});

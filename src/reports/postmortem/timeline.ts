@@ -124,7 +124,12 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
     add(budget.alertUs, `The one-hour burn-rate alert fires${budget.hasSlo ? "" : ", with the assumed SLO"}`);
   if (harms.length > 0 && recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0) {
     const timeUs = recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs;
-    if (timeUs <= observed.endUs) add(timeUs, "The system is back to normal for new requests");
+    // The recovery is dated to the start of a bin, which can contain its cause.
+    const lastUs = [...faults, ...observed.events].reduce(
+      (us, event) => (event.timeUs < timeUs + BIN_US ? Math.max(us, event.timeUs) : us),
+      timeUs,
+    );
+    if (timeUs <= observed.endUs) add(lastUs, "The system is back to normal for new requests");
   }
   const state = isOngoing(incident) ? " before the system recovers" : "";
   add(

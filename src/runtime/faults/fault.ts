@@ -316,7 +316,9 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
       .join(", ");
   if (name === "routes")
     return `routes ${(value as readonly DescribedRoute[]).map(describeRoute).join("; ")}`;
-  if (typeof value === "number" || typeof value === "string") return `${name} ${value}`;
+  if (name === "errorRate") return `${name} ${roundToScale((value as number) * 100, 1e6)}%`;
+  if (typeof value === "number" || typeof value === "string" || typeof value === "boolean")
+    return `${name} ${value}`;
   if (name === "flags")
     return Object.entries(value as Record<string, number>)
       .map(([flag, share]) => `flag ${flag} ${formatPercent(share)}`)
