@@ -32,7 +32,7 @@ import { callRandom, IMMEDIATELY, NO_RETRY, planRetry } from "./policy/plan-retr
 import { failureOf, matchesFailure, recordFailure, type Failure } from "./policy/retry.ts";
 import { recordThrottleResult } from "./policy/throttle.ts";
 import { resolve } from "./resolver.ts";
-import { chooseNode, forgetNode, nextNode, nodesOf, replicasOf } from "./target.ts";
+import { chooseNode, forgetNode, nextNode, nodesOf, replicasOf, suppressesOn } from "./target.ts";
 import { traceBulkhead, traceConnectionWait } from "./waits.ts";
 import { outcomeOf, sendCancel, sendRequest } from "./wire.ts";
 
@@ -90,7 +90,7 @@ function hedgingOf(caller: Caller, call: Call): CallPolicy["hedging"] {
 }
 
 function isSuppressed(caller: Caller, call: Call, mechanism: Mechanism): boolean {
-  return caller.ctx.suppresses(mechanism, nodesOf(edgeOf(caller, call), caller.ctx)[0]!);
+  return suppressesOn(edgeOf(caller, call), mechanism, caller.ctx);
 }
 
 /** Sends a hedged copy of the request, preferably to a node that has not yet received it. */

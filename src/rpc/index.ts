@@ -54,6 +54,7 @@ export {
   onDiscoveryUpdate,
   RESUBSCRIBE_INTERVAL_US,
   subscribe,
+  suppressesOn,
   type DiscoveryUpdate,
   type Subscribe,
 } from "./target.ts";

@@ -3,6 +3,7 @@ import { countLeading } from "../base/index.ts";
 import {
   NO_NODE,
   type Context,
+  type Mechanism,
   type Members,
   type Message,
   type MessageStyle,
@@ -14,6 +15,11 @@ import { callRandom } from "./policy/plan-retry.ts";
 /** Returns the nodes of the system that an edge calls, in order. Never empty. */
 export function nodesOf({ options: { to, nodes } }: Pick<Edge, "options">, ctx: Context): readonly NodeId[] {
   return nodes ?? (to === undefined ? ctx.replicas : ctx.resolve(to));
+}
+
+/** Returns whether a control run has turned off a mechanism for the calls on an edge. */
+export function suppressesOn(edge: Pick<Edge, "options">, mechanism: Mechanism, ctx: Context): boolean {
+  return ctx.suppresses(mechanism, nodesOf(edge, ctx)[0]!);
 }
 
 /** Like `nodesOf`, but returns only the members of a replica set, or a registry's latest answer. It can be empty. */

@@ -45,6 +45,7 @@ import {
   type CallResult,
   type DiscoveryUpdate,
   type Edge,
+  suppressesOn,
   type LatencyBreakdown,
   type RequestContext,
   type RpcClient,
@@ -517,7 +518,8 @@ class Client {
     const isConflict = type === "fail" && hasDefiniteResult(ended);
     if (isConflict) update.conflicts++;
     if (isConflict) edgeOf(state).layers.triggered.retry = true;
-    const waitUs = isConflict ? conflictBackoffUs(state.options, update, call.id) : -1;
+    const mayRetry = isConflict && !suppressesOn(edgeOf(state), "repeats", ctx);
+    const waitUs = mayRetry ? conflictBackoffUs(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
     if (hasDefiniteResult(ended)) addCallLatency(update.latency, ended, nowUs);
     if (type === "ok" && !hasRead)

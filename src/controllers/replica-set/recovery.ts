@@ -67,10 +67,20 @@ function pendingChange(state: ControllerState): PendingChange | undefined {
     restarts > 2 &&
     (restartBackoff.initialBackoff === 0 ||
       restartBackoffUs(options, restarts - 1) === restartBackoff.maxBackoff);
-  const settling = replicas.filter((one) => !isLooping(one));
+  const changing = replicas.filter((one) => !isLooping(one));
+  const settling = changing.filter((one) => !failsReadiness(one));
+  const untilReady = (description: string): PendingChange => ({
+    description,
+    advice: "Remove the cause of the failed readiness probes",
+    isBlocked: "unknown",
+  });
   const recommended = history.recommendations.at(-1)?.replicas ?? desired;
-  if (state.awaitsControlPlane)
-    return `a change to "${system}" waits for its control plane, ${options.controlPlane!.call}`;
+  if (state.awaitsControlPlane) {
+    const description = `a change to "${system}" waits for its control plane, ${options.controlPlane!.call}`;
+    return state.isControlPlaneFailing
+      ? { description, advice: "Restore the control plane to let it continue", isBlocked: "unknown" }
+      : description;
+  }
   if (replicas.some(({ process }) => process === "failed"))
     return `a failed replica of "${system}" has not been replaced yet`;
   if (state.sets.some((set) => set.ready > 0 && set.nodes.length < set.desired))
@@ -89,7 +99,11 @@ function pendingChange(state: ControllerState): PendingChange | undefined {
   );
   if (state.isRollingOut && !state.isPaused && !isShadowing && !hasSwitched && !replicas.some(isLooping)) {
     const isWaiting = replicas.some((one) => one.process === "running" && !one.passesReadiness);
-    return `the rollout of ${version} to "${system}" ${isWaiting ? "waits for a replica to pass its readiness probe" : "is in progress"}`;
+    const description = `the rollout of ${version} to "${system}" ${isWaiting ? "waits for a replica to pass its readiness probe" : "is in progress"}`;
+    // The steps of a canary end at set times, whatever its replicas do.
+    return state.trial.endUs === undefined && replicas.some(failsReadiness)
+      ? untilReady(description)
+      : description;
   }
   if (
     settling.some(({ phase, process, isGateOpen }) =>
@@ -103,5 +117,11 @@ function pendingChange(state: ControllerState): PendingChange | undefined {
     return `the autoscaler of "${system}" recommends more replicas`;
   if (state.unpublished.length > 0)
     return `a change to the ready replicas of "${system}" has not reached its callers yet`;
+  if (changing.some((one) => one.phase !== "unready" && failsReadiness(one)))
+    return untilReady(`a replica of "${system}" has started, but fails its readiness probe`);
   return undefined;
+}
+
+function failsReadiness({ process, passesReadiness, streaks }: Replica): boolean {
+  return process === "running" && !passesReadiness && streaks[PROBES.indexOf("readinessProbe")]! < 0;
 }

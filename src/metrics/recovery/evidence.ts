@@ -160,7 +160,13 @@ export interface RecoveryEvidence extends LastingEffects {
    * - A queue delivers messages with a delay, so the affected ones have yet to reach their consumers.
    */
   readonly mask:
-    | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
+    | {
+        readonly description: string;
+        readonly advice?: Advice;
+        readonly isStoppedClient?: true;
+        /** Whether it is a change that keeps failing, so that only a lookahead shows if a longer run helps. */
+        readonly mayBeBlocked?: boolean;
+      }
     | undefined;
   /**
    * Maps the name of each client group or system to a dependency that is down, so that the verdict can name a cause. A

@@ -208,7 +208,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     excess === undefined || group.closedLoopClients === 0
       ? blocked
       : { state: "normal", normalFromUs: Math.min(excess.completedUs, blocked.normalFromUs ?? Infinity) },
-    ...checkAll((stream) => checkBaseline(stream, evidence)),
+    ...checkAll((stream) => checkBaseline(stream, group, evidence)),
     ...(excess === undefined ? [checkStall(group, evidence)] : []),
     ...checkSlowSeries(group, evidence),
     ...(excess === undefined ? checkAll((stream) => checkHanging(stream, group, evidence)) : []),
@@ -453,12 +453,16 @@ export function worstOf(findings: readonly Finding[]): Finding | undefined {
   return findings.toSorted((a, b) => (b.severity ?? 0) - (a.severity ?? 0))[0];
 }
 
+/** A Poisson count with this mean is 0 with a probability of about 1%. */
+const MAX_MISSED = 4.6;
+
 /**
  * Checks that an operation type, such as reads, has a latency from before a permanent fault to compare with. If its
  * requests succeeded only after the fault started, the fault may have slowed them down by an unknown amount, so the
  * result is `unclear`. Rare requests that are about as fast as the others were before the fault count as normal.
+ * So do requests that are about as fast as the others of their group, if chance explains why its baseline has none.
  */
-function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
+function checkBaseline(stream: Stream, group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
   const isUsed = sumBins(bins, evidence.faultEndUs, Infinity).succeeded > 0;
   if (baseline.succeeded > 0 || !isUsed || !evidence.hasLastingFault) return { state: "normal" };
@@ -482,6 +486,12 @@ function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const others = sumBins(all.byEnd, stream.baselineFromUs, stream.baselineToUs);
   const isRare = own.requests <= MINOR_SHARE * sumBins(all.byStart, evidence.faultEndUs, Infinity).requests;
   if (isRare && others.succeeded >= MIN_REQUESTS && meanLatency(own) <= limitOf(others))
+    return { state: "normal" };
+  const { byStart, byEnd } = allRequestsOf(group);
+  const siblings = sumBins(byEnd, stream.baselineFromUs, stream.baselineToUs);
+  const expected =
+    (siblings.requests * own.requests) / sumBins(byStart, evidence.faultEndUs, Infinity).requests;
+  if (siblings.succeeded > 0 && (isRare || expected <= MAX_MISSED) && meanLatency(own) <= limitOf(siblings))
     return { state: "normal" };
   return {
     state: "unclear",

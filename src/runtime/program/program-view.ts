@@ -467,6 +467,9 @@ export type PendingChange =
       readonly description: string;
       /** An imperative sentence that says what ends the change, if more time does not. */
       readonly advice: string;
-      /** Whether a simulated fault keeps the change from making progress, so that it cannot bring a recovery. */
-      readonly isBlocked: boolean;
+      /**
+       * Whether a simulated fault keeps the change from making progress, so that it cannot bring a recovery. `unknown`
+       * means that it repeats a failing call or probe. It then counts as blocked if the lookahead shows no progress.
+       */
+      readonly isBlocked: boolean | "unknown";
     };

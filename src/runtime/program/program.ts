@@ -149,7 +149,8 @@ export type DisconnectReason = (typeof DISCONNECT_REASONS)[number];
 /**
  * A mechanism that can sustain or hide an overload, and that a control run turns off for the calls to some systems:
  *
- * - `repeats`: retries, hedged requests and a queue's redeliveries. Redirects are still followed.
+ * - `repeats`: retries of calls and of conflicting updates, hedged requests and a queue's redeliveries. Redirects are
+ *   still followed, and leases, locks, compensations and calls to a control plane are still retried.
  * - `ejections`: taking a backend out of rotation after failed requests or health checks.
  * - `breakers`: circuit breakers and adaptive throttling.
  */

@@ -188,6 +188,10 @@ export const serviceMeasures = {
     ...counter("times that the `lease` expired", ({ lease }) => lease?.expirations ?? 0),
     canChange: hasLease,
   },
+  unleased: {
+    ...gauge("1 while the node lacks its `lease`", ({ lease }) => Number(lease?.isHeld === false)),
+    canChange: hasLease,
+  },
   "lease-rejections": {
     ...counter("requests rejected for lack of the `lease`", ({ lease }) => lease?.rejections ?? 0),
     canChange: hasLease,

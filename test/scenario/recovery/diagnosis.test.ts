@@ -1594,6 +1594,44 @@ it("names the conflicts that make a service repeat its updates", () => {
   expect(detail).toContain("Conflicts make api repeat at least");
 });
 
+it("turns off conflict retries in the control run, also those that a reconfiguration adds", () => {
+  // The store serves 100 requests per second. A read and a write for each of 20 updates per second would fit.
+  const endpoints = (attempts: number): string =>
+    `endpoints: { buy: [gate, { update: db, write: cas, maxAttempts: ${attempts} }] }`;
+  const found = diagnosisOf(
+    `api: { concurrency: 50, ${endpoints(2)} }, gate: { concurrency: 100, serviceTime: 1ms },
+      db: { program: single-node, nodes: 1, cpuPerEvent: 10ms }`,
+    "calls: api.buy, keys: 1, rate: 20/s, policy: { timeout: 2s }",
+    `{ at: 1s, reconfigure: api, to: { ${endpoints(500)} } }, { at: 4s, pause: gate, for: 2s }`,
+  );
+  expect(found).toMatchObject({ loop: "service-retries", retrying: ["api"], bottleneck: { system: "db" } });
+});
+
+it("says which retries a control run keeps", () => {
+  // The replicas lose their leases in the pause, and then retry at 10 times the capacity of db.
+  const { headline, detail } = diagnosisOf(
+    `api: { replicas: 10, lease: { call: db, ttl: 3s, retryInterval: 10ms, policy: { timeout: 100ms, retry: { maxAttempts: 2 } } } },
+      db: { concurrency: 1, serviceTime: 50ms }`,
+    "calls: api, rate: 10/s, policy: { timeout: 1s }",
+    "{ at: 4s, pause: db, for: 4s }",
+  );
+  expect(headline).not.toContain("without retries");
+  expect(detail).toContain("In a control run without retries (except those of leases)");
+});
+
+it("names a collapsed dependency before the rate limit that was added to protect it", () => {
+  // With 30 deliveries in flight, db runs at 1 / (1 + 7.5³) of its speed, although most of its slots are free.
+  const { bottleneck, others } = diagnosisOf(
+    `lb: { program: load-balancer, calls: jobs }, jobs: { program: queue, consumer: worker, prefetch: 30 },
+      worker: { concurrency: 30, calls: db, policy: { timeout: 60s } },
+      db: { concurrency: 200, serviceTime: 100ms, contention: { halfSpeedAt: 4, exponent: 3 } }`,
+    "calls: lb, rate: 10/s, mix: { write: 1 }, policy: { timeout: 2s }",
+    "{ at: 4s, load: c, to: 60/s, for: 2s }, { at: 12s, reconfigure: lb, to: { rateLimit: 1/s } }",
+  );
+  expect(bottleneck).toMatchObject({ system: "db" });
+  expect(others).toMatchObject([{ bottleneck: { system: "lb", kind: "rate-limit" } }]);
+});
+
 it("describes an outage rather than the restart that ends it", () => {
   const { toUs, bottleneck } = diagnosisOf(
     `pool: { program: pooler, calls: db, poolSize: 2, queueTimeout: 2s }, db: { concurrency: 10, serviceTime: 1ms }`,

@@ -133,3 +133,13 @@ it("leaves an operation that triggers the outage out of the control run", () => 
   expect(verdict).not.toMatch(/without the fault/);
   expect(verdict).toMatch(/^No recovery/);
 });
+
+it("compares an operation that a slow group's baseline lacks by chance with the group's other operations", () => {
+  const verdict = verdictOf(
+    "s: { serviceTime: 100ms, concurrency: 20, calls: fast }, fast: { serviceTime: 1ms }",
+    `p: { calls: s, rate: 1/s, mix: { read: 90, write: 10 } }, q: { calls: fast, rate: 20/s }`,
+    "{ at: 4s, reconfigure: s, to: { concurrency: 21 } }",
+    60,
+  );
+  expect(verdict).not.toMatch(/inconclusive/);
+});

@@ -116,6 +116,7 @@ const MIN_TRIGGERED_FAILURES = 0.1;
  * @param toUs - The end of the analyzed time.
  * @param ignored - The faults, reconfigurations and load changes to treat as if they had not occurred. Each is
  *   identified by its JSON form (`Disturbance.key`).
+ * @param isStalled - Whether a lookahead has shown no progress, so that the changes that keep failing count as blocked.
  */
 export function recoveryEvidence(
   cluster: Cluster,
@@ -123,10 +124,11 @@ export function recoveryEvidence(
   fromUs: number | undefined,
   toUs: number,
   ignored?: ReadonlySet<Disturbance["key"]>,
+  isStalled = false,
 ): RecoveryEvidence | undefined {
   const evidenceBefore = (us: number) =>
     collectEvidence(cluster, names, undefined, us - 1, ignored)?.evidence;
-  const collected = collectEvidence(cluster, names, fromUs, toUs, ignored);
+  const collected = collectEvidence(cluster, names, fromUs, toUs, ignored, isStalled);
   if (collected === undefined) return undefined;
   const { evidence, disturbances, relief } = collected;
   const staged = [...relief, ...disturbances];
@@ -232,6 +234,7 @@ function collectEvidence(
   fromUs: number | undefined,
   toUs: number,
   ignored: ReadonlySet<Disturbance["key"]> | undefined,
+  isStalled = false,
 ): { evidence: RecoveryEvidence; disturbances: Disturbance[]; relief: Disturbance[] } | undefined {
   if (cluster.nodes.every((node) => loadOf(node) === undefined)) return undefined;
   const unpooled = clientGroups(cluster, toUs, names);
@@ -292,7 +295,7 @@ function collectEvidence(
     ({ fault, timeUs }) => fault!.fault.do === "load" && timeUs + (fault!.fault.forUs ?? Infinity) > toUs,
   );
   const inUse = withoutRoutedAround(cluster.nodes, names);
-  const change = toUs >= cluster.nowUs ? pendingChange(cluster, inUse) : undefined;
+  const change = toUs >= cluster.nowUs ? pendingChange(cluster, inUse, isStalled) : undefined;
   const delayed =
     latentCooldown(cluster, names, toUs - faultEndUs) ??
     // After a `slow-link` fault has ended, look for messages that it delayed and that have not arrived yet. They will
@@ -359,7 +362,8 @@ function collectEvidence(
     ),
     pendingAction:
       next === undefined
-        ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
+        ? (pendingReaction(cluster, faultEndUs, names, isStalled) ??
+          endingLoad(cluster, names, unpooled, faultEndUs))
         : describeScheduled(next),
     ...(next === undefined && change?.isBlocked === false && { pendingAdvice: change.advice }),
     mask: isThrottled
@@ -1372,12 +1376,13 @@ export function pendingReaction(
   cluster: Cluster,
   faultEndUs: number,
   names?: ReadonlySet<string>,
+  isStalled = false,
 ): string | undefined {
   const observedUs = cluster.spec.untilUs - faultEndUs;
   // Check for a mechanism that blocks traffic, such as an open circuit breaker, before checking for pending timers. The
   // mechanism directly explains why the system has not recovered. A long-pending timer, such as the TTL of a queued
   // message, may be a result of the outage rather than its cause.
-  const change = pendingChange(cluster, names);
+  const change = pendingChange(cluster, names, isStalled);
   const cooldown =
     change?.isBlocked === false ? change.description : pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
@@ -1396,16 +1401,19 @@ export function pendingReaction(
 function pendingChange(
   { nodes }: Cluster,
   names: ReadonlySet<string> | undefined,
+  isStalled: boolean,
 ): (NonNullable<RecoveryEvidence["mask"]> & { readonly isBlocked: boolean }) | undefined {
   const changes = nodesIn(nodes, names)
     .flatMap(
       ({ status, program, state }) => (status === "up" && program.recovery?.pendingChange?.(state)) || [],
     )
-    .map((one) =>
-      typeof one === "string"
-        ? { description: one, isBlocked: false }
-        : { ...one, advice: { text: one.advice, needsLongerRun: false } },
-    );
+    .map((one) => {
+      if (typeof one === "string") return { description: one, isBlocked: false };
+      const { description, advice, isBlocked } = one;
+      return isBlocked === "unknown" && !isStalled
+        ? { description, isBlocked: false, mayBeBlocked: true }
+        : { description, isBlocked: isBlocked !== false, advice: { text: advice, needsLongerRun: false } };
+    });
   return changes.find(({ isBlocked }) => !isBlocked) ?? changes[0];
 }
 

@@ -72,7 +72,7 @@ import {
   worstStragglers,
   type Recovered,
 } from "./recovery-time.ts";
-import { findLateScaleDown } from "./replica-history.ts";
+import { findLateScaleDown, hasChangedPhase } from "./replica-history.ts";
 
 const CRITERIA =
   "A system has recovered when, for every client group and operation, goodput is at least 95% of the rate of new requests and mean " +
@@ -661,7 +661,8 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
 function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const settled = { ...evidence, pendingAction: undefined };
   const presumed = analyzeRecovery(settled);
-  if (presumed.kind !== "not-recovered") return signals;
+  if (presumed.kind !== "not-recovered")
+    return evidence.mask?.mayBeBlocked === true ? withBlockedChange(run, evidence, signals) : signals;
   const continuation = continueRun(run, evidence, presumed);
   const { cluster, latest, later, countdown, stop } = continuation;
   if (stop !== undefined || latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * evidence.endUs) return signals;
@@ -694,6 +695,16 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         faultEndUs: evidence.faultEndUs,
         reason: `${presumed.reason}; if the run continues to ${formatHorizon(cluster, latest.endUs)}, ${later.reason}`,
       };
+}
+
+/** Replaces the advice to wait for an unfinished change, if that change makes no progress in the lookahead. */
+function withBlockedChange(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
+  const { latest, later } = continueRun(run, evidence, signals);
+  const { mask } = latest;
+  const isBlocked = mask?.description === evidence.mask!.description && mask.mayBeBlocked !== true;
+  return isBlocked && later.kind === "inconclusive" && !later.needsLongerRun
+    ? analyzeRecovery({ ...evidence, mask, pendingAction: undefined })
+    : signals;
 }
 
 /**
@@ -1016,9 +1027,10 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
       if (stop !== undefined && cluster.nowUs <= reached.latest.endUs && !stop.isAtMaxEvents)
         return { ...reached, stop };
       const endUs = stop === undefined ? untilUs : Math.max(cluster.nowUs, reached.latest.endUs);
+      const isStalled = !hasChangedPhase(cluster, initial.names, initial.endUs);
       const latest = withLaterLatencies(
         { ...run, cluster },
-        recoveryEvidence(cluster, initial.names, run.fromUs, endUs)!,
+        recoveryEvidence(cluster, initial.names, run.fromUs, endUs, undefined, isStalled)!,
         initial,
       );
       // Continuing the run can trigger a fault that was scheduled after the original end. What follows says nothing

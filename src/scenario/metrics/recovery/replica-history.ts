@@ -16,6 +16,8 @@ export interface PhaseSpan extends Span {
   readonly reason: string | undefined;
   /** Whether the replica joins or leaves its service with this phase. */
   readonly isResize: boolean;
+  /** The time at which the process started in this phase, if it did and the run records that. */
+  readonly runningUs?: number;
 }
 
 /** The notes that a run must record for `phaseSpansOf` and `servingIn`, apart from the reasons. */
@@ -23,7 +25,7 @@ export const PHASE_NOTES: ReadonlySet<string> = new Set(["replica", "standby"]);
 
 /** Returns the phases of all replicas, in the order of their start. */
 export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
-  const spans: (PhaseSpan & { toUs: number })[] = nodes
+  const spans: (PhaseSpan & { toUs: number; runningUs?: number })[] = nodes
     .filter(({ spec }) => spec.slot?.isInitial)
     .map(({ id }) => ({
       node: id,
@@ -36,6 +38,7 @@ export function phaseSpansOf({ nodes, notes }: Cluster): PhaseSpan[] {
   if (nodes.every(({ spec }) => spec.slot === undefined)) return spans;
   const latest = new Map(spans.map((span) => [span.node, span]));
   valuesOf(notes).forEach(({ kind, node, text, timeUs, event }, index, all) => {
+    if (kind === "status" && text === "up" && latest.has(node)) latest.get(node)!.runningUs ??= timeUs;
     if (kind !== "replica") return;
     const [phase, before, previous] = [text as ReplicaPhase, latest.get(node), all[index - 1]];
     if (before !== undefined) before.toUs = Math.min(before.toUs, timeUs);
@@ -68,6 +71,13 @@ export function unreadyUntilKilled(cluster: Cluster): Map<NodeId, Span[]> {
         ),
       ],
     ),
+  );
+}
+
+/** Returns whether a replica in `names` has entered another phase since `fromUs`. */
+export function hasChangedPhase(cluster: Cluster, names: ReadonlySet<string>, fromUs: number): boolean {
+  return phaseSpansOf(cluster).some(
+    (one) => one.fromUs > fromUs && names.has(cluster.nodes[one.node]!.spec.group!),
   );
 }
 
@@ -185,7 +195,7 @@ function describeReason(reason: string | undefined): string {
 /** A replica that has restarted this often without becoming ready is in a restart loop. */
 const MIN_LOOP_RESTARTS = 3;
 
-/** Describes a replica in `names` that is in a restart loop at `toUs`. */
+/** Describes a replica in `names` that is in a restart loop at `toUs`, or has not become ready since it left one. */
 export function findRestartLoop(
   cluster: Cluster,
   names: ReadonlySet<string>,
@@ -195,9 +205,12 @@ export function findRestartLoop(
   for (const [id, own] of groupBy(phases, ({ node }) => node)) {
     const { name, spec } = cluster.nodes[id]!;
     const restarts = own.length - 1 - own.findLastIndex(({ phase }) => phase !== "restarting");
-    const { reason } = own.at(-1)!;
-    if (restarts >= MIN_LOOP_RESTARTS && own.at(-1)!.toUs > toUs && names.has(spec.group!))
-      return `${name} is in a restart loop, and has not become ready after ${restarts} restarts${describeReason(reason)}`;
+    const { reason, fromUs, runningUs = toUs } = own.at(-1)!;
+    if (restarts < MIN_LOOP_RESTARTS || own.at(-1)!.toUs <= toUs || !names.has(spec.group!)) continue;
+    const cycleUs = fromUs - own.at(-2)!.fromUs;
+    return toUs - runningUs > 2 * cycleUs
+      ? `${name} has been running since ${formatInstant(runningUs)} without becoming ready`
+      : `${name} is in a restart loop, and has not become ready after ${restarts} restarts${describeReason(reason)}`;
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 /** The steps that spend service time, call other systems or update a value. */
-import { deriveKey, originOf } from "../../../rpc/index.ts";
+import { deriveKey, originOf, suppressesOn } from "../../../rpc/index.ts";
 import { FENCED_READ, isReadOnly, type Operation } from "../../../runtime/index.ts";
 import type { Job } from "../job.ts";
 import { isZero, type StepOf } from "./step.ts";
@@ -126,7 +126,8 @@ export const onUpdate: Handler<StepOf<"update">> = (execution, task, frame, step
     if (type === "fail") task.effects--;
     if (error !== undefined || type === "ok") return error ?? DONE;
     execution.state.conflicts++;
-    if (++frame.count === step.maxAttempts) return "conflict";
+    const isSuppressed = suppressesOn(execution.rpc.edges[step.edge]!, "repeats", execution.ctx);
+    if (++frame.count === step.maxAttempts || isSuppressed) return "conflict";
     frame.phase = UPDATE.read;
   }
   if (error !== undefined) return error;

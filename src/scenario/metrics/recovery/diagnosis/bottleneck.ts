@@ -384,7 +384,13 @@ function ownLimit(
   const utilizationOf = (some: readonly Node[]): number => {
     // Short calls are too small a part of a slot's time to be the limit, but the slot is not free during them.
     const hasShortCalls = blockedSlots(some, window) < MIN_BLOCKED * window.mean(some, "active");
-    const used = Math.max(ownUtilization(some, window), hasShortCalls ? slotUtilization(some, window) : 0);
+    const contention = contentionOf(some, window);
+    const used = Math.max(
+      ownUtilization(some, window),
+      hasShortCalls ? slotUtilization(some, window) : 0,
+      // A service that loses nearly all of its speed to contention is saturated, even if it has free slots.
+      contention / (1 + contention) >= SATURATED ? 1 : 0,
+    );
     return Math.min(1, ratio(used, 1 - pausedFraction(some, window, active)));
   };
   const busy = beyondChance(
@@ -438,11 +444,17 @@ export function mayStartCold(nodes: readonly Node[], window: LoadWindow): boolea
   );
 }
 
+/** Returns the time that `contention` adds to a service's work, as a multiple of its service time. */
+function contentionOf(nodes: readonly Node[], window: LoadWindow): number {
+  const { contention } = nodes[0]!.spec.options as SlowdownOptions;
+  if (contention === undefined) return 0;
+  const running = (window.mean(nodes, "active") - blockedSlots(nodes, window)) / nodes.length;
+  return pow(Math.max(0, running) / contention.halfSpeedAt, contention.exponent);
+}
+
 /** Names the options that slow down a service noticeably in a time span. */
 export function slowdownsOf(nodes: readonly Node[], { window, faults }: Evidence): string[] {
-  const { pauses, contention, warmUp } = nodes[0]!.spec.options as SlowdownOptions;
-  const running = (window.mean(nodes, "active") - blockedSlots(nodes, window)) / nodes.length;
-  const factors = Array.from({ length: contention?.exponent ?? 0 }, () => running / contention!.halfSpeedAt);
+  const { pauses, warmUp } = nodes[0]!.spec.options as SlowdownOptions;
   const startsUs = faults.flatMap((one) =>
     one.kind === "crash" && nodes.some(({ id }) => one.nodes.includes(id)) ? one.toUs : [],
   );
@@ -452,7 +464,7 @@ export function slowdownsOf(nodes: readonly Node[], { window, faults }: Evidence
       [0, ...startsUs].some((us) => us < window.toUs && us + warmUp.duration > window.fromUs) &&
       "The warm-up after a start",
     mayStartCold(nodes, window) && "Any cold start after an idle period",
-    contention && factors.reduce((a, b) => a * b) >= MIN_SLOWDOWN && "Contention",
+    contentionOf(nodes, window) >= MIN_SLOWDOWN && "Contention",
   ].filter((cause) => typeof cause === "string");
 }
 

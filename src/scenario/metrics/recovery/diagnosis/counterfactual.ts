@@ -46,7 +46,8 @@ import {
   repeatersAround,
   unreadyFraction,
 } from "./demand.ts";
-import { MeasuredSystem, ratio, type Component, type LoadWindow } from "./load-window.ts";
+import { grantorOf } from "./leases.ts";
+import { MeasuredSystem, possibleCalls, ratio, type Component, type LoadWindow } from "./load-window.ts";
 import { withInstantDevice, withoutLimits, type Resource } from "./relief.ts";
 import { PHASE_NOTES, type Span } from "../replica-history.ts";
 
@@ -73,6 +74,8 @@ export interface Counterfactual {
   readonly capacity?: number | undefined;
   /** The fraction of the requests of the bottleneck's clients that succeed, if it is sampled. */
   readonly succeeded?: number | undefined;
+  /** The operations that are still retried in the control run and load the bottleneck, such as "leases". */
+  readonly kept?: readonly string[];
 }
 
 /** The control runs of one run. Each is simulated when it is first needed, and only as far as needed. */
@@ -232,6 +235,9 @@ export class ControlRuns {
       ...examine(own, path, { ...evidence, window: confirmed, hasDeadlock: false }, scaled),
       fromUs,
     };
+    const kept = mechanism === "repeats" ? keptRetries({ ...own, path }, window) : [];
+    if (kept.length > 0 && ["overloaded", "saturated", "unclear"].includes(found.outcome))
+      return { ...found, kept, outcome: found.outcome === "overloaded" ? "saturated" : found.outcome };
     // The backlog can favor other endpoints than the new requests, so their rates cannot be compared.
     if (found.outcome === "overloaded" && fromUs > 0 && hasDifferentEndpoints(limit.nodes))
       return { ...found, outcome: "saturated" };
@@ -242,6 +248,25 @@ export class ControlRuns {
       ...(found.nodes.length === own.nodes.length && { nodes: limit.nodes }),
     };
   }
+}
+
+/** Names the operations around a bottleneck that are retried until they succeed, which no control run turns off. */
+function keptRetries(limit: Limit, window: LoadWindow): string[] {
+  const around = calleesAround(limit);
+  const isAround = (system: string | undefined): boolean => around.some(({ name }) => name === system);
+  const names = around.flatMap(({ nodes }) => {
+    const isFrequent = (measure: string): boolean =>
+      window.rate(nodes, measure) > MARGIN * window.rate(nodes, "arrived");
+    const hasLock = possibleCalls(nodes[0]!).some(
+      ({ system, lease }) => lease !== undefined && isAround(system),
+    );
+    return [
+      isAround(grantorOf(nodes[0]!)) && window.mean(nodes, "unleased") > MARGIN * nodes.length && "leases",
+      hasLock && isFrequent("acquire-waits") && "locks",
+      isFrequent("compensations-failed") && "saga compensations",
+    ].filter((name) => name !== false);
+  });
+  return Array.from(new Set(names));
 }
 
 const NAMES: Readonly<Record<Mechanism, string>> = {

@@ -559,6 +559,30 @@ export function repeatersAround(limit: Limit, window: LoadWindow): Repeater[] {
   );
 }
 
+/** Returns a lower bound of the updates per second that a service repeats after a conflict. */
+export function conflictRetries({ nodes }: Component, window: LoadWindow): number {
+  // The last conflict of a request that fails is not followed by another attempt.
+  return Math.max(0, window.rate(nodes, "conflicts") - window.rate(nodes, "failed", "degraded"));
+}
+
+/** Returns the services whose conflict retries load a bottleneck. Their callees count these as first attempts. */
+export function conflictRepeaters(limit: Limit, window: LoadWindow): Repeater[] {
+  const around = calleesAround(limit);
+  return around
+    .filter((one) =>
+      possibleCalls(one.nodes[0]!).some(
+        ({ system, usesCas }) => usesCas === true && around.some(({ name }) => name === system),
+      ),
+    )
+    .map((one): Repeater => {
+      const repeats = conflictRetries(one, window);
+      const fraction = ratio(repeats, repeats + flowThrough(one, window).admitted);
+      return { callers: [one], fraction, loop: "service-retries", kinds: ["retries"] };
+    })
+    .filter(({ fraction }) => fraction >= MARGIN)
+    .sort((a, b) => b.fraction - a.fraction);
+}
+
 /**
  * Attributes the repeats among a component's arrivals to the callers that make them. Clients and load balancers count
  * their own. The rest belong to the systems whose policies allow them.

@@ -27,6 +27,7 @@ import { MAX_SAMPLED_REPLICAS } from "../../../compile/recording.ts";
 import type { ClientOptions } from "../../../../workloads/index.ts";
 import { disturbancesWithActions, type Disturbance } from "../disturbances.ts";
 import type { ExtraRunOptions } from "../extra-run.ts";
+import { leaderAt, roleChanges } from "../../stores/role-history.ts";
 import { loadOf } from "../load-plan.ts";
 import {
   admittedWhenBusy,
@@ -65,7 +66,16 @@ import {
   weightedSuccessRatio,
   type Counterfactual,
 } from "./counterfactual.ts";
-import { isWithheld, MARGIN, measureDemand, repeatersAround, type Demand, type Repeater } from "./demand.ts";
+import {
+  conflictRepeaters,
+  conflictRetries,
+  isWithheld,
+  MARGIN,
+  measureDemand,
+  repeatersAround,
+  type Demand,
+  type Repeater,
+} from "./demand.ts";
 import {
   findEjections,
   findFeedback,
@@ -213,7 +223,23 @@ export function diagnose(
   if (complete === undefined) return undefined;
   const sized = hasReplicaSets ? withReplicas(complete, cluster) : complete;
   const unfinished = [...describeUnfinishedDeployments(cluster), ...describeUnfinishedReshardings(cluster)];
-  return { ...sized, detail: [sized.detail, ...unfinished].join(" ") };
+  return { ...sized, detail: [sized.detail, ...describeLeadership(sized, cluster), ...unfinished].join(" ") };
+}
+
+/** Says for how long the bottleneck's only node was the leader, if that was only a part of the time span. */
+function describeLeadership({ bottleneck, fromUs, toUs }: Diagnosis, { nodes, notes }: Cluster): string[] {
+  const node = bottleneck?.nodes.length === 1 && nodes.find(({ name }) => name === bottleneck.nodes[0]);
+  if (!node) return [];
+  const own = valuesOf(notes).filter((one) => nodes[one.node]?.spec.group === node.spec.group);
+  const changesUs = roleChanges(own).flatMap(({ timeUs }) => (timeUs > fromUs && timeUs < toUs ? timeUs : []));
+  const share = sum(
+    [fromUs, ...changesUs].map((us, at) =>
+      leaderAt(own, us)?.node === node.id ? shareOf({ fromUs: us, toUs: changesUs[at] ?? toUs }, { fromUs, toUs }) : 0,
+    ),
+  );
+  return share > 0 && share < 1 - MARGIN
+    ? [`${node.name} was the latest leader for only ${formatPercent(share, 0)} of this time, so the bottleneck can move with that role.`]
+    : [];
 }
 
 function describeUnfinishedReshardings({ nodes }: Cluster): string[] {
@@ -455,8 +481,13 @@ function examinePart(
     const current =
       withStandby && findQueues(withStandby.components, window).length > 0 ? withStandby : serving;
     const queues = findQueues(current.components, window).slice(0, MAX_QUEUES);
-    const all = bottlenecksAt(queues, (queue) => explain(queue, evidence, before, deadlock, controls));
-    const combined = withCongestedShards(withCauseFirst(all, current, window, controls), current, window);
+    const shedding = queues.filter((one) => shedsForOthers(one, queues, system, evidence));
+    const all = bottlenecksAt([...queues.filter((one) => !shedding.includes(one)), ...shedding], (queue) =>
+      explain(queue, evidence, before, deadlock, controls),
+    );
+    // Lifting a mitigation's limit lets more of its own requests succeed, but does not end the incident.
+    const ranked = shedding.length > 0 ? all : withCauseFirst(all, current, window, controls);
+    const combined = withCongestedShards(ranked, current, window);
     const unleased = combined && describeUnleased(current.components, window, evidence.isFinal);
     const congestion = unleased
       ? { ...combined, detail: `${combined.detail} Meanwhile, ${unleased}.` }
@@ -1031,6 +1062,30 @@ function bottlenecksAt(
     if (one !== undefined && (isNew || found.length === 0)) found.push(one);
   }
   return found;
+}
+
+/** The options with which an operator sheds load. */
+const SHEDDING_OPTIONS = ["rateLimit", "maxInFlight", "queueSize", "queueTimeout"];
+
+/**
+ * Returns whether a system rejects requests because of a `reconfigure`, made while a system behind it was already
+ * congested, and that system is still among the `queues`.
+ */
+function shedsForOthers(
+  component: Component,
+  queues: readonly Component[],
+  system: MeasuredSystem,
+  { active }: Evidence,
+): boolean {
+  const ids = idsOf([component]);
+  const behind = reachable(component.callees, ({ callees }) => callees);
+  const congested = queues.filter((one) => one !== component && behind.has(one));
+  return active.some(({ fault, nodes, fromUs }) => {
+    if (fault?.do !== "reconfigure" || !nodes.some((id) => ids.has(id))) return false;
+    const sheds = SHEDDING_OPTIONS.some((option) => option in fault.settings);
+    const before = sheds ? system.window(fromUs - BASELINE_US, fromUs - 1) : undefined;
+    return before !== undefined && findQueues(congested, before).length > 0;
+  });
 }
 
 /** Moves another bottleneck to the front if control runs show that it causes clearly more failures than the first. */
@@ -1700,11 +1755,9 @@ function describeCopies(target: Component, window: LoadWindow, tense: Tense): st
   return sentences.join(" ");
 }
 
-/** Names a service that repeats its updates after conflicts. Its calls then count as first attempts, not as retries. */
+/** Names a service that repeats its updates after conflicts. */
 function describeConflicts(target: Component, window: LoadWindow, tense: Tense): string {
-  // The last conflict of a request that fails is not followed by another attempt.
-  const repeatsOf = ({ nodes }: Component): number =>
-    window.rate(nodes, "conflicts") - window.rate(nodes, "failed");
+  const repeatsOf = (one: Component): number => conflictRetries(one, window);
   const service = highest(Array.from(reachable([target], ({ callers }) => callers)), repeatsOf)!;
   const started = flowThrough(service, window).admitted;
   return repeatsOf(service) <= 4 * MARGIN * started
@@ -1767,10 +1820,15 @@ function measureLoad(
   const around = isStopped ? [] : repeatersAround(found, window);
   const upstream = reachable(found.path.at(-1)!.callers, ({ callers }) => callers);
   // The demand weighs each route by its share of the load, but does not cover the bottleneck's own calls.
-  const repeaters =
+  const ofCalls =
     demand === undefined
       ? around
       : [...demand.repeaters, ...around.filter(({ callers }) => !callers.some((one) => upstream.has(one)))];
+  const ofUpdates = isStopped ? [] : conflictRepeaters(found, window);
+  const repeaters =
+    (ofUpdates[0]?.fraction ?? 0) > (ofCalls[0]?.fraction ?? 0)
+      ? [...ofUpdates, ...ofCalls]
+      : [...ofCalls, ...ofUpdates];
   const load = { limit: found, demand, repeaters, control: undefined };
   if (repeaters.length === 0 || isStopped) return load;
   const control = controls.without("repeats", found, evidence, demand?.capacity);
@@ -2229,7 +2287,7 @@ function describeFeedback(
 
 /** Reports what a control run measured in the same time span. */
 function describeControl(mechanism: string, { path }: Limit, control: Counterfactual): string {
-  const { outcome, fromUs, nodes, offered, capacity } = control;
+  const { outcome, fromUs, nodes, offered, capacity, kept = [] } = control;
   const name = labelOf(path.at(-1)!, nodes);
   const state: Record<Counterfactual["outcome"], string> = {
     fits: capacity === undefined ? "keeps up" : "is draining its backlog",
@@ -2242,7 +2300,8 @@ function describeControl(mechanism: string, { path }: Limit, control: Counterfac
   };
   const load = offered === undefined ? "" : ` at a load of ${formatNumber(offered)} req/s`;
   const since = fromUs === 0 ? "" : ` from ${formatInstant(fromUs)} on`;
-  return `In a control run without ${mechanism}${since}, ${name} ${state[outcome]}${load}${describeOutcomes(path.at(-1)!, control)}.`;
+  const except = kept.length === 0 ? "" : ` (except those of ${formatList(kept, " and ")})`;
+  return `In a control run without ${mechanism}${except}${since}, ${name} ${state[outcome]}${load}${describeOutcomes(path.at(-1)!, control)}.`;
 }
 
 /** Says how the requests end in a control run. Clients behind a queue or stream do not see whether `bottleneck` fails. */

@@ -15,6 +15,7 @@ import { compareOutcomes, idsOf, type ControlRuns } from "./counterfactual.ts";
 import { MARGIN } from "./demand.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 import { describeFaults } from "./fault-labels.ts";
+import { missingLease } from "./leases.ts";
 import type { LoadWindow, MeasuredSystem } from "./load-window.ts";
 import {
   describeRestarts,
@@ -56,18 +57,33 @@ export function withRestarts(
     .sort((a, b) => b.share - a.share);
   if (worst === undefined) return found;
   const { service, own, removed, share } = worst;
-  const [main] = Array.from(groupBy(removed, ({ reason }) => reason).values()).sort(
+  const lengthUs = window.toUs - window.fromUs;
+  // A restart no longer explains why a process that has run for this long is not ready.
+  const isWaiting = ({ phase, runningUs = Infinity, toUs }: PhaseSpan): boolean =>
+    phase === "restarting" && Math.min(toUs, window.toUs) - runningUs >= lengthUs;
+  const [main] = Array.from(groupBy(removed, (one) => isWaiting(one) || one.reason).values()).sort(
     (a, b) => meanOf(b) - meanOf(a),
   );
-  const { phase, reason } = main![0]!;
+  const waits = isWaiting(main![0]!);
+  const waiting = new Set(main!.flatMap((one) => (waits && shareOf(one, window) > 0 ? one.node : [])));
+  const lease = missingLease(
+    service.reserved.filter(({ id }) => waiting.has(id)),
+    window,
+  );
+  const { phase, reason } = waits
+    ? { phase: "unready", reason: lease === undefined ? "pass the probes" : `get a lease from ${lease}` }
+    : main![0]!;
   const restarted = removed.filter((one) => one.phase === "restarting" && one.fromUs < window.toUs);
   const pauses = faults.filter(({ kind, isLasting }) => kind === "pause" && !isLasting);
   const endsPause = ({ toUs, nodes }: Disturbance, { node, fromUs }: PhaseSpan): boolean =>
     fromUs === toUs && nodes.includes(node);
   // A restart that ends a pause is a repair, however often the pause recurs.
   const unforced = restarted.filter((one) => !pauses.some((pause) => endsPause(pause, one)));
-  const isLoop = new Set(unforced.map(({ node }) => node)).size < unforced.length;
-  const cause = phase === "unready" ? "failed readiness probes" : isLoop ? "a restart loop" : "restarts";
+  const isLoop = Array.from(groupBy(unforced, ({ node }) => node).values()).some(
+    (all) => all.length > 1 && !isWaiting(all.at(-1)!) && all.at(-1)!.toUs > window.fromUs - lengthUs,
+  );
+  const unready = lease === undefined ? "failed readiness probes" : `missing leases from ${lease}`;
+  const cause = phase === "unready" ? unready : isLoop ? "a restart loop" : "restarts";
   const verb = !isFinal ? "kept" : cause === "a restart loop" ? "keeps" : "keep";
   const clause = `${cause} ${verb} replicas of ${service.name} unavailable`;
   const ready = meanOf(own.filter((one) => one.phase === "ready"));
@@ -89,9 +105,11 @@ export function withRestarts(
   if (isMinor && !(isCause && failureRatio(components, unprobed!) <= failed / 2)) return found;
   const detail = [
     `On average, ${formatNumber(ready)} of ${formatNumber(meanOf(own))} replicas ${isFinal ? "are" : "were"} ready.`,
-    phase === "unready"
-      ? `The controller marked replicas unready because ${reason!}.`
-      : `By ${formatInstant(window.toUs)}, the controller had made ${pluralize(restarted.length, "restart")} in total, mostly because ${reason!.replace(/^OOM/, "a replica was OOM")}.`,
+    waits
+      ? `${pluralize(waiting.size, "replica")} ${isFinal ? (waiting.size === 1 ? "is" : "are") : waiting.size === 1 ? "was" : "were"} running after a restart, but could not ${reason!}.`
+      : phase === "unready"
+        ? `The controller marked replicas unready because ${reason!}.`
+        : `By ${formatInstant(window.toUs)}, the controller had made ${pluralize(restarted.length, "restart")} in total, mostly because ${reason!.replace(/^OOM/, "a replica was OOM")}.`,
     ...(comparison === undefined
       ? []
       : [
