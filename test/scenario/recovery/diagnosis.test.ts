@@ -1602,7 +1602,7 @@ it("turns off conflict retries in the control run, also those that a reconfigura
     `api: { concurrency: 50, ${endpoints(2)} }, gate: { concurrency: 100, serviceTime: 1ms },
       db: { program: single-node, nodes: 1, cpuPerEvent: 10ms }`,
     "calls: api.buy, keys: 1, rate: 20/s, policy: { timeout: 2s }",
-    `{ at: 1s, reconfigure: api, to: { ${endpoints(500)} } }, { at: 4s, pause: gate, for: 2s }`,
+    `{ at: 1s, reconfigure: api, to: { ${endpoints(500)} }, restartNodes: true }, { at: 4s, pause: gate, for: 2s }`,
   );
   expect(found).toMatchObject({ loop: "service-retries", retrying: ["api"], bottleneck: { system: "db" } });
 });

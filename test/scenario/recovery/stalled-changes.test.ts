@@ -20,7 +20,8 @@ it("does not advise a longer run while a change waits for a control plane that s
 });
 
 it("finds no recovery if the repair waits for a control plane that stays down", () => {
-  const faults = "{ at: 5s, crash: api }, { at: 10s, crash: shop1 }, { at: 10s, slow-node: shop, factor: 1000 }, { at: 12s, scale: shop, to: 4 }";
+  const faults =
+    "{ at: 5s, crash: api }, { at: 10s, slow-node: shop, factor: 1000 }, { at: 12s, scale: shop, to: 4 }";
   expect(verdictOf(MANAGED, USERS, faults, 30)).toMatch(/^No recovery/);
 });
 
@@ -29,9 +30,14 @@ it("finds no recovery if restarted replicas never pass their readiness probes", 
 });
 
 it("still waits for a replica whose start outlasts the lookahead", () => {
-  expect(verdictOf(shop("startupTime: 1h"), USERS, "{ at: 10s, scale: shop, to: 4 }", 30)).toMatch(
-    /is starting\. Increase run\.until$/,
-  );
+  expect(
+    verdictOf(
+      "shop: { replicas: 2, maxReplicas: 4, startupTime: 1h }",
+      USERS,
+      "{ at: 10s, scale: shop, to: 4 }",
+      30,
+    ),
+  ).toMatch(/is starting\. Increase run\.until$/);
 });
 
 it("blames the missing lease, not the earlier crash, for replicas that run but are not ready", () => {

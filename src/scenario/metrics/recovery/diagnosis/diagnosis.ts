@@ -231,14 +231,20 @@ function describeLeadership({ bottleneck, fromUs, toUs }: Diagnosis, { nodes, no
   const node = bottleneck?.nodes.length === 1 && nodes.find(({ name }) => name === bottleneck.nodes[0]);
   if (!node) return [];
   const own = valuesOf(notes).filter((one) => nodes[one.node]?.spec.group === node.spec.group);
-  const changesUs = roleChanges(own).flatMap(({ timeUs }) => (timeUs > fromUs && timeUs < toUs ? timeUs : []));
+  const changesUs = roleChanges(own).flatMap(({ timeUs }) =>
+    timeUs > fromUs && timeUs < toUs ? timeUs : [],
+  );
   const share = sum(
     [fromUs, ...changesUs].map((us, at) =>
-      leaderAt(own, us)?.node === node.id ? shareOf({ fromUs: us, toUs: changesUs[at] ?? toUs }, { fromUs, toUs }) : 0,
+      leaderAt(own, us)?.node === node.id
+        ? shareOf({ fromUs: us, toUs: changesUs[at] ?? toUs }, { fromUs, toUs })
+        : 0,
     ),
   );
   return share > 0 && share < 1 - MARGIN
-    ? [`${node.name} was the latest leader for only ${formatPercent(share, 0)} of this time, so the bottleneck can move with that role.`]
+    ? [
+        `${node.name} was the latest leader for only ${formatPercent(share, 0)} of this time, so the bottleneck can move with that role.`,
+      ]
     : [];
 }
 
