@@ -1607,6 +1607,22 @@ it("turns off conflict retries in the control run, also those that a reconfigura
   expect(found).toMatchObject({ loop: "service-retries", retrying: ["api"], bottleneck: { system: "db" } });
 });
 
+it("says when a saturated node was the primary, if it lost that role in the measured time", () => {
+  const { detail } = diagnose(`lightcone: 2
+title: T
+services:
+  db: { program: primary-backup, nodes: 3, cpuPerEvent: 20ms, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  prm: { program: failover-manager, nodes: 3, options: { manages: db, coordinator: crm, loopInterval: 1s, ttl: 4s, retryTimeout: 1s } }
+  crm: { program: single-node, nodes: 1 }
+clients:
+  app: { calls: db, discovery: prm, rate: 30/s, keys: 100, mix: { read: 95, write: 5 }, policy: { timeout: 2s } }
+  migration: { calls: db, discovery: prm, rate: 30/s, from: 20s, until: 80s, keys: 100, mix: { write: 100 }, policy: { timeout: 2s } }
+network: { latency: 200us, connections: {} }
+run: { until: 120s }
+checks: []`)!;
+  expect(detail).toContain("db3 was primary from 57.235 s to 118.035 s, and db1 has been since 93.134 s.");
+});
+
 it("says which retries a control run keeps", () => {
   // The replicas lose their leases in the pause, and then retry at 10 times the capacity of db.
   const { headline, detail } = diagnosisOf(

@@ -8,6 +8,7 @@ import {
   formatPercent,
   formatTime,
   groupDigits,
+  isLeadingRole,
   mean,
   pluralize,
   reachable,
@@ -226,26 +227,24 @@ export function diagnose(
   return { ...sized, detail: [sized.detail, ...describeLeadership(sized, cluster), ...unfinished].join(" ") };
 }
 
-/** Says for how long the bottleneck's only node was the leader, if that was only a part of the time span. */
+/** Says when the bottleneck's only node was the leader, if it gained or lost that role within the time span. */
 function describeLeadership({ bottleneck, fromUs, toUs }: Diagnosis, { nodes, notes }: Cluster): string[] {
   const node = bottleneck?.nodes.length === 1 && nodes.find(({ name }) => name === bottleneck.nodes[0]);
   if (!node) return [];
   const own = valuesOf(notes).filter((one) => nodes[one.node]?.spec.group === node.spec.group);
-  const changesUs = roleChanges(own).flatMap(({ timeUs }) =>
-    timeUs > fromUs && timeUs < toUs ? timeUs : [],
-  );
-  const share = sum(
-    [fromUs, ...changesUs].map((us, at) =>
-      leaderAt(own, us)?.node === node.id
-        ? shareOf({ fromUs: us, toUs: changesUs[at] ?? toUs }, { fromUs, toUs })
-        : 0,
-    ),
-  );
-  return share > 0 && share < 1 - MARGIN
-    ? [
-        `${node.name} was the latest leader for only ${formatPercent(share, 0)} of this time, so the bottleneck can move with that role.`,
-      ]
-    : [];
+  const changes = roleChanges(own).filter((one) => one.node === node.id && one.timeUs < toUs);
+  const last = changes.findLastIndex(({ role }) => isLeadingRole(role));
+  if (last < 0) return [];
+  const first = changes.findLastIndex(({ role }, at) => at < last && !isLeadingRole(role)) + 1;
+  const tenure = { fromUs: changes[first]!.timeUs, toUs: changes[last + 1]?.timeUs ?? toUs };
+  const share = shareOf(tenure, { fromUs, toUs });
+  if (share === 0 || share > 1 - MARGIN) return [];
+  const leader = leaderAt(own, toUs);
+  const successor =
+    leader === undefined || leader.node === node.id
+      ? ""
+      : `, and ${nodes[leader.node]!.name} has been since ${formatInstant(leader.timeUs)}`;
+  return [`${node.name} was ${changes[last]!.role} ${formatSpan(tenure)}${successor}.`];
 }
 
 function describeUnfinishedReshardings({ nodes }: Cluster): string[] {
