@@ -134,7 +134,10 @@ run: { until: 10s }`;
     ["1,db1,isolate for 40s\n5,db1,up", ["4s"]],
     ["1,db1,isolate for 40s\n5,db1,heal", ["4s"]],
     ["1,db1,isolate for 2s\n5,db1,up", ["2s", undefined]],
-  ])("ends the isolations that a repair covers in %j", async (rows, spans) => {
+    ["1,db1,slow-node factor 10\n2,db2,disk-stall\n3,dbproxy1,disk-stall\n5,db,up", ["4s", "3s", undefined]],
+    ["1,db1,slow-node factor 10\n2,db1,crash\n5,db1,start", ["4s", undefined, undefined]],
+    ["1,db1 -> db2,cut\n2,db2 -> db1,cut\n5,db1->db2,heal", ["4s", undefined]],
+  ])("ends the faults that a repair covers in %j", async (rows, spans) => {
     const { at, notes } = await imported(rows, {}, SYSTEMS);
     expect((at("faults") as { for?: string }[]).map((fault) => fault.for)).toEqual(spans);
     expect(notes.join()).not.toContain("does not end");

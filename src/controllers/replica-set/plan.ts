@@ -1,7 +1,7 @@
 /** Reserves the nodes of a replica set before the run, so that node IDs and random streams never change. */
 import { formatDuration, formatList, memoize, withoutKeys } from "../../base/index.ts";
-import { meanUs } from "../../kernel/index.ts";
 import {
+  meanUs,
   SELECTOR_KEYWORDS,
   type OptionProblem,
   type ReplicaSetPlan,
@@ -85,8 +85,8 @@ function startupWarnings(config: ReplicaSetConfig): ReplicaSetPlan["warnings"] {
   });
   if (slow.length === 0) return [];
   const versions = slow.length < versionNames(config).length ? ` of ${formatList(slow, " and ")}` : "";
-  const remedy = name === "livenessProbe" ? ", or add a `startupProbe`" : "";
-  const warning = `the probe kills a replica that has not started after ${formatDuration(deadlineUs)}, which is less than the mean \`startupTime\`${versions}, so a new or restarted replica can end up in a restart loop. Increase its \`initialDelay\` or \`failureThreshold\`${remedy}`;
+  const alternative = name === "livenessProbe" ? ", or add a `startupProbe`" : "";
+  const warning = `the probe kills a replica that has not started after ${formatDuration(deadlineUs)}, which is less than the mean \`startupTime\`${versions}, so a new or restarted replica can end up in a restart loop. Increase its \`initialDelay\` or \`failureThreshold\`${alternative}`;
   return [{ at: [name], warning }];
 }
 

@@ -44,7 +44,7 @@ const TARGET_COLUMNS = ["target", "node", "host", "service"];
 const EVENT_COLUMNS = ["event", "fault", "action"];
 const COMMENT_COLUMNS = ["comment", "note", "notes", "description"];
 const DURATION_COLUMNS = ["duration", "for"];
-/** An event that ends a crash, a pause or an isolation. */
+/** An event that ends a crash, a pause, an isolation, a slowdown or a disk stall. */
 const UP = "up";
 
 /** Words that operators use for a kind of fault. */
@@ -117,6 +117,9 @@ export function readTimeline(text: string, file: string, includes: Includes): Re
 
 const HEAL_KEYWORDS = ["all", "partitions", "links"];
 const REPAIRS = [UP, "restart", "resume"];
+/** The faults of a node that `up` ends, and those of a directed link that a `heal` of that link ends. */
+const NODE_DEGRADATIONS = ["slow-node", "disk-slow", "disk-stall"];
+const LINK_DEGRADATIONS = ["cut", "slow-link", "packet-loss"];
 
 const namesOf = ({ target }: RecordedFault): string[] => [target].flat(2).map(String);
 const isRole = (name: string): boolean => /(?:^|\.)(?:leader|follower|random)$/.test(name);
@@ -145,7 +148,8 @@ function linkFaultOf(fault: RecordedFault, index: number): LinkFault {
 
 /**
  * Turns a repair that the scenario format cannot express into the duration of the fault that it ends: the end of one
- * node's isolation, or the return of a node that was chosen by its role, which it has since lost.
+ * node's isolation, of a fault of one link or of a slowdown, or the return of a node that was chosen by its role, which it
+ * has since lost.
  *
  * @throws InvalidInputError for the `heal` of a node that is not isolated.
  */
@@ -157,8 +161,10 @@ function withSpans(sorted: readonly RecordedFault[], includes: Includes): Record
   const stopped = new Map<string, number[]>();
   /** The roles that a row has repaired, and the nodes that a crash or a pause has stopped by name. */
   const [repaired, named] = [new Set<string>(), new Set<string>()];
+  /** The indexes of the degradations that have not ended. */
+  const degraded = new Set<number>();
   for (const fault of sorted) {
-    const { kind, time } = fault;
+    const { kind, time, options } = fault;
     const names = namesOf(fault);
     const target = names.join(" ");
     const end = (index: number): void => {
@@ -168,8 +174,31 @@ function withSpans(sorted: readonly RecordedFault[], includes: Includes): Record
         options: { ...begun.options, for: formatDuration(time.us - begun.time.us) },
       };
     };
+    const isLinkRepair = kind === "heal" && target.includes("->");
+    const restored = Array.from(kind === UP || isLinkRepair ? degraded : []).filter((index) => {
+      const begun = faults[index]!;
+      return isLinkRepair
+        ? LINK_DEGRADATIONS.includes(begun.kind) &&
+            namesOf(begun).join() === target.split(/\s*->\s*|[\s,]+/).join()
+        : NODE_DEGRADATIONS.includes(begun.kind) &&
+            namesOf(begun).every((one) => names.some((name) => includes(name, one)));
+    });
+    for (const index of restored) {
+      end(index);
+      degraded.delete(index);
+    }
+    if (
+      [...NODE_DEGRADATIONS, ...LINK_DEGRADATIONS].includes(kind) &&
+      (options?.["for"] ?? options?.["every"]) === undefined
+    )
+      degraded.add(faults.length);
+    if (isLinkRepair && restored.length > 0) {
+      links = links.filter(({ index }) => !restored.includes(index));
+      continue;
+    }
     if (kind === "heal" && HEAL_KEYWORDS.includes(target)) {
       if (target !== "links") links = [];
+      if (target === "all") degraded.clear();
     } else if (kind === "heal" || REPAIRS.includes(kind)) {
       links = links.filter(({ endUs }) => endUs > time.us);
       const related = (kind === "heal" || kind === UP ? links : []).filter((link) =>
@@ -203,7 +232,7 @@ function withSpans(sorted: readonly RecordedFault[], includes: Includes): Record
           if (target === "all" || role.startsWith(`${target}.`)) stopped.delete(role);
       const isStopped =
         kind !== "heal" && [...named].some((one) => names.some((name) => mayOverlap(one, name, includes)));
-      if (stops.length > 0 || (isolations.length > 0 && !isStopped)) continue;
+      if (stops.length > 0 || (isolations.length + restored.length > 0 && !isStopped)) continue;
       for (const name of names) named.delete(name);
     } else if (kind === "crash" || kind === "pause") {
       if (!isRole(target)) for (const name of names) named.add(name);

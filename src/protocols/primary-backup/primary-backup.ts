@@ -236,6 +236,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     assumptions: [
       "Membership never changes, the log is never compacted, and client sessions never expire.",
       "Synchronous replication waits for every backup: while one is unreachable, no write is acknowledged, unless `unreachable: skip` is set.",
+      "A backup applies an entry before it has synced it, so a stalled disk delays its acknowledgments but does not make its reads stale.",
       "Fencing relies on promises from a majority of the replicas; there is no lock service, and the old primary is not powered off.",
       "An asynchronous primary responds without contacting a backup, so fencing stops it only once it learns of the later epoch.",
       "Without fencing, a backup follows any primary that contacts it, and two primaries that reach each other keep the later epoch's log.",

@@ -107,6 +107,19 @@ export function issueWrite(disk: DiskState, write: DiskWrite): void {
   disk.issued++;
 }
 
+/**
+ * Returns the time until a busy disk has completed its syncs, in microseconds. For a stall without an end, the time since
+ * its start stands in for the remainder, so that the backlog grows.
+ */
+export function diskBacklogUs(
+  { busyUntilUs, stalledUntilUs, stalledSinceUs }: DiskState,
+  nowUs: number,
+): number {
+  return stalledUntilUs === ENDLESS_STALL_US
+    ? busyUntilUs - stalledUntilUs + nowUs - stalledSinceUs!
+    : busyUntilUs - nowUs;
+}
+
 /** Queues a sync behind the others and returns its completion time, in microseconds. */
 export function issueSync(
   disk: DiskState,

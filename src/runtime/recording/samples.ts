@@ -10,6 +10,7 @@ import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import { GaugeTracker, type SavedGauges, type TrackedGauge } from "./gauges.ts";
 import { SeriesTable, type NodeRange, type SavedSeries } from "./series-table.ts";
 import type { Network } from "../network/network.ts";
+import { diskBacklogUs } from "../node/disk.ts";
 import type { Node } from "../node/node.ts";
 import type { ClientRequest, Message, NodeId, ReceiverTime } from "../program/program.ts";
 import type { Measure } from "../program/program-view.ts";
@@ -583,7 +584,7 @@ function measureWaits(
     const node = nodes[id]!;
     if (node.busyUntilUs >= minUs) waits.push(waitOf(node, "CPU", node.busyUntilUs - nowUs));
     if ((node.usedDisk?.busyUntilUs ?? 0) >= minUs)
-      waits.push(waitOf(node, "disk", node.disk.busyUntilUs - nowUs));
+      waits.push(waitOf(node, "disk", diskBacklogUs(node.disk, nowUs)));
   }
   waits.sort((a, b) => a.node - b.node);
   for (const [id, untilUs] of network.sendersBusyAt(minUs))

@@ -96,3 +96,14 @@ it("does not date a recovery before the change that causes it", () => {
     "p: { calls: s, rate: 6.14/s, arrivals: constant, mix: { write: 1 }, policy: { timeout: 1s } }";
   expect(verdictOf(stream, clients, faults, 40)).toMatch(/^Caught up after 15 s: counted from 5 s/);
 });
+
+it("does not see progress in the backlog of a disk that stalls forever", () => {
+  const { recovery } = resultOf(`services:
+  n: { program: raft, nodes: 5, options: { initialLeader: n1, leaderSync: before-send, diskTimeout: 2s, forwarding: { timeout: 500ms } } }
+clients: { c: { calls: n, rate: 10/s, keys: 10, policy: { timeout: 1s } } }
+faults: [{ at: 3s, disk-stall: n1 }, { at: 10s, disk-stall: leader }]
+run: { until: 30s }`);
+  const { reason } = formatRecovery(recovery!);
+  expect(reason).toMatch(/the replication backlog of "n" grew .* leaving n1, n2 behind/);
+  expect(reason).not.toContain("disk backlog");
+});
