@@ -349,6 +349,18 @@ run: { until: 30s }
     expect(section("Timeline")).toContain('| 2 s | Trigger: the scripted requests of "bad" |');
   });
 
+  it("lists a scripted call of an endpoint as the trigger", async () => {
+    const { listed } = await postmortemOf(`
+services:
+  db: { concurrency: 1, endpoints: { query: { serviceTime: 1ms }, export: { serviceTime: 3s } } }
+clients:
+  users: { calls: db.query, rate: 10/s, policy: { timeout: 100ms } }
+  ops: { calls: db, policy: { timeout: 5s }, script: [{ at: 2s, client: ops1, call: export }] }
+run: { until: 10s }
+`);
+    expect(listed("Trigger")).toEqual(['the scripted requests of "ops"']);
+  });
+
   it("lists each of two separate outages, but not a harmless fault", async () => {
     const { listed, section } = await postmortemOf(
       steady(

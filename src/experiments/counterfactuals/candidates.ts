@@ -10,6 +10,7 @@ import {
   type Result,
   withoutKeys,
 } from "../../base/index.ts";
+import { splitTarget } from "../../runtime/index.ts";
 import {
   clientGroupsOf,
   DEFAULT_POLICY,
@@ -277,11 +278,14 @@ function trafficEvents(scenario: Scenario): Candidate[] {
 
 /** Returns a scripted client group that sends nothing. It must remain, because metrics and faults may name it. */
 function withoutLoad(keys: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  const onlyWrites = (keys["script"] as readonly object[]).every((entry) => "write" in entry);
+  // The mix must name what the script calls, because the callee need not have the endpoints of the default mix.
+  const names = (keys["script"] as readonly Record<string, unknown>[]).map(
+    (entry) => (entry["call"] as string | undefined) ?? ("read" in entry ? "read" : "write"),
+  );
   return {
     ...withoutKeys(keys, ["script"]),
     rate: [["0s", "0/s"]],
-    ...(onlyWrites && { mix: { write: 100 } }),
+    ...(splitTarget(String(keys["calls"])).endpoint === undefined && { mix: { [names[0] ?? "write"]: 100 } }),
   };
 }
 

@@ -101,6 +101,9 @@ function errorBudget(incident: Incident): string[] {
         ? `The time to detection is not known${whyDetection}.`
         : `The one-hour burn-rate alert fires ${formatTime(1_000 * detectionMs.value)} after the fault${whyDetection}.`,
     "The budget counts only failed requests, and slow ones if the SLO has a latency threshold.",
+    ...(analysis.impact.requests.groups.length > 1
+      ? ["Each client group has its own budget, and this is the one that lost the most."]
+      : []),
   ];
   if (budget.hasSlo) return [doc.cite(sentences.join(" "), run)];
   const assumption = "These figures assume a target of 99.9% for clients without an SLO.";
