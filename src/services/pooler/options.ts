@@ -18,13 +18,21 @@ const DEFAULTS = {
   reserveDelay: 5e6,
   connectTimeout: 15e6,
   connectBackoff: 1e5,
+  /** Whether a connection beyond a lowered pool size still serves the waiting requests. Only a preset sets this. */
+  reusesSurplus: false,
 };
 
 /** Source: https://www.pgbouncer.org/config.html. The other defaults of PgBouncer equal `DEFAULTS`. */
 const PRESETS = {
   pgbouncer: {
     versions: ["1.24.1"],
-    options: { queueTimeout: 120e6, connectBackoff: 15e6, idleTimeout: 600e6, maxAge: 3600e6 },
+    options: {
+      queueTimeout: 120e6,
+      connectBackoff: 15e6,
+      idleTimeout: 600e6,
+      maxAge: 3600e6,
+      reusesSurplus: true,
+    },
   },
 };
 

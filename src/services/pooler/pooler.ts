@@ -40,7 +40,7 @@ import {
   type PoolerState,
 } from "./state.ts";
 
-const PRESET_OPTIONS = ["queueTimeout", "connectBackoff", "idleTimeout", "maxAge"] as const;
+const PRESET_OPTIONS = ["queueTimeout", "connectBackoff", "idleTimeout", "maxAge", "reusesSurplus"] as const;
 
 const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerConfig> = {
   name: "pooler",

@@ -123,10 +123,11 @@ function onResult(pooler: Pooler, result: CallResult): void {
   connection.node = call.node;
   connection.releasedUs = nowUs;
   const isSurplus = countOpen(state) >= state.options.poolSize + state.options.reservePoolSize;
-  if (isSurplus) state.triggered.add("poolSize");
+  if (isSurplus) state.triggered.add(state.options.reusesSurplus ? "reusesSurplus" : "poolSize");
+  const mustClose = state.isPaused || (isSurplus && !state.options.reusesSurplus);
   // Without a response, the server may still be using the connection, so it is closed.
   if (error === "no-leader" && state.hosts === undefined) leaveNode(pooler, connection.node);
-  else if (response !== undefined && !state.isPaused && !isSurplus && isReusable(pooler, connection))
+  else if (response !== undefined && !mustClose && isReusable(pooler, connection))
     state.idle.push(connection);
   if (state.isPaused && state.busy === 0) ctx.annotate("drained", "has no request in flight");
   if (error === "timeout") state.triggered.add("queryTimeout");

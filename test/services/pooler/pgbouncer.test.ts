@@ -211,3 +211,15 @@ describe("measured rules with other settings", () => {
     expect(ok.at(-1)!.end).toBeCloseTo(Math.max(17, freedAt), 1);
   });
 });
+
+// Measured with PgBouncer 1.18.0: findings/pgbouncer-busy-pool-does-not-shrink.sh.
+it("keeps a busy pool at its old size until it reconnects", () => {
+  const setup = {
+    pooler: "hosts: [db1], poolSize: 10",
+    db: SLOW("200ms"),
+    clients: "count: 30, thinkTime: 0ms, mix: { write: 1 }",
+    faults: ["at: 5s, reconfigure: pg, to: { poolSize: 2 }", "at: 15s, admin: pg, command: reconnect"],
+  };
+  const metrics = ["server-connections max from 14s to 14.9s", "server-connections max from 20s"];
+  expect(simulate(setup, 1, metrics).metrics()).toEqual([10, 2]);
+});
