@@ -127,6 +127,15 @@ describe("livenessProbe with action: replace", () => {
     expect(starts).toEqual([15.7]);
   });
 
+  it("does not advise a longer run if no replacement can start", () => {
+    const shop = "startupTime: 20s, livenessProbe: { interval: 2s, failureThreshold: 1, action: replace }";
+    const simulation = createRun(open(scenario({ shop, faults: "{ at: 10s, pause: shop1 }" })));
+    simulation.advance();
+    const { detail } = simulation.result().summary;
+    expect(detail).toContain('the new replicas of "shop" keep being replaced before they are ready');
+    expect(detail).not.toContain("run.until");
+  });
+
   it("keeps replacing replicas that take longer to start than the probe allows", () => {
     const { decisions } = run({
       shop: "startupTime: 20s, livenessProbe: { interval: 10s, failureThreshold: 1, action: replace }",

@@ -136,11 +136,20 @@ run: { until: 10s }`;
     ["1,db1,isolate for 2s\n5,db1,up", ["2s", undefined]],
     ["1,db1,slow-node factor 10\n2,db2,disk-stall\n3,dbproxy1,disk-stall\n5,db,up", ["4s", "3s", undefined]],
     ["1,db1,slow-node factor 10\n2,db1,crash\n5,db1,start", ["4s", undefined, undefined]],
+    ["1,db1,disk-stall for 40s\n5,db1,up", ["4s"]],
+    ["1,db1,disk-stall for 2s\n5,db1,up", ["2s", undefined]],
+    ["1,db1,disk-stall\n5,db1,up\n7,db1,up", ["4s", undefined]],
+    ["1,db1 -> db2,cut for 40s\n5,db1 -> db2,heal", ["4s"]],
     ["1,db1 -> db2,cut\n2,db2 -> db1,cut\n5,db1->db2,heal", ["4s", undefined]],
   ])("ends the faults that a repair covers in %j", async (rows, spans) => {
     const { at, notes } = await imported(rows, {}, SYSTEMS);
     expect((at("faults") as { for?: string }[]).map((fault) => fault.for)).toEqual(spans);
     expect(notes.join()).not.toContain("does not end");
+  });
+
+  it("warns if a repair covers only some of the nodes of a disk stall", async () => {
+    const { notes } = await imported("1,db,disk-stall\n5,db1,up", {}, SYSTEMS);
+    expect(notes.join()).toContain('The "up" in line 2 does not end the disk-stall in line 1');
   });
 
   it("warns if a repair covers only a part of an isolated system", async () => {
@@ -413,26 +422,36 @@ describe("a time series", () => {
     ][];
     expect(points.length).toBeLessThanOrEqual(500);
     // The means of a straight line lie on it.
-    for (const [time, value] of points) expect(value).toBeCloseTo(3000 * Number.parseFloat(time), 1);
+    for (const [time, value] of points.slice(1, -1))
+      expect(value).toBeCloseTo(3000 * Number.parseFloat(time), 1);
   });
+
+  /** Imports a load, and returns its points and the area under them. */
+  async function loadOf(rows: readonly string[]) {
+    const { at } = await imported(rows.join("\n"), { as: "load" });
+    const points = (at("workload", "rate") as [string, string][]).map(([time, rate]) => ({
+      time: Number.parseFloat(time),
+      rate: Number.parseFloat(rate),
+    }));
+    const areas = points
+      .slice(1)
+      .map(({ time, rate }, before) => ((time - points[before]!.time) * (rate + points[before]!.rate)) / 2);
+    return { points, requests: areas.reduce((total, area) => total + area) };
+  }
 
   it("keeps a long outage that only two of 10,000 samples mark", async () => {
     const seconds = Array.from({ length: 13_600 }, (_, at) => at).filter((at) => at <= 5000 || at >= 8599);
-    const rows = seconds.map((at) => `${at}s,${at === 5000 || at === 8599 ? 0 : 100}`);
-    const { at } = await imported(rows.join("\n"), { as: "load" });
-    const points = (at("workload", "rate") as [string, string][]).map((point) =>
-      point.map(Number.parseFloat),
+    const { points, requests } = await loadOf(
+      seconds.map((at) => `${at}s,${at === 5000 || at === 8599 ? 0 : 100}`),
     );
-    const during = points.filter(([time]) => time! > 5010 && time! < 8590);
-    expect(new Set(during.map(([, rate]) => rate))).toEqual(new Set([0]));
-    const requests = points
-      .slice(1)
-      .reduce(
-        (total, [time, rate], before) =>
-          total + ((time! - points[before]![0]!) * (rate! + points[before]![1]!)) / 2,
-        0,
-      );
+    const during = points.filter(({ time }) => time > 5010 && time < 8590);
+    expect(new Set(during.map(({ rate }) => rate))).toEqual(new Set([0]));
     expect(requests).toBeCloseTo(100 * (13_599 - 3_600), -1);
+  });
+
+  it("does not stretch a spike in the first sample", async () => {
+    const rows = Array.from({ length: 3000 }, (_, at) => `${at}s,${at === 0 ? 5001 : 1}`);
+    expect((await loadOf([...rows, "86400s,1"])).requests).toBeCloseTo(86_400 + 2500, -1);
   });
 
   it("points out a last row that may be cut off", async () => {

@@ -86,7 +86,7 @@ function startupWarnings(config: ReplicaSetConfig): ReplicaSetPlan["warnings"] {
   if (slow.length === 0) return [];
   const versions = slow.length < versionNames(config).length ? ` of ${formatList(slow, " and ")}` : "";
   const alternative = name === "livenessProbe" ? ", or add a `startupProbe`" : "";
-  const warning = `the probe kills a replica that has not started after ${formatDuration(deadlineUs)}, which is less than the mean \`startupTime\`${versions}, so a new or restarted replica can end up in a restart loop. Increase its \`initialDelay\` or \`failureThreshold\`${alternative}`;
+  const warning = `the probe kills a replica that has not started ${deadlineUs === 0 ? "immediately" : `after ${formatDuration(deadlineUs)}`}, which is less than the mean \`startupTime\`${versions}, so a new or restarted replica may never become ready. Increase its \`initialDelay\` or \`failureThreshold\`${alternative}`;
   return [{ at: [name], warning }];
 }
 

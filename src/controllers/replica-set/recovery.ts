@@ -81,6 +81,12 @@ function pendingChange(state: ControllerState): PendingChange | undefined {
       ? { description, advice: "Restore the control plane to let it continue", isBlocked: "unknown" }
       : description;
   }
+  if (state.failedStarts > 2 * desired && replicas.some(({ phase }) => phase === "starting"))
+    return {
+      description: `the new replicas of "${system}" keep being replaced before they are ready`,
+      advice: "Give them more time with the `initialDelay` of the liveness probe",
+      isBlocked: true,
+    };
   if (replicas.some(({ process }) => process === "failed"))
     return `a failed replica of "${system}" has not been replaced yet`;
   if (state.sets.some((set) => set.ready > 0 && set.nodes.length < set.desired))

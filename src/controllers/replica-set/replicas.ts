@@ -197,6 +197,7 @@ function replaceUnhealthy(controller: Controller, replica: Replica, reason: stri
   // A replica that was just created waits for its next probe. Otherwise, simulated time would never advance.
   if (replica.createdUs === ctx.monotonicTime()) return;
   const { nodes } = state.sets[replica.set]!;
+  if (replica.phase === "starting") state.failedStarts++;
   explain(controller, `replaces ${ctx.nameOf(replica.node)}: ${reason}`);
   nodes.splice(nodes.indexOf(replica.node), 1);
   terminate(controller, replica);
@@ -350,7 +351,10 @@ function setPhase(controller: Controller, replica: Replica, phase: ReplicaPhase)
   const change = Number(phase === "ready") - Number(replica.phase === "ready");
   set.ready += change;
   state.hasMembersChanged ||= change !== 0;
-  if (change > 0) replica.readyUs = ctx.monotonicTime();
+  if (change > 0) {
+    replica.readyUs = ctx.monotonicTime();
+    state.failedStarts = 0;
+  }
   replica.phase = phase;
   ctx.control.setPhase(replica.node, phase);
   // Changes at the same instant are handled together.

@@ -39,6 +39,8 @@ export interface ControllerState {
   /** Whether a call to the control plane is in flight, or will be retried. */
   awaitsControlPlane: boolean;
   isControlPlaneFailing: boolean;
+  /** The number of replicas that were replaced before they were ready, since a replica last became ready. */
+  failedStarts: number;
   /** All replicas, including draining ones. */
   readonly replicas: Map<NodeId, Replica>;
   /** The changes of the member list that have not been published to callers yet, oldest first. */
@@ -172,6 +174,7 @@ export function createState(options: ControllerOptions, ctx: Context): Controlle
     deferred: undefined,
     awaitsControlPlane: false,
     isControlPlaneFailing: false,
+    failedStarts: 0,
     replicas: new Map(nodes.map((node) => [node, initial(node)])),
     unpublished: [],
     changedNodes: new Set(),

@@ -184,14 +184,14 @@ const MAX_NAMES = 20;
 export type Point = readonly [timeUs: number, value: number];
 
 /**
- * Reduces a curve, which joins its points by lines, to at most `max` points: its ends, and its mean over intervals of
- * equal length. The area under the curve stays the same, however unevenly it was sampled.
+ * Reduces a curve, which joins its points by lines, to at most `max` points: its mean over intervals of equal
+ * length, held constant to both ends. The area under the curve stays the same, however unevenly it was sampled.
  */
 export function downsample(points: readonly Point[], max: number): readonly Point[] {
   if (points.length <= max) return points;
   const [first, last] = [points[0]!, points.at(-1)!];
-  const count = Math.min(max - 2, Math.floor((last[0] - first[0]) / 2));
-  const widthUs = (last[0] - first[0]) / count;
+  const count = Math.max(1, Math.min(max - 2, Math.floor((last[0] - first[0]) / 2)));
+  const widthUs = Math.max(1, last[0] - first[0]) / count;
   let next = 1;
   let [timeUs, value] = first;
   const means = Array.from({ length: count }, (_, at): Point => {
@@ -208,5 +208,5 @@ export function downsample(points: readonly Point[], max: number): readonly Poin
     }
     return [Math.round(endUs - widthUs / 2), area / widthUs];
   });
-  return [first, ...means, last];
+  return [[first[0], means[0]![1]], ...means, [last[0], means.at(-1)![1]]];
 }

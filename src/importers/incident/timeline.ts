@@ -124,8 +124,8 @@ const LINK_DEGRADATIONS = ["cut", "slow-link", "packet-loss"];
 const namesOf = ({ target }: RecordedFault): string[] => [target].flat(2).map(String);
 const isRole = (name: string): boolean => /(?:^|\.)(?:leader|follower|random)$/.test(name);
 
-/** A partition, cut or isolation that has not ended. */
-interface LinkFault {
+/** A link fault or a degradation that has not ended. */
+interface OpenFault {
   readonly index: number;
   readonly names: readonly string[];
   /** Whether it separates `names` from all other nodes. */
@@ -133,7 +133,7 @@ interface LinkFault {
   readonly endUs: number;
 }
 
-function linkFaultOf(fault: RecordedFault, index: number): LinkFault {
+function openFaultOf(fault: RecordedFault, index: number): OpenFault {
   const { kind, target, time, options } = fault;
   const names = namesOf(fault);
   const isOneSide = kind === "partition" && (target as unknown[]).length === 2 && names.at(-1) === "rest";
@@ -156,15 +156,14 @@ function linkFaultOf(fault: RecordedFault, index: number): LinkFault {
 function withSpans(sorted: readonly RecordedFault[], includes: Includes): RecordedFaults {
   const faults: RecordedFault[] = [];
   const notes: string[] = [];
-  let links: LinkFault[] = [];
+  let links: OpenFault[] = [];
   /** By role, the indexes of the crashes and pauses that have not ended. */
   const stopped = new Map<string, number[]>();
   /** The roles that a row has repaired, and the nodes that a crash or a pause has stopped by name. */
   const [repaired, named] = [new Set<string>(), new Set<string>()];
-  /** The indexes of the degradations that have not ended. */
-  const degraded = new Set<number>();
+  let degraded: OpenFault[] = [];
   for (const fault of sorted) {
-    const { kind, time, options } = fault;
+    const { kind, time } = fault;
     const names = namesOf(fault);
     const target = names.join(" ");
     const end = (index: number): void => {
@@ -175,36 +174,42 @@ function withSpans(sorted: readonly RecordedFault[], includes: Includes): Record
       };
     };
     const isLinkRepair = kind === "heal" && target.includes("->");
-    const restored = Array.from(kind === UP || isLinkRepair ? degraded : []).filter((index) => {
+    if (kind === UP || isLinkRepair) degraded = degraded.filter(({ endUs }) => endUs > time.us);
+    const touched = (kind === UP || isLinkRepair ? degraded : []).filter((one) =>
+      isLinkRepair
+        ? LINK_DEGRADATIONS.includes(faults[one.index]!.kind) &&
+          one.names.join() === target.split(/\s*->\s*|[\s,]+/).join()
+        : NODE_DEGRADATIONS.includes(faults[one.index]!.kind) &&
+          one.names.some((own) => names.some((name) => mayOverlap(own, name, includes))),
+    );
+    const restored: number[] = [];
+    for (const { index, names: own } of touched) {
       const begun = faults[index]!;
-      return isLinkRepair
-        ? LINK_DEGRADATIONS.includes(begun.kind) &&
-            namesOf(begun).join() === target.split(/\s*->\s*|[\s,]+/).join()
-        : NODE_DEGRADATIONS.includes(begun.kind) &&
-            namesOf(begun).every((one) => names.some((name) => includes(name, one)));
-    });
-    for (const index of restored) {
-      end(index);
-      degraded.delete(index);
+      const isCovered = isLinkRepair || own.every((one) => names.some((name) => includes(name, one)));
+      if (isCovered && begun.options?.["every"] === undefined) {
+        end(index);
+        restored.push(index);
+      } else
+        notes.push(
+          `The "${kind}" in line ${time.location.line} does not end the ${begun.kind} in line ${begun.time.location.line}, which repeats or may involve other nodes. Give that fault a duration, or write one row per node.`,
+        );
     }
-    if (
-      [...NODE_DEGRADATIONS, ...LINK_DEGRADATIONS].includes(kind) &&
-      (options?.["for"] ?? options?.["every"]) === undefined
-    )
-      degraded.add(faults.length);
+    if (restored.length > 0) degraded = degraded.filter(({ index }) => !restored.includes(index));
+    if ([...NODE_DEGRADATIONS, ...LINK_DEGRADATIONS].includes(kind))
+      degraded.push(openFaultOf(fault, faults.length));
     if (isLinkRepair && restored.length > 0) {
       links = links.filter(({ index }) => !restored.includes(index));
       continue;
     }
     if (kind === "heal" && HEAL_KEYWORDS.includes(target)) {
       if (target !== "links") links = [];
-      if (target === "all") degraded.clear();
+      if (target === "all") degraded = [];
     } else if (kind === "heal" || REPAIRS.includes(kind)) {
       links = links.filter(({ endUs }) => endUs > time.us);
       const related = (kind === "heal" || kind === UP ? links : []).filter((link) =>
         link.names.some((one) => names.some((name) => mayOverlap(one, name, includes))),
       );
-      const isEnded = (link: LinkFault): boolean =>
+      const isEnded = (link: OpenFault): boolean =>
         link.isIsolation &&
         faults[link.index]!.options?.["every"] === undefined &&
         link.names.every((one) => names.some((name) => includes(name, one)));
@@ -237,7 +242,7 @@ function withSpans(sorted: readonly RecordedFault[], includes: Includes): Record
     } else if (kind === "crash" || kind === "pause") {
       if (!isRole(target)) for (const name of names) named.add(name);
       else if (fault.options?.["for"] === undefined) addToGroup(stopped, target, faults.length);
-    } else if (["isolate", "partition", "cut"].includes(kind)) links.push(linkFaultOf(fault, faults.length));
+    } else if (["isolate", "partition", "cut"].includes(kind)) links.push(openFaultOf(fault, faults.length));
     faults.push(fault);
   }
   for (const role of repaired) {

@@ -108,8 +108,8 @@ export function issueWrite(disk: DiskState, write: DiskWrite): void {
 }
 
 /**
- * Returns the time until a busy disk has completed its syncs, in microseconds. For a stall without an end, the time since
- * its start stands in for the remainder, so that the backlog grows.
+ * Returns the time until a busy disk has completed its syncs, in microseconds. A stall without an end has no remaining
+ * time, so its elapsed time is counted instead, and the backlog grows.
  */
 export function diskBacklogUs(
   { busyUntilUs, stalledUntilUs, stalledSinceUs }: DiskState,

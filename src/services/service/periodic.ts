@@ -35,7 +35,7 @@ export const FIRST_PERIODIC_HANDLE = -2;
 
 /**
  * Schedules the first calls of a process. A replica that is running when the run begins is at a random point of each
- * interval, so that the calls of a fleet are spread evenly. Any other calls immediately.
+ * interval, so that the calls of a fleet are spread evenly. A replica that starts later makes its first call immediately.
  */
 export function startPeriodicCalls({ periodic }: Plan, isRestart: boolean, ctx: Context): void {
   for (const [index, { interval }] of periodic.entries())
