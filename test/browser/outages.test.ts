@@ -176,6 +176,20 @@ browserTest(
   },
 );
 
+browserTest("a question that was just added hides the outcomes", async ({ openPage }) => {
+  const { page, problems } = await openPage("#/lesson/outages/hikaricp-pool-deadlock", STILL);
+  await page.getByRole("button", { name: "Lesson options" }).click();
+  await page.getByRole("button", { name: "Edit lesson" }).click();
+  await page.getByRole("textbox", { name: "Question" }).fill("Is there a deadlock?");
+  await page.getByRole("textbox", { name: /^Answers/ }).fill("Yes\nNo");
+  await page.getByRole("button", { name: "Done" }).click();
+  await page.getByRole("button", { name: "Next: Predict" }).click();
+  await page.getByText("Not known yet").first().waitFor();
+  await page.waitForFunction(() => (history.state as { answer?: unknown }).answer === undefined);
+  expect(await page.locator("body").innerText()).not.toMatch(/No deadlock|0% vs\. 100%/);
+  expect(problems).toEqual([]);
+});
+
 browserTest("a pair says that its second run is being computed", async ({ openPage }) => {
   const { page } = await openPage(`${GITHUB}?step=watch`);
   const side = page.getByRole("region", { name: "With the fix" });

@@ -9,7 +9,7 @@ export const lostIncrements: Metric = {
   unit: "",
   description:
     "The amount that `update` steps added to keys and that is certainly missing from their final values. Keys that other " +
-    "writes also change do not count. Requires the `no-lost-updates` check, and is unknown instead of 0 if that does not hold. None if no `update` step wrote a value.",
+    "writes also change do not count. Requires the `no-lost-updates` check. It is 0 only if that check is valid. None if no `update` step wrote a value.",
   hasWindow: false,
   needsHistory: true,
   compute(view) {

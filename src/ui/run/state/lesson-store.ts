@@ -149,6 +149,12 @@ export function commitPrediction(answer: number | "skipped", reason: string): vo
   setGate(Infinity);
 }
 
+/** Makes the question unanswered again, which hides the results. */
+export function reopenQuestion(): void {
+  useLesson.setState({ answer: undefined, reason: "", isRevealedEarly: false, isStepPending: true });
+  updateGate();
+}
+
 let requestedLesson = "";
 
 async function fetchLesson(entry: GalleryHead): Promise<void> {

@@ -9,10 +9,10 @@ import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun, type RunState } from "../../run/state/run-store.ts";
-import { setView } from "../../run/state/view-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { OutlineButton, PrimaryButton, TextButton, TextInput } from "../../shared/components/controls.tsx";
-import { commitPrediction, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
+import { commitPrediction, reopenQuestion, timeUsOf, useLesson } from "../../run/state/lesson-store.ts";
 import { followKey } from "./answer-key.ts";
 import { ChangedRunNotice } from "./changed-run.tsx";
 import { differsFromLesson } from "../common/lesson-run.ts";
@@ -109,6 +109,9 @@ function adoptRun(): Promise<void> {
 
 function finish(): void {
   useLesson.setState({ isEditing: false, predict: runNow().info?.predict });
+  // The editor skipped the question. A teacher who projects the lesson must not give away the answer.
+  const { step = "setup" } = useView.getState();
+  if (useLesson.getState().answer === "skipped" && (step === "setup" || step === "predict")) reopenQuestion();
 }
 
 /**
@@ -146,7 +149,11 @@ async function saveQuestion(file = ""): Promise<string> {
   );
   if (error !== undefined) return error.problem;
   if (useQuestionDrafts.getState()[file] === draft) useQuestionDrafts.setState({ [file]: undefined });
-  useLesson.setState({ predict: runNow().info?.predict, answer: "skipped" });
+  // The editor may have closed in the meantime.
+  useLesson.setState(({ isEditing, answer }) => ({
+    predict: runNow().info?.predict,
+    answer: isEditing ? "skipped" : answer,
+  }));
   return "";
 }
 
