@@ -43,8 +43,13 @@ const generated = Array.from({ length: scaledRuns(1_200) }, (_, index): Generate
 
 /** Each program with its default options under load, followed by whatever it needs to call. */
 const defaults = components.map((component) => {
-  const isMonitor = !component.servesClients && component.calling !== undefined;
-  const accepts = isMonitor ? component.calls(component.options.parse({}))[0]!.accepts : undefined;
+  // A monitor always calls another system. A registry does so only if it has a lease.
+  const [call] =
+    component.servesClients || component.calling === undefined
+      ? []
+      : component.calls(component.options.parse({}));
+  const isMonitor = call !== undefined;
+  const accepts = call?.accepts;
   const data: Generated = {
     lightcone: 2,
     title: component.name,
