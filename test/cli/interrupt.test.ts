@@ -482,7 +482,7 @@ function signalAt(call: string, suffix: string, signal: string, then = ""): stri
       const result = original(file, ...rest);
       if (isSent || !String(file).endsWith("${suffix}")) return result;
       // A sweep checks the size of its rows file before each write, long before it opens the file for the table.
-      if (new Error().stack.includes("RowsWriter")) return result;
+      if (rest[0]?.throwIfNoEntry === false) return result;
       isSent = true;
       process.kill(process.pid, "${signal}");
       ${then}

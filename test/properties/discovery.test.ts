@@ -39,7 +39,7 @@ function drawDiscovery(seed: number): Generated | undefined {
       isCaller(name) ? withResolver(settings) : settings,
     ]),
   );
-  const hasStandby = services[moved]!["program"] === "service";
+  const hasStandby = services[moved]?.["program"] === "service";
   const data = {
     ...base,
     services: {
