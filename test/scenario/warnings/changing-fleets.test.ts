@@ -119,5 +119,5 @@ it.each([
     "calls: shop, rate: 1/s",
     "{ at: 5s, crash: shop, for: 1s }",
   );
-  expect(warnings.filter((one) => one.includes("restart loop")).join()).toMatch(warning);
+  expect(warnings.filter((one) => one.includes("may never become ready")).join()).toMatch(warning);
 });
