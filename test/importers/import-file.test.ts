@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatInputError } from "../../src/base/index.ts";
 import { importFile, type ImportOptions } from "../../src/importers/index.ts";
@@ -171,12 +172,47 @@ run: { until: 10s }`;
     ["1,db1,disk-stall for 40s\n5,db1,up", ["4s"]],
     ["1,db1,disk-stall for 2s\n5,db1,up", ["2s", undefined]],
     ["1,db1,disk-stall\n5,db1,up\n7,db1,up", ["4s", undefined]],
+    ["1,db1 | db2,partition\n2,db1 | db3,partition\n5,db1 | db2,heal", ["4s", undefined]],
+    ["1,db.leader,crash\n2,db3,isolate\n5,db3,up", [undefined, "3s", undefined]],
+    ["1,db1,crash\n2,db3,isolate\n5,db3,up", [undefined, "3s"]],
     ["1,db1 -> db2,cut for 40s\n5,db1 -> db2,heal", ["4s"]],
     ["1,db1 -> db2,cut\n2,db2 -> db1,cut\n5,db1->db2,heal", ["4s", undefined]],
   ])("ends the faults that a repair covers in %j", async (rows, spans) => {
     const { at, notes } = await imported(rows, {}, SYSTEMS);
     expect((at("faults") as { for?: string }[]).map((fault) => fault.for)).toEqual(spans);
     expect(notes.join()).not.toContain("does not end");
+  });
+
+  it("leaves each node in the state that its last rows describe", async () => {
+    const targets = {
+      db1: ["db1"],
+      db2: ["db2"],
+      "db2 db3": ["db2", "db3"],
+      east: ["db1", "db2"],
+      db: ["db1", "db2", "db3"],
+    };
+    const events = ["crash", "pause", "up", "restart", "resume", "crash for 2500ms"];
+    const row = fc.tuple(fc.constantFrom(...Object.entries(targets)), fc.constantFrom(...events));
+    const property = fc.asyncProperty(fc.array(row, { minLength: 1, maxLength: 7 }), async (rows) => {
+      const expected = ["db1", "db2", "db3"].map((node) => {
+        let [downUntil, isPaused] = [0, false];
+        for (const [at, [[, nodes], event]] of rows.entries()) {
+          if (!nodes.includes(node)) continue;
+          if (event.startsWith("crash"))
+            downUntil = Math.max(downUntil, event === "crash" ? Infinity : at + 2.5);
+          if (event === "up" || event === "restart") downUntil = 0;
+          if (event !== "restart") isPaused = event === "pause" && downUntil <= at;
+        }
+        return downUntil === Infinity ? "down" : isPaused ? "paused" : "up";
+      });
+      const csv = rows.map(([[target], event], at) => `${at + 1},${target},${event}`).join("\n");
+      const parsed = parseScenario((await imported(csv, {}, SYSTEMS)).text, "s.yaml");
+      if (!parsed.ok) throw new Error(parsed.error[0]!.problem);
+      const run = createRun(parsed.value);
+      run.advance();
+      expect(run.cluster.nodes.slice(0, 3).map(({ status }) => status)).toEqual(expected);
+    });
+    await fc.assert(property, { numRuns: 400, seed: 1 });
   });
 
   it("warns if a repair covers only some of the nodes of a disk stall", async () => {
@@ -219,7 +255,7 @@ run: { until: 10s }`;
 
   it.each([
     ["time,node,event,for\n1,n1,pause for 5s,60s", {}, /already has a duration/],
-    ["time,node,event,for\n1,n1,pause,05:00", {}, /05:00/],
+    ["time,node,event,for\n1,n1,pause,05:00", {}, /"05:00" can mean hours or minutes[^]*0:05:00/],
     ["1,n1 -> n2,cut\n2,partitions,heal\n3,n1 -> n2,heal", {}, /"n1 ?-> ?n2" has none/],
     ["1,n1,pause for 5s for 50s", {}, /unreadable event/],
     ["1,n1 -> n2,partition", {}, /no direction\n.*"cut"/],

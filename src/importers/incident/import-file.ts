@@ -31,7 +31,8 @@ import {
 import { reject, type Location } from "./csv.ts";
 import { readNemesis } from "./nemesis.ts";
 import { downsample, readSamples, type Point } from "./samples.ts";
-import { readTimeline, type Includes, type RecordedFault } from "./timeline.ts";
+import type { RecordedFault, Targets } from "./repairs.ts";
+import { readTimeline } from "./timeline.ts";
 import { formatTimestamp, parseTimestamp, startUsFor, type Timestamp } from "./timestamps.ts";
 
 interface TextFile {
@@ -208,18 +209,23 @@ function alignTimes(first: Timestamp, leadUs: number, draft: Draft, options: Imp
 }
 
 /** Relates the targets of a file by the systems and regions of a scenario. */
-function includesIn(data: Draft["data"], renames: ReadonlyMap<string, string>): Includes {
-  const includes = (wide: string, name: string): boolean => {
-    if (wide === name || wide === "all") return true;
-    const system = valueAtPath(data, ["services", wide]);
-    const listed = ["nodes", "replicas"].map((key) => valueAtPath(system, [key])).find(Array.isArray);
-    if (system !== undefined)
-      return name.startsWith(`${wide}.`) || (listed?.includes(name) ?? name.replace(/\d+$/, "") === wide);
-    const region = [valueAtPath(data, ["network", "regions", wide]) ?? []].flat().map(String);
-    return region.some((member) => member !== wide && includes(member, name));
+function targetsIn(data: Draft["data"], renames: ReadonlyMap<string, string>): Targets {
+  return {
+    expand: (written) => {
+      const name = renames.get(written) ?? written;
+      const members = [valueAtPath(data, ["network", "regions", name]) ?? name].flat();
+      return members.map((member) => String(member).replace(/\.all$/, ""));
+    },
+    includes: (wide, name) => {
+      if (wide === name || wide === "all" || name.startsWith(`${wide}.`)) return true;
+      const system = valueAtPath(data, ["services", wide]);
+      if (system === undefined) return false;
+      const listed = ["nodes", "replicas"].map((key) => valueAtPath(system, [key])).find(Array.isArray);
+      const versions = Object.keys(valueAtPath(system, ["versions"]) ?? {});
+      const prefixes = [wide, ...versions.map((version) => `${wide}-${version}-`)];
+      return listed?.includes(name) ?? prefixes.includes(name.replace(/\d+$/, ""));
+    },
   };
-  const resolve = (name: string): string => (renames.get(name) ?? name).replace(/\.all$/, "");
-  return (wide, name) => includes(resolve(wide), resolve(name));
 }
 
 function importFaults({ file, text }: TextFile, draft: Draft, options: ImportOptions): Locate {
@@ -230,9 +236,7 @@ function importFaults({ file, text }: TextFile, draft: Draft, options: ImportOpt
     );
   const isHistory = /^\s*[{[(;]/.test(text) || /\.(?:edn|jsonl?|ndjson|log)$/i.test(file);
   const renames = parseRenames(options.rename);
-  const read = isHistory
-    ? readNemesis(text, file)
-    : readTimeline(text, file, includesIn(draft.data, renames));
+  const read = isHistory ? readNemesis(text, file) : readTimeline(text, file, targetsIn(draft.data, renames));
   const faults = read.faults.toSorted((a, b) => a.time.us - b.time.us);
   if (faults.length === 0)
     reject(whole(file), ["the file has no faults", ...read.notes].join(". ").replace(/\.$/, ""));

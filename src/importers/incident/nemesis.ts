@@ -14,7 +14,8 @@ import {
 } from "../../base/index.ts";
 import { readRecording, toNemesisSteps, type FaultEntry, type NemesisStep } from "../../history/index.ts";
 import { reject } from "./csv.ts";
-import { parseEvent, type RecordedFault, type RecordedFaults } from "./timeline.ts";
+import type { RecordedFault } from "./repairs.ts";
+import { parseEvent, type RecordedFaults } from "./timeline.ts";
 
 type Action = Pick<RecordedFault, "kind" | "target" | "options">;
 

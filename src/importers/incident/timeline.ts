@@ -1,5 +1,5 @@
 /** Converts a CSV timeline with the columns time, target and event to faults. */
-import { formatDuration, formatList, parseDuration, shorten } from "../../base/index.ts";
+import { formatDuration, shorten } from "../../base/index.ts";
 import { parseSettingValue } from "../../scenario/index.ts";
 import {
   checkFieldCount,
@@ -10,21 +10,9 @@ import {
   reject,
   requireColumn,
   type Field,
-  type Location,
 } from "./csv.ts";
+import { resolveRepairs, UP, type RecordedFault, type Targets } from "./repairs.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
-
-/** A fault as a file records it. The scenario's validation checks its kind, keys and nodes. */
-export interface RecordedFault {
-  readonly time: Timestamp;
-  readonly kind: string;
-  /** The value of the fault's main key: nodes, groups of nodes, or a keyword. */
-  readonly target: unknown;
-  /** The other keys, such as `for`. */
-  readonly options?: Readonly<Record<string, unknown>>;
-  /** Where the file has the target and the event. Default: the location of the time. */
-  readonly locations?: { readonly target: Location; readonly event: Location };
-}
 
 /** The text of a `note` row, or the comment of another row. */
 export interface Remark {
@@ -44,8 +32,6 @@ const TARGET_COLUMNS = ["target", "node", "host", "service"];
 const EVENT_COLUMNS = ["event", "fault", "action"];
 const COMMENT_COLUMNS = ["comment", "note", "notes", "description"];
 const DURATION_COLUMNS = ["duration", "for"];
-/** An event that ends a crash, a pause, an isolation, a slowdown or a disk stall. */
-const UP = "up";
 
 /** Words that operators use for a kind of fault. */
 const SYNONYMS: ReadonlyMap<string, string> = new Map(
@@ -64,15 +50,12 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map(
 /** An event that is an observation, such as an alert, and so is not scripted. */
 const NOTE = "note";
 
-/** Returns whether a target, such as a system or a region, includes all nodes of another. A role includes only itself. */
-export type Includes = (wide: string, name: string) => boolean;
-
 /**
  * Reads a timeline. Without a header, the columns are time, target, event and an optional comment.
  *
  * @throws InvalidInputError for unreadable rows.
  */
-export function readTimeline(text: string, file: string, includes: Includes): RecordedFaults {
+export function readTimeline(text: string, file: string, targets: Targets): RecordedFaults {
   const rows = readCsv(text, file);
   const header = rows[0] && isHeader(rows[0]) ? rows.shift() : undefined;
   const [, value, more] = rows[0] ?? [];
@@ -89,7 +72,7 @@ export function readTimeline(text: string, file: string, includes: Includes): Re
   const all = convertAll(rows, (row): RecordedFault => {
     checkFieldCount(row, Math.max(...required) + 1, header?.length ?? 4);
     const [time, target, event] = required.map((column) => row[column]!) as [Field, Field, Field];
-    const duration = toDuration(row[durationColumn]?.text ?? "");
+    const duration = row[durationColumn] === undefined ? "" : toDuration(row[durationColumn]);
     const parsed = parseEvent(event, target);
     if (duration !== "" && parsed.options?.["for"] !== undefined)
       reject(row[durationColumn]!.location, "the event already has a duration");
@@ -110,182 +93,26 @@ export function readTimeline(text: string, file: string, includes: Includes): Re
     all.every(({ time }, at) => at === 0 || time.us <= all[at - 1]!.time.us)
   )
     all.reverse();
-  const { faults, notes } = withSpans(
+  const { faults, notes } = resolveRepairs(
     all.filter(({ kind }) => kind !== NOTE).toSorted((a, b) => a.time.us - b.time.us),
-    includes,
+    targets,
   );
   return {
-    faults: withResumes(faults, includes),
+    faults,
     remarks: remarks.toSorted((a, b) => a.time.us - b.time.us),
     notes: [...notes, ...ignored.map((column) => `Ignored the column "${shorten(column.text)}".`)],
   };
 }
 
 /** Converts a number of seconds or `h:mm:ss` to a duration. Other text is left to the scenario's validation. */
-function toDuration(text: string): string {
+function toDuration({ text, location }: Field): string {
   const [, hours, minutes, seconds] = /^(\d+):([0-5]\d):([0-5]\d(?:\.\d+)?)$/.exec(text)?.map(Number) ?? [];
+  if (/^\d+:\d\d$/.test(text))
+    reject(location, `the duration "${text}" can mean hours or minutes`, {
+      accepted: [`${text}:00`, `0:${text.padStart(5, "0")}`, "90s"],
+    });
   if (hours === undefined) return text.replace(/^[\d.]+$/, "$&s").replaceAll(" ", "");
   return formatDuration(Math.round(1e6 * (3_600 * hours + 60 * minutes! + seconds!)));
-}
-
-const REPAIRS = [UP, "restart", "resume"];
-/** The faults of a node that `up` ends, and those of a directed link that a `heal` of that link ends. */
-const NODE_DEGRADATIONS = ["slow-node", "disk-slow", "disk-stall"];
-const LINK_DEGRADATIONS = ["cut", "slow-link", "packet-loss"];
-const PARTITIONS = ["isolate", "partition", "cut"];
-const STOPS = ["crash", "pause"];
-/** The faults that each keyword of `heal` ends. */
-const HEALED: ReadonlyMap<string, readonly string[]> = new Map([
-  ["all", [...PARTITIONS, ...NODE_DEGRADATIONS, ...LINK_DEGRADATIONS]],
-  ["partitions", PARTITIONS],
-  ["links", ["slow-link", "packet-loss"]],
-]);
-
-const namesOf = ({ target }: RecordedFault): string[] => [target].flat(2).map(String);
-const isRole = (name: string): boolean => /(?:^|\.)(?:leader|follower|random)$/.test(name);
-
-/** A link fault, a degradation, or the crash or pause of a role, that has not ended. */
-interface OpenFault extends RecordedFault {
-  readonly index: number;
-  readonly names: readonly string[];
-  /** Whether it separates `names` from all other nodes. */
-  readonly isIsolation: boolean;
-  readonly endUs: number;
-}
-
-function openFaultOf(fault: RecordedFault, index: number): OpenFault {
-  const { kind, target, time, options } = fault;
-  const names = namesOf(fault);
-  const isOneSide = kind === "partition" && (target as unknown[]).length === 2 && names.at(-1) === "rest";
-  const span = parseDuration(String(options?.["for"]));
-  return {
-    ...fault,
-    index,
-    names: isOneSide ? names.slice(0, -1) : names,
-    isIsolation: isOneSide || kind === "isolate",
-    endUs: span.ok && options?.["every"] === undefined ? time.us + span.value : Infinity,
-  };
-}
-
-/**
- * Turns a repair that the scenario format cannot express into the duration of the fault that it ends: the end of one
- * node's isolation, of a fault of one link or of a slowdown, or the return of a node that was chosen by its role, which it
- * has since lost.
- *
- * @throws InvalidInputError for the `heal` of a node that is not isolated.
- */
-function withSpans(sorted: readonly RecordedFault[], includes: Includes): RecordedFaults {
-  const faults: RecordedFault[] = [];
-  const notes: string[] = [];
-  let open: OpenFault[] = [];
-  /** The roles that a row has repaired, and the nodes that a crash or a pause has stopped by name. */
-  const [repaired, named] = [new Set<string>(), new Set<string>()];
-  const lineOf = ({ time }: RecordedFault): number => time.location.line;
-  const stopsOf = (role: string): OpenFault[] =>
-    open.filter(({ kind, names }) => STOPS.includes(kind) && names.join(" ") === role);
-  for (const fault of sorted) {
-    const { kind, time } = fault;
-    const isHeal = kind === "heal";
-    // The target of a `heal` has not been split, because it can also be a link or a keyword.
-    const names = namesOf(fault).flatMap((name) =>
-      isHeal && !name.includes("->") ? name.split(/[\s,]+/) : name,
-    );
-    const target = names.join(" ");
-    if (isHeal && HEALED.has(target)) open = open.filter((one) => !HEALED.get(target)!.includes(one.kind));
-    else if (isHeal || REPAIRS.includes(kind)) {
-      open = open.filter(({ endUs }) => endUs > time.us);
-      const overlaps = (own: string): boolean => names.some((name) => mayOverlap(own, name, includes));
-      const link = isHeal && target.includes("->") && target.split(/\s*->\s*|[\s,]+/).join();
-      const kinds = isHeal ? PARTITIONS : kind === UP ? [...PARTITIONS, ...NODE_DEGRADATIONS] : [];
-      const touched = open.filter((one) =>
-        link
-          ? LINK_DEGRADATIONS.includes(one.kind) && one.names.join() === link
-          : kinds.includes(one.kind) && one.names.some(overlaps),
-      );
-      const isCovered = (one: OpenFault): boolean =>
-        (one.isIsolation || NODE_DEGRADATIONS.includes(one.kind)) &&
-        one.names.every((own) => names.some((name) => includes(name, own)));
-      // A role selects another node each time, so one row ends only its latest fault.
-      const stops = isHeal ? [] : stopsOf(target).slice(-1);
-      const ended = [
-        ...touched.filter((one) => one.options?.["every"] === undefined && (link || isCovered(one))),
-        ...stops,
-      ];
-      for (const { index, options, time: begun } of ended)
-        faults[index] = {
-          ...faults[index]!,
-          options: { ...options, for: formatDuration(time.us - begun.us) },
-        };
-      const remaining = touched.filter((one) => !ended.includes(one));
-      const partition = remaining.findLast((one) => !link && PARTITIONS.includes(one.kind));
-      if (isHeal && ended.length === 0)
-        reject(
-          fault.locations!.target,
-          `"heal" with a target ends ${link ? `the faults of that link, but "${shorten(target)}" has none` : `the isolation of that target, but "${shorten(target)}" is not isolated from all other nodes`}; to end ${partition === undefined ? "all link faults" : `the fault in line ${lineOf(partition)}`}, leave the target empty`,
-          { accepted: [...HEALED.keys()] },
-        );
-      const opening = `The "${kind}" in line ${lineOf(fault)} does not end the`;
-      for (const one of remaining.filter((other) => link || !PARTITIONS.includes(other.kind)))
-        notes.push(
-          `${opening} ${one.kind} in line ${lineOf(one)}, which repeats or may involve other nodes. Give that fault a duration, or write one row per node.`,
-        );
-      if (partition !== undefined)
-        notes.push(
-          `${opening} link fault in line ${lineOf(partition)}, which may involve other nodes. Add a "heal" row without a target.`,
-        );
-      // The repair of a whole system also covers the nodes that its roles selected.
-      const isRoleOfTarget = (one: OpenFault): boolean =>
-        !isHeal && STOPS.includes(one.kind) && (target === "all" || one.names[0]!.startsWith(`${target}.`));
-      const restartsNodes = open.some(isRoleOfTarget) || [...named].some(overlaps);
-      open = open.filter((one) => !ended.includes(one) && !isRoleOfTarget(one));
-      if (stops.length > 0) repaired.add(target);
-      if (isHeal || stops.length > 0 || (ended.length > 0 && !restartsNodes)) continue;
-      for (const name of names) named.delete(name);
-    } else if (STOPS.includes(kind) && !isRole(target)) for (const name of names) named.add(name);
-    else if (STOPS.includes(kind) || HEALED.get("all")!.includes(kind))
-      open.push(openFaultOf(fault, faults.length));
-    faults.push(fault);
-  }
-  for (const role of repaired) {
-    const lines = stopsOf(role).flatMap((one) => (one.endUs === Infinity ? String(lineOf(one)) : []));
-    if (lines.length > 0)
-      notes.push(
-        `No row ends the fault of "${role}" in line ${formatList(lines)}, so that node stays down. A repair of a role ends only its latest fault: add a row, or name the nodes.`,
-      );
-  }
-  return { faults, notes };
-}
-
-/** Returns whether two targets may have a node in common, as a system or a selector and one of its nodes do. */
-function mayOverlap(a: string, b: string, includes: Includes): boolean {
-  const widen = (name: string): string => name.replace(/(?:^|\.)(?:leader|followers?|random)$/, "") || "all";
-  return includes(widen(a), widen(b)) || includes(widen(b), widen(a));
-}
-
-/** Turns each `up` into a `restart`, a `resume` or both, depending on what its nodes may need. */
-function withResumes(faults: readonly RecordedFault[], includes: Includes): RecordedFault[] {
-  /** By repair, the targets that need it. */
-  const needs = { resume: new Set<string>(), restart: new Set<string>() };
-  const repairs = ["resume", "restart"] as const;
-  return faults.flatMap((fault) => {
-    const { kind } = fault;
-    const names = namesOf(fault);
-    for (const name of names) {
-      if (kind === "crash" || kind === "resume") needs.resume.delete(name);
-      if (kind === "restart") needs.restart.delete(name);
-      if (kind === "crash" || kind === "pause") needs[kind === "crash" ? "restart" : "resume"].add(name);
-    }
-    if (kind !== UP) return fault;
-    // A zone or a version can select any node, so a name that no earlier row has used may cover any stopped node.
-    const isKnown = (name: string): boolean => repairs.some((one) => needs[one].has(name));
-    const kinds = repairs.filter((repair) =>
-      [...needs[repair]].some((one) =>
-        names.some((name) => !isKnown(name) || mayOverlap(one, name, includes)),
-      ),
-    );
-    for (const repair of repairs) for (const name of names) needs[repair].delete(name);
-    return (kinds.length === 0 ? ["restart"] : kinds).map((one) => ({ ...fault, kind: one }));
-  });
 }
 
 /** Parses an event such as `pause for 5s` or `reconfigure to { maxInFlight: 40 }`: a kind, then keys and values. */
@@ -310,7 +137,9 @@ export function parseEvent(
   const options = Object.fromEntries(
     pairs.map(([key, value]) => [
       key,
-      parseSettingValue(key === "for" && value!.includes(":") ? toDuration(value!) : value!),
+      parseSettingValue(
+        key === "for" && value!.includes(":") ? toDuration({ text: value!, location }) : value!,
+      ),
     ]),
   );
   if (kind === "heal") return { kind, target: target.text === "" ? "all" : target.text, options };
