@@ -213,8 +213,8 @@ function targetsIn(data: Draft["data"], renames: ReadonlyMap<string, string>): T
   return {
     expand: (written) => {
       const name = renames.get(written) ?? written;
-      const members = [valueAtPath(data, ["network", "regions", name]) ?? name].flat();
-      return members.map((member) => String(member).replace(/\.all$/, ""));
+      const members = [valueAtPath(data, ["network", "regions", name]) ?? name].flat().map(String);
+      return members.map((member) => member.replace(/\.all$/, ""));
     },
     includes: (wide, name) => {
       if (wide === name || wide === "all" || name.startsWith(`${wide}.`)) return true;
