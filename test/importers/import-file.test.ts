@@ -183,6 +183,55 @@ run: { until: 10s }`;
     expect(notes.join()).not.toContain("does not end");
   });
 
+  it.each(["crash", "pause", "isolate", "disk-stall"])(
+    "ends one %s of a role with each repair",
+    async (kind) => {
+      const rows = `1,db.leader,${kind}\n2,db.leader,${kind}\n5,db.leader,up\n9,leader,up`;
+      expect((await imported(rows, {}, SYSTEMS)).at("faults")).toMatchObject([{ for: "8s" }, { for: "3s" }]);
+    },
+  );
+
+  it.each([
+    ["1,db.leader,isolate\n2,db.leader,isolate\n5,db.leader,heal\n9,db.leader,heal", ["8s", "3s"]],
+    ["1,db.leader,crash\n2,db.follower,crash\n5,db.leader db.follower,up", ["4s", "3s"]],
+    ["1,db.leader db.follower,crash\n5,db.follower db.leader,up", ["4s"]],
+    ["1,db.followers,crash\n5,db.followers,up", ["4s"]],
+    ["1,db.leader,crash\n2,db3,isolate\n5,db.leader db3,up", ["4s", "3s"]],
+    ["1,db.leader,crash\n2,db.leader,pause\n5,db.leader,restart\n9,db.leader,resume", ["4s", "7s"]],
+    ["1,db1 | db2 db3,partition\n5,db3 db2 | db1,heal", ["4s"]],
+    ["1,db1,isolate for 4s\n5,db1,heal", ["4s"]],
+    ["1,db.leader,crash for 4s\n5,db.leader,up", ["4s"]],
+  ])("matches the repairs in %j without a warning", async (rows, spans) => {
+    const { at, notes } = await imported(`${rows}\n`, {}, SYSTEMS);
+    expect((at("faults") as { for?: string }[]).map((fault) => fault.for)).toEqual(spans);
+    expect(notes.join()).not.toContain(" line ");
+  });
+
+  it.each([
+    ["1,db2,crash\n1,db1,isolate\n5,db1 bd2,up", /^in.csv:3:3: unknown node "bd2"[^]*"db2"/],
+    ["1,db1,isolate\n1,db2,isolate\n5,db1 bd2,heal", /^in.csv:3:3: .*"bd2" is not isolated[^]*"db2"/],
+    ["1,db.leader,crash\n5,db.leader,resume", /no earlier fault of "db.leader"/],
+    ["1,db1,crash\n5,db.leader,up", /no earlier fault of "db.leader"/],
+    ["1,db.leader db.follower,crash\n5,db.leader,up", /only a part of the fault of "db.leader" in line 1/],
+    ["1,db.leader,crash\n5,db.leader,restart every 10s until 40s", /cannot have "every"/],
+    ["1,db1,isolate\n5,db1,heal for 5s", /cannot have "for"/],
+    ["1,db1 | db2 db3,partition\n5,db1 db2 | db3,heal", /has none/],
+  ])("rejects the repair in %j", async (rows, expected) => {
+    expect(await errorsOf(rows, {}, SYSTEMS)).toMatch(expected);
+  });
+
+  it("notes a repair that follows the end of its fault", async () => {
+    const { notes } = await imported("1,db1,isolate for 2s\n5,db1,heal", {}, SYSTEMS);
+    expect(notes.join()).toContain("the duration of the fault in line 1 ends earlier");
+  });
+
+  it("reads a unit from the last word of a column's name", async () => {
+    const load = await imported("time,rpm\n0,1200\n10,600\n", { as: "load" });
+    expect(load.at("workload", "rate", "0")).toEqual(["0s", "20/s"]);
+    const latency = await imported("time,p99_seconds\n0,2\n10,1\n", { as: "latency-p99" });
+    expect(latency.at("view", "observed", "latency-p99", "0")).toEqual(["0s", 2000]);
+  });
+
   it("leaves each node in the state that its last rows describe", async () => {
     const targets = {
       db1: ["db1"],

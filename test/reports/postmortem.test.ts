@@ -96,7 +96,7 @@ run: { until: 135s, record: metrics }
     expect(text).not.toMatch(/Trigger|Mitigations/);
   });
 
-  it("does not take a false claim for a harm", async () => {
+  it("does not report a failed claim as a harm", async () => {
     const claims = "claims: [{ description: Requests fail, expect: metric(availability) < 50% }]";
     const { section } = await postmortemOf(steady("{ at: 2s, crash: spare, for: 2s }", claims));
     expect(section("Summary")).toContain("No incident was found");

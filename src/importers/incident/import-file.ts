@@ -350,7 +350,7 @@ function disableFaults(draft: Draft): number {
       faults.map((fault) => ({ ...fault, disabled: true })),
     );
     const claims = draft.data["claims"] === undefined ? "" : " Its summary and claims may no longer be true.";
-    draft.notes.push(`Disabled the scenario's own ${pluralize(active, "fault")}.${claims}`);
+    draft.notes.push(`Disabled ${pluralize(active, "fault")} that the scenario already had.${claims}`);
   }
   return faults.length;
 }

@@ -1,5 +1,5 @@
 /** Matches the repairs in a timeline, such as `up` and `heal`, with the faults that they end. */
-import { formatDuration, formatList, parseDuration, shorten } from "../../base/index.ts";
+import { formatDuration, formatList, nearestName, parseDuration, shorten } from "../../base/index.ts";
 import { reject, type Location } from "./csv.ts";
 import type { Timestamp } from "./timestamps.ts";
 
@@ -49,8 +49,12 @@ const REPAIRED: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 const namesOf = ({ target }: RecordedFault): string[] => [target].flat(2).map(String);
+export const splitNames = (text: string): string[] => text.split(/[\s,]+/).filter(Boolean);
 const lineOf = ({ time }: RecordedFault): number => time.location.line;
-const isRole = (name: string): boolean => /(?:^|\.)(?:leader|follower|random)$/.test(name);
+const isRole = (name: string): boolean => /(?:^|\.)(?:leader|followers?|random)$/.test(name);
+/** The system of a role can be omitted, so `leader` matches `db.leader`. */
+const isSameRole = (a: string, b: string): boolean =>
+  isRole(a) && (a === b || a.endsWith(`.${b}`) || (isRole(b) && b.endsWith(`.${a}`)));
 
 /** A fault that has started and that no row has ended. */
 interface OpenFault extends RecordedFault {
@@ -85,6 +89,8 @@ class FaultTracker {
   readonly faults: RecordedFault[] = [];
   readonly notes: string[] = [];
   private open: OpenFault[] = [];
+  /** The faults that their own durations have ended. */
+  private readonly expired: OpenFault[] = [];
   private readonly repairedRoles = new Set<string>();
   private readonly targets: Targets;
 
@@ -106,85 +112,167 @@ class FaultTracker {
       this.faults.push(row);
       return;
     }
+    for (const one of this.open) if (one.endUs <= row.time.us) this.expired.push(one);
     this.open = this.open.filter(({ endUs }) => endUs > row.time.us);
-    if (row.kind === "heal") this.heal(row);
-    else this.start(row);
+    const target = String(row.target);
+    if (row.kind !== "heal") this.start(row, this.repairRoles(row, namesOf(row)));
+    else if (HEALED.has(target)) this.healAll(row, HEALED.get(target)!);
+    else if (/->|\|/.test(target)) this.healLinks(row, target);
+    else this.healNodes(row, this.repairRoles(row, splitNames(target)));
   }
 
   /** Warns of each role that has more faults than repairs. */
   finish(): void {
     for (const role of this.repairedRoles) {
-      const lines = this.stopsOf(role).flatMap((one) => (one.endUs === Infinity ? String(lineOf(one)) : []));
-      if (lines.length > 0)
+      const left = this.open.filter(
+        ({ names, endUs, repeats }) =>
+          endUs === Infinity && !repeats && names.some((own) => isSameRole(own, role)),
+      );
+      if (left.length > 0)
         this.notes.push(
-          `No row ends the fault of "${role}" in line ${formatList(lines)}, so that node stays down. A repair of a role ends only its latest fault: add a row, or name the nodes.`,
+          `No row ends the fault of "${role}" in line ${formatList(left.map((one) => String(lineOf(one))))}, so it may last until the run ends. A repair of a role ends only its latest fault: add a row, or name the nodes.`,
         );
     }
   }
 
-  private heal(row: RecordedFault): void {
-    const target = String(row.target);
-    const kinds = HEALED.get(target);
-    if (kinds !== undefined) {
-      this.open = this.open.filter(({ kind }) => !kinds.includes(kind));
-      this.faults.push(row);
-      return;
-    }
-    const written = target.split(/\s*(?:->|\|)\s*|[\s,]+/);
+  /**
+   * A role selects another node each time, so its repair becomes the duration of its latest fault.
+   *
+   * @returns The targets of the row that are not roles.
+   */
+  private repairRoles(row: RecordedFault, written: readonly string[]): string[] {
+    const kinds = REPAIRED.get(row.kind)!;
     const names = written.flatMap(this.targets.expand);
-    // A link or a list of groups is matched as it was written, and nodes by the nodes that they include.
-    const linkKinds = target.includes("->")
-      ? LINK_DEGRADATIONS
-      : target.includes("|")
-        ? ["partition"]
-        : undefined;
-    const touched = linkKinds
-      ? this.open.filter((one) => linkKinds.includes(one.kind) && namesOf(one).join() === written.join())
-      : this.touched(PARTITIONS, names);
-    const ended = touched.filter(
-      (one) => !one.repeats && (linkKinds !== undefined || this.isCovered(one, names)),
-    );
-    if (ended.length === 0) {
-      const last = touched.at(-1);
-      const problem = linkKinds
-        ? `the faults of those links, but "${shorten(target)}" has none`
-        : `the isolation of that target, but "${shorten(target)}" is not isolated from all other nodes`;
-      reject(
-        row.locations!.target,
-        `"heal" with a target ends ${problem}; to end ${last === undefined ? "all link faults" : `the fault in line ${lineOf(last)}`}, leave the target empty`,
-        { accepted: [...HEALED.keys()] },
-      );
+    const roles = names.filter(isRole);
+    while (roles.length > 0) {
+      const role = roles[0]!;
+      const matches = (one: OpenFault): boolean =>
+        kinds.includes(one.kind) && !one.repeats && one.names.some((own) => isSameRole(own, role));
+      const latest = this.open.findLast(matches);
+      if (latest === undefined) {
+        this.skip(
+          row,
+          matches,
+          `no earlier fault of "${role}" is left for "${row.kind}" to end; to repair a node, name it`,
+        );
+        roles.shift();
+        continue;
+      }
+      const isWhole = latest.names.every((own) => {
+        const at = roles.findIndex((one) => isSameRole(own, one));
+        return at < 0
+          ? names.some((name) => !isRole(name) && this.targets.includes(name, own))
+          : roles.splice(at, 1);
+      });
+      if (!isWhole || (PARTITIONS.includes(latest.kind) && !latest.isIsolation))
+        reject(
+          row.locations!.target,
+          `this ends only a part of the fault of "${role}" in line ${lineOf(latest)}; give this row the same target, or split that one into a row per target`,
+        );
+      this.repairedRoles.add(role);
+      this.end(row, [latest], []);
     }
+    return written.filter((name) => !this.targets.expand(name).some(isRole));
+  }
+
+  /** Handles a repair that ends nothing. It is valid only if the duration of a matching fault has already passed. */
+  private skip(
+    row: RecordedFault,
+    matches: (fault: OpenFault) => boolean,
+    problem: string,
+    nearest?: string,
+  ): void {
+    const at = this.expired.findLastIndex(matches);
+    if (at < 0) reject(row.locations!.target, problem, nearest === undefined ? {} : { nearest });
+    const [fault] = this.expired.splice(at, 1) as [OpenFault];
+    rejectOptions(row, fault);
+    if (fault.endUs < row.time.us)
+      this.notes.push(
+        `The "${row.kind}" in line ${lineOf(row)} has no effect, because the duration of the fault in line ${lineOf(fault)} ends earlier.`,
+      );
+  }
+
+  private healAll(row: RecordedFault, kinds: readonly string[]): void {
+    this.open = this.open.filter(({ kind }) => !kinds.includes(kind));
+    this.faults.push(row);
+  }
+
+  /** Handles the `heal` of a link, `a -> b`, or of the groups of a partition, `a b | c`. */
+  private healLinks(row: RecordedFault, target: string): void {
+    const isDirected = target.includes("->");
+    const keyOf = (groups: readonly unknown[]): string => {
+      const sides = groups.map((group) =>
+        [group].flat().map(String).flatMap(this.targets.expand).sort().join(" "),
+      );
+      return (isDirected ? sides : sides.sort()).join("|");
+    };
+    const key = keyOf(target.split(/->|\|/).map(splitNames));
+    const matches = (one: OpenFault): boolean =>
+      (isDirected ? LINK_DEGRADATIONS : ["partition"]).includes(one.kind) &&
+      keyOf([one.target].flat()) === key;
+    const touched = this.open.filter(matches);
+    const ended = touched.filter(({ repeats }) => !repeats);
+    if (ended.length > 0) this.end(row, ended, touched);
+    else
+      this.skip(
+        row,
+        matches,
+        healProblem(`the faults of those links, but "${shorten(target)}" has none`, touched),
+      );
+  }
+
+  private healNodes(row: RecordedFault, written: readonly string[]): void {
+    const names = written.flatMap(this.targets.expand);
+    const touched = this.touched(PARTITIONS, names);
+    const ended = touched.filter((one) => !one.repeats && this.isCovered(one, names));
+    for (const name of written.filter((one) => !ended.some((fault) => this.repairs(one, fault))))
+      this.skip(
+        row,
+        (one) => one.isIsolation && this.repairs(name, one),
+        healProblem(
+          `the isolation of that target, but "${shorten(name)}" is not isolated from all other nodes`,
+          touched.filter((one) => !ended.includes(one)),
+        ),
+        nearestName(
+          name,
+          [...HEALED.keys(), ...this.open.flatMap((one) => (one.isIsolation ? one.names : []))].filter(
+            (one) => one !== name,
+          ),
+        ),
+      );
     this.end(row, ended, touched);
   }
 
-  /** Handles `up`, `restart` and `resume`. */
-  private start(row: RecordedFault): void {
-    const names = namesOf(row).flatMap(this.targets.expand);
+  /** Handles `up`, `restart` and `resume` of nodes, systems and regions. */
+  private start(row: RecordedFault, written: readonly string[]): void {
+    const names = written.flatMap(this.targets.expand);
     const kinds = REPAIRED.get(row.kind)!;
     const touched = this.touched(kinds, names);
     const degradations = touched.filter(({ kind }) => !STARTS.has(kind));
     const covered = degradations.filter((one) => !one.repeats && this.isCovered(one, names));
-    // A role selects another node each time, so its repair becomes the duration of its latest fault.
-    const roleStop = names.some(isRole)
-      ? this.stopsOf(names.join(" ")).findLast(({ repeats }) => !repeats)
-      : undefined;
-    this.end(row, roleStop === undefined ? covered : [...covered, roleStop], degradations);
-    if (roleStop !== undefined) {
-      this.repairedRoles.add(names.join(" "));
-      return;
-    }
-    const needed = [...STARTS].flatMap(([stop, start]) =>
-      touched.some(({ kind }) => kind === stop) ? start : [],
-    );
-    // No row need have stopped the node: it can be a spare, or the run can have crashed it.
-    if (needed.length === 0 && covered.length === 0) needed.push(row.kind === UP ? "restart" : row.kind);
-    for (const kind of needed) this.faults.push({ ...row, kind });
+    this.end(row, covered, degradations);
+    const push = (kind: string, some: readonly string[]): void => {
+      if (some.length > 0) this.faults.push({ ...row, kind, target: some.length === 1 ? some[0] : some });
+    };
+    const needed = [...STARTS].filter(([stop]) => touched.some(({ kind }) => kind === stop));
+    for (const [, kind] of needed) push(kind, written);
+    // No row need have stopped a node: it can be a spare, or the run can have crashed it. This also validates its name.
+    if (needed.length === 0)
+      push(
+        row.kind === UP ? "restart" : row.kind,
+        written.filter((name) => !covered.some((one) => this.repairs(name, one))),
+      );
     this.forgetStops(kinds, names);
+  }
+
+  /** Returns whether a target includes one of the nodes of a fault. */
+  private repairs(written: string, { names }: OpenFault): boolean {
+    return this.targets.expand(written).some((name) => names.some((own) => this.targets.includes(name, own)));
   }
 
   /** Gives each fault in `ended` its duration, and warns of the other faults in `touched`. */
   private end(row: RecordedFault, ended: readonly OpenFault[], touched: readonly OpenFault[]): void {
+    if (ended.length > 0) rejectOptions(row, ended[0]!);
     for (const { index, options, time } of ended)
       this.faults[index] = {
         ...this.faults[index]!,
@@ -213,10 +301,6 @@ class FaultTracker {
     });
   }
 
-  private stopsOf(role: string): OpenFault[] {
-    return this.open.filter(({ kind, names }) => STARTS.has(kind) && names.join(" ") === role);
-  }
-
   /** Returns the open faults among `kinds` that may affect a node in `names`. */
   private touched(kinds: readonly string[], names: readonly string[]): OpenFault[] {
     // Only the run knows which nodes a role, a zone or a version selects.
@@ -239,12 +323,27 @@ class FaultTracker {
   }
 }
 
+/** A repair that becomes a duration has no entry of its own that could have options. */
+function rejectOptions(row: RecordedFault, ended: RecordedFault): void {
+  const [key] = Object.keys(row.options ?? {});
+  if (key !== undefined)
+    reject(
+      row.locations!.event,
+      `this "${row.kind}" only ends the fault in line ${lineOf(ended)}, so it cannot have "${key}"`,
+    );
+}
+
+function healProblem(subject: string, touched: readonly OpenFault[]): string {
+  const last = touched.at(-1);
+  return `"heal" with a target ends ${subject}; to end ${last === undefined ? "all link faults" : `the fault in line ${lineOf(last)}`}, leave the target empty`;
+}
+
 /**
  * Converts the repairs among rows in order of time to what the scenario format can express. `up` becomes `restart`,
  * `resume` or both. The end of an isolation, a link fault, a slowdown or the fault of a role becomes that fault's duration.
  *
  * @returns The faults, and a sentence about each fault that may outlast its repair.
- * @throws InvalidInputError for a `heal` whose target has no fault that it can end.
+ * @throws InvalidInputError for a `heal` or the repair of a role that has no fault to end.
  */
 export function resolveRepairs(
   sorted: readonly RecordedFault[],

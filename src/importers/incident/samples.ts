@@ -39,7 +39,7 @@ export function readSamples(
     mark,
     name = "",
   } = (/^\s*[{[]/.test(text) ? readPrometheus : readColumn)(text, file, select);
-  const [, stated = ""] = /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name) ?? [];
+  const stated = unitIn(name, unit);
   const factor = factorOf(stated, unit);
   const unitNote =
     factor === undefined
@@ -71,6 +71,14 @@ export function readSamples(
     samples: samples.flat().sort((a, b) => a.time.us - b.time.us),
     notes: [...(stated === "" || factor === 1 ? [] : [unitNote]), ...(skipped.length > 0 ? [note] : [])],
   };
+}
+
+/** Returns the unit at the end of a column's name: in brackets, or as a last word such as in `p99_seconds` or `rpm`. */
+function unitIn(name: string, unit: string): string {
+  const word = /[^\s_]*$/.exec(name)![0];
+  // As a word, `min` can also mean the minimum.
+  const isUnit = word !== "min" && factorOf(word, unit) !== undefined;
+  return /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1] ?? (isUnit ? word : "");
 }
 
 interface RawSeries {
@@ -163,7 +171,7 @@ function formatLabels(metric: unknown): string {
   return `${String(name)}{${pairs.join(",")}}`;
 }
 
-/** Returns the index of the only name that equals `select`, has all its labels, or else contains it as a word without `=`. */
+/** Returns the index of the only name that equals `select` or has all its labels. Failing that, `select` can be a substring. */
 function choose(names: readonly string[], select: string | undefined, location: Location): number {
   if (select !== undefined && names.includes(select)) return names.indexOf(select);
   const labelsOf = (text: string): string[] =>

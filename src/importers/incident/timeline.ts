@@ -11,7 +11,7 @@ import {
   requireColumn,
   type Field,
 } from "./csv.ts";
-import { resolveRepairs, UP, type RecordedFault, type Targets } from "./repairs.ts";
+import { resolveRepairs, splitNames, UP, type RecordedFault, type Targets } from "./repairs.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
 
 /** The text of a `note` row, or the comment of another row. */
@@ -146,7 +146,7 @@ export function parseEvent(
   if (target.text === "") reject(target.location, `the event "${shorten(text)}" has no target`);
   if (kind === "partition" && target.text.includes("->"))
     reject(location, "a partition has no direction", { nearest: "cut" });
-  const groups = target.text.split(/\||->/).map((group) => group.split(/[\s,]+/).filter(Boolean));
+  const groups = target.text.split(/\||->/).map(splitNames);
   const nodes = groups.map((group) => (group.length === 1 ? group[0] : group));
   if (groups.length > 1) return { kind, target: kind === "partition" ? groups : nodes, options };
   const isOneSide = kind === "partition" && !["bridge", "majority-ring"].includes(target.text);

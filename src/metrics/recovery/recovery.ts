@@ -336,7 +336,7 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
   if (outage?.isSeparate === true)
     return {
       title: `${verb} ${asyncSystems === undefined ? "from" : "after"} ${anOutage}`,
-      reason: `the slowest recovery was from another incident, ${time}, ${reason}`,
+      reason: `a separate incident had the slowest recovery, ${time}, ${reason}`,
     };
   return { title: `${verb} ${time}${isLong ? `, ending ${anOutage}` : ""}`, reason };
 }

@@ -127,6 +127,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
       "in-flight": { kind: "gauge", description: "requests that hold a connection" },
       "server-connections": { kind: "gauge", description: "open connections to servers", of: countOpen },
       "pool-blocked": { kind: "gauge", description: "1 while the pool is paused or cannot connect" },
+      "pool-paused": { kind: "gauge", description: "1 while the pool is paused" },
       "pool-full": { kind: "gauge", description: "1 while `poolSize` connections are open or opening" },
       "max-connections": { kind: "gauge", description: "the current `poolSize`" },
     },
@@ -141,12 +142,13 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
       state.busy,
       countOpen(state),
       Number(state.isPaused || state.hasConnectFailed),
+      Number(state.isPaused),
       Number(countOpen(state) + Number(state.connecting !== undefined) >= state.options.poolSize),
       state.options.poolSize,
     ],
     isSteady: () => true,
     saveAccounting: ({ hosts }) => hosts,
-    measureDown: () => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
+    measureDown: () => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
   },
   recovery: {
     cooldowns: (state, nowUs) =>

@@ -73,7 +73,7 @@ export function settle(pooler: Pooler): void {
   ctx.setTimer("pool", dueUs - nowUs);
 }
 
-/** Serves the waiters in order, and returns the next time at which the first of the others needs attention. */
+/** Serves the waiters in order, and returns the next time at which a remaining one times out or can connect. */
 function serveWaiters(pooler: Pooler): number {
   const { state, ctx } = pooler;
   const { queue, options } = state;

@@ -247,6 +247,20 @@ describe("session expiry", () => {
     expect(notesOf(run("nodes: 3", "sessionTimeout: 500ms", load).cluster, "expire-sessions")).toEqual([]);
   });
 
+  it("appends no entry during a leadership transfer", () => {
+    // The target is paused, so the transfer lasts from 900 ms until its timeout. The session is idle at the check at 1 s.
+    const scenario = (
+      faults: string,
+    ): string => `workload: { clients: 1, script: [{ at: 100ms, client: c1, write: [x, 1] }] }
+faults: [{ at: 800ms, pause: n2 }, ${faults}]
+run: { until: 3s }`;
+    const expiryUs = (faults: string): number =>
+      notesOf(run("nodes: 3", "sessionTimeout: 500ms", scenario(faults)).cluster, "expire-sessions")[0]!
+        .timeUs;
+    const transfer = "{ at: 900ms, admin: n1, command: transfer-leadership, target: n2 }";
+    expect(expiryUs(transfer) - expiryUs("")).toBe(500 * MS);
+  });
+
   // The response to the first write is lost, and its retry arrives 2 s later, after another client's write.
   const rest = `workload:
   clients: 2

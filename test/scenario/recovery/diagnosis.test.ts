@@ -1660,6 +1660,17 @@ it("describes an outage rather than the restart that ends it", () => {
   expect(bottleneck).toMatchObject({ system: "pool", kind: "connections" });
 });
 
+it("does not blame a database that is down while its pooler is paused", () => {
+  const { headline, detail } = diagnosisOf(
+    "pool: { program: pooler, calls: db }, db: { program: single-node, nodes: 1 }",
+    "calls: pool, rate: 10/s, policy: { timeout: 1s }",
+    "{ at: 10s, admin: pool, command: pause }, { at: 12s, crash: db1, for: 5s }, { at: 30s, admin: pool, command: resume }",
+    45,
+  );
+  expect(headline).toBe("Requests backed up at pool during faults: pool: pause and crash db1 for 5 s");
+  expect(detail).not.toContain("waited for db");
+});
+
 it("does not single out the first of two faults that are in effect", () => {
   const { headline } = diagnosisOf(
     `pool: { program: pooler, calls: db }, db: { nodes: 3, program: primary-backup, options: { mode: async, failover: manual } }`,

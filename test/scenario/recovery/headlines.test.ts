@@ -82,7 +82,7 @@ run: { until: 90s }`);
     const faults =
       "{ at: 5s, pause: s, for: 3s }, { at: 30s, reconfigure: s, to: { errorRate: 100% } }, { at: 34s, reconfigure: s, to: { errorRate: 0% } }";
     expect(verdictOf(SERVICE, CLIENTS, faults, 50)).toMatch(
-      /^Recovered from an outage of 4(\.1)? s: the slowest recovery was from another incident, after 4\.[3-7] s, counted from 8 s /,
+      /^Recovered from an outage of 4(\.1)? s: a separate incident had the slowest recovery, after 4\.[3-7] s, counted from 8 s /,
     );
   });
 });

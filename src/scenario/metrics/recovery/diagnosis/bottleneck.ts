@@ -535,6 +535,8 @@ function blockingCallees(
   window: LoadWindow,
   blocksCaller: boolean,
 ): readonly Component[] {
+  // A paused pool sends nothing, whatever the state of its servers.
+  if (kind === "pooler" && window.mean(nodes, "pool-paused") >= nodes.length / 2) return [];
   // A queue or stream responds before it delivers, so its consumers block its producers only while it is full.
   const synchronous = callees.filter(
     (callee) =>
