@@ -26,6 +26,7 @@ export { compile, hasInstantFsync } from "./compile/compile.ts";
 export { countingOnly } from "./compile/recording.ts";
 export { advanceToVerdict, type EarlyVerdict } from "./metrics/recovery/early-verdict.ts";
 export { divergeUs, sharedPrefixUs } from "./run/diverge.ts";
+export { HEALED_FAULTS } from "./schema/fault-schema.ts";
 export { ENGINE } from "./engine.ts";
 export { parseStateCondition, type StateCondition } from "./validate/state-condition.ts";
 export { toOperation } from "./compile/fault-plan.ts";

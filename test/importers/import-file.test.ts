@@ -200,6 +200,11 @@ run: { until: 10s }`;
     ["1,db.leader,crash\n2,db.leader,pause\n5,db.leader,restart\n9,db.leader,resume", ["4s", "7s"]],
     ["1,db1 | db2 db3,partition\n5,db3 db2 | db1,heal", ["4s"]],
     ["1,db1,isolate for 4s\n5,db1,heal", ["4s"]],
+    ["1,db1,isolate\n5,db1 | rest,heal", ["4s"]],
+    ["1,db1 -> db2,duplicate probability 50%\n5,db1 -> db2,heal", ["4s"]],
+    ["1,db1 -> db2,slow-link add 5ms\n5,db1 -> db2,up", ["4s"]],
+    ["1,db1,disk-lose-writes\n2,db1,clock-drift by 100ppm\n5,db1,up", ["4s", "3s"]],
+    ["1,db.leader,pause\n2,db.leader,crash\n5,db.leader,up\n9,db.leader,up", ["8s", "3s"]],
     ["1,db.leader,crash for 4s\n5,db.leader,up", ["4s"]],
   ])("matches the repairs in %j without a warning", async (rows, spans) => {
     const { at, notes } = await imported(`${rows}\n`, {}, SYSTEMS);
@@ -214,6 +219,11 @@ run: { until: 10s }`;
     ["1,db1,crash\n5,db.leader,up", /no earlier fault of "db.leader"/],
     ["1,db.leader db.follower,crash\n5,db.leader,up", /only a part of the fault of "db.leader" in line 1/],
     ["1,db.leader,crash\n5,db.leader,restart every 10s until 40s", /cannot have "every"/],
+    ["1,db1 -> db2,down", /"down" applies to nodes, but "db1 -> db2" is a link/],
+    ["1,db1 | db2,cut", /does not apply to groups/],
+    ["1,db.leader | db.follower,partition\n5,db.leader db.follower,up", /only a part/],
+    ["1,db.leader,crash for 1s\n5,db.leader,up\n6,db.leader,up", /^in.csv:3:3: no earlier fault/],
+    ["1,db.leader,crash every 10s for 2s\n5,db.leader,up", /in line 1 repeats/],
     ["1,db1,isolate\n5,db1,heal for 5s", /cannot have "for"/],
     ["1,db1 | db2 db3,partition\n5,db1 db2 | db3,heal", /has none/],
   ])("rejects the repair in %j", async (rows, expected) => {
@@ -225,11 +235,41 @@ run: { until: 10s }`;
     expect(notes.join()).toContain("the duration of the fault in line 1 ends earlier");
   });
 
-  it("reads a unit from the last word of a column's name", async () => {
-    const load = await imported("time,rpm\n0,1200\n10,600\n", { as: "load" });
-    expect(load.at("workload", "rate", "0")).toEqual(["0s", "20/s"]);
-    const latency = await imported("time,p99_seconds\n0,2\n10,1\n", { as: "latency-p99" });
-    expect(latency.at("view", "observed", "latency-p99", "0")).toEqual(["0s", 2000]);
+  it("starts each node of a row in the way that it needs", async () => {
+    expect((await imported("1,db1,pause\n5,db1 db2,up", {}, SYSTEMS)).at("faults")).toMatchObject([
+      { pause: "db1" },
+      { resume: "db1" },
+      { restart: "db2" },
+    ]);
+  });
+
+  it.each([
+    "rpm",
+    "requests_per_minute",
+    "req / min",
+    "Requests per min",
+    "ordersPerMinute",
+    "rate (ops per minute)",
+  ])("reads the column %s as a rate per minute", async (name) => {
+    const { at } = await imported(`time,${name}\n0,1200\n10,600\n`, { as: "load" });
+    expect(at("workload", "rate", "0")).toEqual(["0s", "20/s"]);
+  });
+
+  it.each([
+    ["p99_seconds", 2e6],
+    ["p99 Seconds", 2e6],
+    ["p99_microseconds", 2],
+    ["latencyMillis", 2_000],
+    ["latency_min", 2_000],
+    ["region_us", 2_000],
+  ])("reads 2000 in the column %s as %d ms", async (name, ms) => {
+    const { at } = await imported(`time,${name}\n0,2000\n10,1\n`, { as: "latency-p99" });
+    expect(at("view", "observed", "latency-p99", "0")).toEqual(["0s", ms]);
+  });
+
+  it("warns about a rate in words that it cannot convert", async () => {
+    const { notes } = await imported("time,requests_per_week\n0,1200\n10,600\n", { as: "load" });
+    expect(notes.join()).toContain('"per week" in the column');
   });
 
   it("leaves each node in the state that its last rows describe", async () => {
@@ -595,8 +635,8 @@ describe("a time series", () => {
   });
 
   it("warns of a unit in the column name that does not convert", async () => {
-    const { notes } = await imported("time,rate (req/day)\n0s,5\n", { as: "load" });
-    expect(notes).toContainEqual(expect.stringContaining('"req/day" in the column\'s name is not a unit'));
+    const { notes } = await imported("time,rate (req/week)\n0s,5\n", { as: "load" });
+    expect(notes).toContainEqual(expect.stringContaining('"req/week" in the column\'s name is not a unit'));
   });
 
   it("does not echo control characters", async () => {

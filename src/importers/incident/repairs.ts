@@ -1,5 +1,6 @@
 /** Matches the repairs in a timeline, such as `up` and `heal`, with the faults that they end. */
 import { formatDuration, formatList, nearestName, parseDuration, shorten } from "../../base/index.ts";
+import { HEALED_FAULTS } from "../../scenario/index.ts";
 import { reject, type Location } from "./csv.ts";
 import type { Timestamp } from "./timestamps.ts";
 
@@ -23,7 +24,7 @@ export interface Targets {
   readonly includes: (wide: string, name: string) => boolean;
 }
 
-/** An event that ends a crash, a pause, an isolation, a slowdown or a disk stall. */
+/** An event that ends a crash, a pause, an isolation, a slowdown, a clock drift or a disk fault. */
 export const UP = "up";
 
 /** The faults that stop a node, each with the fault that starts it again. */
@@ -31,14 +32,14 @@ const STARTS: ReadonlyMap<string, string> = new Map([
   ["pause", "resume"],
   ["crash", "restart"],
 ]);
-const NODE_DEGRADATIONS = ["slow-node", "disk-slow", "disk-stall"];
-const LINK_DEGRADATIONS = ["cut", "slow-link", "packet-loss"];
-const PARTITIONS = ["isolate", "partition", "cut"];
+const { nodes: NODE_DEGRADATIONS, partitions: PARTITIONS } = HEALED_FAULTS;
+/** The faults whose target is a directed link. */
+export const LINK_FAULTS = ["cut", ...HEALED_FAULTS.links];
 /** The faults that each keyword of `heal` ends. */
 const HEALED: ReadonlyMap<string, readonly string[]> = new Map([
-  ["all", [...PARTITIONS, ...NODE_DEGRADATIONS, ...LINK_DEGRADATIONS]],
+  ["all", Object.values(HEALED_FAULTS).flat()],
   ["partitions", PARTITIONS],
-  ["links", ["slow-link", "packet-loss"]],
+  ["links", HEALED_FAULTS.links],
 ]);
 /** The faults that each repair of a node ends. */
 const REPAIRED: ReadonlyMap<string, readonly string[]> = new Map([
@@ -144,30 +145,33 @@ class FaultTracker {
     const kinds = REPAIRED.get(row.kind)!;
     const names = written.flatMap(this.targets.expand);
     const roles = names.filter(isRole);
-    while (roles.length > 0) {
-      const role = roles[0]!;
+    for (let role; (role = roles.shift()) !== undefined;) {
+      const name = role;
       const matches = (one: OpenFault): boolean =>
-        kinds.includes(one.kind) && !one.repeats && one.names.some((own) => isSameRole(own, role));
-      const latest = this.open.findLast(matches);
+        kinds.includes(one.kind) && one.names.some((own) => isSameRole(own, name));
+      const latest = this.open.findLast((one) => matches(one) && !one.repeats);
       if (latest === undefined) {
-        this.skip(
-          row,
-          matches,
-          `no earlier fault of "${role}" is left for "${row.kind}" to end; to repair a node, name it`,
-        );
-        roles.shift();
+        const repeating = this.open.findLast(matches);
+        const problem = repeating
+          ? `the fault of "${role}" in line ${lineOf(repeating)} repeats, so end it with "for" and "until" instead`
+          : `no earlier fault of "${role}" is left for "${row.kind}" to end; to repair a node, name it`;
+        this.skip(row, matches, problem);
         continue;
       }
-      const isWhole = latest.names.every((own) => {
+      // The row must also name the other targets of that fault, and each of its roles ends only one fault.
+      let isWhole = latest.isIsolation || !PARTITIONS.includes(latest.kind);
+      for (const own of latest.names.toSpliced(
+        latest.names.findIndex((one) => isSameRole(one, name)),
+        1,
+      )) {
         const at = roles.findIndex((one) => isSameRole(own, one));
-        return at < 0
-          ? names.some((name) => !isRole(name) && this.targets.includes(name, own))
-          : roles.splice(at, 1);
-      });
-      if (!isWhole || (PARTITIONS.includes(latest.kind) && !latest.isIsolation))
+        if (at >= 0) roles.splice(at, 1);
+        else isWhole &&= names.some((one) => !isRole(one) && this.targets.includes(one, own));
+      }
+      if (!isWhole)
         reject(
           row.locations!.target,
-          `this ends only a part of the fault of "${role}" in line ${lineOf(latest)}; give this row the same target, or split that one into a row per target`,
+          `this row ends only a part of the fault of "${role}" in line ${lineOf(latest)}; give both rows the same target, or write a row for each target`,
         );
       this.repairedRoles.add(role);
       this.end(row, [latest], []);
@@ -206,10 +210,12 @@ class FaultTracker {
       );
       return (isDirected ? sides : sides.sort()).join("|");
     };
-    const key = keyOf(target.split(/->|\|/).map(splitNames));
+    const sides = target.split(/->|\|/).map(splitNames);
+    if (!isDirected && sides.length === 2 && sides[1]!.join() === "rest")
+      return this.healNodes(row, this.repairRoles(row, sides[0]!));
+    const key = keyOf(sides);
     const matches = (one: OpenFault): boolean =>
-      (isDirected ? LINK_DEGRADATIONS : ["partition"]).includes(one.kind) &&
-      keyOf([one.target].flat()) === key;
+      (isDirected ? LINK_FAULTS : ["partition"]).includes(one.kind) && keyOf([one.target].flat()) === key;
     const touched = this.open.filter(matches);
     const ended = touched.filter(({ repeats }) => !repeats);
     if (ended.length > 0) this.end(row, ended, touched);
@@ -251,17 +257,20 @@ class FaultTracker {
     const degradations = touched.filter(({ kind }) => !STARTS.has(kind));
     const covered = degradations.filter((one) => !one.repeats && this.isCovered(one, names));
     this.end(row, covered, degradations);
-    const push = (kind: string, some: readonly string[]): void => {
-      if (some.length > 0) this.faults.push({ ...row, kind, target: some.length === 1 ? some[0] : some });
-    };
-    const needed = [...STARTS].filter(([stop]) => touched.some(({ kind }) => kind === stop));
-    for (const [, kind] of needed) push(kind, written);
-    // No row need have stopped a node: it can be a spare, or the run can have crashed it. This also validates its name.
-    if (needed.length === 0)
-      push(
-        row.kind === UP ? "restart" : row.kind,
-        written.filter((name) => !covered.some((one) => this.repairs(name, one))),
+    const startsOf = (name: string): string[] => {
+      const own = this.touched(kinds, this.targets.expand(name));
+      const needed = [...STARTS].flatMap(([stop, start]) =>
+        own.some(({ kind }) => kind === stop) ? start : [],
       );
+      if (needed.length > 0 || covered.some((one) => this.repairs(name, one))) return needed;
+      // A spare, or a node that the run crashed, is down without a row. The entry also gets the name validated.
+      return [row.kind === UP ? "restart" : row.kind];
+    };
+    const starts = written.map(startsOf);
+    for (const kind of STARTS.values()) {
+      const some = written.filter((_, at) => starts[at]!.includes(kind));
+      if (some.length > 0) this.faults.push({ ...row, kind, target: some.length === 1 ? some[0] : some });
+    }
     this.forgetStops(kinds, names);
   }
 

@@ -73,12 +73,18 @@ export function readSamples(
   };
 }
 
-/** Returns the unit at the end of a column's name: in brackets, or as a last word such as in `p99_seconds` or `rpm`. */
+/** Returns the unit at the end of a column's name: in brackets, or in words, as in `p99_seconds` or `requests per minute`. */
 function unitIn(name: string, unit: string): string {
-  const word = /[^\s_]*$/.exec(name)![0];
-  // As a word, `min` can also mean the minimum.
-  const isUnit = word !== "min" && factorOf(word, unit) !== undefined;
-  return /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1] ?? (isUnit ? word : "");
+  const bracketed = /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1];
+  const ending =
+    /(?:\/|(?<![a-z])per(?![a-z]))?[\s_-]*[\p{L}]+$/iu.exec(
+      name.replaceAll(/([a-z])([A-Z])/g, "$1 $2"),
+    )?.[0] ?? "";
+  const words = ending.replaceAll(/[\s_-]+/g, " ").trim();
+  // `min` can also mean the minimum, and `us` a region. Any rate is a unit, even one that does not convert.
+  const isUnit =
+    /^(?:\/|per )/i.test(words) || (!/^(?:min|us)$/i.test(words) && factorOf(words, unit) !== undefined);
+  return bracketed ?? (isUnit ? words : "");
 }
 
 interface RawSeries {

@@ -11,7 +11,7 @@ import {
   requireColumn,
   type Field,
 } from "./csv.ts";
-import { resolveRepairs, splitNames, UP, type RecordedFault, type Targets } from "./repairs.ts";
+import { LINK_FAULTS, resolveRepairs, splitNames, UP, type RecordedFault, type Targets } from "./repairs.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
 
 /** The text of a `note` row, or the comment of another row. */
@@ -46,6 +46,8 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map(
     heal: ["healed"],
   }).flatMap(([kind, words]) => words.map((word) => [word, kind] as const)),
 );
+
+const MESSAGE_FAULTS = ["drop-message", "delay-message", "deliver"];
 
 /** An event that is an observation, such as an alert, and so is not scripted. */
 const NOTE = "note";
@@ -142,10 +144,19 @@ export function parseEvent(
       ),
     ]),
   );
-  if (kind === "heal") return { kind, target: target.text === "" ? "all" : target.text, options };
+  const isHeal = kind === "heal" || (kind === UP && /->|\|/.test(target.text));
+  if (isHeal) return { kind: "heal", target: target.text === "" ? "all" : target.text, options };
   if (target.text === "") reject(target.location, `the event "${shorten(text)}" has no target`);
   if (kind === "partition" && target.text.includes("->"))
     reject(location, "a partition has no direction", { nearest: "cut" });
+  if (target.text.includes("->") && ![...LINK_FAULTS, ...MESSAGE_FAULTS].includes(kind))
+    reject(location, `"${word}" applies to nodes, but "${shorten(target.text)}" is a link`, {
+      accepted: [...LINK_FAULTS, "heal"],
+    });
+  if (target.text.includes("|") && kind !== "partition")
+    reject(location, `"${word}" does not apply to groups of nodes; write a link as "a -> b"`, {
+      accepted: ["partition", "heal"],
+    });
   const groups = target.text.split(/\||->/).map(splitNames);
   const nodes = groups.map((group) => (group.length === 1 ? group[0] : group));
   if (groups.length > 1) return { kind, target: kind === "partition" ? groups : nodes, options };

@@ -15,36 +15,33 @@ const VALUE = /^\+?([.,]?\d[\d.,]*(?:[eE][+-]?\d+)?)\s*(Mil|Bil|[kKM](?!in))?\s*
 const MULTIPLIERS: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, Mil: 1e6, Bil: 1e9 };
 /** For the unit of a series, the units that convert to it and their factors. */
 const UNITS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
-  ms: {
-    ns: 1e-6,
-    µs: 1e-3,
-    μs: 1e-3,
-    us: 1e-3,
-    s: 1e3,
-    sec: 1e3,
-    seconds: 1e3,
-    min: 6e4,
-    mins: 6e4,
-    hour: 3.6e6,
-    hours: 3.6e6,
-  },
-  [RATE_UNIT]: { "/s": 1, "/m": 1 / 60, "/h": 1 / 3600 },
+  ms: { ns: 1e-6, µs: 1e-3, us: 1e-3, s: 1e3, min: 6e4, h: 3.6e6 },
+  [RATE_UNIT]: { "/s": 1, "/min": 1 / 60, "/h": 1 / 3600, "/d": 1 / 86_400 },
 };
 
-/** Reduces a unit such as `req/min`, `ops/sec` or `rpm` to its denominator. */
+const TIME_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/^nano(?:s|sec(?:ond)?s?)$/, "ns"],
+  [/^(?:μs|usecs?|micro(?:s|sec(?:ond)?s?))$/, "us"],
+  [/^(?:msecs?|milli(?:s|sec(?:ond)?s?))$/, "ms"],
+  [/^sec(?:ond)?s?$/, "s"],
+  [/^min(?:ute)?s?$/, "min"],
+  [/^(?:hrs?|hours?)$/, "h"],
+  [/^days?$/, "d"],
+];
+
+const abbreviate = (word: string): string => TIME_WORDS.find(([pattern]) => pattern.test(word))?.[1] ?? word;
+
+/** Reduces a unit such as `req/min`, `ops per second` or `rpm` to its denominator. Returns "" for any other. */
 function asRate(suffix: string): string {
-  return suffix
-    .replace(/^(?:(?:req(?:uest)?s?|ops|c)\/|[rq]p(?=[sm]$))/i, "/")
-    .replace(
-      /^\/(s|m|h)(?:ec(?:ond)?|in(?:ute)?|r|our)?$/i,
-      (_, letter: string) => `/${letter.toLowerCase()}`,
-    );
+  const [, period] = /^(?:(?:req(?:uest)?s?|ops|c)? ?(?:\/|per) ?|[rqt]p(?=[smh]$))(\w+)$/.exec(suffix) ?? [];
+  return period === undefined ? "" : `/${period === "m" ? "min" : abbreviate(period)}`;
 }
 
 /** Returns the factor that converts from the unit `suffix` to `unit`, or undefined if there is none. */
 export function factorOf(suffix: string, unit: string): number | undefined {
-  return new Map(Object.entries({ [unit]: 1, ...UNITS[unit] })).get(
-    unit === RATE_UNIT ? asRate(suffix) : suffix,
+  const lower = suffix.toLowerCase();
+  return new Map(Object.entries({ [unit.toLowerCase()]: 1, ...UNITS[unit] })).get(
+    unit === RATE_UNIT ? asRate(lower) : abbreviate(lower),
   );
 }
 

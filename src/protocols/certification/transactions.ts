@@ -81,7 +81,7 @@ function proceed(state: CertificationState, transaction: Transaction, ctx: Conte
   }
 }
 
-/** Sends a write set to the node that orders them, and again until it is certified. */
+/** Sends a write set to the node that orders transactions, and resends it until it is certified. */
 export function broadcast(state: CertificationState, transaction: Transaction, ctx: Context): void {
   const { number, request, results, snapshot, writes } = transaction;
   const { session, id } = request;

@@ -246,7 +246,7 @@ export function isEffective(mitigation: Counterfactual): boolean {
   return effectsOf(mitigation, "lower").length > 0;
 }
 
-/** Returns the harms of the incident that are confirmed to be lower with at least one of some changes. */
+/** Returns the harms that at least one of `changes` is confirmed to reduce. */
 export function harmsLoweredBy({ harms }: Incident, changes: readonly Counterfactual[]): Incident["harms"] {
   const ids = new Set(changes.flatMap((one) => effectsOf(one, "lower").map(({ id }) => id)));
   return harms.filter(({ id }) => ids.has(id));

@@ -96,7 +96,7 @@ function summarySection(incident: Incident): string[] {
   const { doc, analysis, observed, harms, run } = incident;
   const { summary } = observed.report;
   const { exceededLimit } = analysis.impact;
-  // The run's headline can be a passed check, or a doubt about a client group that sends almost nothing.
+  // The run's own headline may not be about the incident, so use its most severe findings.
   const findings = STATUS_ORDER.flatMap((wanted) =>
     [summary, ...summary.others].filter(
       (one) => one.status === wanted && (wanted !== "ok" || one === summary),

@@ -64,7 +64,7 @@ function timesOf(removals: Incident["analysis"]["removals"]): number[] {
   return removals.flatMap(({ candidates }) => candidates.flatMap(({ timesUs = [] }) => timesUs));
 }
 
-/** Of many fault events, returns those with a note, those of the trigger, and others unless they are known to be harmless. */
+/** Shortens a long list of fault events by omitting harmless ones. Those with a note and those of the trigger always stay. */
 function listedFaults(incident: Incident, notes: readonly RunEvent[]): readonly RunEvent[] {
   const { faults } = incident.observed;
   if (faults.length <= MAX_EVENTS_PER_KIND) return faults;

@@ -1,9 +1,11 @@
+import { isRecord } from "../../base/index.ts";
 import { NO_NODE } from "../../kernel/index.ts";
 import { stepClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
 import { scheduleCausedFault, type FaultPayload } from "./fault-schedule.ts";
-import { sendAdminCommand, execute, invoke, completeSettings, splitSettings } from "../node/lifecycle.ts";
+import { sendAdminCommand, execute, invoke, splitSettings } from "../node/lifecycle.ts";
+import { completeSettings, currentOptions, hasSettings } from "../node/settings.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages, takeStep } from "./pending-events.ts";
 import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "../network/link-set.ts";
@@ -154,8 +156,8 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         );
       return affectNodes(nodes, fault.nodes, (node) =>
         restarts
-          ? restartWith(cluster, node, acceptedBy(node), id)
-          : reconfigureNode(node, acceptedBy(node), id),
+          ? restartWith(cluster, node, listedFor(node), id)
+          : reconfigureNode(node, splitSettings(node, listedFor(node)).live, id),
       );
     }
     case "scale":
@@ -421,14 +423,18 @@ const AWAITS_RESTART =
  * Changes a node's settings. If the node is down or paused, the change takes effect when it later restarts or resumes.
  * Returns false if the node's program supports none of the settings.
  */
-function reconfigureNode(node: Node, to: Readonly<Record<string, unknown>>, id: number): boolean {
-  if (Object.keys(to).length === 0) return false;
+function reconfigureNode(node: Node, listed: Readonly<Record<string, unknown>>, id: number): boolean {
+  if (Object.keys(listed).length === 0) return false;
+  const complete = (some: typeof listed) => completeSettings(node.program, currentOptions(node), some);
+  const to = complete(listed);
   if (node.status !== "up") {
-    const parts = Object.entries(to).map(([setting, value]) => ({
-      id,
-      change: { setting, value },
-      isRedundant: hasSettings(node, { [setting]: value }),
-    }));
+    // A later change can replace one key of a partial option and keep the others.
+    const changes = Object.entries(listed).flatMap(([setting, value]): (typeof listed)[] =>
+      node.program.config?.partialOptions?.[setting] !== undefined && isRecord(value)
+        ? Object.entries(value).map(([key, one]) => ({ [setting]: { [key]: one } }))
+        : [{ [setting]: value }],
+    );
+    const parts = changes.map((change) => ({ id, change, isRedundant: hasSettings(node, complete(change)) }));
     node.unapplied = [...node.unapplied, ...parts];
   }
   node.changed = { ...node.changed, ...to };
@@ -440,10 +446,11 @@ function reconfigureNode(node: Node, to: Readonly<Record<string, unknown>>, id: 
 function restartWith(
   cluster: Cluster,
   node: Node,
-  to: Readonly<Record<string, unknown>>,
+  listed: Readonly<Record<string, unknown>>,
   id: number,
 ): boolean {
-  if (node.status === "down") return reconfigureNode(node, to, id);
+  if (node.status === "down") return reconfigureNode(node, listed, id);
+  const to = completeSettings(node.program, currentOptions(node), listed);
   cluster.recorder.unusedFaults.delete(id);
   addOutage(cluster, node, { id, kind: "down" });
   node.changed = { ...node.changed, ...to };
@@ -481,19 +488,6 @@ function settingsByNode(
       Object.entries(settings).filter(([key]) => JSON.stringify(own![key]) === JSON.stringify(base![key])),
     );
   };
-}
-
-function hasSettings(node: Node, settings: Readonly<Record<string, unknown>>): boolean {
-  const { program } = node;
-  const current = currentOptions(node);
-  return Object.keys(settings).every(
-    (key) =>
-      JSON.stringify(current[key] ?? program.config?.defaults?.[key]) === JSON.stringify(settings[key]),
-  );
-}
-
-function currentOptions({ spec, changed }: Node): Record<string, unknown> {
-  return { ...(spec.options as object), ...changed };
 }
 
 /**

@@ -321,6 +321,8 @@ function describeSetting([name, value]: readonly [string, unknown]): string {
   if (name === "errorRate") return `${name} ${roundToScale((value as number) * 100, 1e6)}%`;
   if (typeof value === "number" || typeof value === "string" || typeof value === "boolean")
     return `${name} ${value}`;
+  if (name === "replication" && typeof value === "object")
+    return Object.entries(value!).map(describeSetting).join(", ");
   if (name === "flags")
     return Object.entries(value as Record<string, number>)
       .map(([flag, share]) => `flag ${flag} ${formatPercent(share)}`)

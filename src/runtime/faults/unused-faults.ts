@@ -1,5 +1,6 @@
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
+import { completeSettings, currentOptions, hasSettings } from "../node/settings.ts";
 import type { Node } from "../node/node.ts";
 import type { Outage } from "./outages.ts";
 
@@ -36,10 +37,10 @@ export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage[
 export interface UnappliedFault {
   readonly id: number;
   /** The setting and its new value. Undefined unless the fault is a `reconfigure`. */
-  readonly change?: { readonly setting: string; readonly value: unknown };
+  readonly change?: Readonly<Record<string, unknown>>;
   /**
-   * Whether `change` is a no-op, because the node's options or an earlier `reconfigure` fault had already set
-   * `change.setting` to `change.value`.
+   * Whether `change` is a no-op, because the node's options or an earlier `reconfigure` fault had already made
+   * the same change.
    */
   readonly isRedundant?: boolean;
   /**
@@ -66,7 +67,7 @@ export function settleUnapplied({ recorder }: Cluster, node: Node, event: "resta
   const applies = ({ id, change }: UnappliedFault): boolean =>
     change === undefined
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))
-      : event === "resume" || JSON.stringify(node.changed![change.setting]) === JSON.stringify(change.value);
+      : event === "resume" || hasSettings(node, completeSettings(node.program, currentOptions(node), change));
   node.unapplied = node.unapplied.flatMap((fault) => {
     if (fault.isDropped || !applies(fault)) return { ...fault, isDropped: true };
     if (fault.isRedundant !== true) recorder.unusedFaults.delete(fault.id);

@@ -1,4 +1,3 @@
-import { isRecord } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { closeAll } from "../network/connections.ts";
 import { requeue, suspendCpu } from "./cpu-queue.ts";
@@ -110,22 +109,6 @@ export function splitSettings(
   for (const [name, value] of Object.entries(settings))
     split[program.config?.reconfigurable?.includes(name) ? "live" : "atStart"][name] = value;
   return split;
-}
-
-/** Returns new settings in which each of the program's `partialOptions` has the keys that it keeps from `current`. */
-export function completeSettings(
-  { config }: Node["program"],
-  current: Readonly<Record<string, unknown>>,
-  settings: Readonly<Record<string, unknown>>,
-): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(settings).map(([name, value]) => [
-      name,
-      config?.partialOptions?.[name] !== undefined && isRecord(value)
-        ? { ...(current[name] as object | undefined), ...value }
-        : value,
-    ]),
-  );
 }
 
 /** Pauses a node. Its work makes no progress, and events that become due are deferred. */

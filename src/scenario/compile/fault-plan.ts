@@ -2,7 +2,7 @@ import { withoutKeys } from "../../base/index.ts";
 import type { Fault, Operation, PlannedFault, Selector } from "../../runtime/index.ts";
 import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { workloads } from "../../workloads/index.ts";
-import type { FaultEntry } from "../schema/fault-schema.ts";
+import { HEALED_FAULTS, type FaultEntry } from "../schema/fault-schema.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import type { Path } from "../parse/source-location.ts";
 import { controllerOf } from "../topology/systems.ts";
@@ -202,7 +202,7 @@ const FOR_REPLICAS = [
   "sync",
 ];
 const FOR_ALL = ["reconfigure", "pause", "resume", "clock-step", "clock-drift", "slow-node", "fire-timer"];
-const FOR_LINKS = ["cut", "slow-link", "packet-loss", "duplicate", "reorder"];
+const FOR_LINKS = ["cut", ...HEALED_FAULTS.links];
 const FOR_MESSAGES = ["drop-message", "delay-message", "deliver"];
 
 /** Returns every node that an entry names, with its path. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { withoutKeys } from "../../base/index.ts";
+import { formatWordList, withoutKeys } from "../../base/index.ts";
 import {
   distribution,
   duration,
@@ -16,6 +16,16 @@ import type { ACTIONS } from "../../controllers/index.ts";
 import { callPolicy, recordsSchema, rateLimitSchema, routesSchema } from "../../rpc/index.ts";
 import type { RESHARD } from "../../services/index.ts";
 import { name, type workloads } from "../../workloads/index.ts";
+
+/** The kinds of faults that `heal` ends, by its keyword. `nodes` is not a keyword: only `all` ends those. */
+export const HEALED_FAULTS = {
+  partitions: ["partition", "isolate", "cut"],
+  links: ["slow-link", "packet-loss", "duplicate", "reorder"],
+  nodes: ["slow-node", "clock-drift", "disk-stall", "disk-slow", "disk-lose-writes"],
+};
+
+const listHealed = (group: keyof typeof HEALED_FAULTS): string =>
+  formatWordList(HEALED_FAULTS[group].map((kind) => `\`${kind}\``));
 
 /** Lets unknown keys pass for a later check, without adding them to the type. */
 function acceptsOtherKeys<T extends z.ZodObject>(schema: T): T {
@@ -176,7 +186,7 @@ const faultForms = (known: typeof workloads) => ({
     heal: z
       .enum(["all", "partitions", "links"])
       .describe(
-        "Faults to end. `partitions` ends `partition`, `isolate` and `cut`. `links` ends `slow-link`, `packet-loss`, `duplicate` and `reorder`. `all` ends both sets, as well as `slow-node`, `clock-drift`, `disk-stall`, `disk-slow` and `disk-lose-writes`.",
+        `Faults to end. \`partitions\` ends ${listHealed("partitions")}. \`links\` ends ${listHealed("links")}. \`all\` ends both sets, as well as ${listHealed("nodes")}.`,
       ),
   }),
   "slow-link": z.strictObject({

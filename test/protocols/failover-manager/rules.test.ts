@@ -310,7 +310,7 @@ describe("reconfiguration", () => {
     );
   });
 
-  it("warns about a changed option as about an initial one", () => {
+  it("gives the same warning for a reconfigured option as for an initial one", () => {
     const warningsFor = (setup: Setup): string[] =>
       warningsOf(open(scenarioOf(setup))).filter((warning) => warning.includes("patroni changes it"));
     const initial = warningsFor({ manager: { ...PATRONI, ttl: "2s" }, until: 1 });

@@ -59,6 +59,14 @@ describe("membership changes", () => {
       expect(stateOf(result.cluster, name)).toMatchObject({ role: "follower", currentTerm: 1 });
   });
 
+  it("are rejected during a leadership transfer", () => {
+    const transfer =
+      "{ at: 900ms, pause: n2 }, { at: 950ms, admin: n1, command: transfer-leadership, target: n2 }";
+    const result = run("nodes: 3", "membership: single-server", commands(["remove-member: n3"], transfer));
+    expect(proposals(result)).toEqual([]);
+    expect(rejections(result)).toEqual([expect.stringContaining("a leadership transfer is in progress")]);
+  });
+
   it("are undone when their entry is overwritten", () => {
     const faults = commands(["remove-member: n3"], "{ at: 990ms, isolate: n1, for: 1s }");
     const result = run("nodes: 3", "membership: single-server", faults);

@@ -35,6 +35,20 @@ describe("pooler", () => {
     expect(program.display.describe(state, String, 0).resources).toMatchObject([{ size: 5 }]);
   });
 
+  it.each([
+    ["", 3_000],
+    [", { at: 2500ms, admin: s, command: pause }", 5_000],
+  ])(
+    "fails a request at once after a failed connection attempt, unless it is paused (%#)",
+    (pause, endMs) => {
+      const pool = services("queueTimeout: 2s, connectBackoff: 10s");
+      const faults = `faults: [{ at: 1s, crash: db }${pause}] ${WITH_CONNECTIONS}`;
+      expect(
+        collectResponses(pool, readsAt([10, 2_000, 3_000]), faults).find(([key]) => key === "k2")![1],
+      ).toBe(endMs);
+    },
+  );
+
   it("opens one connection at a time", () => {
     expect(endsOf(services("connectTime: 20ms"), readsAt([10, 10, 10]))).toEqual([130, 150, 170]);
   });

@@ -104,6 +104,19 @@ const cutOff = (broker: string, at: string, duration: string): object => ({
 
 const change = (at: string, replication: object): object => ({ at, reconfigure: "s", to: { replication } });
 
+it.each([
+  [{ uncleanLeaderElection: true }, []],
+  [{ minInSyncReplicas: 3 }, ["reconfigure s: minInSyncReplicas 1"]],
+])("applies a change that is made while the stream is down, unless %j replaces it", (later, unused) => {
+  const faults = [
+    { at: "1s", crash: "s1", for: "3s" },
+    change("2s", { minInSyncReplicas: 1 }),
+    change("3s", later),
+  ];
+  const { skippedFaults = [] } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
+  expect(skippedFaults.map(({ text }) => text)).toEqual(unused);
+});
+
 describe("a write", () => {
   it.each([
     [{ acks: 1 }, false, 4],

@@ -1,6 +1,12 @@
 /** Determines which client groups and systems are connected by calls, and which depend on a system that is down. */
 import { groupBy, reachable } from "../../../base/index.ts";
-import { isAlwaysCalled, isUnusedShard, type Node, type SystemCall } from "../../../runtime/index.ts";
+import {
+  currentOptions,
+  isAlwaysCalled,
+  isUnusedShard,
+  type Node,
+  type SystemCall,
+} from "../../../runtime/index.ts";
 import type { ClientGroupEvidence, Outage, RecoveryEvidence } from "../../../metrics/index.ts";
 import type { ClientOptions } from "../../../workloads/index.ts";
 import { programs } from "../../programs.ts";
@@ -222,10 +228,6 @@ function currentTargets(name: string, registry: string, nodes: readonly Node[]):
     const record = programs[node.program.name]!.records!(currentOptions(node))?.[name];
     return typeof record === "string" ? record : name;
   });
-}
-
-function currentOptions({ spec, changed }: Node): object {
-  return { ...(spec.options as object), ...changed };
 }
 
 function configuredCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
