@@ -425,16 +425,13 @@ const AWAITS_RESTART =
  */
 function reconfigureNode(node: Node, listed: Readonly<Record<string, unknown>>, id: number): boolean {
   if (Object.keys(listed).length === 0) return false;
-  const complete = (some: typeof listed) => completeSettings(node.program, currentOptions(node), some);
-  const to = complete(listed);
+  const to = completeSettings(node.program, currentOptions(node), listed);
   if (node.status !== "up") {
-    // A later change can replace one key of a partial option and keep the others.
-    const changes = Object.entries(listed).flatMap(([setting, value]): (typeof listed)[] =>
-      node.program.config?.partialOptions?.[setting] !== undefined && isRecord(value)
-        ? Object.entries(value).map(([key, one]) => ({ [setting]: { [key]: one } }))
-        : [{ [setting]: value }],
-    );
-    const parts = changes.map((change) => ({ id, change, isRedundant: hasSettings(node, complete(change)) }));
+    const parts = Object.entries(listed).map(([setting, value]) => {
+      const isPartial = node.program.config?.partialOptions?.[setting] !== undefined && isRecord(value);
+      const values = isPartial ? Object.entries(value).map(([key, one]) => ({ [key]: one })) : [value];
+      return { id, change: { setting, values }, isRedundant: hasSettings(node, { [setting]: to[setting] }) };
+    });
     node.unapplied = [...node.unapplied, ...parts];
   }
   node.changed = { ...node.changed, ...to };
