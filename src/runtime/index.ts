@@ -77,4 +77,10 @@ export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/skipped-faults.ts";
 export { defaultResult, type TrackedGauge } from "./recording/gauges.ts";
 export { DEEP_CHECK_KEY, healthCheckOf, HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";
-export { completeSettings, currentOptions } from "./node/settings.ts";
+export {
+  completeSettings,
+  currentOptions,
+  partsOfSettings,
+  valueOfPart,
+  type SettingPart,
+} from "./node/settings.ts";

@@ -29,7 +29,7 @@ export { divergeUs, sharedPrefixUs } from "./run/diverge.ts";
 export { HEALED_FAULTS } from "./schema/fault-schema.ts";
 export { ENGINE } from "./engine.ts";
 export { parseStateCondition, type StateCondition } from "./validate/state-condition.ts";
-export { toOperation } from "./compile/fault-plan.ts";
+export { LINK_FAULTS, MESSAGE_FAULTS, toOperation } from "./compile/fault-plan.ts";
 export { parseSettingValue } from "./settings/setting-value.ts";
 export { formatFlowYaml } from "./edit/flow-text.ts";
 export { dataOf, editData } from "./edit/edit-data.ts";

@@ -148,6 +148,8 @@ describe("a CSV timeline", () => {
 
   it.each([
     ["1,leader,crash\n5,leader,crash\n9,leader,restart", /^No row ends the fault of "leader" in line 1,/m],
+    ["1,n1,crash for 1s every 10s\n35,n1,up", /does not end the crash in line 1, which repeats/],
+    ["1,n1 -> n2,packet-loss probability 0.5\n5,n1 n2,up", /does not end the link fault in line 1/],
     ["1,n1 | n2,partition\n5,n1,up", /"up" in line 2 does not end the link fault in line 1/],
   ])("warns about a fault that outlasts its repair in %j", async (rows, expected) => {
     expect((await imported(rows)).notes.join("\n")).toMatch(expected);
@@ -262,14 +264,34 @@ run: { until: 10s }`;
     ["latencyMillis", 2_000],
     ["latency_min", 2_000],
     ["region_us", 2_000],
+    ["p99 k8s", 2_000],
+    ["job:latency_ms:p99_30s", 2_000],
+    ["p99 over 5 minutes", 2_000],
+    ["p99_seconds (avg)", 2e6],
   ])("reads 2000 in the column %s as %d ms", async (name, ms) => {
     const { at } = await imported(`time,${name}\n0,2000\n10,1\n`, { as: "latency-p99" });
     expect(at("view", "observed", "latency-p99", "0")).toEqual(["0s", ms]);
   });
 
-  it("warns about a rate in words that it cannot convert", async () => {
-    const { notes } = await imported("time,requests_per_week\n0,1200\n10,600\n", { as: "load" });
-    expect(notes.join()).toContain('"per week" in the column');
+  it.each(["requests_per_week", "requests per 5 min", "req/5m", "GET /api/m", "rate (req/week)"])(
+    "says which unit it assumes for the column %s",
+    async (name) => {
+      const { notes, at } = await imported(`time,${name}\n0,1200\n10,600\n`, { as: "load" });
+      expect(at("workload", "rate", "0")).toEqual(["0s", "1200/s"]);
+      expect(notes.join()).toContain("Values without a unit were read as req/s");
+    },
+  );
+
+  it("warns about a counter", async () => {
+    expect((await imported("time,requests_total\n0,600\n10,1200\n", { as: "load" })).notes.join()).toContain(
+      "looks like a counter",
+    );
+  });
+
+  it("reads the link of a message fault", async () => {
+    expect((await imported("1,n1 -> n2,drop-message sent 999ms")).at("faults")).toEqual([
+      { at: "1s", "drop-message": ["n1", "n2"], sent: "999ms" },
+    ]);
   });
 
   it("leaves each node in the state that its last rows describe", async () => {
@@ -632,11 +654,6 @@ describe("a time series", () => {
   ])("applies the unit in the column name %s", async (name, as, value) => {
     const { at } = await imported(`time,${name}\n0s,1.5\n`, { as });
     expect(at("view", "observed", as)).toEqual([["0s", value]]);
-  });
-
-  it("warns of a unit in the column name that does not convert", async () => {
-    const { notes } = await imported("time,rate (req/week)\n0s,5\n", { as: "load" });
-    expect(notes).toContainEqual(expect.stringContaining('"req/week" in the column\'s name is not a unit'));
   });
 
   it("does not echo control characters", async () => {

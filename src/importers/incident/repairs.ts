@@ -1,6 +1,6 @@
 /** Matches the repairs in a timeline, such as `up` and `heal`, with the faults that they end. */
 import { formatDuration, formatList, nearestName, parseDuration, shorten } from "../../base/index.ts";
-import { HEALED_FAULTS } from "../../scenario/index.ts";
+import { HEALED_FAULTS, LINK_FAULTS } from "../../scenario/index.ts";
 import { reject, type Location } from "./csv.ts";
 import type { Timestamp } from "./timestamps.ts";
 
@@ -33,8 +33,6 @@ const STARTS: ReadonlyMap<string, string> = new Map([
   ["crash", "restart"],
 ]);
 const { nodes: NODE_DEGRADATIONS, partitions: PARTITIONS } = HEALED_FAULTS;
-/** The faults whose target is a directed link. */
-export const LINK_FAULTS = ["cut", ...HEALED_FAULTS.links];
 /** The faults that each keyword of `heal` ends. */
 const HEALED: ReadonlyMap<string, readonly string[]> = new Map([
   ["all", Object.values(HEALED_FAULTS).flat()],
@@ -158,7 +156,7 @@ class FaultTracker {
         this.skip(row, matches, problem);
         continue;
       }
-      // The row must also name the other targets of that fault, and each of its roles ends only one fault.
+      // The row must also name the other targets of that fault. A role that does so cannot end another fault.
       let isWhole = latest.isIsolation || !PARTITIONS.includes(latest.kind);
       for (const own of latest.names.toSpliced(
         latest.names.findIndex((one) => isSameRole(one, name)),
@@ -253,8 +251,8 @@ class FaultTracker {
   private start(row: RecordedFault, written: readonly string[]): void {
     const names = written.flatMap(this.targets.expand);
     const kinds = REPAIRED.get(row.kind)!;
-    const touched = this.touched(kinds, names);
-    const degradations = touched.filter(({ kind }) => !STARTS.has(kind));
+    const touched = this.touched(row.kind === UP ? [...kinds, ...LINK_FAULTS] : kinds, names);
+    const degradations = touched.filter(({ kind, repeats }) => repeats || !STARTS.has(kind));
     const covered = degradations.filter((one) => !one.repeats && this.isCovered(one, names));
     this.end(row, covered, degradations);
     const startsOf = (name: string): string[] => {
@@ -289,15 +287,19 @@ class FaultTracker {
       };
     this.open = this.open.filter((one) => !ended.includes(one));
     const remaining = touched.filter((one) => !ended.includes(one));
-    const partition = remaining.findLast(({ kind }) => PARTITIONS.includes(kind));
+    const isOnLinks = ({ kind, repeats }: OpenFault): boolean =>
+      !repeats && [...PARTITIONS, ...LINK_FAULTS].includes(kind);
     const opening = `The "${row.kind}" in line ${lineOf(row)} does not end the`;
-    for (const one of remaining.filter(({ kind }) => !PARTITIONS.includes(kind)))
+    for (const one of remaining.filter((fault) => !isOnLinks(fault)))
       this.notes.push(
-        `${opening} ${one.kind} in line ${lineOf(one)}, which repeats or may involve other nodes. Give that fault a duration, or write one row per node.`,
+        one.repeats
+          ? `${opening} ${one.kind} in line ${lineOf(one)}, which repeats. Give that fault an "until".`
+          : `${opening} ${one.kind} in line ${lineOf(one)}, which may involve other nodes. Give that fault a duration, or write one row per node.`,
       );
-    if (partition !== undefined)
+    const last = remaining.findLast(isOnLinks);
+    if (last !== undefined)
       this.notes.push(
-        `${opening} link fault in line ${lineOf(partition)}, which repeats or may involve other nodes. Add a "heal" row without a target.`,
+        `${opening} link fault in line ${lineOf(last)}, which involves other nodes. Add a "heal" row without a target.`,
       );
   }
 

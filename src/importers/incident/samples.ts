@@ -9,6 +9,7 @@ import {
   unknownName,
 } from "../../base/index.ts";
 import { findJsonLocation, parseJsonText } from "../../history/index.ts";
+import { RATE_UNIT } from "../../scenario/index.ts";
 import { checkFieldCount, convertAll, isHeader, readCsv, reject, type Field, type Location } from "./csv.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
 import { factorOf, findDecimalMark, parseValue, type DecimalMark } from "./values.ts";
@@ -40,11 +41,7 @@ export function readSamples(
     name = "",
   } = (/^\s*[{[]/.test(text) ? readPrometheus : readColumn)(text, file, select);
   const stated = unitIn(name, unit);
-  const factor = factorOf(stated, unit);
-  const unitNote =
-    factor === undefined
-      ? `"${stated}" in the column's name is not a unit that converts to ${unit}, so values without a unit are read as ${unit}. To convert them, use --multiply.`
-      : `Converted the values from ${stated} to ${unit}.`;
+  const factor = factorOf(stated ?? unit, unit)!;
   const parseTime = createTimeParser();
   const seen = new Map<number, Location>();
   const skipped: string[] = [];
@@ -69,29 +66,40 @@ export function readSamples(
   const note = `Skipped ${pluralize(skipped.length, "sample")} without a finite value (${counts.join(", ")}).`;
   return {
     samples: samples.flat().sort((a, b) => a.time.us - b.time.us),
-    notes: [...(stated === "" || factor === 1 ? [] : [unitNote]), ...(skipped.length > 0 ? [note] : [])],
+    notes: [
+      stated === undefined &&
+        `Values without a unit were read as ${unit}. If they have another unit, convert them with --multiply.`,
+      factor !== 1 && `Converted the values from ${stated} to ${unit}.`,
+      /_(?:total|count|sum)(?:\{|$)/.test(name) &&
+        `"${shorten(name)}" looks like a counter, but was not converted to a rate. Export its rate() instead.`,
+      skipped.length > 0 && note,
+    ].filter((one) => one !== false),
   };
 }
 
-/** Returns the unit at the end of a column's name: in brackets, or in words, as in `p99_seconds` or `requests per minute`. */
-function unitIn(name: string, unit: string): string {
-  const bracketed = /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1];
-  const ending =
-    /(?:\/|(?<![a-z])per(?![a-z]))?[\s_-]*[\p{L}]+$/iu.exec(
-      name.replaceAll(/([a-z])([A-Z])/g, "$1 $2"),
-    )?.[0] ?? "";
-  const words = ending.replaceAll(/[\s_-]+/g, " ").trim();
-  // `min` can also mean the minimum, and `us` a region. Any rate is a unit, even one that does not convert.
-  const isUnit =
-    /^(?:\/|per )/i.test(words) || (!/^(?:min|us)$/i.test(words) && factorOf(words, unit) !== undefined);
-  return bracketed ?? (isUnit ? words : "");
+/**
+ * Returns the unit at the end of a column's name, if it converts to `unit`: in brackets, or in words, as in `p99_seconds`
+ * or `requests per minute`. Shorter words are ambiguous: `min` can mean the minimum, and `us` a region.
+ */
+function unitIn(name: string, unit: string): string | undefined {
+  const [, rest = name, bracketed] = /^(.*)[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name) ?? [];
+  const words = rest
+    .replaceAll(/([a-z])([A-Z])/g, "$1 $2")
+    .replaceAll(/[\s_]+/g, " ")
+    .trim();
+  const ending = /(?:\/ ?(?:s|h|[a-z]{3,})|(?<=^| )(?:per [a-z]+|ms|(?!min$)[a-z]{3,}))$/i.exec(words)?.[0];
+  // After a number, as in `over 5 minutes`, a unit is that of a time window.
+  const isWindow = unit !== RATE_UNIT && /(?:^| )\d+ [a-z]+$/i.test(words);
+  return [bracketed, isWindow ? undefined : ending].find(
+    (one) => one !== undefined && factorOf(one, unit) !== undefined,
+  );
 }
 
 interface RawSeries {
   /** Each returns the time and the value of a sample, or rejects it. See `convertAll` for `isListed`. */
   readonly readers: readonly ((isListed: boolean) => readonly [time: Field, value: Field])[];
   readonly mark?: DecimalMark | undefined;
-  /** The name of a CSV column, which can end with a unit, as in `p99 (s)`. */
+  /** The name of a series or a CSV column. The latter can end with a unit, as in `p99 (s)`. */
   readonly name?: string;
 }
 
@@ -155,7 +163,7 @@ function readPrometheus(text: string, file: string, select: string | undefined):
       { text: String(pair[1]), location },
     ];
   });
-  return { readers };
+  return { readers, name: formatLabels(series[index]!.metric) };
 }
 
 function lazyLocation(file: string, find: () => Omit<Location, "file">): Location {

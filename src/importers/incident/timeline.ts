@@ -1,6 +1,6 @@
 /** Converts a CSV timeline with the columns time, target and event to faults. */
 import { formatDuration, shorten } from "../../base/index.ts";
-import { parseSettingValue } from "../../scenario/index.ts";
+import { LINK_FAULTS, MESSAGE_FAULTS, parseSettingValue } from "../../scenario/index.ts";
 import {
   checkFieldCount,
   convertAll,
@@ -11,7 +11,7 @@ import {
   requireColumn,
   type Field,
 } from "./csv.ts";
-import { LINK_FAULTS, resolveRepairs, splitNames, UP, type RecordedFault, type Targets } from "./repairs.ts";
+import { resolveRepairs, splitNames, UP, type RecordedFault, type Targets } from "./repairs.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
 
 /** The text of a `note` row, or the comment of another row. */
@@ -46,8 +46,6 @@ const SYNONYMS: ReadonlyMap<string, string> = new Map(
     heal: ["healed"],
   }).flatMap(([kind, words]) => words.map((word) => [word, kind] as const)),
 );
-
-const MESSAGE_FAULTS = ["drop-message", "delay-message", "deliver"];
 
 /** An event that is an observation, such as an alert, and so is not scripted. */
 const NOTE = "note";
@@ -144,6 +142,10 @@ export function parseEvent(
       ),
     ]),
   );
+  if (target.text.includes("<-"))
+    reject(target.location, "a link has one direction, from left to right", {
+      accepted: ['"a -> b" with cut', '"a | b" with partition'],
+    });
   const isHeal = kind === "heal" || (kind === UP && /->|\|/.test(target.text));
   if (isHeal) return { kind: "heal", target: target.text === "" ? "all" : target.text, options };
   if (target.text === "") reject(target.location, `the event "${shorten(text)}" has no target`);

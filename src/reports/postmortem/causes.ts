@@ -24,7 +24,7 @@ export function factorsOf(incident: Incident): Record<"triggers" | "precondition
     (one) => isEffective(one) && !isSafeguard(incident, one) && !isMixed(one),
   );
   const isTrigger = ({ candidates }: Removal): boolean => candidates.some(({ kind }) => kind === "fault");
-  // A setting that makes a system immune to a failure, such as a clock step, is a factor. Rejecting a command is not.
+  // An alternative that makes the system tolerate a fault shows a factor. One that only rejects an operator's command does not.
   const commands = confirmed
     .filter(isTrigger)
     .flatMap(({ candidates }) => candidates.filter(({ isAction }) => isAction));

@@ -47,7 +47,7 @@ export function impactSection(incident: Incident): string[] {
     "## Impact",
     ...(speedupOf(incident) === undefined
       ? []
-      : ["These figures are those of the compressed run. Those of the incident are unknown."]),
+      : ["These figures describe the compressed run, not the real incident."]),
     ...list([
       ...violations.map(
         ({ name, why }) => `${doc.link(`The check "${name}" fails`, run)}: ${doc.cite(why, run)}`,

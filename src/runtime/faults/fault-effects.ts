@@ -1,11 +1,10 @@
-import { isRecord } from "../../base/index.ts";
 import { NO_NODE } from "../../kernel/index.ts";
 import { stepClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
 import { scheduleCausedFault, type FaultPayload } from "./fault-schedule.ts";
 import { sendAdminCommand, execute, invoke, splitSettings } from "../node/lifecycle.ts";
-import { completeSettings, currentOptions, hasSettings } from "../node/settings.ts";
+import { completeSettings, currentOptions, hasPart, partsOfSettings } from "../node/settings.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
 import { affectMessages, takeStep } from "./pending-events.ts";
 import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "../network/link-set.ts";
@@ -140,13 +139,13 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       const found = resolveNodes(cluster, fault.nodes);
       if (found.length === 0) return { nodes: [], missed: explainNoMatch(cluster, fault.nodes) };
       const listedFor = settingsByNode(cluster, fault.written ?? fault.nodes, fault.settings);
-      const settingsOf = (node: Node) =>
-        completeSettings(node.program, currentOptions(node), listedFor(node));
-      const nodes = found.filter((node) => node.phase !== "gone" || Object.keys(settingsOf(node)).length > 0);
+      const nodes = found.filter((node) => node.phase !== "gone" || Object.keys(listedFor(node)).length > 0);
       const restarts = fault.restart !== undefined;
       const acceptedBy = (node: Node) =>
-        restarts ? settingsOf(node) : splitSettings(node, settingsOf(node)).live;
-      if (!restarts && nodes.every((node) => hasSettings(node, settingsOf(node))))
+        restarts ? listedFor(node) : splitSettings(node, listedFor(node)).live;
+      const hasSettings = (node: Node, settings: Readonly<Record<string, unknown>>): boolean =>
+        partsOfSettings(node.program, settings).every((part) => hasPart(node, part));
+      if (!restarts && nodes.every((node) => hasSettings(node, listedFor(node))))
         return { nodes: idsOf(nodes), missed: "the settings already have these values" };
       const differing = nodes.filter((node) => !hasSettings(node, acceptedBy(node)));
       if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
@@ -156,8 +155,8 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
         );
       return affectNodes(nodes, fault.nodes, (node) =>
         restarts
-          ? restartWith(cluster, node, listedFor(node), id)
-          : reconfigureNode(node, splitSettings(node, listedFor(node)).live, id),
+          ? restartWith(cluster, node, acceptedBy(node), id)
+          : reconfigureNode(node, acceptedBy(node), id),
       );
     }
     case "scale":
@@ -427,11 +426,11 @@ function reconfigureNode(node: Node, listed: Readonly<Record<string, unknown>>, 
   if (Object.keys(listed).length === 0) return false;
   const to = completeSettings(node.program, currentOptions(node), listed);
   if (node.status !== "up") {
-    const parts = Object.entries(listed).map(([setting, value]) => {
-      const isPartial = node.program.config?.partialOptions?.[setting] !== undefined && isRecord(value);
-      const values = isPartial ? Object.entries(value).map(([key, one]) => ({ [key]: one })) : [value];
-      return { id, change: { setting, values }, isRedundant: hasSettings(node, { [setting]: to[setting] }) };
-    });
+    const parts = partsOfSettings(node.program, listed).map((change) => ({
+      id,
+      change,
+      isRedundant: hasPart(node, change),
+    }));
     node.unapplied = [...node.unapplied, ...parts];
   }
   node.changed = { ...node.changed, ...to };

@@ -1,6 +1,6 @@
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
-import { completeSettings, currentOptions, hasSettings } from "../node/settings.ts";
+import { hasPart, type SettingPart } from "../node/settings.ts";
 import type { Node } from "../node/node.ts";
 import type { Outage } from "./outages.ts";
 
@@ -36,11 +36,8 @@ export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage[
 /** A fault, or one setting of a `reconfigure` fault, that a node can apply only when it restarts or resumes. */
 export interface UnappliedFault {
   readonly id: number;
-  /**
-   * The setting and the values that it gets: one, or one for each key of a partial option, because a later change can
-   * replace some keys and keep others. Undefined unless the fault is a `reconfigure`.
-   */
-  readonly change?: { readonly setting: string; readonly values: readonly unknown[] };
+  /** Undefined unless the fault is a `reconfigure`. */
+  readonly change?: SettingPart;
   /**
    * Whether `change` is a no-op, because the node's options or an earlier `reconfigure` fault had already made
    * the same change.
@@ -70,13 +67,7 @@ export function settleUnapplied({ recorder }: Cluster, node: Node, event: "resta
   const applies = ({ id, change }: UnappliedFault): boolean =>
     change === undefined
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))
-      : event === "resume" ||
-        change.values.some((value) =>
-          hasSettings(
-            node,
-            completeSettings(node.program, currentOptions(node), { [change.setting]: value }),
-          ),
-        );
+      : event === "resume" || hasPart(node, change);
   node.unapplied = node.unapplied.flatMap((fault) => {
     if (fault.isDropped || !applies(fault)) return { ...fault, isDropped: true };
     if (fault.isRedundant !== true) recorder.unusedFaults.delete(fault.id);

@@ -1,5 +1,5 @@
 /** Reads the options of a node, which `reconfigure` faults can change. */
-import { isRecord } from "../../base/index.ts";
+import { asRecord, isRecord } from "../../base/index.ts";
 import type { Node } from "./node.ts";
 
 /** Returns new settings in which each of the program's `partialOptions` has the keys that it keeps from `current`. */
@@ -18,16 +18,39 @@ export function completeSettings(
   );
 }
 
-/** Returns whether the options of a node already have these values. */
-export function hasSettings(node: Node, settings: Readonly<Record<string, unknown>>): boolean {
-  const { program } = node;
-  const current = currentOptions(node);
-  return Object.keys(settings).every(
-    (key) =>
-      JSON.stringify(current[key] ?? program.config?.defaults?.[key]) === JSON.stringify(settings[key]),
+export function currentOptions({ spec, changed }: Node): Record<string, unknown> {
+  return { ...(spec.options as object), ...changed };
+}
+
+/** A part of a reconfiguration that a later one can replace: an option, or one key of a partial option. */
+export interface SettingPart {
+  readonly option: string;
+  readonly key?: string;
+  readonly value: unknown;
+}
+
+export function partsOfSettings(
+  { config }: Node["program"],
+  settings: Readonly<Record<string, unknown>>,
+): SettingPart[] {
+  return Object.entries(settings).flatMap(([option, value]): SettingPart[] =>
+    config?.partialOptions?.[option] !== undefined && isRecord(value)
+      ? Object.entries(value).map(([key, one]) => ({ option, key, value: one }))
+      : [{ option, value }],
   );
 }
 
-export function currentOptions({ spec, changed }: Node): Record<string, unknown> {
-  return { ...(spec.options as object), ...changed };
+/** Returns the value that the setting of a part has in some options of a program. */
+export function valueOfPart(
+  { config }: Node["program"],
+  options: unknown,
+  { option, key }: SettingPart,
+): unknown {
+  const value = asRecord(options)[option] ?? config?.defaults?.[option];
+  return key === undefined ? value : asRecord(value)[key];
+}
+
+/** Returns whether the options of a node already have the value of a part. */
+export function hasPart(node: Node, part: SettingPart): boolean {
+  return JSON.stringify(valueOfPart(node.program, currentOptions(node), part)) === JSON.stringify(part.value);
 }

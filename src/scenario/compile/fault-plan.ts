@@ -202,8 +202,9 @@ const FOR_REPLICAS = [
   "sync",
 ];
 const FOR_ALL = ["reconfigure", "pause", "resume", "clock-step", "clock-drift", "slow-node", "fire-timer"];
-const FOR_LINKS = ["cut", ...HEALED_FAULTS.links];
-const FOR_MESSAGES = ["drop-message", "delay-message", "deliver"];
+/** The faults whose target is a directed link, and those whose target is a message on one. */
+export const LINK_FAULTS = ["cut", ...HEALED_FAULTS.links];
+export const MESSAGE_FAULTS = ["drop-message", "delay-message", "deliver"];
 
 /** Returns every node that an entry names, with its path. */
 export function nodesNamedBy(entry: FaultEntry): NamedNode[] {
@@ -224,13 +225,13 @@ export function mapSelectors(
     const limits = {
       onlyReplicas: FOR_REPLICAS.includes(key),
       onlyClients: key === "load",
-      onlyNames: FOR_MESSAGES.includes(key),
+      onlyNames: MESSAGE_FAULTS.includes(key),
     };
     const map = (selector: unknown, ...at: number[]): Selector =>
       replace(selector as Selector, { at: [key, ...at], ...limits });
     if (limits.onlyReplicas || limits.onlyClients || FOR_ALL.includes(key)) return map(value);
     if (key === "partition" && Array.isArray(value)) return value.map((group, index) => map(group, index));
-    if (!FOR_LINKS.includes(key) && !limits.onlyNames) return value;
+    if (!LINK_FAULTS.includes(key) && !limits.onlyNames) return value;
     const { from, to } = value as { readonly from: Selector; readonly to: Selector };
     return { from: map(from, 0), to: map(to, 1) };
   };

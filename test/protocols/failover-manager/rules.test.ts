@@ -589,3 +589,16 @@ it.each([[["db2"]], [HOST2]])("elects another primary if %j fails during a switc
   // The hand-over takes 1 s and the successor has 5 s. The election follows, long before the `ttl` of 30 s.
   expectBetween(gap.to - gap.from, 6, 15);
 });
+
+it("aborts a switchover from a crashed primary without a quorum of positions", () => {
+  const run = runManaged({
+    manager: { ...REPMGR, quorum: 2 },
+    nodes: 3,
+    faults: [
+      [4.9, { crash: ["db1", "db3"] }],
+      [5, { admin: "ha1", command: "switchover" }],
+    ],
+    until: 10,
+  });
+  expect([run.timesOf("aborted").length, run.promotion]).toEqual([1, undefined]);
+});

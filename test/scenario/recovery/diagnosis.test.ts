@@ -1671,6 +1671,18 @@ it("does not blame a database that is down while its pooler is paused", () => {
   expect(detail).not.toContain("waited for db");
 });
 
+it("lists a change of one key of a setting after another key has changed", () => {
+  const change = (at: string, key: string): string =>
+    `{ at: ${at}, reconfigure: s, to: { replication: { ${key} } } }`;
+  const { detail } = diagnosisOf(
+    "s: { program: stream, replication: { factor: 3, minInSyncReplicas: 2 }, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 1ms }",
+    "calls: s, rate: 10/s, mix: { write: 1 }, policy: { timeout: 1s }",
+    `${change("5s", "minInSyncReplicas: 3")}, ${change("8s", "uncleanLeaderElection: true")}, { at: 10s, crash: s-broker3 }`,
+    60,
+  );
+  expect(detail).toMatch(/Changes in effect: .*minInSyncReplicas 3.*uncleanLeaderElection true/);
+});
+
 it("does not single out the first of two faults that are in effect", () => {
   const { headline } = diagnosisOf(
     `pool: { program: pooler, calls: db }, db: { nodes: 3, program: primary-backup, options: { mode: async, failover: manual } }`,

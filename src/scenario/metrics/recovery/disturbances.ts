@@ -6,6 +6,9 @@
  */
 import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
 import {
+  partsOfSettings,
+  valueOfPart,
+  type SettingPart,
   EventKind,
   explainSkippedFault,
   type Cluster,
@@ -694,28 +697,27 @@ function changeSteps(
     if (fault.do !== "reconfigure") return [];
     const hasReplica = targets.some((node) => nodes[node]!.phase !== "gone");
     return targets.flatMap((node) =>
-      Object.entries(fault.settings)
+      partsOfSettings(nodes[node]!.program, fault.settings)
         .filter(
-          ([setting]) => fault.restart ?? nodes[node]!.program.config?.reconfigurable?.includes(setting),
+          ({ option }) => fault.restart ?? nodes[node]!.program.config?.reconfigurable?.includes(option),
         )
-        .map(([setting, value]) => ({
+        .map((part) => ({
           ...common,
           node,
-          setting,
-          initial: JSON.stringify(
-            (nodes[node]!.spec.options as Record<string, unknown>)[setting] ??
-              nodes[node]!.program.config!.defaults?.[setting],
-          ),
-          value: JSON.stringify(value),
-          isUnapplied: isUnapplied(nodes[node]!, id, setting),
+          setting: `${part.option}.${part.key ?? ""}`,
+          initial: JSON.stringify(valueOfPart(nodes[node]!.program, nodes[node]!.spec.options, part)),
+          value: JSON.stringify(part.value),
+          isUnapplied: isUnapplied(nodes[node]!, id, part),
           isVacant: hasReplica && nodes[node]!.phase === "gone",
         })),
     );
   });
 }
 
-function isUnapplied({ unapplied }: Node, id: number | undefined, setting?: string): boolean {
-  return unapplied.some((one) => one.id === id && one.change?.setting === setting);
+function isUnapplied({ unapplied }: Node, id: number | undefined, part?: SettingPart): boolean {
+  return unapplied.some(
+    ({ id: own, change }) => own === id && change?.option === part?.option && change?.key === part?.key,
+  );
 }
 
 /**
