@@ -227,7 +227,7 @@ run: { until: 10s }`;
     ["1,db.leader,crash for 1s\n5,db.leader,up\n6,db.leader,up", /^in.csv:3:3: no earlier fault/],
     ["1,db.leader,crash every 10s for 2s\n5,db.leader,up", /in line 1 repeats/],
     ["1,db1,isolate\n5,db1,heal for 5s", /cannot have "for"/],
-    ["1,db1 | db2 db3,partition\n5,db1 db2 | db3,heal", /has none/],
+    ["1,db1 | db2 db3,partition\n5,db1 db2 | db3,heal", /no open fault has/],
   ])("rejects the repair in %j", async (rows, expected) => {
     expect(await errorsOf(rows, {}, SYSTEMS)).toMatch(expected);
   });
@@ -245,35 +245,15 @@ run: { until: 10s }`;
     ]);
   });
 
-  it.each([
-    "rpm",
-    "requests_per_minute",
-    "req / min",
-    "Requests per min",
-    "ordersPerMinute",
-    "rate (ops per minute)",
-  ])("reads the column %s as a rate per minute", async (name) => {
-    const { at } = await imported(`time,${name}\n0,1200\n10,600\n`, { as: "load" });
-    expect(at("workload", "rate", "0")).toEqual(["0s", "20/s"]);
-  });
+  it.each(["rate (rpm)", "rate [req / min]", "rate (ops per minute)"])(
+    "reads the column %s as a rate per minute",
+    async (name) => {
+      const { at } = await imported(`time,${name}\n0,1200\n10,600\n`, { as: "load" });
+      expect(at("workload", "rate", "0")).toEqual(["0s", "20/s"]);
+    },
+  );
 
-  it.each([
-    ["p99_seconds", 2e6],
-    ["p99 Seconds", 2e6],
-    ["p99_microseconds", 2],
-    ["latencyMillis", 2_000],
-    ["latency_min", 2_000],
-    ["region_us", 2_000],
-    ["p99 k8s", 2_000],
-    ["job:latency_ms:p99_30s", 2_000],
-    ["p99 over 5 minutes", 2_000],
-    ["p99_seconds (avg)", 2e6],
-  ])("reads 2000 in the column %s as %d ms", async (name, ms) => {
-    const { at } = await imported(`time,${name}\n0,2000\n10,1\n`, { as: "latency-p99" });
-    expect(at("view", "observed", "latency-p99", "0")).toEqual(["0s", ms]);
-  });
-
-  it.each(["requests_per_week", "requests per 5 min", "req/5m", "GET /api/m", "rate (req/week)"])(
+  it.each(["requests_per_minute", "kreq/s", "rate (req/5m)", "rate (req/week)"])(
     "says which unit it assumes for the column %s",
     async (name) => {
       const { notes, at } = await imported(`time,${name}\n0,1200\n10,600\n`, { as: "load" });
@@ -281,6 +261,14 @@ run: { until: 10s }`;
       expect(notes.join()).toContain("Values without a unit were read as req/s");
     },
   );
+
+  it("reads neither a minimum nor milliseconds as a larger unit", async () => {
+    const { at } = await imported("time,latency (min)\n0,2\n10,3 MS\n", { as: "latency-p50" });
+    expect(at("view", "observed", "latency-p50")).toEqual([
+      ["0s", 2],
+      ["10s", 3],
+    ]);
+  });
 
   it("warns about a counter", async () => {
     expect((await imported("time,requests_total\n0,600\n10,1200\n", { as: "load" })).notes.join()).toContain(
@@ -367,8 +355,9 @@ run: { until: 10s }`;
   it.each([
     ["time,node,event,for\n1,n1,pause for 5s,60s", {}, /already has a duration/],
     ["time,node,event,for\n1,n1,pause,05:00", {}, /"05:00" can mean hours or minutes[^]*0:05:00/],
-    ["1,n1 -> n2,cut\n2,partitions,heal\n3,n1 -> n2,heal", {}, /"n1 ?-> ?n2" has none/],
+    ["1,n1 -> n2,cut\n2,partitions,heal\n3,n1 -> n2,heal", {}, /no open fault has "n1 ?-> ?n2"/],
     ["1,n1,pause for 5s for 50s", {}, /unreadable event/],
+    ["time,node,event,duration (min)\n1,n1,crash,5", {}, /give each value its unit/],
     ["1,n1 -> n2,partition", {}, /no direction\n.*"cut"/],
     [
       "target,event,time\nn1,crash,1709333530\nn1,up,1709333540\nn2,crash,170933355",

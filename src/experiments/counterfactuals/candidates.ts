@@ -363,7 +363,7 @@ function steps(scenario: Scenario, value: unknown, path: Path): Candidate[] {
   return found;
 }
 
-/** Covers the options that select a behavior: switches, modes and optional mechanisms. Quantities have no "without". */
+/** Covers the options that select a behavior: switches, modes and optional mechanisms. A quantity cannot be turned off. */
 function options(scenario: Scenario, vary: Vary): Candidate[] {
   const { document, written } = scenario;
   const systems = systemsOf(document);

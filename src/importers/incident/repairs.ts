@@ -156,7 +156,7 @@ class FaultTracker {
         this.skip(row, matches, problem);
         continue;
       }
-      // The row must also name the other targets of that fault. A role that does so cannot end another fault.
+      // The row must also name the other targets of that fault.
       let isWhole = latest.isIsolation || !PARTITIONS.includes(latest.kind);
       for (const own of latest.names.toSpliced(
         latest.names.findIndex((one) => isSameRole(one, name)),
@@ -221,7 +221,7 @@ class FaultTracker {
       this.skip(
         row,
         matches,
-        healProblem(`the faults of those links, but "${shorten(target)}" has none`, touched),
+        healProblem(`a fault with the same target, but no open fault has "${shorten(target)}"`, touched),
       );
   }
 

@@ -9,7 +9,6 @@ import {
   unknownName,
 } from "../../base/index.ts";
 import { findJsonLocation, parseJsonText } from "../../history/index.ts";
-import { RATE_UNIT } from "../../scenario/index.ts";
 import { checkFieldCount, convertAll, isHeader, readCsv, reject, type Field, type Location } from "./csv.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
 import { factorOf, findDecimalMark, parseValue, type DecimalMark } from "./values.ts";
@@ -68,7 +67,7 @@ export function readSamples(
     samples: samples.flat().sort((a, b) => a.time.us - b.time.us),
     notes: [
       stated === undefined &&
-        `Values without a unit were read as ${unit}. If they have another unit, convert them with --multiply.`,
+        `Values without a unit were read as ${unit}. To convert them, use --multiply, or end the column's name with a unit in brackets, such as (${unit}).`,
       factor !== 1 && `Converted the values from ${stated} to ${unit}.`,
       /_(?:total|count|sum)(?:\{|$)/.test(name) &&
         `"${shorten(name)}" looks like a counter, but was not converted to a rate. Export its rate() instead.`,
@@ -77,22 +76,13 @@ export function readSamples(
   };
 }
 
-/**
- * Returns the unit at the end of a column's name, if it converts to `unit`: in brackets, or in words, as in `p99_seconds`
- * or `requests per minute`. Shorter words are ambiguous: `min` can mean the minimum, and `us` a region.
- */
+/** Returns the unit in brackets at the end of a column's name, if it converts to `unit`. Other words may mean anything. */
 function unitIn(name: string, unit: string): string | undefined {
-  const [, rest = name, bracketed] = /^(.*)[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name) ?? [];
-  const words = rest
-    .replaceAll(/([a-z])([A-Z])/g, "$1 $2")
-    .replaceAll(/[\s_]+/g, " ")
-    .trim();
-  const ending = /(?:\/ ?(?:s|h|[a-z]{3,})|(?<=^| )(?:per [a-z]+|ms|(?!min$)[a-z]{3,}))$/i.exec(words)?.[0];
-  // After a number, as in `over 5 minutes`, a unit is that of a time window.
-  const isWindow = unit !== RATE_UNIT && /(?:^| )\d+ [a-z]+$/i.test(words);
-  return [bracketed, isWindow ? undefined : ending].find(
-    (one) => one !== undefined && factorOf(one, unit) !== undefined,
-  );
+  const bracketed = /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1];
+  // `min` can also mean the minimum.
+  return bracketed !== undefined && bracketed !== "min" && factorOf(bracketed, unit) !== undefined
+    ? bracketed
+    : undefined;
 }
 
 interface RawSeries {

@@ -67,6 +67,13 @@ export function readTimeline(text: string, file: string, targets: Targets): Reco
   const commentColumn = header ? findColumn(header, COMMENT_COLUMNS) : 3;
   const durationColumn = header ? findColumn(header, DURATION_COLUMNS) : -1;
   const ignored = header?.filter((_, at) => ![...required, commentColumn, durationColumn].includes(at)) ?? [];
+  // Without its duration, a fault would be permanent.
+  const misnamed = ignored.find((column) => /^duration/i.test(column.text));
+  if (misnamed !== undefined)
+    reject(
+      misnamed.location,
+      `name the column "${shorten(misnamed.text)}" "duration", and give each value its unit, as in 5min`,
+    );
   const parseTime = createTimeParser();
   const remarks: Remark[] = [];
   const all = convertAll(rows, (row): RecordedFault => {

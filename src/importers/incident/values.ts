@@ -11,7 +11,7 @@ const NUMBERS: Readonly<Record<DecimalMark, RegExp>> = {
   ",": /^(?:[1-9]\d{0,2}(?:\.\d{3})+|\d*)(?:,\d*)?(?:e[+-]?\d+)?$/i,
 };
 /** A number, a multiplier such as Grafana's `K` or `Mil`, and a unit. */
-const VALUE = /^\+?([.,]?\d[\d.,]*(?:[eE][+-]?\d+)?)\s*(Mil|Bil|[kKM](?!in))?\s*(.*)$/;
+const VALUE = /^\+?([.,]?\d[\d.,]*(?:[eE][+-]?\d+)?)\s*(Mil|Bil|[kK]|M(?!in|[sS]$))?\s*(.*)$/;
 const MULTIPLIERS: Readonly<Record<string, number>> = { k: 1e3, K: 1e3, M: 1e6, Mil: 1e6, Bil: 1e9 };
 /** For the unit of a series, the units that convert to it and their factors. */
 const UNITS: Readonly<Record<string, Readonly<Record<string, number>>>> = {

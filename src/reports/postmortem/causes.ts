@@ -79,7 +79,7 @@ function includesAny({ candidates }: Removal, names: ReadonlySet<string>): boole
   return candidates.some(({ settings = [] }) => settings.some((name) => names.has(name)));
 }
 
-/** Returns whether a setting keeps a correct system correct. Giving that up for availability does not make it a factor. */
+/** Returns whether a setting protects correctness. Such a setting is not a factor, even if it costs availability. */
 function isSafeguard({ harms }: Incident, { candidates, impact }: Removal): boolean {
   return (
     candidates.every(({ kind }) => kind === "setting") &&

@@ -132,7 +132,7 @@ function summarySection(incident: Incident): string[] {
   };
   const explained = harmsLoweredBy(incident, [...triggers, ...factors]);
   const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
-  const best = rankedMitigations(incident).find(isEffective);
+  const best = bestMitigationOf(incident);
   const proposed = proposedFixOf(incident);
   const tried = (label: string, one: typeof best): string[] =>
     one === undefined
@@ -181,8 +181,15 @@ function proposedFixOf({
 function fixOf(
   incident: Incident,
 ): { readonly set: Incident["run"]["set"]; readonly caption: string } | undefined {
-  const fix = proposedFixOf(incident) ?? rankedMitigations(incident).find(isEffective);
+  const fix = proposedFixOf(incident) ?? bestMitigationOf(incident);
   return fix && { set: fix.set, caption: `in the run "${shorten(fix.name)}"` };
+}
+
+/** A mitigation that trades one harm for another is not better, so only the table lists it. */
+function bestMitigationOf(incident: Incident): ReturnType<typeof proposedFixOf> {
+  return rankedMitigations(incident).find(
+    (one) => isEffective(one) && verdictOf(incident, one) !== "Trades one harm for another",
+  );
 }
 
 /** Compares the two sides of a pair by the outcomes that the scenario chooses. */

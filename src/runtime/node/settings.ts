@@ -1,5 +1,5 @@
 /** Reads the options of a node, which `reconfigure` faults can change. */
-import { asRecord, isRecord } from "../../base/index.ts";
+import { asRecord, isDeepEqual, isRecord } from "../../base/index.ts";
 import type { Node } from "./node.ts";
 
 /** Returns new settings in which each of the program's `partialOptions` has the keys that it keeps from `current`. */
@@ -52,5 +52,5 @@ export function valueOfPart(
 
 /** Returns whether the options of a node already have the value of a part. */
 export function hasPart(node: Node, part: SettingPart): boolean {
-  return JSON.stringify(valueOfPart(node.program, currentOptions(node), part)) === JSON.stringify(part.value);
+  return isDeepEqual(valueOfPart(node.program, currentOptions(node), part), part.value);
 }

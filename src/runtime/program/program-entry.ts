@@ -255,6 +255,8 @@ export interface SystemCall {
   readonly isCached?: boolean;
   /** Whether later steps depend on the value that the call returns. */
   readonly isTested?: boolean;
+  /** Set if a program that responds before its other calls, as a stream does, waits for this one. */
+  readonly isAwaited?: true;
   /** Whether the call deletes its key. */
   readonly deletes?: boolean;
   /**

@@ -35,7 +35,7 @@ export function tryConnect(pooler: Pooler, waitingSinceUs: number): number {
     recordFailure(pooler, `${state.options.calls}, which has no ready replica`);
     return nextConnectUs(state);
   }
-  // The pool's connections to a host share one connection of the network, which ends with the last of them.
+  // The network models all connections to a host as one, which closes when the last of them does.
   if (countOpen(state) === 0) ctx.closeConnection?.(node);
   state.connecting = { node, slot: undefined };
 

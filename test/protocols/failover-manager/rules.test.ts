@@ -562,7 +562,7 @@ describe("maintenance mode", () => {
   });
 });
 
-it("does not call a priority untriggered that has ruled out a switchover", () => {
+it("counts a priority as triggered if it ruled out a switchover", () => {
   const setup: Setup = {
     manager: FAST,
     services: { ha: { nodeOptions: { ha2: { priority: 0 } } } },

@@ -153,11 +153,14 @@ describe("compatibility with etcd", () => {
   it.each([
     ["1.5s", ["n4 has not caught up"]],
     ["1.9s", []],
-  ])("promotes a learner that stops at %s of a 2 s load only if it has 90%% of the log", (at, expected) => {
-    const load = "workload: { clients: 1, rate: 100/s, arrivals: constant, mix: { write: 100 } }\n";
-    const faults = commands(["add-learner: n4", "promote-learner: n4"], `{ at: ${at}, crash: n4 }`);
-    expect(rejections(run("nodes: 4", `${etcd}, initialVoters: 3`, load + faults))).toEqual(expected);
-  });
+  ])(
+    "promotes a learner that stops at %s of a 2 s load only if it has nine tenths of the log",
+    (at, expected) => {
+      const load = "workload: { clients: 1, rate: 100/s, arrivals: constant, mix: { write: 100 } }\n";
+      const faults = commands(["add-learner: n4", "promote-learner: n4"], `{ at: ${at}, crash: n4 }`);
+      expect(rejections(run("nodes: 4", `${etcd}, initialVoters: 3`, load + faults))).toEqual(expected);
+    },
+  );
 
   it("with one of three voters down, accepts only its removal and then one new voter", () => {
     const early = ["add-voter: n4", "add-learner: n4", "remove-member: n2"];

@@ -1683,6 +1683,27 @@ it("lists a change of one key of a setting after another key has changed", () =>
   expect(detail).toMatch(/Changes in effect: .*minInSyncReplicas 3.*uncleanLeaderElection true/);
 });
 
+it.each([
+  [
+    "s: { program: stream, replication: { factor: 3, minInSyncReplicas: 2 }, consumerGroups: { g: { consumer: w } } }, w: { serviceTime: 1ms }",
+    "crash: [s-broker2, s-broker3]",
+    "crash s-broker2",
+  ],
+  [
+    `s: { concurrency: 100, calls: db, policy: { timeout: 1s } }, etcd: { program: single-node, nodes: 1 },
+     db: { program: primary-backup, nodes: 2, options: { mode: async, failover: managed } },
+     ha: { program: failover-manager, nodes: 2, options: { preset: patroni, manages: db, coordinator: etcd } }`,
+    "crash: etcd1",
+    "crash etcd1",
+  ],
+])("names the fault of a system that no request passes through (%#)", (services, fault, label) => {
+  const faults = `{ at: 10s, ${fault}, for: 50s }, { at: 55s, crash: s1, for: 100ms }`;
+  expect(
+    diagnosisOf(services, "calls: s, rate: 5/s, mix: { write: 1 }, policy: { timeout: 2s }", faults, 100)
+      .headline,
+  ).toContain(label);
+});
+
 it("does not single out the first of two faults that are in effect", () => {
   const { headline } = diagnosisOf(
     `pool: { program: pooler, calls: db }, db: { nodes: 3, program: primary-backup, options: { mode: async, failover: manual } }`,

@@ -144,7 +144,13 @@ export function topicSystems(options: TopicOptions): Companion[] {
 }
 
 export function brokerCall(stream: string): SystemCall {
-  return { at: ["replication"], system: brokersOf(stream), only: "writes", accepts: () => true };
+  return {
+    at: ["replication"],
+    system: brokersOf(stream),
+    only: "writes",
+    isAwaited: true,
+    accepts: () => true,
+  };
 }
 
 /** Writes do not depend on the controller as long as no broker fails. */

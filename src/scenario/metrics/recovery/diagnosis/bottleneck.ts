@@ -173,7 +173,9 @@ export function lateFraction(nodes: Component["nodes"], window: LoadWindow): num
 
 function requiredCallees(caller: Component): readonly Component[] {
   if (caller.kind === "clients") return caller.callees;
-  const calls = isAsync(caller) ? [] : possibleCalls(caller.nodes[0]!);
+  const calls = possibleCalls(caller.nodes[0]!).filter(
+    ({ isAwaited }) => isAwaited === true || !isAsync(caller),
+  );
   return caller.callees.filter(({ name }) =>
     calls.some(({ system, isOptional }) => system === name && isOptional !== true),
   );
@@ -668,6 +670,27 @@ export function blockingFaults(component: Component, faults: readonly Disturbanc
     ({ kind, nodes }) =>
       !KEEPS_CALLS_FLOWING.includes(kind) && (nodes.length === 0 || nodes.some((id) => ids.has(id))),
   );
+}
+
+/**
+ * Adds the faults of systems that no request passes through, such as brokers and coordinators, to some blocking faults.
+ * The call graph does not show who depends on those systems, so naming only the others could blame the wrong fault.
+ */
+export function withSupportFaults(
+  blocking: readonly Disturbance[],
+  components: readonly Component[],
+  faults: readonly Disturbance[],
+): Disturbance[] {
+  if (blocking.length === 0) return [];
+  const clients = [...reachable(components, ({ callers }) => callers)].filter(
+    ({ kind }) => kind === "clients",
+  );
+  const called = reachable([...clients, ...components], ({ callees }) => callees);
+  const ids = new Set([...called].flatMap(({ reserved }) => reserved.map(({ id }) => id)));
+  const others = faults.filter(
+    ({ kind, nodes }) => !KEEPS_CALLS_FLOWING.includes(kind) && nodes.every((id) => !ids.has(id)),
+  );
+  return [...new Set([...others, ...blocking])];
 }
 
 /**

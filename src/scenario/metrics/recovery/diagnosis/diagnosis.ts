@@ -62,6 +62,7 @@ import {
   saturatedDevice,
   slotUtilization,
   slowdownsOf,
+  withSupportFaults,
   type BottleneckKind,
   type CallerLimit,
   type Evidence,
@@ -807,7 +808,16 @@ function explainIncident(
     controls.measure({ mechanisms: ["ejections"], callees: idsOf(balancer.callees), fromUs: 0 }, window);
   const comparison =
     control === undefined || "reason" in control ? undefined : compareOutcomes(components, window, control);
-  const faults = comparison?.isRelieved === true ? undefined : describeDuring(blocking);
+  const faults =
+    comparison?.isRelieved === true
+      ? undefined
+      : describeDuring(
+          withSupportFaults(
+            blocking,
+            components.filter(({ kind }) => kind === "clients"),
+            active,
+          ),
+        );
   const leaderless = describeLeaderless(cluster, required, window);
   // Healthy client groups must not make the failures of another look minor.
   const worst = Math.max(
@@ -1287,7 +1297,13 @@ function describeBlocking(
   faults: readonly Disturbance[],
   tense = tenseOf(true),
 ): string | undefined {
-  const during = describeDuring(components.flatMap((one) => blockingFaults(one, faults)));
+  const during = describeDuring(
+    withSupportFaults(
+      components.flatMap((one) => blockingFaults(one, faults)),
+      components,
+      faults,
+    ),
+  );
   return during && `requests ${tense("fail", "failed")} ${during}`;
 }
 
@@ -2376,7 +2392,7 @@ function explainQueue(
   const dependencies = Array.from(reachable(queue.callees, ({ callees }) => callees));
   const stopped = isFinal ? describeStopped(dependencies) : undefined;
   // During a fault of a dependency, redeliveries and rejections are symptoms.
-  const during = describeDuring(blockingFaults(queue, active));
+  const during = describeDuring(withSupportFaults(blockingFaults(queue, active), [queue], active));
   if (stopped !== undefined || during !== undefined) {
     const event =
       mean(window.backlog(queue.nodes)) < 1 ? tense("fail", "failed") : tense("back up", "backed up");
