@@ -82,5 +82,6 @@ export {
   currentOptions,
   partsOfSettings,
   valueOfPart,
-  type SettingPart,
+  whyPending,
 } from "./node/settings.ts";
+export type { SettingPart } from "./program/capabilities.ts";

@@ -149,7 +149,8 @@ describe("a CSV timeline", () => {
   it.each([
     ["1,leader,crash\n5,leader,crash\n9,leader,restart", /^No row ends the fault of "leader" in line 1,/m],
     ["1,n1,crash for 1s every 10s\n35,n1,up", /does not end the crash in line 1, which repeats/],
-    ["1,n1 -> n2,packet-loss probability 0.5\n5,n1 n2,up", /does not end the link fault in line 1/],
+    ["1,n1 -> n2,packet-loss probability 0.5\n5,n1,up", /does not end the link fault in line 1/],
+    ["1,n1,pause\n5,n1,restart", /does not end the pause in line 1/],
     ["1,n1 | n2,partition\n5,n1,up", /"up" in line 2 does not end the link fault in line 1/],
   ])("warns about a fault that outlasts its repair in %j", async (rows, expected) => {
     expect((await imported(rows)).notes.join("\n")).toMatch(expected);
@@ -203,6 +204,7 @@ run: { until: 10s }`;
     ["1,db1 | db2 db3,partition\n5,db3 db2 | db1,heal", ["4s"]],
     ["1,db1,isolate for 4s\n5,db1,heal", ["4s"]],
     ["1,db1,isolate\n5,db1 | rest,heal", ["4s"]],
+    ["1,db1 -> db2,cut\n5,db1 db2,up", ["4s"]],
     ["1,db1 -> db2,duplicate probability 50%\n5,db1 -> db2,heal", ["4s"]],
     ["1,db1 -> db2,slow-link add 5ms\n5,db1 -> db2,up", ["4s"]],
     ["1,db1,disk-lose-writes\n2,db1,clock-drift by 100ppm\n5,db1,up", ["4s", "3s"]],
@@ -419,7 +421,7 @@ heal,00:00:32 UTC,\r
     ],
     [
       "1s,n1 | n2,partition\n2s,n1,heal",
-      /^in\.csv:3:4: .*to end the fault in line 2, leave the target empty/,
+      /^in\.csv:3:4: .*to end the fault in line 2, repeat its target/,
     ],
     ["1s,n1,crsah", /^in\.csv:2:7: unknown event "crsah"\n {2}did you mean "crash"/],
     ["1s,n1,pause fro 2s", /^in\.csv:2:7: .*\n {2}did you mean "for"/],

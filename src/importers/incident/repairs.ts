@@ -265,6 +265,11 @@ class FaultTracker {
       return [row.kind === UP ? "restart" : row.kind];
     };
     const starts = written.map(startsOf);
+    const pause = row.kind === "restart" ? this.touched(["pause"], names).at(-1) : undefined;
+    if (pause !== undefined)
+      this.notes.push(
+        `The "restart" in line ${lineOf(row)} does not end the pause in line ${lineOf(pause)}. Use "up", or "crash" and then "restart".`,
+      );
     for (const kind of STARTS.values()) {
       const some = written.filter((_, at) => starts[at]!.includes(kind));
       if (some.length > 0) this.faults.push({ ...row, kind, target: some.length === 1 ? some[0] : some });
@@ -299,7 +304,7 @@ class FaultTracker {
     const last = remaining.findLast(isOnLinks);
     if (last !== undefined)
       this.notes.push(
-        `${opening} link fault in line ${lineOf(last)}, which involves other nodes. Add a "heal" row without a target.`,
+        `${opening} link fault in line ${lineOf(last)}, which may involve other nodes. Add a "heal" row with the target of that fault.`,
       );
   }
 
@@ -328,7 +333,7 @@ class FaultTracker {
   /** Returns whether a fault affects only nodes in `names`, so that their repair ends it. */
   private isCovered(fault: OpenFault, names: readonly string[]): boolean {
     return (
-      (fault.isIsolation || NODE_DEGRADATIONS.includes(fault.kind)) &&
+      !STARTS.has(fault.kind) &&
       fault.names.every((own) => names.some((name) => this.targets.includes(name, own)))
     );
   }
@@ -346,7 +351,7 @@ function rejectOptions(row: RecordedFault, ended: RecordedFault): void {
 
 function healProblem(subject: string, touched: readonly OpenFault[]): string {
   const last = touched.at(-1);
-  return `"heal" with a target ends ${subject}; to end ${last === undefined ? "all link faults" : `the fault in line ${lineOf(last)}`}, leave the target empty`;
+  return `"heal" with a target ends ${subject}; to end ${last === undefined ? "all link faults" : `the fault in line ${lineOf(last)}`}, ${last === undefined ? "leave the target empty" : "repeat its target"}`;
 }
 
 /**

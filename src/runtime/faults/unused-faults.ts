@@ -1,6 +1,7 @@
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
-import { hasPart, type SettingPart } from "../node/settings.ts";
+import { hasPart } from "../node/settings.ts";
+import type { SettingPart } from "../program/capabilities.ts";
 import type { Node } from "../node/node.ts";
 import type { Outage } from "./outages.ts";
 

@@ -1,5 +1,6 @@
 /** Reads the options of a node, which `reconfigure` faults can change. */
 import { asRecord, isDeepEqual, isRecord } from "../../base/index.ts";
+import type { SettingPart } from "../program/capabilities.ts";
 import type { Node } from "./node.ts";
 
 /** Returns new settings in which each of the program's `partialOptions` has the keys that it keeps from `current`. */
@@ -20,13 +21,6 @@ export function completeSettings(
 
 export function currentOptions({ spec, changed }: Node): Record<string, unknown> {
   return { ...(spec.options as object), ...changed };
-}
-
-/** A part of a reconfiguration that a later one can replace: an option, or one key of a partial option. */
-export interface SettingPart {
-  readonly option: string;
-  readonly key?: string;
-  readonly value: unknown;
 }
 
 export function partsOfSettings(
@@ -53,4 +47,9 @@ export function valueOfPart(
 /** Returns whether the options of a node already have the value of a part. */
 export function hasPart(node: Node, part: SettingPart): boolean {
   return isDeepEqual(valueOfPart(node.program, currentOptions(node), part), part.value);
+}
+
+/** Returns why a running node has accepted a part but has not put it into effect, or undefined if it has. */
+export function whyPending({ program, state }: Node, part: SettingPart): string | undefined {
+  return state === undefined ? undefined : program.config?.whyPending?.(state, part);
 }

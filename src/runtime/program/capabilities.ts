@@ -136,6 +136,8 @@ export interface ConfigCapability<S, O> {
    * been validated like options.
    */
   onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
+  /** Returns why a value that `onReconfigure` has received has not taken effect, if it waits for another node. */
+  whyPending?(state: S, part: SettingPart): string | undefined;
   /**
    * Options on which all nodes must agree. `nodeOptions` cannot set them, and they cannot change during a run unless they
    * are `reconfigurable`. Default: none.
@@ -607,4 +609,11 @@ export interface Usage {
    * has no effect. False if a cancellation can reach this system.
    */
   readonly cancellationProblem: string | false;
+}
+
+/** A part of a reconfiguration that a later one can replace: an option, or one key of a partial option. */
+export interface SettingPart {
+  readonly option: string;
+  readonly key?: string;
+  readonly value: unknown;
 }

@@ -81,9 +81,16 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
     sharedOptions: ["hosts"],
     initialOptions: ["hosts"],
     onReconfigure: (state, to, ctx) => handle(state, ctx, (self) => onReconfigure(self, to)),
-    ineffectiveOptions: ({ reservePoolSize = 0 }) => ({
-      reserveDelay: reservePoolSize === 0 && "it requires `reservePoolSize`",
-    }),
+    ineffectiveOptions: (config) => {
+      const { reservePoolSize, reserveDelay, queueTimeout = Infinity } = resolvePoolerOptions(config);
+      return {
+        reservePoolSize:
+          reservePoolSize > 0 &&
+          queueTimeout < reserveDelay &&
+          "requests time out in the queue before `reserveDelay` has passed",
+        reserveDelay: reservePoolSize === 0 && "it requires `reservePoolSize`",
+      };
+    },
     untriggeredOptions: ({ triggered, connects }) => ({
       preset: !PRESET_OPTIONS.some((option) => triggered.has(option)) && "none of its settings acted",
       poolSize: !triggered.has("poolSize") && "never prevented a new connection",

@@ -62,6 +62,7 @@ import {
   onClientTimer,
   produce,
   reconfigureClient,
+  whyTopicSettingIsPending,
   startClient,
 } from "./replication/client.ts";
 import { REPLICATION_MESSAGES, type ReplicationMessage } from "./replication/messages.ts";
@@ -222,6 +223,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply | Replicat
     },
     onReconfigure: (state, { replication }: Partial<StreamOptions>, ctx) =>
       reconfigureClient(state, replication!, ctx),
+    whyPending: whyTopicSettingIsPending,
     untriggeredOptions: (state, neverFired, nowUs) => ({
       retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
       ...Object.fromEntries(

@@ -87,6 +87,25 @@ run: { until: ${seconds}s }`;
   });
 });
 
+it.each([
+  ["poolSize: 2, queueTimeout: 1s", 100, "pool, to: { poolSize: 20 }"],
+  ["poolSize: 200", 2, "db, to: { concurrency: 20 }"],
+])(
+  "keeps a change that fixes the initial settings in the run without the fault (%#)",
+  (pool, concurrency, change) => {
+    const services = `pool: { program: pooler, calls: db, ${pool} }, db: { concurrency: ${concurrency}, serviceTime: 100ms }`;
+    const faults = `{ at: 1s, reconfigure: ${change} }, { at: 30s, crash: db }`;
+    const verdict = verdictOf(
+      services,
+      "app: { calls: pool, rate: 40/s, policy: { timeout: 3s } }",
+      faults,
+      60,
+    );
+    expect(verdict).toMatch(/^No recovery/);
+    expect(verdict).not.toContain("without the fault");
+  },
+);
+
 it("does not date a recovery before the change that causes it", () => {
   const stream = `s: { program: stream, partitions: 1, consumerGroups: { g: { consumer: w } },
     replication: { factor: 3, acks: all, minInSyncReplicas: 2, brokerSessionTimeout: 2s } }, w: { serviceTime: 5ms }`;

@@ -1704,6 +1704,17 @@ it.each([
   ).toContain(label);
 });
 
+it("does not blame a crash for a queue that preceded it", () => {
+  const { headline, detail } = diagnosisOf(
+    "pool: { program: pooler, calls: db, poolSize: 2, queueTimeout: 1s }, db: { concurrency: 100, serviceTime: 100ms }",
+    "calls: pool, rate: 40/s, policy: { timeout: 3s }",
+    "{ at: 10s, crash: pool, for: 15s }, { at: 20s, reconfigure: pool, to: { poolSize: 20 } }",
+    60,
+  );
+  expect(headline).toMatch(/connection.* of pool before 10 s$/);
+  expect(detail).toMatch(/From 10 s on: .*crash pool/);
+});
+
 it("does not single out the first of two faults that are in effect", () => {
   const { headline } = diagnosisOf(
     `pool: { program: pooler, calls: db }, db: { nodes: 3, program: primary-backup, options: { mode: async, failover: manual } }`,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseScenario, untriggeredSettings } from "../../../src/scenario/index.ts";
+import { parseScenario, untriggeredSettings, warningsOf } from "../../../src/scenario/index.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 import { collectResponses, metricsOf, runOf, WITH_CONNECTIONS } from "../harness.ts";
 
@@ -48,6 +48,11 @@ describe("pooler", () => {
       ).toBe(endMs);
     },
   );
+
+  it("warns about a reserve pool that no request waits long enough for", () => {
+    const { scenario } = runOf(services("reservePoolSize: 2, queueTimeout: 1s"), readsAt([10]));
+    expect(warningsOf(scenario).join()).toContain("requests time out in the queue before `reserveDelay`");
+  });
 
   it("opens one connection at a time", () => {
     expect(endsOf(services("connectTime: 20ms"), readsAt([10, 10, 10]))).toEqual([130, 150, 170]);

@@ -3,7 +3,12 @@ import { describe, expect, it } from "vitest";
 import { formatInputError, valuesOf } from "../../../src/base/index.ts";
 import { checkDeterminism, createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
 import { becomeLeader, onFetch } from "../../../src/services/stream/replication/leader.ts";
-import { initialMetadata } from "../../../src/services/stream/replication/metadata.ts";
+import { chooseLeader } from "../../../src/services/stream/replication/election.ts";
+import {
+  initialMetadata,
+  type PartitionState,
+  type Registration,
+} from "../../../src/services/stream/replication/metadata.ts";
 import type { BrokerState } from "../../../src/services/stream/replication/replica.ts";
 import { open } from "../../scenario/open.ts";
 import { scaledRuns } from "../../thorough.ts";
@@ -115,6 +120,27 @@ it.each([
   ];
   const { skippedFaults = [] } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
   expect(skippedFaults.map(({ text }) => text)).toEqual(unused);
+});
+
+it("reports a change of the topic that never reaches the controller", () => {
+  const unusedWith = (...faults: object[]): string[] =>
+    runOf({
+      replication: { minInSyncReplicas: 2 },
+      faults: [...faults, change("2s", { minInSyncReplicas: 1 })],
+    })
+      .result()
+      .skippedFaults.map(({ why }) => why);
+  expect(unusedWith({ at: "1s", crash: CONTROLLER })).toEqual([
+    expect.stringContaining("has not reached the controller"),
+  ]);
+  expect(unusedWith({ at: "1s", crash: CONTROLLER, for: "3s" })).toEqual([]);
+});
+
+it("waits for a fenced eligible replica instead of electing the last leader (KIP-966)", () => {
+  const brokers = [false, true, true].map((isFenced) => ({ incarnation: 1, isFenced }) as Registration);
+  const leaderWith = (elr: number[]) =>
+    chooseLeader({ isr: [], elr, lastLeader: 0 } as unknown as PartitionState, 0, brokers, false);
+  expect([leaderWith([1]), leaderWith([])]).toEqual([undefined, 0]);
 });
 
 describe("a write", () => {

@@ -134,6 +134,7 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   if ("advice" in control) return control;
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
+  if (isHealthyWithChanges(run, evidence)) return { isAsDegraded: false, isHealthy: true };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
   // Find the kinds of request, such as the reads of one client group, that have a high failure rate even without the
   // faults. If the analysis found that the control run stays degraded ("not-recovered"), count its requests in flight
@@ -203,6 +204,23 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
         : (findGrowingBacklog(control.systems, control.sampleTimesUs, control.endUs) ??
           findLargeBacklog(control.systems, control.sampleTimesUs)),
   };
+}
+
+/**
+ * Returns whether the run is healthy with its reconfigurations, scaling and deployments, but without its other faults.
+ * One of those changes has then fixed the initial settings, so a run without it is not the baseline.
+ */
+function isHealthyWithChanges(run: CheckedRun, evidence: RecoveryEvidence): boolean {
+  const { cluster } = run;
+  const { faultStartUs, endUs } = evidence;
+  const spec = withoutFaults(cluster, faultStartUs, ({ fault }) =>
+    ["reconfigure", "scale", "deploy"].includes(fault.do),
+  );
+  const kept = spec.faults.length;
+  if (kept === withoutFaults(cluster, faultStartUs).faults.length || kept === cluster.spec.faults.length)
+    return false;
+  const control = signalsOf(controlOf(run, spec, endUs), run, evidence);
+  return !("advice" in control) && analyzeRecovery(control).kind === "recovered";
 }
 
 /**

@@ -167,7 +167,7 @@ export function nodesIn(nodes: readonly Node[], names: ReadonlySet<string> | und
   return nodes.filter((node) => isIn(node, names));
 }
 
-/** Returns those of `nodesIn` whose state can still affect the clients. */
+/** Like `nodesIn`, but returns only the nodes whose state can still affect the clients. */
 export function neededNodesIn(nodes: readonly Node[], names: ReadonlySet<string> | undefined): Node[] {
   return nodes.filter((node) => node.phase !== "gone" && isIn(node, names) && isNeeded(node));
 }

@@ -714,10 +714,16 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
  * Returns the spec of a run that is undisturbed from `fromUs` on. Removes the faults, `rate` curve changes and
  * temporary extra client groups that start at or after that time. A client group that starts late but never stops is
  * kept.
+ *
+ * @param isKept - Selects later faults that stay.
  */
-export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
+export function withoutFaults(
+  cluster: Cluster,
+  fromUs: number,
+  isKept: (one: PlannedFault) => boolean = () => false,
+): Cluster["spec"] {
   return {
-    ...filterFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
+    ...filterFaults(cluster.spec, (one) => one.atUs < fromUs || isKept(one)),
     nodes: withoutRateChanges(
       cluster,
       fromUs,

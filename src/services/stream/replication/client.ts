@@ -3,9 +3,9 @@
  * it sends each write to the partition's leader, and fetches committed messages for the consumer groups. Its logs hold
  * the messages that it has fetched, and it delivers from them only while their leader responds.
  */
-import { pluralize, truncate, valueAt } from "../../../base/index.ts";
+import { asRecord, pluralize, truncate, valueAt } from "../../../base/index.ts";
 import { respond } from "../../../rpc/index.ts";
-import type { ClientRequest, Context, NodeId } from "../../../runtime/index.ts";
+import type { SettingPart, ClientRequest, Context, NodeId } from "../../../runtime/index.ts";
 import { commit, persistPosition } from "../commits.ts";
 import { countUnsettled, seek, setDone, type ConsumerGroup } from "../consumer-group.ts";
 import { deliver, publish, withdraw } from "../deliveries.ts";
@@ -38,6 +38,17 @@ export function reconfigureClient(state: StreamState, replication: ReplicationOp
   state.options = { ...state.options, replication };
   state.replication!.config = topicConfigOf(replication, ctx.monotonicTime());
   ctx.setTimer("metadata", 0);
+}
+
+/** The settings of a topic take effect only when the controller has them. */
+export function whyTopicSettingIsPending(
+  { replication }: StreamState,
+  { key, value }: SettingPart,
+): string | undefined {
+  const [sent, confirmed] = [replication?.config, replication?.metadata.config].map(
+    (config) => asRecord(config)[key!],
+  );
+  return sent === value && confirmed !== value ? "the change has not reached the controller" : undefined;
 }
 
 /** Sends a write to its leader. The producer's own policy times it out and retries it. */

@@ -690,7 +690,7 @@ export function withSupportFaults(
   const others = faults.filter(
     ({ kind, nodes }) => !KEEPS_CALLS_FLOWING.includes(kind) && nodes.every((id) => !ids.has(id)),
   );
-  return [...new Set([...others, ...blocking])];
+  return [...new Set([...blocking, ...others])];
 }
 
 /**

@@ -663,6 +663,15 @@ function examinePart(
         )}`;
   // Describes a period of failures by its congestion, or else by what made the requests fail.
   const examineIncident = (window: LoadWindow, burst?: Burst): Diagnosis => {
+    // A fault does not explain a congestion that precedes it.
+    const firstUs = Math.min(...activeIn(window).map(({ fromUs }) => fromUs));
+    const rest = firstUs - window.fromUs >= MIN_FINAL_US ? system.window(firstUs, window.toUs) : undefined;
+    const prior = rest && examine(secondHalf(window.fromUs, firstUs - 1));
+    if (prior?.bottleneck !== undefined) {
+      const { headline } = examineIncident(rest!, burst);
+      const detail = `${prior.detail} From ${formatInstant(firstUs)} on: ${uncapitalize(headline)}.`;
+      return { ...prior, headline: `${prior.headline} before ${formatInstant(firstUs)}`, detail };
+    }
     const { components } = system.during(window);
     const congestion = findQueues(components, window).length > 0 ? examine(window) : undefined;
     return congestion !== undefined && canExplain(congestion, window, system)
