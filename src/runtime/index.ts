@@ -77,11 +77,5 @@ export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/skipped-faults.ts";
 export { defaultResult, type TrackedGauge } from "./recording/gauges.ts";
 export { DEEP_CHECK_KEY, healthCheckOf, HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";
-export {
-  completeSettings,
-  currentOptions,
-  partsOfSettings,
-  valueOfPart,
-  whyPending,
-} from "./node/settings.ts";
+export { completeSettings, currentOptions, partsOfSettings, valueOfPart } from "./node/settings.ts";
 export type { SettingPart } from "./program/capabilities.ts";

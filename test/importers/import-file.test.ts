@@ -229,7 +229,7 @@ run: { until: 10s }`;
     ["1,db.leader,crash for 1s\n5,db.leader,up\n6,db.leader,up", /^in.csv:3:3: no earlier fault/],
     ["1,db.leader,crash every 10s for 2s\n5,db.leader,up", /in line 1 repeats/],
     ["1,db1,isolate\n5,db1,heal for 5s", /cannot have "for"/],
-    ["1,db1 | db2 db3,partition\n5,db1 db2 | db3,heal", /no open fault has/],
+    ["1,db1 | db2 db3,partition\n5,db1 db2 | db3,heal", /is in effect/],
   ])("rejects the repair in %j", async (rows, expected) => {
     expect(await errorsOf(rows, {}, SYSTEMS)).toMatch(expected);
   });
@@ -270,6 +270,11 @@ run: { until: 10s }`;
       ["0s", 2],
       ["10s", 3],
     ]);
+  });
+
+  it("says nothing about the column's unit if every value has its own", async () => {
+    const { notes } = await imported("time,rate (req/min)\n0,600/s\n10,1200/s\n", { as: "load" });
+    expect(notes).toEqual(["Imported 2 samples as load, with a peak of 1200 req/s."]);
   });
 
   it("warns about a counter", async () => {
@@ -357,7 +362,7 @@ run: { until: 10s }`;
   it.each([
     ["time,node,event,for\n1,n1,pause for 5s,60s", {}, /already has a duration/],
     ["time,node,event,for\n1,n1,pause,05:00", {}, /"05:00" can mean hours or minutes[^]*0:05:00/],
-    ["1,n1 -> n2,cut\n2,partitions,heal\n3,n1 -> n2,heal", {}, /no open fault has "n1 ?-> ?n2"/],
+    ["1,n1 -> n2,cut\n2,partitions,heal\n3,n1 -> n2,heal", {}, /none on "n1 ?-> ?n2" is in effect/],
     ["1,n1,pause for 5s for 50s", {}, /unreadable event/],
     ["time,node,event,duration (min)\n1,n1,crash,5", {}, /give each value its unit/],
     ["1,n1 -> n2,partition", {}, /no direction\n.*"cut"/],
@@ -419,10 +424,7 @@ heal,00:00:32 UTC,\r
       "1s,n1,crash\n2s,n22,crash",
       /^in\.csv:3:4: unknown node "n22"; .*--rename n22=n2\n {2}did you mean "n2"/,
     ],
-    [
-      "1s,n1 | n2,partition\n2s,n1,heal",
-      /^in\.csv:3:4: .*to end the fault in line 2, repeat its target/,
-    ],
+    ["1s,n1 | n2,partition\n2s,n1,heal", /^in\.csv:3:4: .*to end the fault in line 2, repeat its target/],
     ["1s,n1,crsah", /^in\.csv:2:7: unknown event "crsah"\n {2}did you mean "crash"/],
     ["1s,n1,pause fro 2s", /^in\.csv:2:7: .*\n {2}did you mean "for"/],
     ["1s,n1,the pager fired twice", /^in\.csv:2:7: unreadable event/],

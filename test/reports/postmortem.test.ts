@@ -913,3 +913,11 @@ checks: []`);
     expect(section("Timeline")).toMatch(/promotes db2.*\n.*db2 leads.*\n.*43\.503 s.*back to normal/);
   });
 });
+
+it.each(["6s", "4s"])(
+  "does not list a second crash of a node that is down, at %s, as a trigger",
+  async (at) => {
+    const { section } = await postmortemOf(steady(`{ at: 4s, crash: api }, { at: ${at}, crash: api }`));
+    expect(/Trigger:\*\* (.*)/.exec(section("Summary"))![1]).toBe("crash api at 4 s.");
+  },
+);

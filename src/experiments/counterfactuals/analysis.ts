@@ -302,8 +302,20 @@ class Investigation {
       .flatMap(({ candidates }) => candidates.filter(({ isAction }) => isAction));
     const rest = matching((effects) => effects.length === 0).filter((one) => !repairs.includes(one));
     if (rest.length > MAX_POOL) return [];
-    const redundant = rest.length < 2 ? [] : yield* this.#minimalSets([], rest);
-    const masked = rest.filter((one) => !redundant.some(({ candidates }) => candidates.includes(one)));
+    // A fault without effect, such as a second crash of a node, acts only in counterfactual runs. It is not a cause.
+    const { skippedEntries, impact } = this.#plan;
+    const acted = ({ entries }: Candidate): boolean =>
+      entries?.some((entry) => !skippedEntries.includes(entry)) !== false;
+    const sets = rest.length < 2 ? [] : yield* this.#minimalSets([], rest);
+    const redundant = sets
+      .map((one) => ({ ...one, candidates: one.candidates.filter(acted) }))
+      .filter(({ candidates }) => candidates.length > 0);
+    // Neither is a response to the incident that changed nothing, even if it would harm a healthy system.
+    const isResponse = ({ isAction, atUs = 0 }: Candidate): boolean =>
+      isAction === true && atUs > (impact.requests.period?.fromUs ?? Infinity);
+    const masked = rest.filter(
+      (one) => acted(one) && !isResponse(one) && !sets.some(({ candidates }) => candidates.includes(one)),
+    );
     if (factors.length === 0 || masked.length === 0) return redundant;
     return [...redundant, ...(yield* this.#minimalSets(factors, masked))];
   }
@@ -326,7 +338,7 @@ class Investigation {
       return earlier.length === 0 ? [] : yield* this.#minimalSets(removed, earlier);
     const valueOf = (set: SweepSet): number =>
       harmOf(this.#impacts.get(keyOf(set, seed)), id)?.value ?? Infinity;
-    // The tolerance is below one candidate's share, so that many small contributions are all kept.
+    // If each candidate causes an equal part of the harm, dropping one must exceed the tolerance.
     const tolerance =
       Math.min(MIN_EFFECT, 0.5 / pool.length) * (valueOf(whole.reference) - valueOf(whole.set));
     const suffices = (some: readonly Candidate[]): boolean =>

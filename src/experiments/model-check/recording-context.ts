@@ -187,6 +187,8 @@ export class RecordingContext implements Context {
   annotate(): void {}
   reportCommand(): void {}
 
+  confirmSettings(): void {}
+
   noteDiscard(): void {}
   record(): void {}
 

@@ -208,7 +208,7 @@ function alignTimes(first: Timestamp, leadUs: number, draft: Draft, options: Imp
   return { speedup, toRunUs: ({ us }) => Math.round((us - startUs) / speedup) };
 }
 
-/** Relates the targets of a file by the systems and regions of a scenario. */
+/** Resolves the targets of a file with the scenario's systems and regions. */
 function targetsIn(data: Draft["data"], renames: ReadonlyMap<string, string>): Targets {
   return {
     expand: (written) => {

@@ -221,7 +221,10 @@ class FaultTracker {
       this.skip(
         row,
         matches,
-        healProblem(`a fault with the same target, but no open fault has "${shorten(target)}"`, touched),
+        healProblem(
+          `only a fault with that exact target, and none on "${shorten(target)}" is in effect`,
+          touched,
+        ),
       );
   }
 
@@ -321,7 +324,9 @@ class FaultTracker {
   private touched(kinds: readonly string[], names: readonly string[]): OpenFault[] {
     // Only the run knows which nodes a role, a zone or a version selects.
     const widen = (name: string): string =>
-      /^(?:leader|followers?|random|zone\..*)$/.test(name) ? "all" : name.replace(/\..*/, "");
+      /^(?:leader|followers?|random|bridge|majority-ring|zone\..*)$/.test(name)
+        ? "all"
+        : name.replace(/\..*/, "");
     const mayOverlap = (a: string, b: string): boolean =>
       this.targets.includes(widen(a), widen(b)) || this.targets.includes(widen(b), widen(a));
     return this.open.filter(
@@ -351,7 +356,7 @@ function rejectOptions(row: RecordedFault, ended: RecordedFault): void {
 
 function healProblem(subject: string, touched: readonly OpenFault[]): string {
   const last = touched.at(-1);
-  return `"heal" with a target ends ${subject}; to end ${last === undefined ? "all link faults" : `the fault in line ${lineOf(last)}`}, ${last === undefined ? "leave the target empty" : "repeat its target"}`;
+  return `"heal" with a target ends ${subject}; to end ${last === undefined ? "all network, disk and clock faults" : `the fault in line ${lineOf(last)}`}, ${last === undefined ? "leave the target empty" : "repeat its target"}`;
 }
 
 /**

@@ -44,6 +44,7 @@ export function readSamples(
   const parseTime = createTimeParser();
   const seen = new Map<number, Location>();
   const skipped: string[] = [];
+  let hasPlainValues = false as boolean;
   const samples = convertAll(readers, (read, isListed): Sample[] => {
     const [timeField, value] = read(isListed);
     const time = parseTime(
@@ -54,6 +55,7 @@ export function readSamples(
       reject(time.location, `the time "${time.text}" already has a value${where}`);
     }
     seen.set(time.us, time.location);
+    hasPlainValues ||= /\d\s*(?:[kKM]|Mil|Bil)?$/.test(value.text);
     if (!MISSING.test(value.text)) return [{ time, value: parseValue(value, unit, mark, factor) }];
     skipped.push(value.text || "empty");
     return [];
@@ -66,9 +68,10 @@ export function readSamples(
   return {
     samples: samples.flat().sort((a, b) => a.time.us - b.time.us),
     notes: [
-      stated === undefined &&
+      hasPlainValues &&
+        stated === undefined &&
         `Values without a unit were read as ${unit}. To convert them, use --multiply, or end the column's name with a unit in brackets, such as (${unit}).`,
-      factor !== 1 && `Converted the values from ${stated} to ${unit}.`,
+      hasPlainValues && factor !== 1 && `Converted the values from ${stated} to ${unit}.`,
       /_(?:total|count|sum)(?:\{|$)/.test(name) &&
         `"${shorten(name)}" looks like a counter, but was not converted to a rate. Export its rate() instead.`,
       skipped.length > 0 && note,

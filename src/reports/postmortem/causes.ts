@@ -24,7 +24,7 @@ export function factorsOf(incident: Incident): Record<"triggers" | "precondition
     (one) => isEffective(one) && !isSafeguard(incident, one) && !isMixed(one),
   );
   const isTrigger = ({ candidates }: Removal): boolean => candidates.some(({ kind }) => kind === "fault");
-  // An alternative that makes the system tolerate a fault shows a factor. One that only rejects an operator's command does not.
+  // A setting is a factor if changing it lets the system tolerate a fault, but not if that only rejects a command.
   const commands = confirmed
     .filter(isTrigger)
     .flatMap(({ candidates }) => candidates.filter(({ isAction }) => isAction));

@@ -13,7 +13,7 @@ import { countClients, type Node } from "../node/node.ts";
 import type { FaultNote } from "../recording/recorder.ts";
 import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
 import { ENDLESS_STALL_US } from "../node/disk.ts";
-import { UNUSED_REASONS } from "./unused-faults.ts";
+import { needsConfirmation, UNUSED_REASONS } from "./unused-faults.ts";
 
 /**
  * An action that reverts a fault, with its node selectors already resolved. The event that ends a fault carries a list
@@ -148,7 +148,13 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       if (!restarts && nodes.every((node) => hasSettings(node, listedFor(node))))
         return { nodes: idsOf(nodes), missed: "the settings already have these values" };
       const differing = nodes.filter((node) => !hasSettings(node, acceptedBy(node)));
-      if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
+      const waits = differing.flatMap((node) =>
+        partsOfSettings(node.program, acceptedBy(node)).flatMap((part) =>
+          hasPart(node, part) ? [] : [node.program.config?.whyPending?.(part)],
+        ),
+      );
+      if (waits.length > 0 && !waits.includes(undefined)) cluster.recorder.unusedFaults.set(id, waits[0]!);
+      else if (differing.length > 0 && differing.every(({ status }) => status !== "up"))
         cluster.recorder.unusedFaults.set(
           id,
           differing.every(({ phase }) => phase === "gone") ? NO_REPLICA : NOT_APPLIED,
@@ -425,14 +431,10 @@ const AWAITS_RESTART =
 function reconfigureNode(node: Node, listed: Readonly<Record<string, unknown>>, id: number): boolean {
   if (Object.keys(listed).length === 0) return false;
   const to = completeSettings(node.program, currentOptions(node), listed);
-  if (node.status !== "up") {
-    const parts = partsOfSettings(node.program, listed).map((change) => ({
-      id,
-      change,
-      isRedundant: hasPart(node, change),
-    }));
-    node.unapplied = [...node.unapplied, ...parts];
-  }
+  const waiting = partsOfSettings(node.program, listed)
+    .filter((change) => node.status !== "up" || needsConfirmation(node, change))
+    .map((change) => ({ id, change, isRedundant: hasPart(node, change) }));
+  node.unapplied = [...node.unapplied, ...waiting];
   node.changed = { ...node.changed, ...to };
   execute(node, { kind: "reconfigure", to });
   return true;

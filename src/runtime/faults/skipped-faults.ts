@@ -1,5 +1,4 @@
 import type { Cluster } from "../cluster.ts";
-import { partsOfSettings, whyPending } from "../node/settings.ts";
 import type { Note } from "../recording/recorder.ts";
 
 /**
@@ -14,13 +13,6 @@ export function explainSkippedFault(
   if (note === undefined || note.missed !== undefined) return note?.missed;
   const command = recorder.commands.get(id);
   if (command !== undefined) return command.isDisruptive ? undefined : command.failure;
-  if (note.fault.do === "reconfigure" && !recorder.unusedFaults.has(id)) {
-    const { settings } = note.fault;
-    const reasons = note.nodes.flatMap((one) =>
-      partsOfSettings(nodes[one]!.program, settings).map((part) => whyPending(nodes[one]!, part)),
-    );
-    return reasons.includes(undefined) ? undefined : reasons[0];
-  }
   const isUnusedCondition = network.unusedConditions.has(id);
   if (!isUnusedCondition && !recorder.unusedFaults.has(id)) return undefined;
   if (timeUs === spec.untilUs) return "it starts when the run ends";

@@ -51,15 +51,23 @@ export interface UnappliedFault {
   readonly isDropped?: true;
 }
 
+export function needsConfirmation({ program }: Node, change: SettingPart | undefined): boolean {
+  return change !== undefined && program.config?.whyPending?.(change) !== undefined;
+}
+
 /**
- * Updates the report of faults that had no effect when a node restarts or resumes.
+ * Updates the report of faults that had no effect when a node restarts, resumes or confirms its settings.
  *
  * Some faults cannot act on a node that is down or paused, so they wait in `node.unapplied`: setting changes
  * (`reconfigure`), request rate changes (`load`), and speedups that cancel out a slowdown. Each waiting fault that
  * changes the node's behavior now is removed from the report. Each one that has expired or been overridden is marked
  * `isDropped`.
  */
-export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
+export function settleUnapplied(
+  { recorder }: Cluster,
+  node: Node,
+  event: "restart" | "resume" | "confirm",
+): void {
   // Decide whether a fault that started while the node was down or paused takes effect now:
   // - A setting change always does after a pause, because the node processes every event that it missed. After a crash,
   //   it does only if the setting still has that value.
@@ -70,6 +78,7 @@ export function settleUnapplied({ recorder }: Cluster, node: Node, event: "resta
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))
       : event === "resume" || hasPart(node, change);
   node.unapplied = node.unapplied.flatMap((fault) => {
+    if (needsConfirmation(node, fault.change) !== (event === "confirm")) return fault;
     if (fault.isDropped || !applies(fault)) return { ...fault, isDropped: true };
     if (fault.isRedundant !== true) recorder.unusedFaults.delete(fault.id);
     return [];

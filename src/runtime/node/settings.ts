@@ -34,7 +34,7 @@ export function partsOfSettings(
   );
 }
 
-/** Returns the value that the setting of a part has in some options of a program. */
+/** Returns the value in `options` of the option or key that a part sets. */
 export function valueOfPart(
   { config }: Node["program"],
   options: unknown,
@@ -47,9 +47,4 @@ export function valueOfPart(
 /** Returns whether the options of a node already have the value of a part. */
 export function hasPart(node: Node, part: SettingPart): boolean {
   return isDeepEqual(valueOfPart(node.program, currentOptions(node), part), part.value);
-}
-
-/** Returns why a running node has accepted a part but has not put it into effect, or undefined if it has. */
-export function whyPending({ program, state }: Node, part: SettingPart): string | undefined {
-  return state === undefined ? undefined : program.config?.whyPending?.(state, part);
 }

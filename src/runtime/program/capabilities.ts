@@ -136,8 +136,11 @@ export interface ConfigCapability<S, O> {
    * been validated like options.
    */
   onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
-  /** Returns why a value that `onReconfigure` has received has not taken effect, if it waits for another node. */
-  whyPending?(state: S, part: SettingPart): string | undefined;
+  /**
+   * Returns the reason to report for a change that takes effect only when the node calls `Context.confirmSettings`, for
+   * example because another node must accept it. Returns undefined for a change that takes effect at once.
+   */
+  whyPending?(part: SettingPart): string | undefined;
   /**
    * Options on which all nodes must agree. `nodeOptions` cannot set them, and they cannot change during a run unless they
    * are `reconfigurable`. Default: none.

@@ -3,6 +3,7 @@ import { NO_SPAN, type SpanStart } from "../recording/spans.ts";
 import { BugError, foldList, hashText } from "../../base/index.ts";
 import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
+import { settleUnapplied } from "../faults/unused-faults.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Control, Members } from "../node/control.ts";
 import { issueWrite, sync } from "../node/disk.ts";
@@ -231,6 +232,10 @@ export class NodeContext implements Context {
     if (display.notes?.includes(kind) === false)
       throw new BugError(`${name} writes a note "${kind}", which it does not declare`);
     this.#cluster.recorder.note(this.self, kind, text, value);
+  }
+
+  confirmSettings(): void {
+    if (this.#node.unapplied.length > 0) settleUnapplied(this.#cluster, this.#node, "confirm");
   }
 
   reportCommand(command: number | undefined, failure: string | undefined, isDisruptive = false): void {

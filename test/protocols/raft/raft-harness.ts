@@ -164,6 +164,7 @@ export class RaftHarness {
       workTime: () => this.localUs,
       annotate: (kind, text) => void this.notes.push(`${kind}: ${text}`),
       reportCommand: () => {},
+      confirmSettings: () => {},
       noteDiscard: () => {},
       record: () => {},
       disk: {

@@ -1715,6 +1715,15 @@ it("does not blame a crash for a queue that preceded it", () => {
   expect(detail).toMatch(/From 10 s on: .*crash pool/);
 });
 
+it("says that a pooler rejects requests while it cannot connect", () => {
+  const found =
+    diagnose(`lightcone: 2\ntitle: T\nnetwork: { connections: {} }\nrun: { until: 60s }\nfaults: [{ at: 5s, crash: db1 }]
+services: { pool: { program: pooler, preset: pgbouncer, calls: db }, db: { program: single-node, nodes: 1 } }
+clients: { c: { calls: pool, rate: 10/s, policy: { timeout: 1s } } }`);
+  expect(found?.headline).toBe("Requests fail at pool while db is unavailable");
+  expect(found?.detail).toContain("rejects new requests during each `connectBackoff`");
+});
+
 it("does not single out the first of two faults that are in effect", () => {
   const { headline } = diagnosisOf(
     `pool: { program: pooler, calls: db }, db: { nodes: 3, program: primary-backup, options: { mode: async, failover: manual } }`,

@@ -122,18 +122,18 @@ it.each([
   expect(skippedFaults.map(({ text }) => text)).toEqual(unused);
 });
 
-it("reports a change of the topic that never reaches the controller", () => {
-  const unusedWith = (...faults: object[]): string[] =>
-    runOf({
-      replication: { minInSyncReplicas: 2 },
-      faults: [...faults, change("2s", { minInSyncReplicas: 1 })],
-    })
-      .result()
-      .skippedFaults.map(({ why }) => why);
-  expect(unusedWith({ at: "1s", crash: CONTROLLER })).toEqual([
-    expect.stringContaining("has not reached the controller"),
-  ]);
-  expect(unusedWith({ at: "1s", crash: CONTROLLER, for: "3s" })).toEqual([]);
+it.each([
+  [{ at: "1s", crash: CONTROLLER }, [2, 4, 6]],
+  [{ at: "5s", crash: CONTROLLER }, [6]],
+  [{ at: "5s", crash: CONTROLLER, for: "3s" }, []],
+  [{ at: "3s", crash: CONTROLLER, for: "5s" }, [4]],
+])("reports the changes of a topic that the controller never confirms, with %j", (crash, seconds) => {
+  const changes = [1, 2, 1].map((minInSyncReplicas, at) => change(`${2 + 2 * at}s`, { minInSyncReplicas }));
+  const { skippedFaults } = runOf({
+    replication: { minInSyncReplicas: 2 },
+    faults: [crash, ...changes],
+  }).result();
+  expect(skippedFaults.map(({ timeUs }) => timeUs / 1e6)).toEqual(seconds);
 });
 
 it("waits for a fenced eligible replica instead of electing the last leader (KIP-966)", () => {

@@ -134,7 +134,7 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   if ("advice" in control) return control;
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
-  if (isHealthyWithChanges(run, evidence)) return { isAsDegraded: false, isHealthy: true };
+  if (isHealthyWithChanges(run, evidence)) return { isAsDegraded: false };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
   // Find the kinds of request, such as the reads of one client group, that have a high failure rate even without the
   // faults. If the analysis found that the control run stays degraded ("not-recovered"), count its requests in flight
@@ -214,7 +214,7 @@ function isHealthyWithChanges(run: CheckedRun, evidence: RecoveryEvidence): bool
   const { cluster } = run;
   const { faultStartUs, endUs } = evidence;
   const spec = withoutFaults(cluster, faultStartUs, ({ fault }) =>
-    ["reconfigure", "scale", "deploy"].includes(fault.do),
+    ["reconfigure", "scale", "deploy", "reshard"].includes(fault.do),
   );
   const kept = spec.faults.length;
   if (kept === withoutFaults(cluster, faultStartUs).faults.length || kept === cluster.spec.faults.length)

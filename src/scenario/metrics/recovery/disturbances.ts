@@ -8,7 +8,6 @@ import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
 import {
   partsOfSettings,
   valueOfPart,
-  whyPending,
   type SettingPart,
   EventKind,
   explainSkippedFault,
@@ -708,7 +707,7 @@ function changeSteps(
           setting: `${part.option}.${part.key ?? ""}`,
           initial: JSON.stringify(valueOfPart(nodes[node]!.program, nodes[node]!.spec.options, part)),
           value: JSON.stringify(part.value),
-          isUnapplied: isUnapplied(nodes[node]!, id, part) || whyPending(nodes[node]!, part) !== undefined,
+          isUnapplied: isUnapplied(nodes[node]!, id, part),
           isVacant: hasReplica && nodes[node]!.phase === "gone",
         })),
     );

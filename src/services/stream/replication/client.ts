@@ -3,7 +3,7 @@
  * it sends each write to the partition's leader, and fetches committed messages for the consumer groups. Its logs hold
  * the messages that it has fetched, and it delivers from them only while their leader responds.
  */
-import { asRecord, pluralize, truncate, valueAt } from "../../../base/index.ts";
+import { pluralize, truncate, valueAt } from "../../../base/index.ts";
 import { respond } from "../../../rpc/index.ts";
 import type { SettingPart, ClientRequest, Context, NodeId } from "../../../runtime/index.ts";
 import { commit, persistPosition } from "../commits.ts";
@@ -40,15 +40,13 @@ export function reconfigureClient(state: StreamState, replication: ReplicationOp
   ctx.setTimer("metadata", 0);
 }
 
+const TOPIC_SETTINGS = ["minInSyncReplicas", "uncleanLeaderElection"] as const;
+
 /** The settings of a topic take effect only when the controller has them. */
-export function whyTopicSettingIsPending(
-  { replication }: StreamState,
-  { key, value }: SettingPart,
-): string | undefined {
-  const [sent, confirmed] = [replication?.config, replication?.metadata.config].map(
-    (config) => asRecord(config)[key!],
-  );
-  return sent === value && confirmed !== value ? "the change has not reached the controller" : undefined;
+export function whyTopicSettingIsPending({ key }: SettingPart): string | undefined {
+  return TOPIC_SETTINGS.some((one) => one === key)
+    ? "the controller has not confirmed the change"
+    : undefined;
 }
 
 /** Sends a write to its leader. The producer's own policy times it out and retries it. */
@@ -120,6 +118,8 @@ function onProduceReply(
 function onMetadata(state: StreamState, metadata: Metadata, ctx: Context): void {
   const replication = state.replication!;
   const known = replication.metadata;
+  if (TOPIC_SETTINGS.every((key) => metadata.config[key] === state.options.replication![key]))
+    ctx.confirmSettings();
   if (metadata.version <= known.version) return;
   replication.metadata = metadata;
   metadata.partitions.forEach(({ leaderEpoch }, partition) => {

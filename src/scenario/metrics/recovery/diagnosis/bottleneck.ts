@@ -539,6 +539,7 @@ function blockingCallees(
 ): readonly Component[] {
   // A paused pool sends nothing, whatever the state of its servers.
   if (kind === "pooler" && window.mean(nodes, "pool-paused") >= nodes.length / 2) return [];
+  if (isFailingFast(nodes, window)) return [];
   // A queue or stream responds before it delivers, so its consumers block its producers only while it is full.
   const synchronous = callees.filter(
     (callee) =>
@@ -555,6 +556,15 @@ function blockingCallees(
   // Each blocked slot has a request in flight at a dependency, so a nearly empty dependency is not the cause.
   return synchronous.filter(
     (callee) => callee.kind !== "service" || inFlightBehind([callee], window) >= MIN_BLOCKED * blocked,
+  );
+}
+
+/** Returns whether a pooler cannot connect and rejects most new requests. Its queue then has only earlier ones. */
+export function isFailingFast(nodes: readonly Node[], window: LoadWindow): boolean {
+  const rejected = window.rate(nodes, "failed") - window.rate(nodes, "queue-timeouts");
+  return (
+    window.mean(nodes, "pool-blocked") > window.mean(nodes, "pool-paused") &&
+    2 * rejected > window.rate(nodes, "offered")
   );
 }
 

@@ -52,6 +52,7 @@ import {
   findQueues,
   flowThrough,
   inFlightBehind,
+  isFailingFast,
   isSlotLimited,
   isStoppedThroughout,
   lateFraction,
@@ -2403,11 +2404,13 @@ function explainQueue(
   // During a fault of a dependency, redeliveries and rejections are symptoms.
   const during = describeDuring(withSupportFaults(blockingFaults(queue, active), [queue], active));
   if (stopped !== undefined || during !== undefined) {
-    const event =
-      mean(window.backlog(queue.nodes)) < 1 ? tense("fail", "failed") : tense("back up", "backed up");
+    const cannotConnect = isFailingFast(queue.nodes, window);
+    const isEmpty = cannotConnect || mean(window.backlog(queue.nodes)) < 1;
+    const event = isEmpty ? tense("fail", "failed") : tense("back up", "backed up");
+    const refusal = `${queue.name} ${tense("cannot", "could not")} connect, so it ${tense("rejects", "rejected")} new requests during each \`connectBackoff\`.`;
     return {
       headline: `Requests ${event} at ${labelOf(queue, queue.nodes)} ${stopped === undefined ? during! : `while ${stopped}`}`,
-      detail: backlog + faults,
+      detail: (cannotConnect ? refusal : backlog) + faults,
       loop: "unknown",
     };
   }
