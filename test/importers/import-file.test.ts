@@ -150,6 +150,8 @@ describe("a CSV timeline", () => {
     ["1,leader,crash\n5,leader,crash\n9,leader,restart", /^No row ends the fault of "leader" in line 1,/m],
     ["1,n1,crash for 1s every 10s\n35,n1,up", /does not end the crash in line 1, which repeats/],
     ["1,n1 -> n2,packet-loss probability 0.5\n5,n1,up", /does not end the link fault in line 1/],
+    ["1,bridge,partition\n5,n1,up", /does not end the link fault in line 1/],
+    ["1,n1,slow-node factor 2\n5,n1,restart", /No earlier row stops "n1", so the "restart" in line 2/],
     ["1,n1,pause\n5,n1,restart", /does not end the pause in line 1/],
     ["1,n1 | n2,partition\n5,n1,up", /"up" in line 2 does not end the link fault in line 1/],
   ])("warns about a fault that outlasts its repair in %j", async (rows, expected) => {
@@ -218,7 +220,7 @@ run: { until: 10s }`;
 
   it.each([
     ["1,db2,crash\n1,db1,isolate\n5,db1 bd2,up", /^in.csv:3:3: unknown node "bd2"[^]*"db2"/],
-    ["1,db1,isolate\n1,db2,isolate\n5,db1 bd2,heal", /^in.csv:3:3: .*"bd2" is not isolated[^]*"db2"/],
+    ["1,db1,isolate\n1,db2,isolate\n5,db1 bd2,heal", /^in.csv:3:3: .*none of "bd2" is in effect[^]*"db2"/],
     ["1,db.leader,crash\n5,db.leader,resume", /no earlier fault of "db.leader"/],
     ["1,db1,crash\n5,db.leader,up", /no earlier fault of "db.leader"/],
     ["1,db.leader db.follower,crash\n5,db.leader,up", /only a part of the fault of "db.leader" in line 1/],
@@ -255,7 +257,7 @@ run: { until: 10s }`;
     },
   );
 
-  it.each(["requests_per_minute", "kreq/s", "rate (req/5m)", "rate (req/week)"])(
+  it.each(["requests_per_minute", "kreq/s", "rate (avg)"])(
     "says which unit it assumes for the column %s",
     async (name) => {
       const { notes, at } = await imported(`time,${name}\n0,1200\n10,600\n`, { as: "load" });
@@ -275,6 +277,18 @@ run: { until: 10s }`;
   it("says nothing about the column's unit if every value has its own", async () => {
     const { notes } = await imported("time,rate (req/min)\n0,600/s\n10,1200/s\n", { as: "load" });
     expect(notes).toEqual(["Imported 2 samples as load, with a peak of 1200 req/s."]);
+  });
+
+  it.each([
+    ["p99 (ms)", "load"],
+    ["rate (k req/s)", "load"],
+    ["rate (req/week)", "load"],
+    ["errors (%)", "latency-p99"],
+    ["errors (req/s)", "availability"],
+  ])("rejects the column %s as %s", async (name, as) => {
+    expect(await errorsOf(`time,${name}\n0,10\n10,20\n`, { as })).toMatch(
+      /^in.csv:1:1: the unit .* does not convert/,
+    );
   });
 
   it("warns about a counter", async () => {

@@ -310,7 +310,7 @@ class Investigation {
     const redundant = sets
       .map((one) => ({ ...one, candidates: one.candidates.filter(acted) }))
       .filter(({ candidates }) => candidates.length > 0);
-    // Neither is a response to the incident that changed nothing, even if it would harm a healthy system.
+    // A response to the incident that changed nothing is not a cause, even if it would harm a healthy system.
     const isResponse = ({ isAction, atUs = 0 }: Candidate): boolean =>
       isAction === true && atUs > (impact.requests.period?.fromUs ?? Infinity);
     const masked = rest.filter(

@@ -237,7 +237,7 @@ class FaultTracker {
         row,
         (one) => one.isIsolation && this.repairs(name, one),
         healProblem(
-          `the isolation of that target, but "${shorten(name)}" is not isolated from all other nodes`,
+          `an "isolate" of that target, and none of "${shorten(name)}" is in effect`,
           touched.filter((one) => !ended.includes(one)),
         ),
         nearestName(
@@ -265,6 +265,9 @@ class FaultTracker {
       );
       if (needed.length > 0 || covered.some((one) => this.repairs(name, one))) return needed;
       // A spare, or a node that the run crashed, is down without a row. The entry also gets the name validated.
+      this.notes.push(
+        `No earlier row stops "${name}", so the "${row.kind}" in line ${lineOf(row)} has an effect only if the run has stopped it.`,
+      );
       return [row.kind === UP ? "restart" : row.kind];
     };
     const starts = written.map(startsOf);

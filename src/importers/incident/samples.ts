@@ -8,6 +8,7 @@ import {
   shorten,
   unknownName,
 } from "../../base/index.ts";
+import { RATE_UNIT } from "../../scenario/index.ts";
 import { findJsonLocation, parseJsonText } from "../../history/index.ts";
 import { checkFieldCount, convertAll, isHeader, readCsv, reject, type Field, type Location } from "./csv.ts";
 import { createTimeParser, type Timestamp } from "./timestamps.ts";
@@ -40,7 +41,12 @@ export function readSamples(
     name = "",
   } = (/^\s*[{[]/.test(text) ? readPrometheus : readColumn)(text, file, select);
   const stated = unitIn(name, unit);
-  const factor = factorOf(stated ?? unit, unit)!;
+  const factor = factorOf(stated ?? unit, unit);
+  if (factor === undefined)
+    reject(
+      { file, line: 1, column: 1 },
+      `the unit "${shorten(stated!)}" of the column does not convert to ${unit}; choose another column or use, or remove the unit and use --multiply`,
+    );
   const parseTime = createTimeParser();
   const seen = new Map<number, Location>();
   const skipped: string[] = [];
@@ -79,13 +85,13 @@ export function readSamples(
   };
 }
 
-/** Returns the unit in brackets at the end of a column's name, if it converts to `unit`. Other words may mean anything. */
+/** Returns the unit in brackets at the end of a column's name. Other words, and `(min)` for a minimum, are not units. */
 function unitIn(name: string, unit: string): string | undefined {
-  const bracketed = /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1];
-  // `min` can also mean the minimum.
-  return bracketed !== undefined && bracketed !== "min" && factorOf(bracketed, unit) !== undefined
-    ? bracketed
-    : undefined;
+  const bracketed = /[([]\s*([^()[\]]+?)\s*[)\]]$/.exec(name)?.[1] ?? "min";
+  const isUnit =
+    /[%/]|\bper\b/.test(bracketed) ||
+    [unit, "ms", RATE_UNIT].some((one) => factorOf(bracketed, one) !== undefined);
+  return isUnit && bracketed !== "min" ? bracketed : undefined;
 }
 
 interface RawSeries {

@@ -75,7 +75,7 @@ function normalizeZone(zone: string): string {
   return Number(hours + minutes) === 0 ? "UTC" : `${sign}${hours.padStart(2, "0")}:${minutes}`;
 }
 
-/** Returns a zone's offset from UTC. Abbreviations are ambiguous (`IST`, `CST`), so theirs is undefined. */
+/** Returns a zone's offset from UTC. Returns undefined for an abbreviation such as `IST` or `CST`, which is ambiguous. */
 function offsetUsOf(zone: string): number | undefined {
   if (zone === "UTC") return 0;
   const [hours = NaN, minutes = NaN] = zone.slice(1).split(":").map(Number);

@@ -27,7 +27,7 @@ export function monitorPrimary(state: AgentState, ctx: Context): void {
   }
   if (report === undefined || role === "down" || state.switchover !== undefined) return;
   const isOwn = !knowsOtherPrimary(state);
-  // A primary that restarts resumes its role, as PostgreSQL does. One that a watchdog may have demoted needs an election.
+  // A primary that restarts resumes its role, as PostgreSQL does. After a watchdog reset, it must win an election first.
   if (role === "primary" || (wasPrimary(state) && state.options.watchdog === undefined)) {
     keepPrimary(state, ctx);
   } else if (state.monitor!.step === "idle") {

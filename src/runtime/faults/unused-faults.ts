@@ -1,6 +1,7 @@
+import { isDeepEqual } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Fault } from "./fault.ts";
-import { hasPart } from "../node/settings.ts";
+import { hasPart, partsOfSettings } from "../node/settings.ts";
 import type { SettingPart } from "../program/capabilities.ts";
 import type { Node } from "../node/node.ts";
 import type { Outage } from "./outages.ts";
@@ -51,23 +52,40 @@ export interface UnappliedFault {
   readonly isDropped?: true;
 }
 
+/** Marks the latest change of a node to each of `settings` as applied. The changes that it replaces never apply. */
+export function confirmSettings(
+  { recorder }: Cluster,
+  node: Node,
+  settings: Readonly<Record<string, unknown>>,
+): void {
+  for (const part of partsOfSettings(node.program, settings)) {
+    const own = node.unapplied.filter(
+      ({ change, isDropped }) => !isDropped && change?.option === part.option && change.key === part.key,
+    );
+    const last = own.findLastIndex(({ change }) => isDeepEqual(change!.value, part.value));
+    const applied = own[last];
+    if (applied === undefined) continue;
+    if (applied.isRedundant !== true) recorder.unusedFaults.delete(applied.id);
+    const replaced = new Set(own.slice(0, last));
+    node.unapplied = node.unapplied.flatMap((one) =>
+      one === applied ? [] : replaced.has(one) ? { ...one, isDropped: true } : one,
+    );
+  }
+}
+
 export function needsConfirmation({ program }: Node, change: SettingPart | undefined): boolean {
   return change !== undefined && program.config?.whyPending?.(change) !== undefined;
 }
 
 /**
- * Updates the report of faults that had no effect when a node restarts, resumes or confirms its settings.
+ * Updates the report of faults that had no effect when a node restarts or resumes.
  *
  * Some faults cannot act on a node that is down or paused, so they wait in `node.unapplied`: setting changes
  * (`reconfigure`), request rate changes (`load`), and speedups that cancel out a slowdown. Each waiting fault that
  * changes the node's behavior now is removed from the report. Each one that has expired or been overridden is marked
  * `isDropped`.
  */
-export function settleUnapplied(
-  { recorder }: Cluster,
-  node: Node,
-  event: "restart" | "resume" | "confirm",
-): void {
+export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
   // Decide whether a fault that started while the node was down or paused takes effect now:
   // - A setting change always does after a pause, because the node processes every event that it missed. After a crash,
   //   it does only if the setting still has that value.
@@ -78,7 +96,7 @@ export function settleUnapplied(
       ? node.outages.some((outage) => outage.id === id && (event === "resume" || outage.kind !== "load"))
       : event === "resume" || hasPart(node, change);
   node.unapplied = node.unapplied.flatMap((fault) => {
-    if (needsConfirmation(node, fault.change) !== (event === "confirm")) return fault;
+    if (needsConfirmation(node, fault.change)) return fault;
     if (fault.isDropped || !applies(fault)) return { ...fault, isDropped: true };
     if (fault.isRedundant !== true) recorder.unusedFaults.delete(fault.id);
     return [];

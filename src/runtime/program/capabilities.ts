@@ -137,7 +137,7 @@ export interface ConfigCapability<S, O> {
    */
   onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
   /**
-   * Returns the reason to report for a change that takes effect only when the node calls `Context.confirmSettings`, for
+   * Returns the reason to report for a change that takes effect only when some node calls `Context.confirmSettings`, for
    * example because another node must accept it. Returns undefined for a change that takes effect at once.
    */
   whyPending?(part: SettingPart): string | undefined;

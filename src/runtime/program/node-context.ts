@@ -3,7 +3,7 @@ import { NO_SPAN, type SpanStart } from "../recording/spans.ts";
 import { BugError, foldList, hashText } from "../../base/index.ts";
 import { sampleUs, type Distribution, type RandomStream } from "../../kernel/index.ts";
 import { readClock, readWorkClock } from "../node/clock.ts";
-import { settleUnapplied } from "../faults/unused-faults.ts";
+import { confirmSettings } from "../faults/unused-faults.ts";
 import type { Cluster } from "../cluster.ts";
 import type { Control, Members } from "../node/control.ts";
 import { issueWrite, sync } from "../node/disk.ts";
@@ -234,8 +234,8 @@ export class NodeContext implements Context {
     this.#cluster.recorder.note(this.self, kind, text, value);
   }
 
-  confirmSettings(): void {
-    if (this.#node.unapplied.length > 0) settleUnapplied(this.#cluster, this.#node, "confirm");
+  confirmSettings(node: NodeId, settings: Readonly<Record<string, unknown>>): void {
+    confirmSettings(this.#cluster, this.#cluster.nodes[node]!, settings);
   }
 
   reportCommand(command: number | undefined, failure: string | undefined, isDisruptive = false): void {

@@ -300,8 +300,8 @@ export interface Context {
    * @param isDisruptive - Whether the attempt has affected the system, for example by pausing writes.
    */
   reportCommand(command: number | undefined, failure: string | undefined, isDisruptive?: boolean): void;
-  /** Reports that the node's current settings are in effect, including those for which `config.whyPending` has a reason. */
-  confirmSettings(): void;
+  /** Reports that settings of `node` for which its `config.whyPending` has a reason have taken effect. */
+  confirmSettings(node: NodeId, settings: Readonly<Record<string, unknown>>): void;
   /**
    * Reports that this node resolved two writes to `key` by keeping the newer one (`kept`) and dropping the older one
    * (`dropped`). This annotates the current event with the kind `discard`.

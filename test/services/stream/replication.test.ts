@@ -4,11 +4,7 @@ import { formatInputError, valuesOf } from "../../../src/base/index.ts";
 import { checkDeterminism, createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
 import { becomeLeader, onFetch } from "../../../src/services/stream/replication/leader.ts";
 import { chooseLeader } from "../../../src/services/stream/replication/election.ts";
-import {
-  initialMetadata,
-  type PartitionState,
-  type Registration,
-} from "../../../src/services/stream/replication/metadata.ts";
+import { initialMetadata, type PartitionState } from "../../../src/services/stream/replication/metadata.ts";
 import type { BrokerState } from "../../../src/services/stream/replication/replica.ts";
 import { open } from "../../scenario/open.ts";
 import { scaledRuns } from "../../thorough.ts";
@@ -118,16 +114,18 @@ it.each([
     change("2s", { minInSyncReplicas: 1 }),
     change("3s", later),
   ];
-  const { skippedFaults = [] } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
+  const { skippedFaults } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
   expect(skippedFaults.map(({ text }) => text)).toEqual(unused);
 });
 
 it.each([
   [{ at: "1s", crash: CONTROLLER }, [2, 4, 6]],
   [{ at: "5s", crash: CONTROLLER }, [6]],
+  [{ at: "1s", cut: [CONTROLLER, "s1"] }, []],
+  [{ at: "1s", crash: CONTROLLER, for: "6s" }, [2, 4]],
   [{ at: "5s", crash: CONTROLLER, for: "3s" }, []],
   [{ at: "3s", crash: CONTROLLER, for: "5s" }, [4]],
-])("reports the changes of a topic that the controller never confirms, with %j", (crash, seconds) => {
+])("reports the changes of a topic that never reach the controller, with %j", (crash, seconds) => {
   const changes = [1, 2, 1].map((minInSyncReplicas, at) => change(`${2 + 2 * at}s`, { minInSyncReplicas }));
   const { skippedFaults } = runOf({
     replication: { minInSyncReplicas: 2 },
@@ -136,8 +134,20 @@ it.each([
   expect(skippedFaults.map(({ timeUs }) => timeUs / 1e6)).toEqual(seconds);
 });
 
+it("does not count a restart of the stream as a change reaching the controller", () => {
+  const faults = [
+    { at: "1s", crash: CONTROLLER },
+    change("2s", { minInSyncReplicas: 1 }),
+    { at: "3s", crash: "s1", for: "1s" },
+  ];
+  const { skippedFaults } = runOf({ replication: { minInSyncReplicas: 2 }, faults }).result();
+  expect(skippedFaults.map(({ why }) => why)).toEqual([
+    expect.stringContaining("has not reached the controller"),
+  ]);
+});
+
 it("waits for a fenced eligible replica instead of electing the last leader (KIP-966)", () => {
-  const brokers = [false, true, true].map((isFenced) => ({ incarnation: 1, isFenced }) as Registration);
+  const brokers = [false, true, true].map((isFenced) => ({ incarnation: 1, isFenced }));
   const leaderWith = (elr: number[]) =>
     chooseLeader({ isr: [], elr, lastLeader: 0 } as unknown as PartitionState, 0, brokers, false);
   expect([leaderWith([1]), leaderWith([])]).toEqual([undefined, 0]);

@@ -40,13 +40,9 @@ export function reconfigureClient(state: StreamState, replication: ReplicationOp
   ctx.setTimer("metadata", 0);
 }
 
-const TOPIC_SETTINGS = ["minInSyncReplicas", "uncleanLeaderElection"] as const;
-
-/** The settings of a topic take effect only when the controller has them. */
+/** `acks` is the producer's setting. Those of the topic take effect only when the controller has them. */
 export function whyTopicSettingIsPending({ key }: SettingPart): string | undefined {
-  return TOPIC_SETTINGS.some((one) => one === key)
-    ? "the controller has not confirmed the change"
-    : undefined;
+  return key !== "acks" ? "the change has not reached the controller" : undefined;
 }
 
 /** Sends a write to its leader. The producer's own policy times it out and retries it. */
@@ -118,8 +114,6 @@ function onProduceReply(
 function onMetadata(state: StreamState, metadata: Metadata, ctx: Context): void {
   const replication = state.replication!;
   const known = replication.metadata;
-  if (TOPIC_SETTINGS.every((key) => metadata.config[key] === state.options.replication![key]))
-    ctx.confirmSettings();
   if (metadata.version <= known.version) return;
   replication.metadata = metadata;
   metadata.partitions.forEach(({ leaderEpoch }, partition) => {

@@ -160,8 +160,10 @@ function onHeartbeat(
   ctx: Context,
 ): void {
   if (version < state.published.version) publish(state, from, ctx);
-  if (config !== undefined && config.changedUs > state.metadata.config.changedUs)
+  if (config !== undefined && config.changedUs > state.metadata.config.changedUs) {
     configure(state, config, ctx);
+    ctx.confirmSettings(from, { replication: config });
+  }
   if (sender === undefined) return;
   const { broker, incarnation } = sender;
   const known = state.metadata.brokers[broker]!;
