@@ -79,3 +79,5 @@ export { paretoFront, type TradeOffPoint } from "./statistics/pareto-front.ts";
 export * from "./scale/scales.ts";
 export * from "./scale/scaled-run.ts";
 export * from "./scale/scaled-threshold.ts";
+export { AssumptionRanking, type RankedAssumptions } from "./assumptions/ranking.ts";
+export { assumptionJobs } from "./runner/jobs.ts";

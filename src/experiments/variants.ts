@@ -9,6 +9,8 @@ export interface VariantJob {
   readonly seed: string;
   /** The virtual time at which to stop. Default: the end of the scenario. */
   readonly untilUs?: number;
+  /** Whether the result has the totals of endpoints and edges. Default: only if a metric needs them. */
+  readonly recordsCalls?: boolean;
   /** Wall-clock limit of this run. Default: none. */
   readonly timeLimitMs?: number;
 }

@@ -225,3 +225,5 @@ export { withSimulatedValues } from "./metrics/simulated-capacity.ts";
 export { MAX_NORMAL_IN_FLIGHT } from "../metrics/index.ts";
 export { regionMembers } from "./compile/regions.ts";
 export { changedValues } from "./settings/changed-values.ts";
+export { isReservedName } from "./validate/nodes.ts";
+export { NO_EFFECT, openAssumptions, type Assumption } from "./warnings/assumptions.ts";

@@ -53,6 +53,7 @@ const PAGES: { readonly [Name in SiteRoute["page"]]: FunctionComponent<SiteRoute
   quiz: onDemand(async () => (await import("./pages/quiz/quiz-page.tsx")).QuizPage),
   handout: onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage),
   describe: onDemand(async () => (await import("./pages/describe/describe-page.tsx")).DescribePage),
+  import: onDemand(async () => (await import("./pages/import/import-page.tsx")).ImportPage),
   redirect: Redirect,
 };
 

@@ -46,9 +46,15 @@ const table: Record<string, Layer> = {
     layers: ["base", "history", "kernel", "runtime", "metrics", "scenario", "experiments"],
     packages: ["comlink", "d3-dsv", "zod"],
   },
-  importers: { layers: ["base", "history", "scenario"], packages: ["csv-parse"] },
+  importers: {
+    layers: ["base", "history", "scenario"],
+    packages: ["@stdlib/stats-base-dists-", "csv-parse", "fflate", "yaml"],
+  },
   reports: { layers: ["base", "scenario", "experiments", "session", "importers"], packages: ["d3"] },
-  workers: { layers: ["checkers", "checkers/report", "scenario", "session", "experiments"], packages: "any" },
+  workers: {
+    layers: ["checkers", "checkers/report", "scenario", "session", "experiments", "importers"],
+    packages: "any",
+  },
   ui: {
     layers: [
       "base",
@@ -138,9 +144,11 @@ function uiProblem(path: string, target: string): string | undefined {
   return rank(to) > rank(from) ? `ui/${from} may not import ui/${to}` : undefined;
 }
 
-/** Front ends may read the package's name and version. No other file outside the layers may be imported. */
+/** Front ends may read the package's name and version, and the example recording. No other file outside the layers may be imported. */
 function fileProblem(layer: string, target: string): string | undefined {
-  const isAllowed = target === "package.json" && ["ui", "cli"].includes(layer);
+  const isAllowed =
+    ["package.json", "examples/traces/shop-steady.jsonl.gz"].includes(target) &&
+    ["ui", "cli"].includes(layer);
   return isAllowed ? undefined : `${layer} may not import ${target}`;
 }
 

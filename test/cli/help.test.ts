@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import { beforeAll, expect, it, vi } from "vitest";
 import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
+import { toOtlp } from "../importers/traces/recording.ts";
 import { createCliSandbox } from "./command.ts";
 import { small } from "./scenarios.ts";
 
@@ -29,6 +30,7 @@ beforeAll(async () => {
   write("orders.yaml", small);
   write("timeline.csv", "time,target,event\n1s,n1,crash\n");
   write("latency.json", '{"data":{"result":[{"metric":{},"values":[[1709333530,"0.1"]]}]}}');
+  write("traces.jsonl", toOtlp([{ service: "web", from: 0, to: 10 }]));
   write("keys.txt", "a\nb\na\n");
   write(
     "history.edn",

@@ -178,12 +178,13 @@ export const COMMAND_GROUPS: readonly {
       },
       {
         name: "import",
-        summary: "Add a timeline, a Jepsen history or metrics to a scenario",
+        summary: "Infer a scenario from traces, or add an incident to one",
         examples: [
+          "import traces.jsonl --out system.yaml",
           "import timeline.csv --into orders.yaml --out replay.yaml",
           "import latency.json --into orders.yaml --as latency-p99 --multiply 1000",
         ],
-        load: async () => (await import("./import.ts")).defineImport,
+        load: async () => (await import("./import/import.ts")).defineImport,
       },
       {
         name: "validate",

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { createInterface } from "node:readline";
 import type { Command } from "commander";
 import { err, InvalidInputError, ok, shellQuote, type InputError, type Result } from "../../base/index.ts";
 import {
@@ -14,8 +13,9 @@ import {
 } from "../../importers/index.ts";
 import { STOP_REASON_TEXT } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
+import { withPrompts } from "../input/prompts.ts";
 import { rejectExisting, writeNew } from "../output/new-file.ts";
-import { printInputErrors, printLine } from "../output/print.ts";
+import { printLine } from "../output/print.ts";
 import { withTaskThread } from "../tasks/thread.ts";
 
 interface Options {
@@ -112,32 +112,12 @@ async function collectAnswers({ product, symptom: name, out }: Options): Promise
   return prompt(products.value, symptom.value, out);
 }
 
-async function prompt(
+function prompt(
   products: readonly Product[] | undefined,
   symptom: Symptom | undefined,
   out: string | undefined,
 ): Promise<Answers | undefined> {
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  terminal.on("SIGINT", () => terminal.close());
-  // Unlike `question`, the iterator keeps lines that are pasted ahead of their prompt.
-  const lines = terminal[Symbol.asyncIterator]();
-  const ask = async <T>(
-    intro: string,
-    label: string,
-    parse: (text: string) => Result<T, InputError[]>,
-  ): Promise<T | undefined> => {
-    printLine(intro, true);
-    terminal.setPrompt(`${label}: `);
-    for (;;) {
-      terminal.prompt();
-      const line = await lines.next();
-      if (line.done === true) return undefined;
-      const answer = parse(line.value.trim());
-      if (answer.ok) return answer.value;
-      printInputErrors(answer.error, false);
-    }
-  };
-  try {
+  return withPrompts(async (ask) => {
     products ??= await ask(
       `Which products are involved? List the main suspect first.\n${PRODUCT_LIST}`,
       "Products, separated by commas",
@@ -155,7 +135,5 @@ async function prompt(
         : ok(file);
     });
     return out === undefined ? undefined : { products, symptom, out };
-  } finally {
-    terminal.close();
-  }
+  });
 }

@@ -26,6 +26,12 @@ export function parseProbabilityFlag(text: string): number {
   throw new InvalidArgumentError("expected a probability from 1% to 99%, such as 95%");
 }
 
+export function parseSamplingRateFlag(text: string): number {
+  const rate = parsePercent(text, 0.0001, 100);
+  if (rate !== undefined) return rate;
+  throw new InvalidArgumentError("expected a fraction above 0% and at most 100%, such as 10%");
+}
+
 /** Returns the `--confidence` option. It has no default, so that a command can detect whether it was set. */
 export function confidenceOption(): Option {
   return new Option("--confidence <percent>", "Confidence level of the intervals (default: 95%)").argParser(

@@ -4,8 +4,8 @@ import { parseValueList, VALUES_FORMS } from "../../experiments/index.ts";
 /** The `--set path=value` arguments, in command-line order. */
 export type Settings = readonly (readonly [path: string, value: string])[];
 
-export function settingsOption(): Option {
-  return new Option("--set <path=value>", "Set a parameter or scenario path; repeatable")
+export function settingsOption(description = "Set a parameter or scenario path; repeatable"): Option {
+  return new Option("--set <path=value>", description)
     .argParser<Settings>((text, before) => [...(before ?? []), parseSetting(text)])
     .default([], "none");
 }

@@ -14,6 +14,7 @@ const TASKS = {
   observe: () => import("./observe.ts"),
   shrink: () => import("./shrink.ts"),
   symptom: () => import("./symptom.ts"),
+  traces: () => import("./traces.ts"),
   validate: () => import("./validate.ts"),
   verify: () => import("./verify.ts"),
 };

@@ -1,6 +1,7 @@
 /** The types of jobs that experiments consist of, and the code that runs them in every executor's workers. */
 import { hashValue, ok, type InputError, type Result } from "../../base/index.ts";
 import { ENGINE, type RunResult } from "../../scenario/index.ts";
+import { runAssumptionJob, type AssumptionJob, type AssumptionOutput } from "../assumptions/predict.ts";
 import {
   runCounterfactualJob,
   type CounterfactualJob,
@@ -21,6 +22,7 @@ export type JobType<Job = never, Output = unknown> = (
   | { readonly kind: "variant"; readonly source: SweepSource }
   | { readonly kind: "mitigation"; readonly source: SweepSource }
   | { readonly kind: "counterfactual"; readonly source: SweepSource }
+  | { readonly kind: "assumption"; readonly source: SweepSource }
   | { readonly kind: "matrix" }
   | { readonly kind: "fuzz" }
   | { readonly kind: "rare-event" }
@@ -53,6 +55,11 @@ export function mitigationJobs(source: SweepSource): JobType<MitigationJob, Miti
 /** The jobs of a `CounterfactualAnalysis`. */
 export function counterfactualJobs(source: SweepSource): JobType<CounterfactualJob, CounterfactualOutput> {
   return { kind: "counterfactual", source };
+}
+
+/** The jobs of an `AssumptionRanking`. */
+export function assumptionJobs(source: SweepSource): JobType<AssumptionJob, AssumptionOutput> {
+  return { kind: "assumption", source };
 }
 
 export const MATRIX_JOBS: JobType<MatrixJob, MatrixCell> = { kind: "matrix" };
@@ -115,6 +122,8 @@ export class BatchRunner {
         return runMitigationJob(type.source, job as MitigationJob);
       case "counterfactual":
         return runCounterfactualJob(type.source, job as CounterfactualJob);
+      case "assumption":
+        return runAssumptionJob(type.source, job as AssumptionJob);
       case "matrix":
         return ok(runCell(job as MatrixJob));
       case "fuzz":

@@ -455,6 +455,12 @@ const param = z
     path: ["choices"],
   });
 
+const assumption = z.strictObject({
+  value: z.unknown().describe("The assumed value. The assumption applies while the setting has this value."),
+  alternative: z.unknown().describe("Another value that the evidence allows."),
+  effect: z.string().min(1).optional().describe("How the alternative changes the predictions, or `none`."),
+});
+
 const check = z.union([
   z.string(),
   z
@@ -656,6 +662,12 @@ const sectionsFor = (known: Registries) => ({
     .prefault("1")
     .describe("Seed for all random choices."),
   params: z.record(name, param).default({}).describe("Named parameters that the user can change."),
+  assumptions: z
+    .record(z.string().min(1), assumption)
+    .optional()
+    .describe(
+      "Settings that were not measured, by path, most important first. Every result repeats them as warnings. See [Importing traces](traces.md#assumptions).",
+    ),
   checks: z
     .array(check)
     .optional()

@@ -6,14 +6,18 @@ import { unknownItems, unknownKeys, unknownValue, type Diagnostic } from "../par
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
 import { callersOf, type System } from "../topology/systems.ts";
 
+const KEYWORDS = new Set<string>([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS]);
+
+/** Returns whether a name is a keyword in faults and links, which no node, system or client group can have. */
+export const isReservedName = (name: string): boolean => KEYWORDS.has(name);
+
 /** Checks that the names of nodes, systems and client groups are unique and are not selector keywords. */
 export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
   const problems: Diagnostic[] = [];
   const seen = new Set<string>();
-  const keywords = new Set<string>([...SELECTOR_KEYWORDS, ...LINK_KEYWORDS]);
   const clashingOwners = new Set<string | undefined>();
   const visit = (name: string, noun: string, path: Path, owner?: string, index?: number): void => {
-    if (!seen.has(name) && !keywords.has(name)) return void seen.add(name);
+    if (!seen.has(name) && !isReservedName(name)) return void seen.add(name);
     const location = {
       path: index === undefined ? path : [...path, index],
       atKey: index === undefined,
@@ -27,7 +31,7 @@ export function checkNodeNames({ systems, groups }: Nodes): Diagnostic[] {
     if (seen.has(name) && !(isNumbered && clashingOwners.has(owner)))
       problems.push({ ...location, problem: `duplicate ${noun} name "${name}"${cause}` });
     if (seen.has(name) && isNumbered) clashingOwners.add(owner);
-    if (keywords.has(name))
+    if (isReservedName(name))
       problems.push({
         ...location,
         problem: `"${name}" cannot be a ${noun} name: it is a keyword in faults and links`,

@@ -20,6 +20,7 @@ import {
   type ClientGroup,
   type System,
 } from "../topology/systems.ts";
+import { assumptionWarnings } from "./assumptions.ts";
 import { historySizeWarnings } from "./history-size.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
@@ -54,6 +55,7 @@ export function warningsOf(
   const topology = new Topology(scenario);
   const minLatency = minLatencies(topology);
   const warnings = [
+    ...assumptionWarnings(scenario),
     ...(recordsLeast && !needsHistory(scenario) ? [] : historySizeWarnings(scenario)),
     ...topology.groups.flatMap((group) => [
       ...unsupportedOperationWarnings(group, topology),

@@ -98,6 +98,11 @@ function cannotReopen([description, , isHistory]: (typeof KINDS)[number], file: 
     };
   }
   const problem = `this is ${description} that Lightcone did not write: it lacks the scenario and seed needed to reproduce a run`;
+  if (description === "OpenTelemetry traces")
+    return {
+      ...location,
+      problem: `${problem}. To infer a scenario from it: lightcone import ${shellQuote(file)}`,
+    };
   if (!isHistory)
     return { ...location, problem, accepted: ["a scenario", "a run or a trace that Lightcone exported"] };
   return {

@@ -35,6 +35,11 @@ export function BuildPage(): ReactNode {
             <OpenFile className="outline" />
           </SiteCard>
           <SiteCard
+            title="Your traces"
+            description="Infer a scenario from a running system."
+            href="#/import"
+          />
+          <SiteCard
             title="Your own outage"
             description="Choose products and a symptom."
             href="#/outages/new"

@@ -21,6 +21,7 @@ export type Route =
   | ({ readonly page: "run"; readonly isFirst: boolean } & RunUrlParams)
   | { readonly page: "file" }
   | { readonly page: "answers" }
+  | { readonly page: "import" }
   | { readonly page: "describe"; readonly query: string }
   | { readonly page: "exam"; readonly sheet?: string; readonly questions?: string }
   | { readonly page: "quiz"; readonly course: string; readonly group: string | undefined }
@@ -136,7 +137,7 @@ export function parseRoute(hash: string, defaultScenario: string): Route {
   if (siteRoute !== undefined) return siteRoute;
   if (path === "matrix" || path === "find" || path === "exam")
     return { ...Object.fromEntries(new URLSearchParams(query)), page: path };
-  if (path === "file" || path === "answers") return { page: path };
+  if (path === "file" || path === "answers" || path === "import") return { page: path };
   if (path.startsWith("new/")) return { page: "new", template: path.slice(4) };
   if (path.startsWith("quiz/"))
     return {

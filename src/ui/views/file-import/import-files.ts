@@ -6,6 +6,7 @@ import { runNow } from "../../run/state/run-store.ts";
 import { isHidden } from "../../run/state/view-store.ts";
 import { usePendingImport } from "./opened-file.ts";
 import { openHistory } from "./opened-history.ts";
+import { openTraces } from "./opened-traces.ts";
 import { ACCEPTED_FORMATS, recognizeBlob } from "./recognize-file.ts";
 
 /** A local file. It stays in the browser until the tab is closed and is never uploaded. */
@@ -18,12 +19,16 @@ export interface OpenedFile {
 }
 
 /**
- * Opens the page for a history, a course or students' answers. For a scenario or a run, returns the file to open, with
+ * Opens the page for traces, a history, a course or students' answers. For a scenario or a run, returns the file to open, with
  * its Markdown lesson if `files` has one. An incident's records go to the import dialog of the open scenario.
  * Any other file is rejected with a notice, and the user stays on the page.
  */
 export async function importFiles(files: readonly File[]): Promise<OpenedFile | undefined> {
   const kinds = await Promise.all(files.map(recognizeBlob));
+  if (kinds.some((kind) => kind.ok && kind.value === "traces")) {
+    dismiss("file");
+    return void openTraces(files);
+  }
   const usable = files.filter((_, index) => kinds[index]!.ok);
   const document = usable.find((file) => /\.(ya?ml|json)$/i.test(file.name)) ?? usable[0] ?? files[0]!;
   const { name } = document;

@@ -41,7 +41,7 @@ export function DropFile(): ReactNode {
     <>
       {isOver && (
         <p className="drop-file">
-          Drop a scenario, a run, a history, a timeline, a course or answers to open it
+          Drop a scenario, a run, traces, a history, a timeline, a course or answers to open it
         </p>
       )}
       {pending && <ImportDialog key={pending.file.name} {...pending} />}

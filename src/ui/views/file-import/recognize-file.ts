@@ -2,11 +2,11 @@ import { err, ok, type Result } from "../../../base/index.ts";
 import { cannotBeHistory } from "../../../history/index.ts";
 import { isCourseFile } from "../../../scenario/migrate/v1-web-app.ts";
 
-/** `scenario` includes saved runs and exported traces, which contain their scenario. */
-export type FileKind = "scenario" | "history" | "course" | "answers" | "timeline" | "samples";
+/** `scenario` includes saved runs and exported traces, which contain their scenario. `traces` includes manifests. */
+export type FileKind = "scenario" | "history" | "course" | "answers" | "timeline" | "samples" | "traces";
 
 export const ACCEPTED_FORMATS =
-  "a scenario or a course (YAML), a saved run or an exported trace (JSON), a recorded history (Jepsen EDN or log, JSON Lines, Porcupine, Plume, dbcop, Cobra), an incident’s timeline or time series (CSV, Prometheus), or students’ answers (text with LCA1 codes)";
+  "a scenario or a course (YAML), a saved run or an exported trace (JSON), traces of a running system (OTLP, Jaeger, Zipkin, Tempo), a recorded history (Jepsen EDN or log, JSON Lines, Porcupine, Plume, dbcop, Cobra), an incident’s timeline or time series (CSV, Prometheus), or students’ answers (text with LCA1 codes)";
 
 /** Number of leading bytes that `recognizeFile` needs. */
 const HEAD_BYTES = 1 << 16;
@@ -15,7 +15,10 @@ const CHAT_BYTES = 1 << 24;
 
 /** Matches the start of a Lightcone file, or of a trace in a format that Lightcone exports. */
 const LIGHTCONE_FILE =
-  /\blightcone(?:\.run\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
+  /\blightcone(?:\.run\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients)"?\s*:|"traceEvents"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
+
+const SPANS = /"(?:resourceSpans|batches|traceI[dD])"\s*:/;
+const MANIFEST = /(?:^|[{,])\s*"?apiVersion"?:/m;
 
 const ANSWER_CODE = /\bLCA1-[\w-]{8}/;
 
@@ -39,6 +42,10 @@ export async function recognizeBlob(file: File): Promise<Result<FileKind, string
 export function recognizeFile(name: string, head: Uint8Array): Result<FileKind, string> {
   const text = new TextDecoder().decode(head);
   if (text.trim() === "") return err("is empty");
+  const isGzip = head[0] === 0x1f && head[1] === 0x8b;
+  const isOwn = /\blightcone(?:\.run\b|"?\s*:)/.test(text);
+  if (isGzip || (!isOwn && (SPANS.test(text) || MANIFEST.test(text)) && !/[:"]invoke\b/.test(text)))
+    return ok("traces");
   if (ANSWER_CODE.test(text)) return ok("answers");
   if (ANSWER_TABLE.test(text))
     return err("is a table of answers for a spreadsheet. To count answers, open the students’ LCA1 codes");

@@ -28,6 +28,11 @@ const PAGES: readonly (readonly [title: string, hash: string, keywords: string])
   ["Collect answers", "#/class", "class answers, submissions, grading, poll"],
   ["Your answers", "#/answers", "submit, predictions"],
   ["Describe your own outage", "#/outages/new", "incident, init, products, presets, import a timeline"],
+  [
+    "Import traces",
+    "#/import",
+    "OpenTelemetry, OTLP, Jaeger, Zipkin, Tempo, Kubernetes, Istio, digital twin",
+  ],
   ["My work", "#/work", "drafts, saved runs, storage"],
   ["Documentation", "#/docs", "help, manual, reference, docs"],
 ];

@@ -1,0 +1,183 @@
+/**
+ * Ranks the assumptions of a scenario by how much their alternatives change its capacity and its recovery threshold.
+ *
+ * Each alternative is first tried alone. Some matter only together, such as a concurrency limit and the retries that
+ * overload it. So those without an effect are then added to the most important alternative, and finally to all others.
+ */
+import { formatNumber, formatTime, ln, sum } from "../../base/index.ts";
+import { formatFlowYaml, NO_EFFECT, type Assumption } from "../../scenario/index.ts";
+import type { Experiment, ExperimentProgress } from "../experiment.ts";
+import {
+  loadFactorOf,
+  MAX_CAPACITY,
+  MAX_STEP,
+  MIN_STEP,
+  STALL_US,
+  stallOf,
+  type AssumptionJob,
+  type AssumptionOutput,
+  type Prediction,
+  type RankingPlan,
+  type PredictionJob,
+} from "./predict.ts";
+
+export interface RankedAssumptions {
+  /** The effect of each assumption for which it is known, by its setting, largest first. Some are `NO_EFFECT`. */
+  readonly effects: ReadonlyMap<string, string>;
+  /** The entries of `effects` that are not `NO_EFFECT`. */
+  readonly important: readonly (readonly [setting: string, effect: string])[];
+  /** Sentences on the predictions with the assumed values and with all alternatives. */
+  readonly predictions: readonly string[];
+  /** The `faults` and the `--vary` argument of a precise search for the recovery threshold. Absent without a single rate to vary. */
+  readonly search: { readonly faults: string; readonly vary: string } | undefined;
+}
+
+/** Smaller changes are within the precision of the predictions. */
+const [MIN_CAPACITY_RATIO, MIN_STEPS] = [1.1, 2];
+
+/** Progress estimates assume this many assumptions until the scenario has been read. */
+const TYPICAL_ASSUMPTIONS = 8;
+
+interface Effect {
+  readonly size: number;
+  readonly text: string;
+}
+
+export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOutput> {
+  #plan: RankingPlan = { assumptions: [], rates: [], stalled: undefined };
+  readonly #effects = new Map<Assumption, Effect>();
+  readonly #rounds = this.#search();
+  #round = this.#rounds.next();
+  #runs = 0;
+
+  get progress(): ExperimentProgress {
+    return {
+      runs: this.#runs,
+      expected:
+        3 +
+        3 * (this.#runs === 0 ? TYPICAL_ASSUMPTIONS : this.#plan.assumptions.length) -
+        2 * this.#effects.size,
+    };
+  }
+
+  next(): readonly AssumptionJob[] {
+    return this.#round.done === true ? [] : this.#round.value;
+  }
+
+  take(results: readonly AssumptionOutput[]): void {
+    if (results.length < this.next().length) return;
+    this.#runs += results.length;
+    do this.#round = this.#rounds.next(results);
+    while (this.#round.done !== true && this.#round.value.length === 0);
+  }
+
+  /** Undefined until all jobs have finished. */
+  get result(): RankedAssumptions | undefined {
+    return this.#round.done === true ? this.#round.value : undefined;
+  }
+
+  *#search(): Generator<AssumptionJob[], RankedAssumptions, readonly AssumptionOutput[]> {
+    this.#plan = (yield ["plan"])[0] as RankingPlan;
+    const { assumptions: all, rates, stalled } = this.#plan;
+    const jobOf = (changed: readonly Assumption[], like?: Prediction): PredictionJob => ({
+      set: changed.map(({ setting, alternative }) => [setting, formatFlowYaml(alternative)]),
+      stalled,
+      expectedStep: like?.step,
+    });
+    const withoutEffect = (): Assumption[] => all.filter((one) => !this.#effects.has(one));
+    const [assumed, changed] = (yield [jobOf([]), jobOf(all)]) as [Prediction, Prediction];
+    const alone = (yield all.map((one) => jobOf([one], assumed))) as readonly Prediction[];
+    for (const [at, one] of all.entries()) this.#compare(one, assumed, alone[at]!, "");
+    const [top] = this.#ranked();
+    if (top !== undefined) {
+      const [rest, withTop] = [withoutEffect(), alone[all.indexOf(top)]!];
+      const pairs = (yield rest.map((one) => jobOf([top, one], withTop))) as readonly Prediction[];
+      for (const [at, one] of rest.entries())
+        this.#compare(
+          one,
+          withTop,
+          pairs[at]!,
+          `and if \`${top.setting}\` is ${formatFlowYaml(top.alternative)}, `,
+        );
+    }
+    const rest = withoutEffect();
+    const others = (yield rest.map((one) =>
+      jobOf(
+        all.filter((other) => other !== one),
+        changed,
+      ),
+    )) as readonly Prediction[];
+    for (const [at, one] of rest.entries())
+      this.#compare(one, others[at]!, changed, "and with all other alternatives, ");
+    const knowsRecovery = (assumed.step ?? -Infinity) >= MIN_STEP;
+    const range = [-5, 5].map((steps) =>
+      this.#formatLoad(loadFactorOf((assumed.step ?? 0) + steps)).replaceAll(",", ""),
+    );
+    const important = this.#ranked().map((one) => [one.setting, this.#effects.get(one)!.text] as const);
+    return {
+      important,
+      effects: new Map([
+        ...important,
+        ...(knowsRecovery ? withoutEffect().map(({ setting }) => [setting, NO_EFFECT] as const) : []),
+      ]),
+      predictions: this.#describe(assumed, changed, knowsRecovery),
+      search:
+        knowsRecovery && assumed.step !== MAX_STEP && rates.length === 1
+          ? { faults: stallOf(stalled!), vary: `${rates[0]![0]}=${range.join("..")}` }
+          : undefined,
+    };
+  }
+
+  #ranked(): Assumption[] {
+    return [...this.#effects].sort(([, a], [, b]) => b.size - a.size).map(([one]) => one);
+  }
+
+  #describe(assumed: Prediction, changed: Prediction, knowsRecovery: boolean): string[] {
+    const describe = (one: Prediction): string =>
+      `the capacity is ${this.#capacityOf(one)}${knowsRecovery ? `, and the recovery threshold is ${this.#thresholdOf(one)}` : ""}`;
+    const scope =
+      this.#plan.stalled === undefined
+        ? "The recovery threshold was not searched, because the runs would take too long."
+        : knowsRecovery
+          ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of ${this.#plan.stalled}.`
+          : `The recovery threshold is unknown: no load gave a healthy run after a stall of ${this.#plan.stalled}.`;
+    return [
+      `As imported, ${describe(assumed)}.`,
+      ...(this.#plan.assumptions.length === 0
+        ? []
+        : [`With the alternative of every assumption, ${describe(changed)}.`]),
+      scope,
+    ];
+  }
+
+  /** Records the effect of an assumption, if the predictions without and with its alternative differ. */
+  #compare(assumption: Assumption, from: Prediction, to: Prediction, condition: string): void {
+    const capacity = Math.abs(ln(from.capacity / to.capacity));
+    const steps = Math.abs((from.step ?? 0) - (to.step ?? 0));
+    const changes = [
+      capacity >= ln(MIN_CAPACITY_RATIO) &&
+        `the capacity goes from ${this.#capacityOf(from)} to ${this.#capacityOf(to)}`,
+      steps >= MIN_STEPS &&
+        `the recovery threshold goes from ${this.#thresholdOf(from)} to ${this.#thresholdOf(to)}`,
+    ].filter((change) => change !== false);
+    if (changes.length > 0)
+      this.#effects.set(assumption, {
+        size: Math.max(capacity, ln(loadFactorOf(steps))),
+        text: condition + changes.join(", and "),
+      });
+  }
+
+  #formatLoad(factor: number): string {
+    return `${formatNumber(Number((factor * sum(this.#plan.rates.map(([, rate]) => rate))).toPrecision(2)))}/s`;
+  }
+
+  #capacityOf({ capacity }: Prediction): string {
+    return `${capacity >= MAX_CAPACITY ? "over " : ""}${this.#formatLoad(capacity)}`;
+  }
+
+  #thresholdOf({ step = 0, capacity }: Prediction): string {
+    if (step < MIN_STEP) return `under ${this.#formatLoad(loadFactorOf(MIN_STEP))}`;
+    if (step === MAX_STEP) return `over ${this.#formatLoad(loadFactorOf(step))}`;
+    return `about ${this.#formatLoad(Math.min(capacity, loadFactorOf(step + 0.5)))}`;
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Interprets a span by OpenTelemetry's semantic conventions, and by the older names of OpenTracing and Zipkin. Only the
+ * attributes that are named here are read. None of them holds a URL's path, a query or a payload.
+ */
+import type { Attributes, RawSpan } from "./span-formats.ts";
+
+/** `unanswered` is an HTTP call with neither a status code nor an error, such as a `fetch` that was aborted. */
+export const OUTCOMES = ["ok", "error", "timeout", "unanswered"] as const;
+export type Outcome = (typeof OUTCOMES)[number];
+
+/** Stands for a part of a name that identifies a record or a user. */
+export const ID_PLACEHOLDER = "id";
+
+function firstOf(attributes: Attributes, ...keys: readonly string[]): string | undefined {
+  for (const key of keys) {
+    const value = attributes.get(key);
+    if (value !== undefined && value !== "") return value;
+  }
+  return undefined;
+}
+
+const methodOf = (attributes: Attributes): string | undefined =>
+  firstOf(attributes, "http.request.method", "http.method");
+
+const TIMEOUT = /time.?out|timed.?out|deadline/i;
+/** The `code` of the DOMException that `AbortSignal.timeout` throws. */
+const DOM_TIMEOUT_CODE = "23";
+const GRPC_DEADLINE_EXCEEDED = "4";
+
+export function outcomeOf({ attributes, error, kind }: RawSpan): Outcome {
+  const status = Number(firstOf(attributes, "http.response.status_code", "http.status_code") ?? 0);
+  const type = attributes.get("error.type");
+  const isCaller = kind === "client" || kind === "producer";
+  // Envoy responds with 504 if its own timeout fires, and sets this flag.
+  if (isCaller && /\bUT\b/.test(attributes.get("response_flags") ?? "")) return "timeout";
+  // Other 4xx responses are answers about the request, and not failures of the service.
+  if (status > 0)
+    return status >= 500 || status === 408 || status === 429 || (status < 400 && error !== undefined)
+      ? "error"
+      : "ok";
+  if (error === undefined && type === undefined)
+    return isCaller && methodOf(attributes) !== undefined ? "unanswered" : "ok";
+  const isTimeout =
+    type === DOM_TIMEOUT_CODE ||
+    attributes.get("rpc.grpc.status_code") === GRPC_DEADLINE_EXCEEDED ||
+    TIMEOUT.test(`${type} ${error}`);
+  return isCaller && isTimeout ? "timeout" : "error";
+}
+
+const SQL = /^(?:select|insert|update|delete|with|merge|call)\s/i;
+
+/** Returns the name of a span's operation, which may still contain IDs. */
+export function operationOf({ name, attributes }: RawSpan): string {
+  const route = attributes.get("http.route");
+  if (route !== undefined && route !== "") return `${methodOf(attributes) ?? ""} ${route}`;
+  const rpcMethod = attributes.get("rpc.method") ?? /^\/?\w+(?:\.\w+)+\/(\w+)$/.exec(name)?.[1];
+  if (rpcMethod !== undefined) return rpcMethod.slice(rpcMethod.lastIndexOf("/") + 1);
+  // The name of a database span can be the whole statement.
+  if (SQL.test(name) || firstOf(attributes, "db.system.name", "db.system") !== undefined)
+    return firstOf(attributes, "db.operation.name", "db.operation") ?? name.split(/\s/, 1)[0]!;
+  return name;
+}
+
+const MAX_NAME_LENGTH = 200;
+const MAX_WORDS = 6;
+/** A number, a word with several digits or a long one with any, an e-mail address, or escaped or quoted text. */
+const ID = /^\d+$|\d.*\d.*\d|^(?=.{12})(?=.*\d\D+\d)|^[\da-f]{12,}$|[@%='"]/i;
+
+/** Splits the name of an operation into words, without a host, a query string or IDs. */
+export function wordsOf(operation: string): string[] {
+  const words = operation
+    .slice(0, MAX_NAME_LENGTH)
+    .replace(/^HTTP (?=[A-Z])|[?#].*|(?:\w+:\/\/[^/]*|[\w.-]+:\d+(?=\/))/gs, "")
+    .split(/[\s/:]+/)
+    .filter((word) => /[\p{L}\d]/u.test(word));
+  return words.slice(0, MAX_WORDS).map((word) => (ID.test(word) ? ID_PLACEHOLDER : word));
+}
+
+/** Returns the host and port that a client span calls, or "" if it does not say. */
+export function addressOf({ attributes, kind }: RawSpan): string {
+  if (kind !== "client") return "";
+  const host = firstOf(attributes, "server.address", "net.peer.name", "peer.hostname");
+  if (host !== undefined) return `${host}:${firstOf(attributes, "server.port", "net.peer.port") ?? ""}`;
+  return (
+    /^(?:\w+:\/\/)?(?:[^/]*@)?([^/?#]+)/.exec(firstOf(attributes, "url.full", "http.url") ?? "")?.[1] ?? ""
+  );
+}
+
+/** Returns the name of the system that a span calls, or of its topic or queue. It is empty if the span has none. */
+export function peerOf({ attributes, kind }: RawSpan): string {
+  if (kind === "client")
+    return (
+      firstOf(attributes, "peer.service", "service.peer.name", "db.system.name", "db.system", "db.type") ?? ""
+    );
+  if (kind !== "producer" && kind !== "consumer") return "";
+  return (
+    firstOf(
+      attributes,
+      "messaging.destination.name",
+      "messaging.destination",
+      "message_bus.destination",
+      "kafka.topic",
+    ) ?? ""
+  );
+}
+
+/** Returns the fraction of traces that were recorded, if a span states it, as the root spans of Jaeger's clients do. */
+export function samplingRateOf({ attributes }: RawSpan): number | undefined {
+  const rate =
+    attributes.get("sampler.type") === "probabilistic" ? Number(attributes.get("sampler.param")) : NaN;
+  return rate > 0 && rate <= 1 ? rate : undefined;
+}

@@ -1,0 +1,99 @@
+/** Describes measured durations as a distribution of the scenario format. */
+import normalQuantile from "@stdlib/stats-base-dists-normal-quantile";
+import { formatDuration, mean, percentile, standardDeviation } from "../../base/index.ts";
+
+/** Formats a duration with three significant digits. */
+export const formatMeasured = (us: number): string => formatDuration(Math.round(Number(us.toPrecision(3))));
+
+/** Durations within this fraction of their mean count as constant. */
+const CONSTANT_VARIATION = 0.07;
+const PERCENTILES = [0, 10, 25, 50, 75, 90, 95, 99, 100];
+/** The probabilities at which a named distribution must match the samples. */
+const CHECKED = [0.1, 0.25, 0.5, 0.75, 0.9, 0.99];
+
+/**
+ * Returns a constant, an exponential or a lognormal distribution if one fits, and otherwise percentiles. Its mean is that
+ * of the samples, because the mean decides the capacity.
+ *
+ * @param censoredUs - Lower bounds of durations that a timeout cut short. They extend the tail as a lognormal would.
+ */
+export function fitDistribution(samplesUs: readonly number[], censoredUs: readonly number[] = []): string {
+  const sorted = withTail(Array.from(new Float64Array(samplesUs).sort()), censoredUs);
+  const meanUs = mean(sorted);
+  if (sorted.length < 5 || isConstant(sorted, meanUs)) return formatMeasured(meanUs);
+  // A quantile matches if it is within 5% of the mean, or within the sampling error of its probability.
+  const fits = (quantileOf: (probability: number) => number): boolean =>
+    CHECKED.every((probability) => {
+      const error = 2.5 * Math.sqrt((probability * (1 - probability)) / sorted.length);
+      const [low, high] = [probability - error, probability + error].map((at) =>
+        percentile(sorted, Math.min(1, Math.max(0, at))),
+      );
+      const quantileUs = quantileOf(probability);
+      const slackUs = 0.05 * Math.max(meanUs, quantileUs);
+      return quantileUs >= low! - slackUs && (quantileUs <= high! + slackUs || probability + error >= 1);
+    });
+  const sigma = Number(lognormalOf(sorted, sorted.length).sigma.toFixed(2));
+  const medianUs = meanUs / Math.exp((sigma * sigma) / 2);
+  const variation = standardDeviation(sorted) / meanUs;
+  if (Math.abs(variation - 1) < 0.15 && fits((probability) => -meanUs * Math.log(1 - probability)))
+    return `exponential(${formatMeasured(meanUs)})`;
+  if (
+    sigma > 0 &&
+    medianUs >= 1 &&
+    fits((probability) => medianUs * Math.exp(sigma * normalQuantile(probability, 0, 1)))
+  )
+    return `lognormal(${formatMeasured(medianUs)}, ${sigma})`;
+  return formatPercentiles(sorted, meanUs);
+}
+
+/** A few outliers that hardly change the mean do not make durations vary. */
+function isConstant(sorted: readonly number[], meanUs: number): boolean {
+  return [0.01, 0.99].every(
+    (rank) => Math.abs(percentile(sorted, rank) - meanUs) <= CONSTANT_VARIATION * meanUs,
+  );
+}
+
+/** Fits a line to the logarithms of the lowest of `count` values against their normal scores. */
+function lognormalOf(sorted: readonly number[], count: number): { mu: number; sigma: number } {
+  const points = Array.from({ length: 19 }, (_, index) => (index + 1) / 20)
+    .filter((probability) => probability * count <= sorted.length)
+    .map((probability) => ({
+      x: normalQuantile(probability, 0, 1),
+      y: Math.log(Math.max(1, sorted[Math.ceil(probability * count) - 1]!)),
+    }));
+  if (points.length < 2) return { mu: 0, sigma: 0 };
+  const [x, y] = [mean(points.map((point) => point.x)), mean(points.map((point) => point.y))];
+  const sigma =
+    mean(points.map((point) => (point.x - x) * (point.y - y))) /
+    mean(points.map((point) => (point.x - x) * (point.x - x)));
+  return { mu: y - sigma * x, sigma };
+}
+
+function withTail(sorted: number[], censoredUs: readonly number[]): number[] {
+  if (censoredUs.length === 0) return sorted;
+  const count = sorted.length + censoredUs.length;
+  const { mu, sigma } = lognormalOf(sorted, count);
+  const tail = censoredUs
+    .toSorted((a, b) => a - b)
+    .map((us, index) =>
+      Math.max(us, Math.exp(mu + sigma * normalQuantile((sorted.length + index + 0.5) / count, 0, 1))),
+    );
+  return [...sorted, ...tail].sort((a, b) => a - b);
+}
+
+function formatPercentiles(sorted: readonly number[], meanUs: number): string {
+  const ranks = PERCENTILES.filter(
+    (rank) => rank === 100 || (100 - rank) * sorted.length >= 500 || rank % 50 === 0,
+  );
+  const values = ranks.map((rank) => percentile(sorted, rank / 100));
+  // One outlier would stretch the whole last segment, so its end is set to give that segment its measured mean.
+  const top = sorted.slice(Math.floor((ranks.at(-2)! / 100) * sorted.length));
+  values[values.length - 1] = Math.max(values.at(-2)!, 2 * mean(top) - values.at(-2)!);
+  const interpolatedUs = ranks
+    .slice(1)
+    .reduce((total, rank, at) => total + ((rank - ranks[at]!) / 200) * (values[at]! + values[at + 1]!), 0);
+  const points = ranks.map(
+    (rank, at) => `p${rank}=${formatMeasured((values[at]! * meanUs) / interpolatedUs)}`,
+  );
+  return `percentiles(${points.join(", ")})`;
+}

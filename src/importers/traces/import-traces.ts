@@ -1,0 +1,131 @@
+/** Reads trace files and manifests, and infers the system that they describe. */
+import {
+  err,
+  formatWordList,
+  groupDigits,
+  ok,
+  pluralize,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
+import {
+  applyManifests,
+  isManifest,
+  MAX_MANIFEST_LENGTH,
+  readManifests,
+  type Manifest,
+} from "./manifests.ts";
+import { inferModel, type Model } from "./model.ts";
+import { buildCallGraph, type CallGraph } from "./requests.ts";
+import { decodeText, SpanReader, SpanTable } from "./span-table.ts";
+
+export interface TraceFile {
+  readonly name: string;
+  /** The contents, which may be gzipped. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
+export interface TraceImportOptions {
+  /** The fraction of requests that were traced, above 0 and at most 1. Default: what the spans state, or else 1. */
+  readonly samplingRate?: number | undefined;
+  /** Receives the number of bytes and of spans that have been read. */
+  readonly onProgress?: (bytes: number, spans: number) => void;
+}
+
+/** A system as plain data. `formatScenario` writes its settings. */
+export interface ImportedSystem extends Model {
+  readonly title: string;
+  /** One sentence on what was read. */
+  readonly summary: string;
+  /** Sentences on what was dropped or ignored, and on what can make the scenario wrong. */
+  readonly notes: readonly string[];
+}
+
+/** Each service takes about 1 kB of a scenario's 1 MB. */
+const MAX_SERVICES = 1_000;
+
+const TRACE_FORMATS = [
+  "OTLP JSON or JSON lines",
+  "Jaeger JSON",
+  "Zipkin v2 JSON",
+  "Tempo JSON",
+  "Kubernetes or Istio manifests beside them",
+];
+
+/**
+ * Infers a system from its traces, in memory that is proportional to the number of spans. The format of each file is
+ * detected from its content. Returns errors if no span is usable, or if a manifest is not valid YAML.
+ */
+export async function importTraces(
+  files: readonly TraceFile[],
+  { samplingRate, onProgress }: TraceImportOptions = {},
+): Promise<Result<ImportedSystem, readonly InputError[]>> {
+  const read = await readFiles(files, onProgress);
+  if (!read.ok) return read;
+  const { graph, manifests, notes, spans } = read.value;
+  const model = inferModel(graph, samplingRate);
+  const manifestNotes = applyManifests(model, manifests);
+  const { services } = model;
+  return ok({
+    ...model,
+    title: `${services[0]!.name}, from traces`,
+    summary: `Read ${pluralize(spans, "span")} of ${pluralize(services.length, "service")}.`,
+    notes: [...notes, ...graph.notes, ...manifestNotes],
+  });
+}
+
+/** The table of spans does not outlive this function. */
+async function readFiles(
+  files: readonly TraceFile[],
+  onProgress: TraceImportOptions["onProgress"],
+): Promise<
+  Result<{ graph: CallGraph; manifests: Manifest[]; notes: string[]; spans: number }, readonly InputError[]>
+> {
+  const table = new SpanTable();
+  const manifests: Manifest[] = [];
+  const notes: string[] = [];
+  let [bytes, spans] = [0, 0];
+  async function* counted(chunks: TraceFile["chunks"]): TraceFile["chunks"] {
+    for await (const chunk of chunks) {
+      yield chunk;
+      onProgress?.((bytes += chunk.length), table.length);
+    }
+  }
+  for (const { name, chunks } of files) {
+    const reader = new SpanReader(table);
+    let manifest: string | false | undefined;
+    const isIntact = await decodeText(counted(chunks), (text) => {
+      if (text !== "") manifest ??= isManifest(text) && "";
+      if (manifest === false) reader.push(text);
+      else if (manifest !== undefined && manifest.length <= MAX_MANIFEST_LENGTH) manifest += text;
+    });
+    if (!isIntact)
+      notes.push(`The gzip data of ${name} is truncated or damaged. The part before the damage was read.`);
+    if (typeof manifest === "string") {
+      const read = readManifests(name, manifest);
+      if (!read.ok) return read;
+      for (const one of read.value) manifests.push(one);
+      continue;
+    }
+    const damage = reader.end(name);
+    spans += reader.spans;
+    if (reader.spans === 0) notes.push(`${name} has no complete spans in a known format, and was ignored.`);
+    else if (damage !== undefined && isIntact) notes.push(damage);
+  }
+  const graph = buildCallGraph(table);
+  const dropped = Array.from(table.dropped, ([reason, count]) => `${pluralize(count, "span")} ${reason}`);
+  if (dropped.length > 0) notes.push(`Dropped ${formatWordList(dropped)}.`);
+  const { length } = graph.services;
+  if (length > 0 && length <= MAX_SERVICES) return ok({ graph, manifests, notes, spans });
+  const location = {
+    file: files.length === 1 ? files[0]!.name : pluralize(files.length, "file"),
+    line: 0,
+    column: 0,
+  };
+  if (spans === 0) return err([{ ...location, problem: "found no spans", accepted: TRACE_FORMATS }]);
+  const problem =
+    length === 0
+      ? `none of the spans is usable: ${formatWordList(dropped)}`
+      : `the traces have ${groupDigits(length)} services, but at most ${groupDigits(MAX_SERVICES)} fit in a scenario; export the traces of fewer entry points, or check that service names contain no IDs`;
+  return err([{ ...location, problem }]);
+}

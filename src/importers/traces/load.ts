@@ -1,0 +1,109 @@
+/** Finds the requests that come from outside the traced system, and the rate at which they arrive. */
+import {
+  formatPercent,
+  formatTime,
+  mean,
+  percentile,
+  pluralize,
+  standardDeviation,
+  sum,
+} from "../../base/index.ts";
+import { sortedOf } from "./policies.ts";
+import { endpointsOf, type CallGraph, type Request } from "./requests.ts";
+import { measured, type Finding } from "./setting.ts";
+
+export interface Load {
+  /** The requests from outside, in all recordings. */
+  readonly entries: readonly Request[];
+  /** The time span of the recording that gives the rates. */
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Whether some requests are known to be missing from the traces. */
+  readonly isSampled: boolean;
+  readonly isEvenlySpaced: boolean;
+  /** The number of requests that one traced request stands for. */
+  readonly weightOf: (entry: Request) => number;
+  /** Returns the rate of a subset of the entries, in requests per second. */
+  readonly rateOf: (entries: readonly Request[]) => Finding & { readonly perSecond: number };
+}
+
+/** Recordings are separated by a gap of at least this time, and of this many mean gaps. */
+const [MIN_GAP_US, MIN_GAP_RATIO] = [2e6, 20];
+/** Fewer requests give no rate. */
+const MIN_REQUESTS = 5;
+/** The coefficient of variation of the times between arrivals is 1 for Poisson arrivals. */
+const [EVEN_VARIATION, BURSTY_VARIATION] = [0.4, 1.6];
+const MIN_SPACING_SAMPLES = 50;
+
+/** @param samplingRate - The fraction of requests that were traced. It overrides what the spans state. */
+export function inferLoad(
+  { services, samplingRates, notes }: CallGraph,
+  samplingRate: number | undefined,
+): Load {
+  const entries = endpointsOf(services)
+    .flatMap(({ requests }) => {
+      const own = requests.filter(({ caller }) => caller === undefined);
+      return 2 * own.length > requests.length ? own : own.filter(({ isOrphan }) => !isOrphan);
+    })
+    .sort((a, b) => a.startUs - b.startUs);
+  const recordings = splitAtGaps(entries);
+  const scoreOf = (some: readonly Request[]): number =>
+    some.filter(({ outage }) => outage === undefined).length;
+  const recording = recordings.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));
+  const [fromUs, toUs] = [recording[0]!.startUs, recording.at(-1)!.startUs];
+  const endUs = recording.reduce((latest, entry) => Math.max(latest, entry.endUs), 0);
+  const weightOf = (entry: Request): number => 1 / (samplingRate ?? samplingRates.get(entry) ?? 1);
+  const hasRate = recording.length >= MIN_REQUESTS && toUs > fromUs;
+  const total = sum(entries.map(weightOf));
+  const isSampled = total > entries.length;
+  const perSecond = hasRate
+    ? (1e6 * mean(recording.map(weightOf)) * (recording.length - 1)) / (toUs - fromUs)
+    : 1;
+  const gapsUs = gapsOf(recording);
+  const variation = gapsUs.length < MIN_SPACING_SAMPLES ? 1 : standardDeviation(gapsUs) / mean(gapsUs);
+  const isEvenlySpaced = variation < EVEN_VARIATION;
+  if (recordings.length > 1 && hasRate)
+    notes.push(
+      `The traces cover ${recordings.length} separate periods. The load is that of the one with the most requests outside outages: ${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}.`,
+    );
+  if (isSampled)
+    notes.push(
+      `The traces are a sample of ${formatPercent(entries.length / total, 1)} of the requests. The load is scaled up, but a sample hides queueing: limits are lower bounds, and service times include any waits.`,
+    );
+  if (isEvenlySpaced)
+    notes.push(
+      "The requests arrive evenly spaced, as from a load generator such as k6. The scenario uses Poisson arrivals, as from independent users, which overload a system sooner. The latency comparison uses `arrivals: constant`.",
+    );
+  if (variation > BURSTY_VARIATION)
+    notes.push(
+      "The requests arrive in bursts, or their rate changes. The scenario uses the mean rate, so it can queue less than the recorded system did.",
+    );
+  const evidence = `${pluralize(recording.length, "request")} in ${formatTime(toUs - fromUs)}`;
+  const rateOf: Load["rateOf"] = (some) => {
+    const own = Number(((perSecond * sum(some.map(weightOf))) / total).toPrecision(3));
+    const value = `${own}/s`;
+    if (!hasRate)
+      return { value, perSecond: own, basis: "assumed", detail: "too few traces to measure a rate" };
+    const isKnown = isSampled || samplingRate !== undefined;
+    return {
+      ...measured(value, isKnown ? evidence : `${evidence}, if every request was traced`),
+      perSecond: own,
+    };
+  };
+  return { entries, fromUs, toUs: endUs, isSampled, isEvenlySpaced, weightOf, rateOf };
+}
+
+const gapsOf = (entries: readonly Request[]): number[] =>
+  entries.slice(1).map(({ startUs }, at) => startUs - entries[at]!.startUs);
+
+function splitAtGaps(entries: readonly Request[]): Request[][] {
+  const gapsUs = sortedOf(gapsOf(entries));
+  // The 90th percentile of exponential gaps is 2.3 times their mean.
+  const limitUs =
+    gapsUs.length === 0 ? 0 : Math.max(MIN_GAP_US, (MIN_GAP_RATIO / 2.3) * percentile(gapsUs, 0.9));
+  const recordings: Request[][] = [];
+  for (const [at, entry] of entries.entries())
+    if (at === 0 || entry.startUs - entries[at - 1]!.startUs > limitUs) recordings.push([entry]);
+    else recordings.at(-1)!.push(entry);
+  return recordings;
+}

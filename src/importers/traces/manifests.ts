@@ -1,0 +1,411 @@
+/** Adds what Kubernetes workloads, HorizontalPodAutoscalers and Istio VirtualServices state to an imported system. */
+import { LineCounter, parseAllDocuments } from "yaml";
+import {
+  addToGroup,
+  asRecord,
+  err,
+  formatDuration,
+  formatList,
+  isRecord,
+  ok,
+  parseDuration,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
+import { valueAtPath } from "../../scenario/index.ts";
+import type { ImportedService, Model } from "./model.ts";
+import { findingOf, measured, sectionOf, type Finding, type Findings } from "./setting.ts";
+
+export interface Manifest {
+  readonly kind: string;
+  readonly name: string;
+  readonly spec: Readonly<Record<string, unknown>>;
+}
+
+export const MAX_MANIFEST_LENGTH = 1 << 24;
+
+/** Returns whether the start of a file is that of Kubernetes objects, in YAML or JSON. */
+export const isManifest = (head: string): boolean =>
+  /(?:^|[{,-])[ \t]*"?apiVersion"?:/m.test(head) && !/"(?:traceI[dD]|resourceSpans|batches)"/.test(head);
+
+export function readManifests(file: string, text: string): Result<Manifest[], InputError[]> {
+  if (text.length > MAX_MANIFEST_LENGTH)
+    return err([
+      { file, line: 0, column: 0, problem: `a manifest can have at most ${MAX_MANIFEST_LENGTH} characters` },
+    ]);
+  const lineCounter = new LineCounter();
+  const objects: unknown[] = [];
+  for (const document of parseAllDocuments(text, {
+    lineCounter,
+    prettyErrors: false,
+    merge: true,
+    logLevel: "error",
+  })) {
+    const fail = (offset: number, reason: string): Result<never, InputError[]> => {
+      const { line, col: column } = lineCounter.linePos(offset);
+      return err([{ file, line, column, problem: `this manifest is not valid YAML: ${reason}` }]);
+    };
+    const template = /^[^#\n"']*\{\{[-. ]/m.exec(text.slice(document.range[0], document.range[2]));
+    const [error] = document.errors;
+    if (template !== null && (error !== undefined || /\.(?:Values|Release)\./.test(template.input)))
+      return fail(
+        document.range[0] + template.index,
+        "it is a template. Render it first, as with `helm template`",
+      );
+    if (error !== undefined) return fail(error.pos[0], error.message);
+    try {
+      objects.push(document.toJS());
+    } catch (caught) {
+      return fail(document.range[0], (caught as Error).message);
+    }
+  }
+  return ok(
+    objects
+      .flatMap((object) => (Array.isArray(asRecord(object)["items"]) ? asRecord(object)["items"] : object))
+      .filter(isRecord)
+      .map(({ kind, metadata, spec }) => ({
+        kind: textOf(kind) || "object",
+        name: textOf(asRecord(metadata)["name"]),
+        spec: asRecord(spec),
+      })),
+  );
+}
+
+const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
+const listOf = (value: unknown): Record<string, unknown>[] =>
+  Array.isArray(value) ? value.filter(isRecord) : [];
+const countOf = (value: unknown): number | undefined =>
+  Number.isSafeInteger(value) && (value as number) >= 0 ? (value as number) : undefined;
+const secondsOf = (value: unknown): string | undefined =>
+  countOf(value) === undefined ? undefined : `${countOf(value)!}s`;
+const withoutUndefined = (record: Record<string, unknown>): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(record).filter(([, value]) => value !== undefined));
+
+const WORKLOADS = new Set(["Deployment", "StatefulSet"]);
+const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"];
+
+/** Changes the settings of a model, and returns notes on what was used and what was ignored. */
+export function applyManifests(model: Model, manifests: readonly Manifest[]): string[] {
+  return new ManifestMerger(model).apply(manifests);
+}
+
+class ManifestMerger {
+  readonly #model: Model;
+  /** The services by their names, with and without a namespace, in lower case and without punctuation. */
+  readonly #services = new Map<string, ImportedService[]>();
+  /** The service and the main container of each workload, by its name. */
+  readonly #workloads = new Map<string, { service: ImportedService; container: Record<string, unknown> }>();
+  readonly #ignored = new Map<string, string[]>();
+  readonly #notes: string[] = [];
+
+  constructor(model: Model) {
+    this.#model = model;
+    for (const service of model.services) addToGroup(this.#services, keyOf(service.label), service);
+  }
+
+  apply(manifests: readonly Manifest[]): string[] {
+    const workloads = new Map<ImportedService, Manifest[]>();
+    for (const manifest of manifests.filter(({ kind }) => WORKLOADS.has(kind))) {
+      const service = this.#serviceOfWorkload(manifest);
+      if (service === undefined) this.#ignore("no service in the traces has their name", manifest);
+      else addToGroup(workloads, service, manifest);
+    }
+    for (const [service, own] of workloads) this.#applyWorkloads(service, own);
+    for (const manifest of manifests)
+      if (manifest.kind === "HorizontalPodAutoscaler") this.#applyAutoscaler(manifest);
+      else if (manifest.kind === "VirtualService") this.#applyRoutes(manifest);
+      else if (!WORKLOADS.has(manifest.kind)) this.#ignore("their kinds are not read", manifest);
+    return [
+      ...this.#notes,
+      ...Array.from(
+        this.#ignored,
+        ([reason, items]) => `Ignored in the manifests, because ${reason}: ${formatList(items)}.`,
+      ),
+    ];
+  }
+
+  #ignore(reason: string, { kind, name }: Manifest, part?: string): void {
+    addToGroup(this.#ignored, reason, `${part === undefined ? "" : `${part} of `}${kind} ${name}`.trim());
+  }
+
+  #settingsOf({ name }: ImportedService): Findings {
+    return sectionOf(sectionOf(this.#model.settings, "services"), name);
+  }
+
+  #serviceNamed(name: string): ImportedService | undefined {
+    const found = this.#services.get(keyOf(name)) ?? [];
+    return found.length === 1
+      ? found[0]
+      : found.find(({ label }) => label === name || name.startsWith(`${label}.`));
+  }
+
+  #serviceOfWorkload({ name, spec }: Manifest): ImportedService | undefined {
+    const labels = asRecord(valueAtPath(spec, ["template", "metadata", "labels"]));
+    const variables = containersOf(spec).flatMap(({ env }) => listOf(env));
+    const stated = variables.find((variable) => variable["name"] === "OTEL_SERVICE_NAME")?.["value"];
+    return [stated, name, labels["app.kubernetes.io/name"], labels["app"]]
+      .map((one) => this.#serviceNamed(textOf(one)))
+      .find(Boolean);
+  }
+
+  /** Several workloads of one service are its versions. Their replicas add up, and the first one gives the probes. */
+  #applyWorkloads(service: ImportedService, workloads: readonly Manifest[]): void {
+    const settings = this.#settingsOf(service);
+    const [first] = workloads as [Manifest];
+    const source = `${first.kind} ${formatList(workloads.map(({ name }) => name))}`;
+    const counts = workloads.map(({ spec }) => countOf(spec["replicas"]));
+    // Without `replicas`, an autoscaler or Kubernetes' default of 1 decides, so the count in the traces stays.
+    if (counts.some((count) => count !== undefined)) {
+      const replicas = counts.reduce<number>((total, count = 1) => total + count, 0);
+      if (replicas === 0) this.#ignore("a traced service must have a replica", first, "replicas: 0");
+      else this.#setReplicas(service, replicas, source);
+    }
+    for (const manifest of workloads) {
+      const containers = containersOf(manifest.spec);
+      const container =
+        containers.find(({ name }) => this.#serviceNamed(textOf(name)) === service) ??
+        containers.find(({ name }) => !/proxy|sidecar|envoy|collector/.test(textOf(name))) ??
+        {};
+      this.#workloads.set(manifest.name, { service, container });
+      if (valueAtPath(container, ["resources", "limits"]) !== undefined)
+        this.#ignore("traces do not show CPU time or memory use", manifest, "the resource limits");
+      for (const key of PROBES) {
+        if (!isRecord(container[key])) continue;
+        if (manifest === first)
+          settings.set(key, measured(probeOf(key, container[key]), `${first.kind} ${first.name}`));
+        else this.#ignore("an earlier workload of the same service gives the probes", manifest, key);
+      }
+    }
+  }
+
+  #setReplicas(service: ImportedService, replicas: number, source: string): void {
+    const settings = this.#settingsOf(service);
+    const before = (findingOf(settings, "replicas")?.value as number | undefined) ?? 1;
+    if (service.hasInstances && before !== replicas)
+      this.#notes.push(
+        `The traces show ${before} replicas of ${service.name}, but ${source} has ${replicas}. The scenario uses ${replicas}.`,
+      );
+    settings.set("replicas", measured(replicas, source));
+    const limit = findingOf(settings, "concurrency")!;
+    if (service.hasInstances || replicas === before) return;
+    // The limit was found for all replicas together.
+    const share = (total: unknown): number => Math.ceil(((total as number) * before) / replicas);
+    settings.set(
+      "concurrency",
+      limit.basis === "assumed"
+        ? {
+            ...limit,
+            detail: `no limit was reached; lower bound ${share(limit.alternative)}`,
+            alternative: share(limit.alternative),
+          }
+        : {
+            value: share(limit.value),
+            basis: "assumed",
+            detail: `the traces show one process with ${limit.value as number}, which is divided among the replicas`,
+            alternative: limit.value,
+          },
+    );
+  }
+
+  #applyAutoscaler(manifest: Manifest): void {
+    const { scaleTargetRef, minReplicas, maxReplicas, metrics, behavior, targetCPUUtilizationPercentage } =
+      manifest.spec;
+    const workload = this.#workloads.get(textOf(asRecord(scaleTargetRef)["name"]));
+    if (workload === undefined)
+      return this.#ignore("their workloads are not among the manifests and the traces", manifest);
+    const cpu = listOf(metrics).find((metric) => valueAtPath(metric, ["resource", "name"]) === "cpu");
+    const percent = countOf(
+      metrics === undefined
+        ? (targetCPUUtilizationPercentage ?? 80)
+        : valueAtPath(cpu, ["resource", "target", "averageUtilization"]),
+    );
+    const { requests, limits } = asRecord(workload.container["resources"]);
+    const cpuRequest = coresOf(asRecord(requests)["cpu"] ?? asRecord(limits)["cpu"]);
+    const [min, max] = [Math.max(1, countOf(minReplicas) ?? 1), countOf(maxReplicas) ?? 0];
+    if (max < min) return this.#ignore("maxReplicas is missing or below minReplicas", manifest);
+    const settings = this.#settingsOf(workload.service);
+    const source = `HorizontalPodAutoscaler ${manifest.name}`;
+    const replicas = (findingOf(settings, "replicas")?.value as number | undefined) ?? 1;
+    if (replicas < min || replicas > max)
+      this.#setReplicas(workload.service, Math.min(max, Math.max(min, replicas)), source);
+    if (!percent || cpuRequest === undefined)
+      return this.#ignore(
+        "only a target for CPU utilization, with a CPU request, is read",
+        manifest,
+        "the metrics",
+      );
+    if (listOf(metrics).length > 1)
+      this.#ignore(
+        "only a target for CPU utilization, with a CPU request, is read",
+        manifest,
+        "the other metrics",
+      );
+    settings.set("maxReplicas", measured(max, source));
+    const rules = withoutUndefined({
+      scaleUp: scalingRulesOf(asRecord(behavior)["scaleUp"]),
+      scaleDown: scalingRulesOf(asRecord(behavior)["scaleDown"]),
+    });
+    const value = {
+      metric: "cpu-utilization",
+      target: `${percent}%`,
+      cpuRequest,
+      minReplicas: min,
+      ...(isRecord(behavior) && { behavior: rules }),
+    };
+    settings.set("autoscale", measured(value, source));
+    this.#notes.push(
+      `The autoscaler of ${workload.service.name} counts all of its service time as CPU time, because traces do not show which part is. It may scale up sooner than the real one.`,
+    );
+  }
+
+  #applyRoutes(manifest: Manifest): void {
+    const routes = listOf(manifest.spec["http"]);
+    // Envoy uses the first route that matches, so the routes after a catch-all have no effect.
+    const route = routes.find(({ match }) => match === undefined);
+    if (routes.some((one) => one !== route))
+      this.#ignore("they apply to only some requests", manifest, "the routes with `match`");
+    if (routes.length === 0) this.#ignore("only HTTP routes are read", manifest);
+    if (route === undefined) return;
+    for (const key of ["fault", "mirror", "mirrors", "redirect", "directResponse"])
+      if (key in route) this.#ignore("only timeouts and retries of a route are read", manifest, `\`${key}\``);
+    const destinations = listOf(route["route"]);
+    if (destinations.length > 1)
+      this.#ignore("the traces give the share of each destination", manifest, "the weights");
+    const policy = policyOfRoute(route, `VirtualService ${manifest.name}`, (part) =>
+      this.#ignore("their values are invalid or not simulated", manifest, part),
+    );
+    if (policy.size === 0) return this.#ignore("their routes have no timeout or retries", manifest);
+    const services = new Set(
+      destinations.map(({ destination }) => this.#serviceNamed(textOf(asRecord(destination)["host"]))),
+    );
+    if (services.size === 0 || services.has(undefined))
+      this.#ignore("no service in the traces has their name", manifest, "a destination");
+    for (const service of services)
+      for (const caller of service?.callers ?? []) this.#mergePolicy(caller, service!, policy, manifest);
+  }
+
+  /** A route replaces what is assumed or a lower bound. What the traces measured stays, because it may be the application's own. */
+  #mergePolicy(caller: string, { name }: ImportedService, route: Findings, manifest: Manifest): void {
+    const group = sectionOf(this.#model.settings, "clients").get(caller) as Findings | undefined;
+    const [owner, key] =
+      group === undefined
+        ? [sectionOf(sectionOf(sectionOf(this.#model.settings, "services"), caller), "policies"), name]
+        : [group, "policy"];
+    const policy = sectionOf(owner, key);
+    const attemptsOf = (one: Findings): Finding | undefined =>
+      one.has("retry") ? findingOf(sectionOf(one, "retry"), "maxAttempts") : undefined;
+    for (const [part, finding] of route) {
+      const [seen, stated] =
+        part === "retry"
+          ? [attemptsOf(policy), attemptsOf(route)!]
+          : [findingOf(policy, part), finding as Finding];
+      const exceeds = part === "retry" && (seen?.value as number) > (stated.value as number);
+      if (seen?.basis !== "measured" && !exceeds) policy.set(part, finding);
+      else if (seen?.value !== stated.value)
+        this.#ignore(
+          `the traces show other values for calls from ${caller}`,
+          manifest,
+          `the ${part} setting`,
+        );
+    }
+    const [timeout, deadline] = [findingOf(policy, "timeout"), findingOf(policy, "deadline")];
+    if (deadline !== undefined && timeout?.basis === "assumed") policy.delete("timeout");
+  }
+}
+
+const keyOf = (name: string): string =>
+  name
+    .split(".")[0]!
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]/g, "");
+const containersOf = (spec: unknown): Record<string, unknown>[] =>
+  listOf(valueAtPath(spec, ["template", "spec", "containers"]));
+
+/** The scenario's defaults are those of Kubernetes, in which 0 also selects the default. */
+function probeOf(key: string, probe: Record<string, unknown>): Record<string, unknown> {
+  return withoutUndefined({
+    interval: secondsOf(probe["periodSeconds"] || undefined),
+    timeout: secondsOf(probe["timeoutSeconds"] || undefined),
+    failureThreshold: countOf(probe["failureThreshold"] || undefined),
+    successThreshold: key === "readinessProbe" ? countOf(probe["successThreshold"] || undefined) : undefined,
+    initialDelay: secondsOf(probe["initialDelaySeconds"] || undefined),
+  });
+}
+
+function coresOf(quantity: unknown): number | undefined {
+  const cores = typeof quantity === "number" ? quantity : Number(textOf(quantity).replace(/m$/, "e-3"));
+  return cores > 0 ? cores : undefined;
+}
+
+function scalingRulesOf(rules: unknown): Record<string, unknown> | undefined {
+  if (!isRecord(rules)) return undefined;
+  const policies = listOf(rules["policies"]).map(({ type, value, periodSeconds }) => ({
+    type: type === "Pods" ? "replicas" : "percent",
+    value,
+    period: secondsOf(periodSeconds),
+  }));
+  return withoutUndefined({
+    stabilizationWindow: secondsOf(rules["stabilizationWindowSeconds"]),
+    policies: policies.length === 0 ? undefined : policies,
+    selectPolicy: textOf(rules["selectPolicy"]).toLowerCase() || undefined,
+  });
+}
+
+/** The failures that Envoy's retry conditions cover. An overloaded service that rejects a request responds with 503. */
+const RETRY_CONDITIONS = new Map([
+  ["5xx", ["error", "rejected", "timeout", "disconnected"]],
+  ["gateway-error", ["rejected", "timeout", "disconnected"]],
+  ["reset", ["timeout", "disconnected"]],
+  ["reset-before-request", ["disconnected"]],
+  ["connect-failure", ["disconnected"]],
+  ["refused-stream", ["disconnected"]],
+  ["unavailable", ["rejected"]],
+  ["503", ["rejected"]],
+  ["resource-exhausted", ["throttled"]],
+  ["429", ["throttled"]],
+  ["internal", ["error"]],
+  ["500", ["error"]],
+  ["deadline-exceeded", ["timeout"]],
+  ["504", ["timeout"]],
+]);
+/** The conditions that Istio uses by default, as far as they are simulated. */
+const DEFAULT_CONDITIONS = "connect-failure,refused-stream,unavailable";
+
+function policyOfRoute(
+  { timeout, retries }: Record<string, unknown>,
+  source: string,
+  ignore: (part: string) => void,
+): Findings {
+  const { attempts, perTryTimeout, retryOn, backoff } = asRecord(retries);
+  const durationOf = (key: string, value: unknown): string | undefined => {
+    const parsed = parseDuration(textOf(value).replace(/(?<=\d)m$/, "min"));
+    if (value !== undefined && !parsed.ok) ignore(`\`${key}\``);
+    // A timeout of 0 disables it.
+    return parsed.ok && parsed.value > 0 ? formatDuration(parsed.value) : undefined;
+  };
+  const policy: Findings = new Map();
+  const [deadline, perTry] = [durationOf("timeout", timeout), durationOf("perTryTimeout", perTryTimeout)];
+  if (perTry !== undefined) policy.set("timeout", measured(perTry, source));
+  if (deadline !== undefined) policy.set("deadline", measured(deadline, source));
+  if (!isRecord(retries)) return policy;
+  const count = countOf(attempts ?? 0);
+  if (count === undefined) ignore("`attempts`");
+  if (count === undefined) return policy;
+  const retry = sectionOf(policy, "retry").set(
+    "maxAttempts",
+    measured(count + 1, `${source}, whose attempts count only retries`),
+  );
+  if (count === 0) return policy;
+  const failures = (textOf(retryOn) || DEFAULT_CONDITIONS).split(",").flatMap((condition) => {
+    const known = RETRY_CONDITIONS.get(condition.trim());
+    if (known === undefined) ignore(`the retry condition ${condition.trim()}`);
+    return known ?? [];
+  });
+  const initial = durationOf("backoff", backoff) ?? "25ms";
+  retry.set("initialBackoff", measured(initial, backoff === undefined ? "Envoy's default" : source));
+  retry.set("jitter", measured("0%..100%", "as in Envoy"));
+  if (failures.length === 0)
+    retry.set("maxAttempts", measured(1, `${source} retries no failure that is simulated`));
+  else retry.set("retryOn", measured([...new Set(failures)], source));
+  return policy;
+}

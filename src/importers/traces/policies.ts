@@ -1,0 +1,289 @@
+/** Finds timeouts, retries and outages in the calls between services. */
+import { formatPercent, groupBy, mean, percentile, pluralize, standardDeviation } from "../../base/index.ts";
+import { formatMeasured } from "./distribution.ts";
+import { callsOf, type Endpoint, type Request } from "./requests.ts";
+import { measured, type Finding, type Findings } from "./setting.ts";
+
+export const callTimeOf = ({ sentUs, receivedUs }: Request): number => receivedUs - sentUs;
+export const sortedOf = (values: readonly number[]): Float64Array => new Float64Array(values).sort();
+
+export function attemptsOf(call: Request): Request[] {
+  const attempts = [call];
+  for (let next = call.retry; next !== undefined; next = next.retry) attempts.push(next);
+  return attempts;
+}
+
+export function lastAttemptOf(call: Request): Request {
+  while (call.retry !== undefined) call = call.retry;
+  return call;
+}
+
+/** The durations of attempts that one timeout ended differ by less than this fraction. */
+const TIMEOUT_SPREAD = 0.05;
+
+/** Decides which attempts from one service to another timed out, where their spans do not say. */
+export function markTimeouts(attempts: readonly Request[]): void {
+  // Some instrumentation never records a status code.
+  const hasStatus = attempts.some(({ outcome, hasClientSpan }) => hasClientSpan && outcome !== "unanswered");
+  for (const attempt of attempts)
+    if (attempt.outcome === "unanswered")
+      attempt.outcome = hasStatus ? "timeout" : attempt.hasFailed ? "error" : "ok";
+  const successes = sortedOf(attempts.filter(({ outcome }) => outcome === "ok").map(callTimeOf));
+  const slowestUs = successes.length === 0 ? Infinity : percentile(successes, 0.995);
+  const late = attempts.filter(
+    (one) =>
+      one.outcome === "error" &&
+      !(one.source === "server" && one.hasFailed) &&
+      callTimeOf(one) >= (1 - TIMEOUT_SPREAD) * slowestUs,
+  );
+  const times = sortedOf(late.map(callTimeOf));
+  if (late.length >= 3 && percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * times[0]!)
+    for (const attempt of late) attempt.outcome = "timeout";
+}
+
+/** An outage has this many failures among consecutive requests. */
+const [OUTAGE_FAILURES, OUTAGE_WINDOW] = [7, 10];
+/** If this fraction of the other requests fails too, the failures are steady and not an outage. */
+const STEADY_FAILURES = 0.25;
+
+/** Marks the requests of a service that arrived during an outage, and returns their number. */
+export function markOutages(requests: readonly Request[]): number {
+  if (requests.every(({ outcome }) => outcome === "ok")) return 0;
+  const sorted = requests.toSorted((a, b) => a.sentUs - b.sentUs);
+  const failures = [...sorted.keys()].filter((at) => sorted[at]!.outcome !== "ok");
+  const outages: { fromUs: number; toUs: number; kind: "error" | "timeout" }[] = [];
+  for (const [index, at] of failures.entries()) {
+    const lastAt = failures[index + OUTAGE_FAILURES - 1] ?? Infinity;
+    if (lastAt - at >= OUTAGE_WINDOW) continue;
+    const [first, last] = [sorted[at]!, sorted[lastAt]!];
+    // Abandoned requests still hold slots after their spans have ended.
+    const [fromUs, toUs] = [first.sentUs - callTimeOf(first), last.receivedUs + callTimeOf(last)];
+    if ((outages.at(-1)?.toUs ?? -Infinity) < fromUs) outages.push({ fromUs, toUs, kind: "error" });
+    const outage = outages.at(-1)!;
+    outage.toUs = Math.max(outage.toUs, toUs);
+    if (first.outcome === "timeout") outage.kind = "timeout";
+  }
+  let next = 0;
+  for (const request of sorted) {
+    while (next < outages.length && outages[next]!.toUs < request.sentUs) next++;
+    if ((outages[next]?.fromUs ?? Infinity) <= request.sentUs) request.outage = outages[next]!.kind;
+  }
+  const others = sorted.filter(({ outage }) => outage === undefined);
+  if (others.filter(({ outcome }) => outcome !== "ok").length < STEADY_FAILURES * others.length)
+    return sorted.length - others.length;
+  for (const request of sorted) request.outage = undefined;
+  return 0;
+}
+
+const NO_PAIRS: readonly [Request, Request][] = [];
+
+/** Links each retry among the calls of an endpoint to its failed attempt, and removes it from the calls. */
+export function linkRetries({ requests }: Endpoint, toleranceUs: number): void {
+  const retries = new Set<Request>();
+  const targets = new Set(
+    callsOf(requests)
+      .filter(({ outcome }) => outcome !== "ok")
+      .map(({ endpoint }) => endpoint),
+  );
+  for (const target of targets) {
+    const lists = requests
+      .map(({ calls }) => calls.filter(({ endpoint, topic }) => endpoint === target && topic === undefined))
+      .filter(({ length }) => length > 0);
+    const pairs = lists.map((calls) => (calls.length === 1 ? NO_PAIRS : pairRetries(calls, toleranceUs)));
+    if (
+      isLoop(
+        lists,
+        pairs.map(({ length }) => length),
+      )
+    )
+      continue;
+    for (const [failed, retry] of pairs.flat()) retries.add((failed.retry = retry));
+  }
+  for (const caller of new Set(Array.from(retries, (retry) => retry.caller!)))
+    caller.calls = caller.calls.filter((call) => !retries.has(call));
+}
+
+/** Pairs each failed attempt with the next call that starts after it and is not another's retry. */
+function pairRetries(calls: readonly Request[], toleranceUs: number): [Request, Request][] {
+  const failed = calls.filter(({ outcome }) => outcome !== "ok").sort((a, b) => a.receivedUs - b.receivedUs);
+  const pairs: [Request, Request][] = [];
+  const seen = new Set<Request>();
+  for (const call of calls) {
+    const first = failed[pairs.length];
+    if (first !== undefined && seen.has(first) && first.receivedUs <= call.sentUs + toleranceUs)
+      pairs.push([first, call]);
+    seen.add(call);
+  }
+  return pairs;
+}
+
+/** Returns whether the calls after failures are the next items of a loop, in which a failure adds no call. */
+function isLoop(lists: readonly (readonly Request[])[], retryCounts: readonly number[]): boolean {
+  const counts = lists.map(({ length }) => length);
+  const items = counts.map((count, at) => count - retryCounts[at]!);
+  if (standardDeviation(counts) < standardDeviation(items)) return true;
+  // With retries, the last call of a loop fails much less often than the others.
+  const failureRateOf = (calls: readonly Request[]): number =>
+    mean(calls.map(({ outcome }) => Number(outcome !== "ok")));
+  return (
+    mean(items) >= 2 &&
+    failureRateOf(lists.map((calls) => calls.at(-1)!)) > 0.75 * failureRateOf(lists.flat())
+  );
+}
+
+/** Returns the timeout that stands for none: a round time that is well above the slowest call. */
+export function longTimeoutOf(slowestUs: number): string {
+  return slowestUs < 15e6 ? "30s" : `${Math.ceil(slowestUs / 30e6)}min`;
+}
+
+/** A timeout that the traces allow, and that is as low as an operator might set it. */
+const tightTimeoutOf = (slowestUs: number): string =>
+  formatMeasured(Number(Math.max(10_000, 1.5 * slowestUs).toPrecision(2)));
+
+/** The policy of calls of which none has failed. Such calls say nothing about retries. */
+export function unknownPolicyOf(slowestUs: number): Finding {
+  const timeout = unknownTimeoutOf(slowestUs, "never fired");
+  const maxAttempts: Finding = { value: 1, basis: "lower bound", detail: "no call failed", alternative: 3 };
+  return {
+    value: { timeout: timeout.value },
+    basis: "assumed",
+    detail: `lower bounds are a timeout of ${formatMeasured(slowestUs)} and 1 attempt`,
+    alternative: { timeout: timeout.alternative, retry: { maxAttempts: maxAttempts.alternative } },
+    parts: new Map<string, Finding | Findings>([
+      ["timeout", timeout],
+      ["retry", new Map([["maxAttempts", maxAttempts]])],
+    ]),
+  };
+}
+
+function unknownTimeoutOf(slowestUs: number, reason: string): Finding {
+  return {
+    value: longTimeoutOf(slowestUs),
+    basis: "assumed",
+    detail: `${reason}; lower bound ${formatMeasured(slowestUs)}`,
+    alternative: tightTimeoutOf(slowestUs),
+  };
+}
+
+export const slowestOf = (attempts: readonly Request[]): number =>
+  attempts.reduce((slowest, one) => Math.max(slowest, callTimeOf(one)), 0);
+
+/** Returns the policy of the calls from one service to another, or undefined if no attempt has failed. */
+export function inferPolicy(calls: readonly Request[], toleranceUs: number): Findings | undefined {
+  const chains = calls.filter(({ outcome }) => outcome !== "ok").map(attemptsOf);
+  if (chains.length === 0) return undefined;
+  const attempts = calls.concat(chains.flatMap((chain) => chain.slice(1)));
+  return new Map<string, Finding | Findings>([
+    ["timeout", timeoutOf(attempts, toleranceUs)],
+    ["retry", retryOf(chains, calls.length)],
+  ]);
+}
+
+function timeoutOf(attempts: readonly Request[], toleranceUs: number): Finding {
+  const times = sortedOf(attempts.filter(({ outcome }) => outcome === "timeout").map(callTimeOf));
+  const answered = attempts.filter(({ outcome }) => outcome !== "timeout");
+  if (times.length > 0) {
+    // A timer fires late, but never early. A call can also end early for other reasons, so the minimum is not used.
+    const firedUs = percentile(times, 0.1);
+    const roundUs = Number(firedUs.toPrecision(2));
+    const timeoutUs = Math.abs(firedUs - roundUs) <= 0.01 * roundUs + toleranceUs ? roundUs : firedUs;
+    const later = answered.filter(
+      (one) => callTimeOf(one) > (1 + TIMEOUT_SPREAD) * timeoutUs + toleranceUs,
+    ).length;
+    // If the caller's process pauses, a response can be handled before the timer that has expired.
+    const mayBeLater = (times.length >= 5 ? 0.2 * times.length : 0) + 0.001 * answered.length;
+    const isSharp = percentile(times, 0.75) <= (1 + TIMEOUT_SPREAD) * firedUs + toleranceUs;
+    if (isSharp && later <= mayBeLater)
+      return measured(formatMeasured(timeoutUs), `fired ${pluralize(times.length, "time")}`);
+  }
+  return unknownTimeoutOf(
+    slowestOf(attempts),
+    times.length === 0 ? "never fired" : "calls were abandoned after different times",
+  );
+}
+
+/** The failures of the scenario format that each outcome stands for. */
+const FAILURES = { timeout: ["timeout"], error: ["error", "throttled", "rejected", "disconnected"] } as const;
+
+/** @param chains - The attempts of each call whose first attempt failed. */
+function retryOf(chains: readonly (readonly Request[])[], calls: number): Findings {
+  const most = chains.reduce((longest, { length }) => Math.max(longest, length), 1);
+  const retried = new Set(chains.flatMap((chain) => chain.slice(0, -1).map(({ outcome }) => outcome)));
+  const failed = chains.filter((chain) => chain.at(-1)!.outcome !== "ok");
+  const exhausted = failed.filter((chain) => most === 1 || retried.has(chain.at(-1)!.outcome));
+  const full = exhausted.filter(({ length }) => length === most).length;
+  // Calls that end after fewer attempts point to a deadline or a retry budget, which hides the limit.
+  const isExact = full > 0 && 2 * full >= exhausted.length;
+  const maxAttempts = isExact
+    ? measured(most, `${pluralize(full, "call")} failed after ${most === 1 ? "one attempt" : "all of them"}`)
+    : unknownAttemptsOf(calls, chains.length / calls, most, full === 0);
+  const retry: Findings = new Map([["maxAttempts", maxAttempts]]);
+  if (most === 1) return retry;
+  for (const [key, finding] of backoffOf(chains)) retry.set(key, finding);
+  if (retried.size === 1) {
+    const outcome = retried.has("timeout") ? "timeout" : "error";
+    if (failed.length > exhausted.length)
+      retry.set("retryOn", measured(FAILURES[outcome], "other failures were not retried"));
+  }
+  return retry;
+}
+
+function unknownAttemptsOf(calls: number, failureRate: number, most: number, isUnused: boolean): Finding {
+  const failuresWith = (attempts: number): number => calls * failureRate ** attempts;
+  const detail = isUnused ? "no call used them all" : "most failed calls ended sooner";
+  if (!isUnused || failuresWith(most) < 3 || failureRate > 0.9)
+    return { value: most, basis: "lower bound", detail, alternative: most + 2 };
+  // Simulated attempts fail independently, so the lower bound would fail calls that the real system completed.
+  let value = most;
+  while (failuresWith(value) > 0.5) value++;
+  return {
+    value,
+    basis: "assumed",
+    detail: `enough for no call to fail, as in the traces; lower bound ${most}`,
+    alternative: most,
+  };
+}
+
+/** Fewer waits do not show their spread or their growth. */
+const MIN_BACKOFFS = 10;
+
+function backoffOf(chains: readonly (readonly Request[])[]): [string, Finding][] {
+  const waits = chains.flatMap((chain) =>
+    chain
+      .slice(1)
+      .map((retry, index) => ({ index, us: Math.max(0, retry.sentUs - chain[index]!.receivedUs) })),
+  );
+  const [first, second] = Array.from(groupBy(waits, ({ index }) => index).values(), (group) =>
+    sortedOf(group.map(({ us }) => us)),
+  );
+  // The ends of a uniform range, from two quantiles that a late timer does not move.
+  const [lowUs, highUs] = [percentile(first!, 0.1), percentile(first!, 0.9)];
+  const marginUs = (highUs - lowUs) / 8;
+  const lowest = Math.round((20 * Math.max(0, lowUs - marginUs)) / Math.max(1, highUs + marginUs)) / 20;
+  const hasJitter = lowest < 0.85 && highUs >= 1_000;
+  const isGrowthKnown = second !== undefined && second.length >= (hasJitter ? MIN_BACKOFFS : 1);
+  const growth = isGrowthKnown ? percentile(second, 0.5) / Math.max(1, percentile(first!, 0.5)) : undefined;
+  const backoffUs = hasJitter ? highUs + marginUs : percentile(first!, 0.5);
+  return [
+    [
+      "initialBackoff",
+      measured(
+        formatMeasured(Number(backoffUs.toPrecision(2))),
+        pluralize(first!.length, "first retry", "first retries"),
+      ),
+    ],
+    [
+      "jitter",
+      {
+        value: hasJitter ? `${formatPercent(lowest)}..100%` : "100%",
+        basis: first!.length < MIN_BACKOFFS ? "assumed" : "measured",
+      },
+    ],
+    [
+      "multiplier",
+      growth === undefined
+        ? { value: 2, basis: "assumed" }
+        : measured(Math.max(1, Math.round(2 * growth) / 2)),
+    ],
+  ];
+}

@@ -1,0 +1,196 @@
+/** Classifies the calls of a graph: timeouts, outages, background calls, retries and recursion. */
+import { formatList, groupBy, groupDigits, pluralize } from "../../base/index.ts";
+import { callTimeOf, linkRetries, markOutages, markTimeouts } from "./policies.ts";
+import {
+  callsOf,
+  endpointsOf,
+  labelOf,
+  moveRequests,
+  requestsOf,
+  type CallGraph,
+  type Endpoint,
+  type Request,
+  type Service,
+} from "./requests.ts";
+
+/** The deepest recursion that the scenario reproduces. */
+const MAX_DEPTH = 8;
+
+export const isSynchronous = ({ caller, topic }: Request): boolean =>
+  caller !== undefined && topic === undefined;
+
+/** Returns the attempts that a service received from other services, by caller. */
+export const attemptsByCaller = (service: Service): Map<Service, Request[]> =>
+  groupBy(requestsOf(service).filter(isSynchronous), ({ caller }) => caller!.endpoint.service);
+
+export function refineCalls({ services, toleranceUs, notes }: CallGraph): void {
+  const outages = services.flatMap((service) => {
+    for (const attempts of attemptsByCaller(service).values()) markTimeouts(attempts);
+    const count = markOutages(requestsOf(service));
+    return count === 0 ? [] : `${labelOf(service)} (${pluralize(count, "request")})`;
+  });
+  if (outages.length > 0)
+    notes.push(
+      `The traces include an outage of ${formatList(outages)}. These requests show timeouts and retries, but do not count toward service times, error rates or limits.`,
+    );
+  const hidden = services.flatMap(describeAbandoned);
+  if (hidden.length > 0)
+    notes.push(
+      `Spans report success for requests that their callers had abandoned: ${formatList(hidden)}. They count as timeouts.`,
+    );
+  for (const note of describeGaps(services)) notes.push(note);
+  const background = endpointsOf(services).flatMap((endpoint) => markBackground(endpoint, toleranceUs));
+  if (background.length > 0)
+    notes.push(
+      `These calls outlive the request that made them, so they go through a queue: ${formatList([...new Set(background)])}. A task queue or a retrying HTTP agent can also put a call into the wrong trace, so check them.`,
+    );
+  const strays = endpointsOf(services).reduce((count, one) => count + detachStrays(one, toleranceUs), 0);
+  if (strays > 0)
+    notes.push(
+      `${pluralize(strays, "call")} started after the successful end of the request in whose trace they are, and were left out of its steps. A task queue or a retrying HTTP agent can put a call into an earlier request's trace, so the load and the attempts may be higher than shown.`,
+    );
+  for (const endpoint of endpointsOf(services)) linkRetries(endpoint, toleranceUs);
+  const tooDeep = unrollRecursion(services);
+  if (tooDeep > 0)
+    notes.push(
+      `${pluralize(tooDeep, "call")} below recursion depth ${MAX_DEPTH} count as work of their callers.`,
+    );
+}
+
+/** Describes the calls and messages of which only one end is in the traces. */
+function describeGaps(services: readonly Service[]): string[] {
+  const unserved = services.flatMap((service) => {
+    const { length } = requestsOf(service).filter(
+      ({ source, outcome }) => source === "lost" && outcome === "ok",
+    );
+    return length === 0 ? [] : `${pluralize(length, "call")} to ${labelOf(service)}`;
+  });
+  const unlinked = new Set(
+    services.flatMap((service) =>
+      requestsOf(service)
+        .filter(({ caller, topic }) => caller === undefined && topic !== undefined)
+        .map(({ topic }) => topic || labelOf(service)),
+    ),
+  );
+  return [
+    unserved.length > 0 &&
+      `Successful calls have no server span: ${formatList(unserved)}. An exporter drops spans when a burst fills its buffer. The traces may then also show too little load and queueing.`,
+    unlinked.size > 0 &&
+      `Some consumers of ${formatList([...unlinked])} have no link to a producer, so their messages count as load from outside. Zipkin's format, for example, has no links.`,
+  ].filter((note) => note !== false);
+}
+
+function describeAbandoned(service: Service): string[] {
+  const served = requestsOf(service).filter(({ source }) => source === "server");
+  const count = served.filter(({ outcome, hasFailed }) => outcome === "timeout" && !hasFailed).length;
+  return count === 0 ? [] : [`${groupDigits(count)} of ${labelOf(service)}`];
+}
+
+/** A caller that failed or was abandoned can end before its calls do. */
+const wasAwaited = ({ outcome, hasFailed, outage }: Request): boolean =>
+  outcome === "ok" && !hasFailed && outage === undefined;
+
+/** Marks the calls of an endpoint that it usually does not wait for, and returns their descriptions. */
+function markBackground(endpoint: Endpoint, toleranceUs: number): string[] {
+  for (const request of endpoint.requests) alignClocks(request);
+  const calls = callsOf(endpoint.requests).filter(isSynchronous);
+  return [...groupBy(calls, (call) => call.endpoint)].flatMap(([target, own]) => {
+    const judged = own.filter(({ caller }) => wasAwaited(caller!));
+    const late = judged.filter(
+      (call) => call.receivedUs - call.caller!.endUs > toleranceUs + callTimeOf(call) / 2,
+    );
+    if (2 * late.length <= judged.length) return [];
+    for (const call of own) call.topic = "";
+    return `${labelOf(endpoint.service)} → ${labelOf(target.service)}`;
+  });
+}
+
+/** Moves each call that has only its server's times into its caller's span, if it fits there. */
+function alignClocks({ calls, startUs, endUs }: Request): void {
+  const foreign = calls.filter(({ hasClientSpan, topic }) => !hasClientSpan && topic === undefined);
+  if (foreign.length === 0) return;
+  for (const own of groupBy(foreign, ({ instance }) => instance).values()) {
+    const [fromUs, toUs] = [
+      own[0]!.sentUs,
+      own.reduce((latest, call) => Math.max(latest, call.receivedUs), 0),
+    ];
+    const slackUs = endUs - startUs - (toUs - fromUs);
+    if (fromUs >= startUs && (toUs <= endUs || slackUs < 0)) continue;
+    const shiftUs = startUs + Math.round(Math.max(0, slackUs) / 2) - fromUs;
+    for (const call of own)
+      [call.sentUs, call.receivedUs] = [call.sentUs + shiftUs, call.receivedUs + shiftUs];
+  }
+  calls.sort((a, b) => a.sentUs - b.sentUs);
+}
+
+/** Removes the calls that start after their caller has succeeded, and returns their number. */
+function detachStrays({ requests }: Endpoint, toleranceUs: number): number {
+  let count = 0;
+  for (const request of requests) {
+    const isStray = (call: Request): boolean =>
+      call.topic === undefined && call.sentUs > request.endUs + toleranceUs;
+    if (!wasAwaited(request) || !request.calls.some(isStray)) continue;
+    count += request.calls.filter(isStray).length;
+    request.calls = request.calls.filter((call) => !isStray(call));
+  }
+  return count;
+}
+
+/** Returns the endpoints that are on or between cycles of calls. */
+function cyclicEndpoints(endpoints: readonly Endpoint[]): Set<Endpoint> {
+  const left = new Set(endpoints);
+  const edges = endpoints.flatMap((to) => {
+    const callers = new Set(to.requests.map(({ caller }) => caller?.endpoint));
+    return [...callers].flatMap((from) => (from === undefined ? [] : { from, to }));
+  });
+  for (const [near, far] of [
+    ["from", "to"],
+    ["to", "from"],
+  ] as const) {
+    const remaining = edges.filter(({ from, to }) => left.has(from) && left.has(to));
+    const outgoing = groupBy(remaining, (edge) => edge[near]);
+    const incoming = new Map(
+      Array.from(
+        groupBy(remaining, (edge) => edge[far]),
+        ([one, { length }]) => [one, length],
+      ),
+    );
+    const free = [...left].filter((one) => !incoming.has(one));
+    for (const one of free) {
+      left.delete(one);
+      for (const { [far]: next } of outgoing.get(one) ?? []) {
+        incoming.set(next, incoming.get(next)! - 1);
+        if (incoming.get(next) === 0) free.push(next);
+      }
+    }
+  }
+  return left;
+}
+
+/** Gives a recursive endpoint one copy per depth, because an endpoint cannot call itself. Returns the number of calls cut off. */
+function unrollRecursion(services: readonly Service[]): number {
+  const cyclic = cyclicEndpoints(endpointsOf(services));
+  const depths = new Map<Request, number>();
+  for (const { requests } of cyclic)
+    for (const request of requests) {
+      const path: Request[] = [];
+      let above: Request | undefined = request;
+      for (; above !== undefined && cyclic.has(above.endpoint) && !depths.has(above); above = above.caller)
+        path.push(above);
+      let depth = (above && depths.get(above)) ?? 0;
+      for (const one of path.reverse()) depths.set(one, ++depth);
+    }
+  let cut = 0;
+  for (const [request, depth] of depths) {
+    if (depth === MAX_DEPTH) request.calls = request.calls.filter((call) => !depths.has(call));
+    if (depth > MAX_DEPTH) cut++;
+  }
+  for (const endpoint of cyclic) {
+    const { words } = endpoint;
+    endpoint.requests = endpoint.requests.filter((request) => depths.get(request)! <= MAX_DEPTH);
+    moveRequests(endpoint, (request) =>
+      depths.get(request) === 1 ? words : [...words, `depth${depths.get(request)}`],
+    );
+  }
+  return cut;
+}

@@ -1,0 +1,130 @@
+/** Lets a user check an imported system against its traces, and state what the traces do not show. */
+import { asRecord, formatList, formatPercent, formatTime, groupDigits, isRecord } from "../../base/index.ts";
+import {
+  formatFlowYaml,
+  parsePath,
+  parseSettingValue,
+  withValueAt,
+  type EndpointTotals,
+} from "../../scenario/index.ts";
+import type { ImportedSystem } from "./import-traces.ts";
+import { findingOf, measured, sectionOf, settingsOf, type Finding, type Findings } from "./setting.ts";
+
+/** Returns a copy of a system in which a setting has the value that the user states. The caller validates it. */
+export function withAnswer(system: ImportedSystem, setting: string, text: string): ImportedSystem {
+  const settings = structuredClone(system.settings);
+  setAnswer(settings, (parsePath(setting) ?? [setting]) as string[], parseSettingValue(text));
+  return { ...system, settings };
+}
+
+function setAnswer(findings: Findings, [key, ...rest]: readonly string[], value: unknown): void {
+  const found = findingOf(findings, key!);
+  const isSection = findings.get(key!) instanceof Map || found?.parts !== undefined;
+  if (rest.length === 0 && isSection && isRecord(value))
+    for (const [inner, one] of Object.entries(asRecord(value)))
+      setAnswer(sectionOf(findings, key!), [inner], one);
+  else if (rest.length === 0) findings.set(key!, measured(value, "stated by you"));
+  else if (isSection || found === undefined) setAnswer(sectionOf(findings, key!), rest, value);
+  else
+    findings.set(key!, {
+      ...found,
+      value: withValueAt(found.value, rest, value),
+      detail: "partly stated by you",
+    });
+}
+
+/** Returns the settings that have an alternative, by path. */
+export const assumptionsOf = ({ settings }: ImportedSystem): Map<string, Finding> =>
+  new Map([...settingsOf(settings)].filter(([, { alternative }]) => alternative !== undefined));
+
+/** Returns the texts of a question about an assumption. `effect` is that of its ranking. */
+export function describeAssumption(
+  system: ImportedSystem,
+  setting: string,
+  effect: string,
+): { value: string; evidence: string; consequence: string } {
+  const { value, basis, detail, alternative } = assumptionsOf(system).get(setting)!;
+  return {
+    value: formatFlowYaml(value),
+    evidence: `${basis}: ${detail}`,
+    consequence: `With ${formatFlowYaml(alternative)} instead, ${effect}.`,
+  };
+}
+
+/** The comparison simulates about this many calls. */
+const COMPARED_CALLS = 100_000;
+
+/** Returns the overrides under which the scenario's latencies are comparable to the recorded ones. */
+export function comparisonSettings({
+  settings,
+  isEvenlySpaced,
+  callsPerSecond,
+}: ImportedSystem): [path: string, value: string][] {
+  const groups = isEvenlySpaced ? [...sectionOf(settings, "clients").keys()] : [];
+  return [
+    ["run.until", `${Math.min(3_600, Math.max(5, Math.ceil(COMPARED_CALLS / callsPerSecond)))}s`],
+    ...groups.map((name): [string, string] => [`clients.${name}.arrivals`, "constant"]),
+  ];
+}
+
+export const LATENCY_COLUMNS = [
+  "endpoint",
+  "requests",
+  "p50",
+  "simulated",
+  "p99",
+  "simulated",
+  "errors",
+  "simulated",
+];
+
+/** With fewer requests, a percentile is too uncertain to judge. */
+const MIN_REQUESTS = { p50: 30, p99: 300 };
+const TOLERANCES = { p50: 0.1, p99: 0.25 };
+
+/** Returns a row of `LATENCY_COLUMNS` for each endpoint, and a sentence on the fit. */
+export function compareLatencies(
+  { latencies }: ImportedSystem,
+  simulated: readonly EndpointTotals[],
+): { rows: string[][]; verdict: string } {
+  const totals = new Map(simulated.map((one) => [`${one.service}.${one.endpoint}`, one]));
+  const misfits: string[] = [];
+  const rows = latencies.map((latency) => {
+    const { requests, errorRate } = latency;
+    const name = `${latency.service}.${latency.endpoint}`;
+    const own = totals.get(name);
+    const simulatedRate = own === undefined || own.requests === 0 ? 0 : own.errors / own.requests;
+    let isOff =
+      Math.abs(simulatedRate - errorRate) >
+      0.01 + 3 * Math.sqrt(Math.max(simulatedRate, errorRate) / requests);
+    const cells = (["p50", "p99"] as const).flatMap((key) => {
+      const [measuredUs, ms] = [latency[`${key}Us`], own?.[`${key}Ms`] ?? undefined];
+      const text = ms === undefined ? "none" : formatTime(1_000 * ms);
+      if (measuredUs === undefined || (key === "p99" && requests < 100)) return ["unknown", text];
+      const error = (1_000 * (ms ?? 0) - measuredUs) / Math.max(1, measuredUs);
+      isOff ||= requests >= MIN_REQUESTS[key] && Math.abs(error) > TOLERANCES[key];
+      return [
+        formatTime(measuredUs),
+        ms === undefined
+          ? text
+          : `${text} (${error < -0.005 ? "−" : "+"}${formatPercent(Math.abs(error), 0)})`,
+      ];
+    });
+    if (isOff && requests >= MIN_REQUESTS.p50) misfits.push(name);
+    return [
+      name,
+      groupDigits(requests),
+      ...cells,
+      formatPercent(errorRate, 1),
+      formatPercent(simulatedRate, 1),
+    ];
+  });
+  const fit =
+    misfits.length === 0
+      ? "All endpoints with enough requests are within 10% at p50 and 25% at p99."
+      : `The scenario is off by more than 10% at p50, by more than 25% at p99, or in its error rate for ${formatList(misfits)}.`;
+  const verdict = latencies.some(({ requests }) => requests >= MIN_REQUESTS.p50)
+    ? `${fit} A good fit at the recorded load does not validate predictions at other loads.`
+    : "No endpoint has enough requests to judge the fit.";
+  return { rows, verdict };
+}

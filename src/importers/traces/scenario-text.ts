@@ -1,0 +1,56 @@
+/** Writes an imported system as a scenario, with a comment on the basis of each setting. */
+import { formatFlowYaml } from "../../scenario/index.ts";
+import type { ImportedSystem } from "./import-traces.ts";
+import { assumptionsOf } from "./review.ts";
+import type { Finding, Findings } from "./setting.ts";
+
+const HEADER = `# Imported from traces. A comment gives the basis of each setting, and of all numbers in it:
+#   measured     the traces show it, or a manifest or you stated it
+#   lower bound  the true value is at least this
+#   assumed      the traces do not show it`;
+
+/** A list goes on several lines if it is longer than this. */
+const MAX_INLINE_LENGTH = 70;
+
+/** @param effects - The effect of each assumption that has been ranked, by its setting, largest first. */
+export function formatScenario(system: ImportedSystem, effects?: ReadonlyMap<string, string>): string {
+  const { title, settings } = system;
+  const open = assumptionsOf(system);
+  const assumptions = [...new Set([...(effects?.keys() ?? []), ...open.keys()])].flatMap((setting) => {
+    if (!open.has(setting)) return [];
+    const { value, alternative } = open.get(setting)!;
+    const effect = effects?.has(setting) === true && { effect: effects.get(setting) };
+    return `  ${formatFlowYaml(setting)}: ${formatFlowYaml({ value, alternative, ...effect })}`;
+  });
+  return [
+    HEADER,
+    "lightcone: 2",
+    `title: ${formatFlowYaml(title)}`,
+    ...linesOf(settings, ""),
+    ...(assumptions.length === 0
+      ? []
+      : [
+          "# Results repeat each of these until you change its setting, or confirm it by deleting its line here.",
+          "assumptions:",
+          ...assumptions,
+        ]),
+    "",
+  ].join("\n");
+}
+
+function linesOf(findings: Findings, indent: string): string[] {
+  return [...findings].flatMap(([key, one]) => {
+    const head = `${indent}${formatFlowYaml(key)}:`;
+    if (one instanceof Map) return [head, ...linesOf(one, `${indent}  `)];
+    const inline = formatFlowYaml(one.value);
+    if (!Array.isArray(one.value) || inline.length <= MAX_INLINE_LENGTH)
+      return `${head} ${inline}${commentOf(one)}`;
+    return [head + commentOf(one), ...one.value.map((item) => `${indent}  - ${formatFlowYaml(item)}`)];
+  });
+}
+
+function commentOf({ basis, detail }: Finding): string {
+  return basis === undefined
+    ? ""
+    : ` # ${basis}${detail === undefined ? "" : `: ${detail.replaceAll(/\s+/g, " ")}`}`;
+}

@@ -1,0 +1,160 @@
+/** Reads one span, or the description of a process, in OTLP/JSON (including Tempo's variant), Jaeger JSON or Zipkin v2. */
+import { isRecord } from "../../base/index.ts";
+
+export const SPAN_KINDS = ["internal", "server", "client", "producer", "consumer"] as const;
+export type SpanKind = (typeof SPAN_KINDS)[number];
+
+type Json = Readonly<Record<string, unknown>>;
+export type Attributes = ReadonlyMap<string, string>;
+
+export interface RawSpan {
+  readonly traceId: string;
+  readonly id: string;
+  /** Empty for a root span. */
+  readonly parentId: string;
+  /** The trace and span IDs of the spans that this one links to. */
+  readonly links: readonly (readonly [traceId: string, id: string])[];
+  readonly name: string;
+  readonly kind: SpanKind;
+  /** Unix time. NaN if it is missing. */
+  readonly startUs: number;
+  readonly durationUs: number;
+  readonly attributes: Attributes;
+  /** The status message, which may be empty, if the span is marked as failed. */
+  readonly error: string | undefined;
+  /** The process, or its key in the group's `processes`. An OTLP span has its group's `resource`, under the key "". */
+  readonly process: Process | string;
+}
+
+export interface Process {
+  readonly service: string;
+  /** Distinguishes the replicas of a service. Empty if the trace does not. */
+  readonly instance: string;
+}
+
+const textOf = (value: unknown): string =>
+  typeof value === "string"
+    ? value
+    : typeof value === "number" || typeof value === "boolean"
+      ? String(value)
+      : "";
+const recordOf = (value: unknown): Json => (isRecord(value) ? value : {});
+const listOf = (value: unknown): readonly Json[] => (Array.isArray(value) ? value.filter(isRecord) : []);
+const numberOf = (value: unknown): number =>
+  typeof value === "number" ? value : Number(textOf(value) || NaN);
+/** Some exporters write the missing parent of a root span as zeros. */
+const idOf = (value: unknown): string => textOf(value).replace(/^0+$/, "");
+
+/** Returns the span in a record, or undefined if the record has none of the formats. */
+export function readSpan(record: Json): RawSpan | undefined {
+  if ("spanId" in record) return readOtlpSpan(record);
+  if ("spanID" in record) return readJaegerSpan(record);
+  return "traceId" in record && "id" in record ? readZipkinSpan(record) : undefined;
+}
+
+/** Reads an OTLP resource or a Jaeger process. Returns undefined if it names no service. */
+export function readProcess(record: unknown): Process | undefined {
+  const { attributes, tags, serviceName } = recordOf(record);
+  const values = attributesOf(attributes ?? tags);
+  const service = textOf(serviceName) || values.get("service.name");
+  const instance = INSTANCE_KEYS.map((key) => values.get(key) ?? "").join("");
+  return service === undefined || service === "" ? undefined : { service, instance };
+}
+
+const INSTANCE_KEYS = [
+  "service.instance.id",
+  "k8s.pod.name",
+  "container.id",
+  "host.name",
+  "hostname",
+  "process.pid",
+  "ip",
+];
+
+/** Reads a list of keys and values. In OTLP, a value is wrapped in an object that names its type. */
+function attributesOf(list: unknown): Map<string, string> {
+  const attributes = new Map<string, string>();
+  for (const { key, value } of listOf(list)) {
+    const plain = isRecord(value)
+      ? (value["stringValue"] ?? value["intValue"] ?? value["boolValue"] ?? value["doubleValue"])
+      : value;
+    attributes.set(textOf(key), textOf(plain));
+  }
+  return attributes;
+}
+
+function kindOf(value: unknown): SpanKind {
+  if (typeof value === "number") return SPAN_KINDS[value - 1] ?? "internal";
+  const word = textOf(value).toLowerCase().replace("span_kind_", "");
+  return SPAN_KINDS.find((kind) => kind === word) ?? "internal";
+}
+
+/** A Unix time in nanoseconds exceeds the precision of a number, so this drops the last digits of its text. */
+function nanosecondsToUs(value: unknown): number {
+  return typeof value === "string" ? Number(value.slice(0, -3) || NaN) : Math.round(numberOf(value) / 1_000);
+}
+
+function readOtlpSpan(span: Json): RawSpan {
+  const { code, message } = recordOf(span["status"]);
+  const startUs = nanosecondsToUs(span["startTimeUnixNano"]);
+  return {
+    traceId: textOf(span["traceId"]),
+    id: textOf(span["spanId"]),
+    parentId: idOf(span["parentSpanId"]),
+    links: listOf(span["links"]).map(({ traceId, spanId }) => [textOf(traceId), textOf(spanId)]),
+    name: textOf(span["name"]),
+    kind: kindOf(span["kind"]),
+    startUs,
+    durationUs: nanosecondsToUs(span["endTimeUnixNano"]) - startUs,
+    attributes: attributesOf(span["attributes"]),
+    error: code === 2 || code === "STATUS_CODE_ERROR" ? textOf(message) : undefined,
+    process: "",
+  };
+}
+
+function readJaegerSpan(span: Json): RawSpan {
+  const attributes = attributesOf(span["tags"]);
+  const traceId = textOf(span["traceID"]);
+  const references = listOf(span["references"]);
+  const own = references.filter(({ traceID }) => traceID === traceId);
+  const parent = own.find(({ refType }) => refType === "CHILD_OF") ?? own[0];
+  const hasFailed = attributes.get("error") === "true" || attributes.get("otel.status_code") === "ERROR";
+  return {
+    traceId,
+    id: textOf(span["spanID"]),
+    parentId: idOf(parent?.["spanID"] ?? span["parentSpanID"]),
+    links: references
+      .filter((one) => one !== parent)
+      .map(({ traceID, spanID }) => [textOf(traceID), textOf(spanID)]),
+    name: textOf(span["operationName"]),
+    kind: kindOf(attributes.get("span.kind")),
+    startUs: numberOf(span["startTime"]),
+    durationUs: numberOf(span["duration"]),
+    attributes,
+    error: hasFailed ? (attributes.get("otel.status_description") ?? "") : undefined,
+    process: readProcess(span["process"]) ?? textOf(span["processID"]),
+  };
+}
+
+function readZipkinSpan(span: Json): RawSpan {
+  const attributes = new Map(
+    Object.entries(recordOf(span["tags"])).map(([key, value]) => [key, textOf(value)]),
+  );
+  const { serviceName, ipv4, ipv6 } = recordOf(span["localEndpoint"]);
+  const peer = textOf(recordOf(span["remoteEndpoint"])["serviceName"]);
+  if (peer !== "") attributes.set("peer.service", peer);
+  const service = textOf(serviceName);
+  return {
+    traceId: textOf(span["traceId"]),
+    id: textOf(span["id"]),
+    parentId: idOf(span["parentId"]),
+    links: [],
+    name: textOf(span["name"]),
+    kind: kindOf(span["kind"]),
+    startUs: numberOf(span["timestamp"]),
+    durationUs: numberOf(span["duration"]),
+    attributes,
+    error: attributes.get("error") === "false" ? undefined : attributes.get("error"),
+    process: service === "" ? "" : { service, instance: textOf(ipv4 ?? ipv6) },
+  };
+}

@@ -1,0 +1,389 @@
+/** Infers the steps of an endpoint: its calls, their order and parallelism, and its own work between them. */
+import {
+  addToGroup,
+  formatPercent,
+  mean,
+  percentile,
+  reachable,
+  standardDeviation,
+} from "../../base/index.ts";
+import { peakOverlap } from "./concurrency-limit.ts";
+import { fitDistribution } from "./distribution.ts";
+import { lastAttemptOf, sortedOf } from "./policies.ts";
+import type { Endpoint, Request } from "./requests.ts";
+
+/** A step in the scenario format. */
+export type Step = string | Readonly<Record<string, unknown>>;
+
+export interface StepContext {
+  readonly toleranceUs: number;
+  /** The fraction of requests from which a call can be absent only because its spans were lost. */
+  readonly loss: number;
+  /** The calls that waited for an unknown time before they started. */
+  readonly delayed: ReadonlySet<Request>;
+  /** Returns the `call` of a step, and its `pool` if it has one. */
+  readonly targetOf: (call: Request) => { readonly call: string; readonly pool?: string };
+}
+
+/** The calls to one target that are in the same place in an endpoint. */
+interface Group {
+  readonly example: Request;
+  /** For each request that has the group, the number of its calls and the most that were in flight together. */
+  readonly counts: number[];
+  readonly peaks: number[];
+  /** The work between consecutive calls. */
+  readonly gapsUs: number[];
+  /** For each other group, how many requests have both, how many have this one first, and in how many they overlap. */
+  readonly pairs: Map<Group, { both: number; first: number; overlapping: number }>;
+}
+
+/** A part of a sequence: a group, or branches that run in parallel. */
+interface Stage {
+  readonly groups: readonly Group[];
+  readonly branches: readonly (readonly Stage[])[];
+  /** For each request that has the stage, the work before it. */
+  readonly leadsUs: number[];
+  /** The number of requests that have the stage. */
+  count: number;
+}
+
+type Calls = ReadonlyMap<Group, readonly Request[]>;
+
+/** The most requests of an endpoint from which its structure is inferred. */
+const MAX_SAMPLES = 10_000;
+/** A target that is called in more places of a request than this is called in a loop. */
+const MAX_PLACES = 3;
+/** The fraction of requests in which two calls must overlap to count as parallel. */
+const MIN_OVERLAP = 0.15;
+/** Work below this fraction of an endpoint's time gets no step of its own. */
+const MIN_WORK = 0.02;
+
+/** The time at which the caller continues. It does not wait for an asynchronous call. */
+const doneAt = (call: Request): number =>
+  call.topic === undefined
+    ? Math.min(lastAttemptOf(call).receivedUs, Math.max(call.sentUs, call.caller!.endUs))
+    : call.sentUs;
+const beginOf = ({ startUs, queuedUs }: Request): number => startUs + queuedUs;
+const workOf = (request: Request): number => Math.max(0, request.endUs - beginOf(request));
+const hasFailedCall = ({ calls }: Request): boolean =>
+  calls.some((call) => call.topic === undefined && lastAttemptOf(call).outcome !== "ok");
+const toProbability = (fraction: number): string =>
+  formatPercent(Number(fraction.toPrecision(fraction > 0.9 ? 3 : 2)), 6);
+
+/** Returns the steps of an endpoint, and the number of requests that they were measured from. */
+export function inferSteps({ requests }: Endpoint, context: StepContext): { steps: Step[]; samples: number } {
+  const orElse = (some: Request[], all: Request[]): Request[] => (some.length > 0 ? some : all);
+  const timed = orElse(
+    requests.filter(({ source }) => source !== "lost"),
+    requests,
+  );
+  const calm = orElse(
+    timed.filter(({ outage }) => outage === undefined),
+    timed,
+  );
+  const finished = orElse(
+    calm.filter(({ outcome }) => outcome !== "timeout"),
+    calm,
+  );
+  const tried = requests.filter(
+    (one) =>
+      (one.outage === undefined || calm === timed) &&
+      one.outcome !== "timeout" &&
+      !(one.hasFailed && hasFailedCall(one)),
+  );
+  const failed = tried.filter(({ hasFailed }) => hasFailed);
+  const errorRate = failed.length === 0 ? undefined : toProbability(failed.length / tried.length);
+  if (timed.every(({ calls }) => calls.length === 0)) {
+    const censored = finished === calm ? [] : calm.filter(({ outcome }) => outcome === "timeout");
+    return { steps: leafSteps(finished, censored.map(workOf), errorRate), samples: finished.length };
+  }
+  const complete = orElse(
+    finished.filter(({ hasFailed }) => !hasFailed),
+    finished,
+  );
+  const stride = Math.ceil(complete.length / MAX_SAMPLES);
+  const samples = complete.filter((_, at) => at % stride === 0);
+  const steps = new StepBuilder(samples, requests, context).build();
+  if (errorRate !== undefined) {
+    const failsFirst = 2 * failed.filter(({ calls }) => calls.length === 0).length > failed.length;
+    steps.splice(failsFirst ? 0 : steps.length, 0, { errorRate });
+  }
+  return { steps, samples: samples.length };
+}
+
+function leafSteps(
+  finished: readonly Request[],
+  censoredUs: readonly number[],
+  errorRate: string | undefined,
+): Step[] {
+  const [good, bad] = [false, true].map((hasFailed) =>
+    finished.filter((one) => one.hasFailed === hasFailed).map(workOf),
+  ) as [number[], number[]];
+  const difference = Math.abs(mean(good) - mean(bad));
+  const error = Math.hypot(...[good, bad].map((times) => standardDeviation(times) / Math.sqrt(times.length)));
+  if (good.length >= 5 && bad.length >= 5 && difference > 0.25 * mean(good) && difference > 4 * error)
+    return [
+      { probability: errorRate, serviceTime: fitDistribution(bad), errorRate: "100%" },
+      { serviceTime: fitDistribution(good, censoredUs) },
+    ];
+  return [
+    {
+      serviceTime: fitDistribution([...good, ...bad], censoredUs),
+      ...(errorRate !== undefined && { errorRate }),
+    },
+  ];
+}
+
+class StepBuilder {
+  readonly #samples: readonly Request[];
+  readonly #all: readonly Request[];
+  readonly #context: StepContext;
+  readonly #minWorkUs: number;
+  /** The mean work per request that has no step of its own. */
+  #leftoverUs = 0;
+
+  constructor(samples: readonly Request[], all: readonly Request[], context: StepContext) {
+    this.#samples = samples;
+    this.#all = all;
+    this.#context = context;
+    this.#minWorkUs = MIN_WORK * mean(samples.map(workOf));
+  }
+
+  build(): Step[] {
+    const grouped = this.#groupCalls();
+    for (const calls of grouped) this.#compare(calls);
+    const stages = sequenceOf([...new Set(grouped.flatMap((calls) => [...calls.keys()]))]);
+    const tailsUs = this.#samples.map((request, at) => {
+      this.#measureLoops(request, grouped[at]!);
+      return Math.max(0, request.endUs - this.#measure(stages, grouped[at]!, beginOf(request)));
+    });
+    const stepsOf = (): Step[] => [...this.#stepsOf(stages, true), ...this.#work(tailsUs, 1, true)];
+    const steps = stepsOf();
+    const leftoverUs = this.#leftoverUs;
+    if (leftoverUs < 1 && steps.length > 0) return steps;
+    const isShown = (workUs: readonly number[]): boolean => mean(workUs) > this.#minWorkUs;
+    const host = [
+      ...stages.filter(({ count }) => count === this.#samples.length).map(({ leadsUs }) => leadsUs),
+      tailsUs,
+    ].find(isShown);
+    if (host === undefined) return [{ serviceTime: fitDistribution([leftoverUs]) }, ...steps];
+    for (const at of host.keys()) host[at]! += leftoverUs;
+    return stepsOf();
+  }
+
+  /** Returns the calls of each sample by group. */
+  #groupCalls(): Calls[] {
+    const { targetOf, toleranceUs } = this.#context;
+    const placed = this.#samples.map(({ calls }) => {
+      const latest = new Map<string, { call: Request; place: number }>();
+      return calls.map((call, at) => {
+        const target = targetOf(call).call;
+        const before = latest.get(target);
+        const between = calls[at - 1]!;
+        const isApart =
+          before !== undefined &&
+          between !== before.call &&
+          between.sentUs >= doneAt(before.call) - toleranceUs &&
+          call.sentUs >= doneAt(between) - toleranceUs;
+        const place = (before?.place ?? 0) + Number(isApart);
+        latest.set(target, { call, place });
+        return { call, target, place };
+      });
+    });
+    const inLoops = new Set(
+      placed.flatMap((calls) => calls.filter(({ place }) => place >= MAX_PLACES).map(({ target }) => target)),
+    );
+    const groups = new Map<string, Group>();
+    return placed.map((calls) => {
+      const own = new Map<Group, Request[]>();
+      for (const { call, target, place } of calls) {
+        const key = inLoops.has(target) ? target : `${target} ${place}`;
+        if (!groups.has(key))
+          groups.set(key, { example: call, counts: [], peaks: [], gapsUs: [], pairs: new Map() });
+        addToGroup(own, groups.get(key)!, call);
+      }
+      return own;
+    });
+  }
+
+  /** Counts which groups of one request come first, and which overlap. */
+  #compare(calls: Calls): void {
+    const entries = [...calls];
+    for (const [at, [group, own]] of entries.entries())
+      for (const [later, others] of entries.slice(at + 1)) {
+        const overlaps = doOverlap(own, others, this.#context.toleranceUs);
+        for (const [one, other] of [
+          [group, later],
+          [later, group],
+        ] as const) {
+          const pair = one.pairs.get(other) ?? { both: 0, first: 0, overlapping: 0 };
+          one.pairs.set(other, pair);
+          pair.both++;
+          pair.first += Number(one === group);
+          pair.overlapping += Number(overlaps);
+        }
+      }
+  }
+
+  #measureLoops(request: Request, calls: Calls): void {
+    for (const [group, own] of calls) {
+      group.counts.push(own.length);
+      group.peaks.push(
+        peakOverlap(
+          own.map(({ sentUs }) => sentUs),
+          own.map(doneAt),
+          this.#context.toleranceUs,
+        ),
+      );
+      if (own.length === 1) continue;
+      // The calls of other groups can alternate with these, and are not work.
+      const members = new Set(own);
+      const serial = new Set(
+        [...calls].flatMap(([other, theirs]) => (isParallel(group, other) ? [] : theirs)),
+      );
+      let idleFromUs = -Infinity;
+      for (const call of request.calls.filter((one) => serial.has(one))) {
+        if (members.has(call) && call !== own[0] && !this.#context.delayed.has(call))
+          group.gapsUs.push(Math.max(0, call.sentUs - idleFromUs));
+        idleFromUs = Math.max(idleFromUs, doneAt(call));
+      }
+    }
+  }
+
+  /** Records the work before each stage of one request, and returns the time at which the last stage ends. */
+  #measure(stages: readonly Stage[], calls: Calls, fromUs: number): number {
+    for (const stage of stages) {
+      const own = stage.groups.flatMap((group) => calls.get(group) ?? []);
+      if (own.length === 0) continue;
+      const first = own.reduce((earliest, call) => (call.sentUs < earliest.sentUs ? call : earliest));
+      stage.count++;
+      if (!this.#context.delayed.has(first)) stage.leadsUs.push(Math.max(0, first.sentUs - fromUs));
+      for (const branch of stage.branches) this.#measure(branch, calls, first.sentUs);
+      fromUs = own.reduce((latest, call) => Math.max(latest, doneAt(call)), fromUs);
+    }
+    return fromUs;
+  }
+
+  /** Returns a step for work that a request does `times` times on average, or none if it is too little. */
+  #work(samplesUs: readonly number[], times: number, isSerial: boolean): { serviceTime: string }[] {
+    const meanUs = times * mean(samplesUs);
+    if (meanUs > this.#minWorkUs) return [{ serviceTime: fitDistribution(samplesUs) }];
+    if (isSerial) this.#leftoverUs += meanUs;
+    return [];
+  }
+
+  #stepsOf(stages: readonly Stage[], isSerial: boolean): Step[] {
+    return stages.flatMap(({ groups, branches, leadsUs, count }): Step[] => {
+      const share = count / this.#samples.length;
+      const modifier = share >= 1 - this.#context.loss ? undefined : { probability: toProbability(share) };
+      const lead = this.#work(leadsUs, share, isSerial);
+      if (branches.length === 0) {
+        const steps = [...lead, this.#callStep(groups[0]!, isSerial)];
+        return modifier === undefined ? steps : [wrap(modifier, steps)];
+      }
+      const parallel = branches
+        .map((branch) => this.#stepsOf(branch, false))
+        .map((steps) => (steps.length === 1 ? steps[0] : steps));
+      return [...lead.map((work) => ({ ...modifier, ...work })), { parallel }];
+    });
+  }
+
+  #callStep({ example, counts, peaks, gapsUs }: Group, isSerial: boolean): Step {
+    const target = this.#context.targetOf(example);
+    const failures = this.#all
+      .filter(({ calls }) =>
+        calls.some(
+          (call) =>
+            call.endpoint === example.endpoint &&
+            call.topic === undefined &&
+            lastAttemptOf(call).outcome !== "ok",
+        ),
+      )
+      .filter(({ outcome }) => outcome !== "timeout");
+    const isOptional = 2 * failures.filter(({ hasFailed }) => !hasFailed).length > failures.length;
+    const call = isOptional
+      ? { ...target, optional: true }
+      : target.pool === undefined
+        ? target.call
+        : target;
+    const meanCount = mean(counts);
+    const isConstant =
+      Math.abs(meanCount - Math.round(meanCount)) <= 0.01 * meanCount &&
+      standardDeviation(counts) <= 0.15 * meanCount;
+    if (isConstant && Math.round(meanCount) === 1) return call;
+    // A varying number of calls becomes a binomial one with the same mean.
+    const repeat = isConstant
+      ? Math.round(meanCount)
+      : Math.max(Math.ceil(meanCount), percentile(sortedOf(counts), 0.95));
+    const concurrency = percentile(sortedOf(peaks), 0.95);
+    const body = [
+      ...(concurrency === 1 ? this.#work(gapsUs, gapsUs.length / this.#samples.length, isSerial) : []),
+      call,
+    ];
+    const loop = { repeat, ...(concurrency > 1 && { concurrency }) };
+    if (isConstant) return wrap(loop, body);
+    // Every request that has the loop makes at least one call.
+    if (concurrency === 1 && repeat === 2)
+      return { steps: [call, wrap({ probability: toProbability(meanCount - 1) }, body)] };
+    return { ...loop, steps: wrap({ probability: toProbability(meanCount / repeat) }, body) };
+  }
+}
+
+/** Applies modifiers to steps, in the shortest form that has the same meaning. */
+function wrap(modifiers: Readonly<Record<string, unknown>>, steps: readonly Step[]): Step {
+  const [only] = steps;
+  if (steps.length > 1) return { ...modifiers, steps };
+  if (typeof only === "string") return { call: only, ...modifiers };
+  // Within a step, `optional` applies to the whole loop.
+  return "repeat" in modifiers && "optional" in only!
+    ? { ...modifiers, steps: only }
+    : { ...only, ...modifiers };
+}
+
+/** Returns whether a call in one list overlaps one in the other. Both are in order of their start. */
+function doOverlap(some: readonly Request[], others: readonly Request[], toleranceUs: number): boolean {
+  const endsUs = [-Infinity, -Infinity];
+  for (let [a, b] = [0, 0]; a < some.length || b < others.length;) {
+    const side = b === others.length || (a < some.length && some[a]!.sentUs <= others[b]!.sentUs) ? 0 : 1;
+    const call = side === 0 ? some[a++]! : others[b++]!;
+    if (call.sentUs + toleranceUs < endsUs[1 - side]!) return true;
+    endsUs[side] = Math.max(endsUs[side]!, doneAt(call));
+  }
+  return false;
+}
+
+function isParallel(one: Group, other: Group): boolean {
+  const pair = one.pairs.get(other);
+  return pair !== undefined && pair.overlapping > MIN_OVERLAP * pair.both;
+}
+
+function componentsOf(groups: readonly Group[], isLinked: (one: Group, other: Group) => boolean): Group[][] {
+  const left = new Set(groups);
+  const components: Group[][] = [];
+  for (const group of left) {
+    const found = reachable([group], (one) => [...left].filter((other) => isLinked(one, other)));
+    components.push(groups.filter((one) => found.has(one)));
+    for (const one of found) left.delete(one);
+  }
+  return components;
+}
+
+/** Decomposes groups into a sequence of stages, as a series-parallel order (Valdes, Tarjan and Lawler 1982). */
+function sequenceOf(groups: readonly Group[]): Stage[] {
+  const precedes = (one: Group, other: Group): boolean =>
+    2 * (one.pairs.get(other)?.first ?? 0) > (one.pairs.get(other)?.both ?? 0);
+  const sorted: Group[] = [];
+  for (const group of groups) {
+    const next = sorted.findIndex((other) => precedes(group, other));
+    sorted.splice(next === -1 ? sorted.length : next, 0, group);
+  }
+  return componentsOf(sorted, isParallel).flatMap((component): Stage[] => {
+    const stage = { groups: component, leadsUs: [], count: 0 };
+    if (component.length === 1) return [{ ...stage, branches: [] }];
+    const branches = componentsOf(component, (one, other) => !isParallel(one, other));
+    if (branches.length > 1) return [{ ...stage, branches: branches.map(sequenceOf) }];
+    // The order is not series-parallel, so the groups that do not overlap the first one follow all that do.
+    const early = component.filter((one) => one === component[0] || isParallel(one, component[0]!));
+    return [...sequenceOf(early), ...sequenceOf(component.filter((one) => !early.includes(one)))];
+  });
+}

@@ -1,0 +1,147 @@
+import { describe, expect, it } from "vitest";
+import { formatInputError } from "../../../src/base/index.ts";
+import { call, imported, slots, toOtlp, traces, tryImport, type Span } from "./recording.ts";
+
+const request = (at: number, start: number, end: number, client: Partial<Span> = {}): Span => ({
+  service: "web",
+  from: at - 1,
+  to: end + 1,
+  children: [call("web", { service: "reviews.shop", from: start, to: end }, client)],
+});
+const CALM = toOtlp(traces(50, 1, (at) => request(at, at, at + 20)));
+
+const deployment = (name: string, spec: string, container = ""): string => `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: ${name} }
+spec: { ${spec}, template: { metadata: { labels: { app: reviews } }, spec: { containers: [{ name: istio-proxy }, { name: main, ${container} }] } } }
+---
+`;
+const routes = (http: string): string => `apiVersion: networking.istio.io/v1
+kind: VirtualService
+metadata: { name: reviews }
+spec: { hosts: [reviews], http: [${http}] }
+`;
+const TO_REVIEWS = "route: [{ destination: { host: reviews.shop.svc.cluster.local } }]";
+const POLICY = "services.web.policies.reviews-shop";
+
+describe("a Deployment", () => {
+  it("gives the replicas of all versions, and the probes of the main container", async () => {
+    const probes =
+      "readinessProbe: { periodSeconds: 5, failureThreshold: 2 }, livenessProbe: { initialDelaySeconds: 15 }, resources: { limits: { memory: 1Gi } }";
+    const { at, notes } = await imported([
+      CALM,
+      deployment("reviews-v1", "replicas: 2", probes) + deployment("reviews-v2", "replicas: 3"),
+    ]);
+    expect(at("services.reviews-shop")).toMatchObject({
+      replicas: 5,
+      readinessProbe: { interval: "5s", failureThreshold: 2 },
+      livenessProbe: { initialDelay: "15s" },
+    });
+    expect(notes).toContain("the resource limits of Deployment reviews-v1");
+  });
+
+  it("divides a limit that the traces show for one process among the replicas", async () => {
+    const acquire = slots(4);
+    const busy = traces(1_000, 80, (at, _, random) => {
+      const work = 20 + 40 * random();
+      return request(at, at, acquire(at, work) + work);
+    });
+    const { text } = await imported([toOtlp(busy), deployment("reviews", "replicas: 2")]);
+    expect(text).toContain("concurrency: 2 # assumed");
+  });
+});
+
+describe("a HorizontalPodAutoscaler", () => {
+  const autoscaler = (
+    metric: string,
+  ): string => `{"apiVersion": "v1", "kind": "List", "items": [{"kind": "HorizontalPodAutoscaler", "metadata": {"name": "h"},
+"spec": {"scaleTargetRef": {"name": "reviews"}, "minReplicas": 2, "maxReplicas": 6, "behavior": {"scaleUp": {"policies": [{"type": "Pods", "value": 1, "periodSeconds": 60}]}},
+"metrics": [{"type": "Resource", "resource": {"name": "${metric}", "target": {"averageUtilization": 70}}}]}}]}`;
+  const workload = deployment("reviews", "paused: false", "resources: { requests: { cpu: 250m } }");
+
+  it("gives the bounds, the target and the behavior", async () => {
+    const { at } = await imported([autoscaler("cpu"), CALM, workload]);
+    expect(at("services.reviews-shop")).toMatchObject({
+      replicas: 2,
+      maxReplicas: 6,
+      autoscale: {
+        target: "70%",
+        cpuRequest: 0.25,
+        minReplicas: 2,
+        behavior: { scaleUp: { policies: [{ type: "replicas", value: 1, period: "60s" }] } },
+      },
+    });
+  });
+
+  it("is listed as ignored if it scales on memory", async () => {
+    const { at, notes } = await imported([autoscaler("memory"), CALM, workload]);
+    expect(at("services.reviews-shop.autoscale")).toBeUndefined();
+    expect(notes).toContain("the metrics of HorizontalPodAutoscaler h");
+  });
+});
+
+describe("a VirtualService", () => {
+  it("has one attempt more than its retries, a timeout for each, and a deadline", async () => {
+    const { at } = await imported([
+      CALM,
+      routes(
+        `{ ${TO_REVIEWS}, timeout: 1m, retries: { attempts: 2, perTryTimeout: 0.5s, retryOn: "gateway-error,connect-failure" } }`,
+      ),
+    ]);
+    expect(at(POLICY)).toEqual({
+      timeout: "500ms",
+      deadline: "60s",
+      retry: {
+        maxAttempts: 3,
+        initialBackoff: "25ms",
+        jitter: "0%..100%",
+        retryOn: ["rejected", "timeout", "disconnected"],
+      },
+    });
+    expect(Object.keys(at("assumptions") as object).join()).not.toContain(POLICY);
+  });
+
+  it("leaves the attempts unknown if it has only a timeout", async () => {
+    const { at } = await imported([CALM, routes(`{ ${TO_REVIEWS}, timeout: 2s }`)]);
+    expect(at(POLICY)).toEqual({ deadline: "2s", retry: { maxAttempts: 1 } });
+    expect(Object.keys(at("assumptions") as object)).toContain(`${POLICY}.retry.maxAttempts`);
+  });
+
+  it("does not replace a timeout that the traces measured", async () => {
+    const spans = traces(50, 1, (at, index) =>
+      request(at, at, at + (index % 10 === 0 ? 298 : 20), index % 10 === 0 ? { error: "timeout" } : {}),
+    );
+    const { at, notes } = await imported([
+      toOtlp(spans),
+      routes(`{ ${TO_REVIEWS}, retries: { attempts: 0, perTryTimeout: 2s } }`),
+    ]);
+    expect(at(`${POLICY}.timeout`)).toBe("300ms");
+    expect(notes).toContain(
+      "the traces show other values for calls from web: the timeout setting of VirtualService reviews",
+    );
+  });
+
+  it("does not apply a fault or a timeout that matches only some requests", async () => {
+    const matched = `{ match: [{ headers: { end-user: { exact: u } } }], fault: { delay: { fixedDelay: 7s } }, timeout: 1s, ${TO_REVIEWS} }`;
+    const { at, notes } = await imported([CALM, routes(`${matched}, { ${TO_REVIEWS} }`)]);
+    expect(at(POLICY)).toEqual({ timeout: "30s" });
+    expect(notes).toContain("the routes with `match` of VirtualService reviews");
+  });
+});
+
+it("lists the objects that it does not use", async () => {
+  const others =
+    "apiVersion: v1\nkind: Service\nmetadata: { name: web }\n---\napiVersion: apps/v1\nkind: Deployment\nmetadata: { name: cart }\n";
+  const { notes } = await imported([CALM, others]);
+  expect(notes).toMatch(
+    /no service in the traces has their name: Deployment cart.\n.*their kinds are not read: Service web/,
+  );
+});
+
+it.each([
+  ["apiVersion: v1\nkind: [Deployment\nspec: 1\n", /^file2:\d:\d: this manifest is not valid YAML/],
+  ["apiVersion: v1\nspec:\n  replicas: {{ .Values.replicas }}\n", /^file2:3:1: .*helm template/],
+])("rejects %j with its location", async (text, expected) => {
+  const result = await tryImport([CALM, text]);
+  expect(!result.ok && formatInputError(result.error[0]!)).toMatch(expected);
+});
