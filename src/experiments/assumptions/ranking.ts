@@ -26,7 +26,7 @@ export interface RankedAssumptions {
   readonly effects: ReadonlyMap<string, string>;
   /** The entries of `effects` that are not `NO_EFFECT`. */
   readonly important: readonly (readonly [setting: string, effect: string])[];
-  /** Sentences on the predictions with the assumed values and with all alternatives. */
+  /** Sentences on the predictions with the assumed values, and on their range with the alternatives. */
   readonly predictions: readonly string[];
   /** The `faults` and the `--vary` argument of a precise search for the recovery threshold. Absent without a single rate to vary. */
   readonly search: { readonly faults: string; readonly vary: string } | undefined;
@@ -88,10 +88,12 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     const [assumed, changed] = (yield [jobOf([]), jobOf(all)]) as [Prediction, Prediction];
     const alone = (yield all.map((one) => jobOf([one], assumed))) as readonly Prediction[];
     for (const [at, one] of all.entries()) this.#compare(one, assumed, alone[at]!, "");
+    const variants = [assumed, changed, ...alone];
     const [top] = this.#ranked();
     if (top !== undefined) {
       const [rest, withTop] = [withoutEffect(), alone[all.indexOf(top)]!];
       const pairs = (yield rest.map((one) => jobOf([top, one], withTop))) as readonly Prediction[];
+      variants.push(...pairs);
       for (const [at, one] of rest.entries())
         this.#compare(
           one,
@@ -120,7 +122,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
         ...important,
         ...(knowsRecovery ? withoutEffect().map(({ setting }) => [setting, NO_EFFECT] as const) : []),
       ]),
-      predictions: this.#describe(assumed, changed, knowsRecovery),
+      predictions: this.#describe(assumed, variants, knowsRecovery),
       search:
         knowsRecovery && assumed.step !== MAX_STEP && rates.length === 1
           ? { faults: stallOf(stalled!), vary: `${rates[0]![0]}=${range.join("..")}` }
@@ -132,7 +134,7 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
     return [...this.#effects].sort(([, a], [, b]) => b.size - a.size).map(([one]) => one);
   }
 
-  #describe(assumed: Prediction, changed: Prediction, knowsRecovery: boolean): string[] {
+  #describe(assumed: Prediction, variants: readonly Prediction[], knowsRecovery: boolean): string[] {
     const describe = (one: Prediction): string =>
       `the capacity is ${this.#capacityOf(one)}${knowsRecovery ? `, and the recovery threshold is ${this.#thresholdOf(one)}` : ""}`;
     const scope =
@@ -141,11 +143,17 @@ export class AssumptionRanking implements Experiment<AssumptionJob, AssumptionOu
         : knowsRecovery
           ? `The recovery threshold is the highest load at which most runs recover from a ${formatTime(STALL_US)} stall of ${this.#plan.stalled}.`
           : `The recovery threshold is unknown: no load gave a healthy run after a stall of ${this.#plan.stalled}.`;
+    const rangeOf = (noun: string, key: keyof Prediction, format: (one: Prediction) => string): string[] => {
+      const sorted = variants.toSorted((a, b) => (a[key] ?? 0) - (b[key] ?? 0)).map(format);
+      return sorted[0] === sorted.at(-1) ? [] : [`a ${noun} from ${sorted[0]} to ${sorted.at(-1)}`];
+    };
+    const ranges = [
+      ...rangeOf("capacity", "capacity", (one) => this.#capacityOf(one)),
+      ...(knowsRecovery ? rangeOf("recovery threshold", "step", (one) => this.#thresholdOf(one)) : []),
+    ];
     return [
       `As imported, ${describe(assumed)}.`,
-      ...(this.#plan.assumptions.length === 0
-        ? []
-        : [`With the alternative of every assumption, ${describe(changed)}.`]),
+      ...(ranges.length === 0 ? [] : [`Other values that the evidence allows give ${ranges.join(" and ")}.`]),
       scope,
     ];
   }

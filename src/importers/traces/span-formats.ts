@@ -89,6 +89,14 @@ function kindOf(value: unknown): SpanKind {
   return SPAN_KINDS.find((kind) => kind === word) ?? "internal";
 }
 
+/** Reads a failure from tags. OpenTelemetry's Zipkin exporter omits `error` if the status has no message. */
+function errorIn(attributes: Attributes): string | undefined {
+  const error = attributes.get("error");
+  const hasFailed =
+    (error !== undefined && error !== "false") || attributes.get("otel.status_code") === "ERROR";
+  return hasFailed ? (attributes.get("otel.status_description") ?? error ?? "") : undefined;
+}
+
 /** A Unix time in nanoseconds exceeds the precision of a number, so this drops the last digits of its text. */
 function nanosecondsToUs(value: unknown): number {
   return typeof value === "string" ? Number(value.slice(0, -3) || NaN) : Math.round(numberOf(value) / 1_000);
@@ -97,17 +105,19 @@ function nanosecondsToUs(value: unknown): number {
 function readOtlpSpan(span: Json): RawSpan {
   const { code, message } = recordOf(span["status"]);
   const startUs = nanosecondsToUs(span["startTimeUnixNano"]);
+  const attributes = attributesOf(span["attributes"]);
   return {
     traceId: textOf(span["traceId"]),
     id: textOf(span["spanId"]),
     parentId: idOf(span["parentSpanId"]),
     links: listOf(span["links"]).map(({ traceId, spanId }) => [textOf(traceId), textOf(spanId)]),
     name: textOf(span["name"]),
-    kind: kindOf(span["kind"]),
+    // The OpenTracing shim keeps the kind and the error as attributes.
+    kind: kindOf(attributes.get("span.kind") ?? span["kind"]),
     startUs,
     durationUs: nanosecondsToUs(span["endTimeUnixNano"]) - startUs,
-    attributes: attributesOf(span["attributes"]),
-    error: code === 2 || code === "STATUS_CODE_ERROR" ? textOf(message) : undefined,
+    attributes,
+    error: code === 2 || code === "STATUS_CODE_ERROR" ? textOf(message) : errorIn(attributes),
     process: "",
   };
 }
@@ -118,7 +128,6 @@ function readJaegerSpan(span: Json): RawSpan {
   const references = listOf(span["references"]);
   const own = references.filter(({ traceID }) => traceID === traceId);
   const parent = own.find(({ refType }) => refType === "CHILD_OF") ?? own[0];
-  const hasFailed = attributes.get("error") === "true" || attributes.get("otel.status_code") === "ERROR";
   return {
     traceId,
     id: textOf(span["spanID"]),
@@ -131,7 +140,7 @@ function readJaegerSpan(span: Json): RawSpan {
     startUs: numberOf(span["startTime"]),
     durationUs: numberOf(span["duration"]),
     attributes,
-    error: hasFailed ? (attributes.get("otel.status_description") ?? "") : undefined,
+    error: errorIn(attributes),
     process: readProcess(span["process"]) ?? textOf(span["processID"]),
   };
 }
@@ -154,7 +163,7 @@ function readZipkinSpan(span: Json): RawSpan {
     startUs: numberOf(span["timestamp"]),
     durationUs: numberOf(span["duration"]),
     attributes,
-    error: attributes.get("error") === "false" ? undefined : attributes.get("error"),
+    error: errorIn(attributes),
     process: service === "" ? "" : { service, instance: textOf(ipv4 ?? ipv6) },
   };
 }

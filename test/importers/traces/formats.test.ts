@@ -104,6 +104,15 @@ describe("formats", () => {
     }
   });
 
+  it.each([
+    [{ error: "" }, "100%"],
+    [{ "otel.status_code": "ERROR" }, "100%"],
+    [{ error: "false" }, undefined],
+  ])("reads the Zipkin tags %j as an error rate of %s", async (tags, errorRate) => {
+    const { at } = await imported([JSON.stringify([{ ...zipkinSpans[0], tags }])]);
+    expect(at("services.web.endpoints.get-home.errorRate")).toBe(errorRate);
+  });
+
   it("joins a trace whose spans are in several files", async () => {
     const { at } = await imported(FILES["OTLP lines"].split("\r\n").reverse());
     expect(at("services.web.endpoints.get-home[1]")).toBe("db");
