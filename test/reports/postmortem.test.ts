@@ -921,3 +921,18 @@ it.each(["6s", "4s"])(
     expect(/Trigger:\*\* (.*)/.exec(section("Summary"))![1]).toBe("crash api at 4 s.");
   },
 );
+
+it("finds the age of a connection as a factor if new connections are cut", async () => {
+  const network = "network: { connections: { timeout: 15min, maxAge: 2s } }";
+  const { section } = await postmortemOf(steady("{ at: 3s, cut: [users, api], connections: new }", network));
+  expect(/Contributing factors:\*\* (.*)/.exec(section("Summary"))![1]).toContain("maxAge");
+});
+
+it("finds a factor that fails every request, although the requests are long without it", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 100, serviceTime: 900ms } }
+clients: { users: { calls: api, rate: 0.5/s, arrivals: constant, policy: { timeout: 5s } } }
+network: { connections: { idleTimeout: 200ms } }
+run: { until: 60s }`);
+  expect(/Contributing factors:\*\* (.*)/.exec(section("Summary"))![1]).toContain("idleTimeout");
+});

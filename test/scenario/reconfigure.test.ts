@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { parseScenario } from "../../src/scenario/index.ts";
+import { parseScenario, warningsOf } from "../../src/scenario/index.ts";
 import { runOf } from "../services/harness.ts";
 import { open, resultOf } from "./open.ts";
 
@@ -189,4 +189,18 @@ run: { until: 2s }`,
   expect(parsed).toMatchObject({
     error: [{ line: 7, problem: expect.stringContaining('conflicts with "agents"') }],
   });
+});
+
+it("warns about the keys of a map that a restart removes", () => {
+  const warningsWith = (lease: string): string =>
+    warningsOf(
+      runOf(
+        "s: { lease: { call: meta, ttl: 10s } }\nmeta: { serviceTime: 1ms }",
+        "people: { calls: s, rate: 1/s }",
+        `faults: [{ at: 1s, reconfigure: s, to: { lease: { call: meta, ${lease} } }, restartNodes: true }]`,
+        "2s",
+      ).scenario,
+    ).join();
+  expect(warningsWith("retryInterval: 2s")).toContain("also removes `ttl`");
+  expect(warningsWith("ttl: 20s")).not.toContain("also removes");
 });

@@ -76,6 +76,8 @@ const ACTIONS = ["admin", "reconfigure", "scale", "deploy", "reshard"];
 
 /** Options that define the structure of a system. Removing one would model a different system. */
 const STRUCTURAL = ["program", "options", "endpoints", "versions", "nodeOptions", "routes", "shards", "disk"];
+/** Quantities that turn a mechanism on, so that leaving them out is their obvious alternative. */
+const OPTIONAL_LIMITS = ["flushInterval", "maxAge", "idleTimeout", "receiveBuffer", "queryTimeout"];
 /** The paths that describe the faults or the measurement rather than the system. */
 const NOT_OF_SYSTEM = /^(faults|nemesis|run|seed|checks|metrics)\b|\.slo\b/;
 /** The parts of a policy that can be removed. Retries are limited to one attempt instead, which also overrides a preset. */
@@ -393,7 +395,9 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
       ),
       ...mapsIn([...path, "nodeOptions"]),
     ]);
-  return owners.flatMap((owner) => {
+  const links = document.network.links.map((_, index) => ["links", index]);
+  const connections = [[], ["clients"], ...links].map((at): Path => ["network", ...at, "connections"]);
+  return [...owners, ...connections].flatMap((owner) => {
     const all = asRecord(valueAtPath(written, owner));
     return Object.entries(all).flatMap(([key, value]): Candidate | [] => {
       const path = [...owner, key];
@@ -404,7 +408,7 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
       // A 0 or 1, as in `priority: 0` or `acks: 1`, usually turns something off.
       const isMode =
         value === 0 || value === 1 || (typeof value === "string" && /^[a-z][a-z-]*$/.test(value));
-      const isOptional = key === "flushInterval" || (isRecord(value) && isMechanism(key));
+      const isOptional = OPTIONAL_LIMITS.includes(key) || (isRecord(value) && isMechanism(key));
       if (!(isMode || isOptional) || STRUCTURAL.includes(key)) return [];
       const used = namesIn(value);
       const isDependency = used.length > 0;

@@ -127,7 +127,8 @@ export function parseEvent(
   { text, location }: Field,
   target: Field,
 ): Pick<RecordedFault, "kind" | "target" | "options"> {
-  const [first = "", ...words] = text.match(/[{[].*|[^\s=]+/gs) ?? [];
+  const [first = "", ...words] =
+    text.replace(/(\bfor [\d.]+) (ms|s|min|h)\b/, "$1$2").match(/[{[].*|[^\s=]+/gs) ?? [];
   const word = first.toLowerCase().replace(/:$/, "");
   const kind = SYNONYMS.get(word) ?? word;
   if (kind === NOTE) return { kind, target: undefined };

@@ -356,7 +356,8 @@ function describeAgreement({ direction, seeds, agreeing, opposing, recurring }: 
     direction === "higher" || recurring === seeds || agreeing > recurring
       ? `is ${direction} with ${outOf(agreeing, seeds)} seeds`
       : `recurs with ${recurring} of ${seeds} seeds${recurring === 0 ? "" : `; it is lower with ${outOf(agreeing, recurring)}`}`;
-  return text + opposite;
+  const ties = (text.startsWith("is") ? seeds : recurring) - agreeing - opposing;
+  return text + opposite + (ties > 0 ? `, and about the same with ${ties}` : "");
 }
 
 /** Puts `heading` before some blocks, unless there are none. */

@@ -15,7 +15,7 @@ export interface Incident {
   readonly run: RunRef;
 }
 
-/** Returns the recorded seconds per virtual second, or undefined if they are equal. */
+/** Returns the recorded seconds per virtual second, or undefined if the run is not compressed. */
 export function speedupOf({ analysis }: Incident): number | undefined {
   const { speedup } = analysis.records;
   return speedup === 1 ? undefined : speedup;

@@ -116,6 +116,8 @@ export function slowLimitsOf(cluster: Cluster): SlowLimits {
       // The system may be overloaded before its first fault.
       const early = medianOf(series, untilUs / 10, MIN_EARLY_REQUESTS);
       let limitUs = SLOW_FACTOR * Math.min(median?.boundUs ?? 0, early?.boundUs ?? Infinity);
+      // Without any success, only the timeout says how long a request may take.
+      if (median === undefined && timeoutUs < Infinity) limitUs = 2 * shortestUs(32 - Math.clz32(timeoutUs));
       while (limitUs >= 2 * timeoutUs) limitUs /= 2;
       const before = medianOf(series, faultUs, MIN_EARLY_REQUESTS) ?? early;
       const normal = before && {

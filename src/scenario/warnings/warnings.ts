@@ -1,10 +1,18 @@
-import { formatDuration, parseExactDuration, pluralize, reachable } from "../../base/index.ts";
+import {
+  asRecord,
+  formatDuration,
+  formatWordList,
+  isRecord,
+  parseExactDuration,
+  pluralize,
+  reachable,
+} from "../../base/index.ts";
 import { clientPolicies } from "../../workloads/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Distribution } from "../../runtime/index.ts";
 import { batchKeyUses } from "../topology/batches.ts";
 import { needsHistory } from "../compile/recording.ts";
-import { writtenOptions, writtenSettings } from "../compile/restart-settings.ts";
+import { withSettings, writtenOptions, writtenSettings } from "../compile/restart-settings.ts";
 import { systemsSelectedBy } from "../parse/parsed-sections.ts";
 import { cyclesOf } from "../topology/cycles.ts";
 import { EndpointGraph } from "../topology/endpoints.ts";
@@ -157,9 +165,18 @@ function restartWarnings(topology: Topology): string[] {
     };
     const before = writtenOptions(system, written, path);
     const earlier = warningsWith(before);
-    return warningsWith({ ...before, ...writtenSettings(written, path) }).filter(
-      (one) => !earlier.includes(one),
-    );
+    const to = writtenSettings(written, path);
+    const after = withSettings(system, before, to);
+    const dropped = Object.keys(to).flatMap((option) => {
+      const kept = after[option];
+      const keys = isRecord(kept)
+        ? Object.keys(asRecord(before[option])).filter((key) => !(key in kept))
+        : [];
+      if (keys.length === 0) return [];
+      const warning = `this replaces the whole map, so it also removes ${formatWordList(keys.map((key) => `\`${key}\``))}. Repeat the keys that should stay`;
+      return formatWarning([...path, "to"], { at: [option], warning });
+    });
+    return [...dropped, ...warningsWith({ ...before, ...to }).filter((one) => !earlier.includes(one))];
   });
 }
 

@@ -60,7 +60,7 @@ export function keepMinimum(pooler: Pooler): number {
   }
   // A `reconfigure` can reduce `poolSize` below the minimum.
   if (poolSize < minPoolSize) state.triggered.add("poolSize");
-  // The connections are meant for the leader, which only a response reveals.
+  // The pool connects to the leader, but learns which node that is only from a response.
   const seeksLeader =
     state.hosts === undefined && ctx.hasRoles(calls) && rpc.edges[EDGES.requests]!.hint === undefined;
   if (seeksLeader || countOpen(state) >= Math.min(minPoolSize, poolSize)) return dueUs;

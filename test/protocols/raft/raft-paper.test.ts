@@ -227,6 +227,15 @@ describe("§5.5, §5.6 Crashes and persistent state (Figure 2)", () => {
     expect(node.sync(1).sent("AppendEntriesReply")).toMatchObject([{ matchIndex: 2 }]);
   });
 
+  it("a snapshot that replaces a longer log is acknowledged only after its fsync", () => {
+    const node = new RaftHarness({}, 5, { term: 1, vote: -1, log: [1, 1, 1, 1] });
+    const { configurations, machine } = node.state;
+    const snapshot = { index: 2, term: 2, configuration: configurations[0]!, machine };
+    node.receive(1, { kind: "InstallSnapshot", term: 2, snapshot, round: 0 });
+    expect(node.state.storage.durableIndex).toBe(0);
+    expect(node.sync().state.storage.durableIndex).toBe(2);
+  });
+
   it("an acknowledgment is not sent if a later term has truncated the entry", () => {
     const node = new RaftHarness({}, 5, { term: 1, vote: -1, log: [] });
     node.receive(1, appendEntries(1, none, entries(1, 1))).receive(2, appendEntries(2, none, entries(2)));

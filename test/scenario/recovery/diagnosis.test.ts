@@ -1724,6 +1724,18 @@ clients: { c: { calls: pool, rate: 10/s, policy: { timeout: 1s } } }`);
   expect(found?.detail).toContain("rejects new requests during each `connectBackoff`");
 });
 
+it("names a receive buffer that limits the throughput", () => {
+  // Two messages of 100 bytes per round trip of 100 ms are 20 per second.
+  const headlineAt = (rate: number) =>
+    diagnose(`lightcone: 2\ntitle: T\nnetwork: { latency: 50ms, connections: { receiveBuffer: 200B } }\nrun: { until: 20s }
+services: { api: { concurrency: 100, serviceTime: 10ms } }\nclients: { c: { calls: api, rate: ${rate}/s, policy: { timeout: 1s } } }`)
+      ?.headline;
+  expect([headlineAt(5), headlineAt(30)]).toEqual([
+    "No bottleneck at this load",
+    "The bottleneck is the connection from c1 to api1",
+  ]);
+});
+
 it("does not single out the first of two faults that are in effect", () => {
   const { headline } = diagnosisOf(
     `pool: { program: pooler, calls: db }, db: { nodes: 3, program: primary-backup, options: { mode: async, failover: manual } }`,

@@ -2,6 +2,7 @@
 import { isNeeded } from "../outages.ts";
 import {
   capitalize,
+  fifoLength,
   formatInstant,
   formatList,
   formatNumber,
@@ -726,6 +727,7 @@ function examinePart(
   const sender = groups.find((group) =>
     group.nodes.some((node) => saturatedDevice(node, final) === "network"),
   );
+  const [blocked] = hasFault ? [] : describeFullBuffers(cluster, part);
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(
@@ -763,11 +765,31 @@ function examinePart(
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
     ...(callerLimit ? explainCallerLimit(callerLimit) : burst && withEjections(explainBurst(burst))),
+    ...blocked,
     ...(sender && {
       headline: `The bottleneck is the network link of ${sender.name}`,
       detail: "Requests wait for the link's `bandwidth` before they reach any service.",
     }),
   };
+}
+
+/** Describes each connection on which many messages wait for the receive buffer at the end of the run. */
+function describeFullBuffers(
+  cluster: Cluster,
+  part: ReadonlySet<NodeId> | undefined,
+): Pick<Diagnosis, "headline" | "detail" | "loop">[] {
+  return Array.from(cluster.connections?.backlogs() ?? [], ([{ node, unsent }, peer]) => ({
+    node,
+    peer,
+    count: fifoLength(unsent!),
+  }))
+    .filter(({ node, count }) => count >= MIN_COLLAPSE && part?.has(node) !== false)
+    .sort((a, b) => b.count - a.count)
+    .map(({ node, peer, count }) => ({
+      headline: `The bottleneck is the connection from ${cluster.nameOf(node)} to ${cluster.nameOf(peer)}`,
+      detail: `It carries at most one \`receiveBuffer\` per round trip, and ${pluralize(count, "message")} wait in the sender at the end of the run.`,
+      loop: "unknown",
+    }));
 }
 
 /** Returns the fraction that failed of the requests that started or ended in a time span. */
