@@ -220,10 +220,10 @@ function silentOptions(data: Data, parent: readonly string[]): string[] {
     let isSilent: boolean | undefined;
     for (const schema of schemas) {
       for (const value of candidates(schema)) {
-        if (value === (current ?? options.get(key)?.default) || isNeutral(key, value)) continue;
+        const changed = withValueAt(data, path, value) as Data;
+        if (value === (current ?? options.get(key)?.default) || isNeutral(key, changed, path)) continue;
         const isEmpty = JSON.stringify(value) === "{}";
         if (isSilent === false && schema.type !== "object") break;
-        const changed = withValueAt(data, path, value) as Data;
         const result = run(changed);
         if (result === undefined) continue;
         const isReported = isReportedIn(result.reported, name);
@@ -252,7 +252,7 @@ it("treats `false` as a deliberate choice for every option that is true by defau
     );
   const enabled = enabledIn(documentJsonSchema());
   expect(enabled).toContain("readRepair");
-  expect(enabled.filter((key) => isNeutral(key, false))).toEqual([]);
+  expect(enabled.filter((key) => isNeutral(key, { [key]: false }, [key]))).toEqual([]);
 });
 
 const SYSTEMS = Object.entries(SUBJECTS).filter(([, [, path]]) => path[0] === "services" && path.length <= 3);

@@ -15,6 +15,8 @@ import { optionsIn } from "../parse/node-options.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
 import { requestedMetrics } from "../compile/recording.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
+import { documentJsonSchema } from "../schema/json-schema.ts";
+import { schemasAt } from "../schema/schema-walk.ts";
 import { programs } from "../programs.ts";
 import { programServesClients } from "../validate/program.ts";
 import {
@@ -72,7 +74,7 @@ export function ineffectiveSettings(topology: Topology, addsFaults: boolean): st
   const toWarnings = ([parent, reasons]: Findings): string[] =>
     Object.entries(reasons).flatMap(([option, reason]) => {
       const path = writtenPath(optionPath(parent, option), topology.scenario.written);
-      if (reason === false || isNeutral(option, valueAtPath(topology.scenario.written, path))) return [];
+      if (reason === false || isNeutral(option, topology.scenario.written, path)) return [];
       return [`\`${formatPath(path)}\` ${describeReason(reason)}`];
     });
   const warnings = [
@@ -112,7 +114,15 @@ export function describeReason(reason: string): string {
 }
 
 /** Returns whether a value is absent or disables its feature, so that no effect is expected. */
-export function isNeutral(option: string, value: unknown): boolean {
+export function isNeutral(option: string, written: unknown, path: Path): boolean {
+  const value = valueAtPath(written, path);
+  // A zero that replaces another default, as in `startTimeout: 0`, is meant to have an effect.
+  const isZero = (one: unknown): boolean => /^0+(\.0*)?[a-z%]*$/.test(String(one));
+  if (
+    isZero(value) &&
+    schemasAt(documentJsonSchema(), path, written).some((one) => "default" in one && !isZero(one["default"]))
+  )
+    return false;
   // For most options, `false` just leaves a feature off, so no effect is expected. The options listed below default to
   // true, so a user who sets one to `false` expects an effect.
   if (value === false)

@@ -82,7 +82,7 @@ export function untriggeredSettings(
       const path = optionPath(parent, option);
       return evidence !== false &&
         findings.every((one) => one[option] === evidence) &&
-        !isNeutral(option, valueAtPath(scenario.written, path))
+        !isNeutral(option, scenario.written, path)
         ? [{ setting: formatPath(path), evidence }]
         : [];
     });

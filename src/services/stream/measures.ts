@@ -2,14 +2,7 @@ import { valueAt } from "../../base/index.ts";
 import type { Measure } from "../../runtime/index.ts";
 import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
 import type { LogRecord } from "./partition-log.ts";
-import {
-  countFrom,
-  countLost,
-  countAbandoned,
-  firstOffset,
-  unfetchedRecords,
-  type StreamState,
-} from "./state.ts";
+import { countFrom, countLost, countAbandoned, firstOffset, type StreamState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: StreamState, nowUs: number): number };
 type GroupMeasure = (state: StreamState, group: ConsumerGroup, nowUs: number) => number;
@@ -88,7 +81,9 @@ export const streamMeasures = {
   ),
   "consumer-lag": gauge(
     "retained messages not yet processed by the group that is furthest behind",
-    maxOfGroups((state, group, nowUs) => countFrom(state, group, "processedUpTo", nowUs)),
+    maxOfGroups(
+      (state, group, nowUs) => countFrom(state, group, "processedUpTo", nowUs) + countUnfetched(state),
+    ),
   ),
   age: {
     ...gauge("age of the oldest unprocessed message, µs", maxOfGroups(oldestAgeUs)),
@@ -97,7 +92,7 @@ export const streamMeasures = {
   "queue-length": {
     ...gauge(
       "messages that have yet to be sent to a consumer",
-      sumOfGroups((state, group, nowUs) => countFrom(state, group, "next", nowUs)),
+      sumOfGroups((state, group, nowUs) => countFrom(state, group, "next", nowUs) + countUnfetched(state)),
     ),
     role: "backlog",
     whilePaused: "requests",
@@ -127,12 +122,10 @@ export function measureStream(state: StreamState, nowUs: number): readonly numbe
  * - `sinceUs` is the time at which the group's oldest unprocessed message was appended.
  */
 export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
-  const unfetched = unfetchedRecords(state);
-  const unfetchedUs = unfetched.reduce((oldestUs, { atUs }) => Math.min(oldestUs, atUs), nowUs);
   return state.groups
     .map((group) => ({
-      count: countFrom(state, group, "next", nowUs) + deliveriesInFlight(group) + unfetched.length,
-      sinceUs: Math.min(unfetchedUs, nowUs - oldestAgeUs(state, group, nowUs)),
+      count: countFrom(state, group, "next", nowUs) + deliveriesInFlight(group) + countUnfetched(state),
+      sinceUs: nowUs - oldestAgeUs(state, group, nowUs),
     }))
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
@@ -166,5 +159,12 @@ function oldestAgeUs(state: StreamState, { processedUpTo, behind }: ConsumerGrou
     const offset = Math.max(firstOffset(state, partition, nowUs), processedUpTo[partition]!);
     atUs = Math.min(atUs, valueAt(state.logs[partition]!.messages, offset)?.atUs ?? nowUs);
   }
+  for (const [first] of state.replication?.unfetched ?? [])
+    atUs = Math.min(atUs, first?.[1].record.atUs ?? nowUs);
   return nowUs - atUs;
+}
+
+/** Counts the acknowledged messages that consumers cannot read yet, such as those above a stalled high watermark. */
+function countUnfetched({ replication }: StreamState): number {
+  return replication?.unfetched.reduce((count, { size }) => count + size, 0) ?? 0;
 }

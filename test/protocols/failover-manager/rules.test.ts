@@ -602,3 +602,8 @@ it("aborts a switchover from a crashed primary without a quorum of positions", (
   });
   expect([run.timesOf("aborted").length, run.promotion]).toEqual([1, undefined]);
 });
+
+it("warns about a start timeout of 0 without a coordinator", () => {
+  const scenario = open(scenarioOf({ manager: { ...REPMGR, startTimeout: "0s" }, until: 1 }));
+  expect(warningsOf(scenario).join()).toContain("startTimeout` has no effect");
+});

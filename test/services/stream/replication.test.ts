@@ -492,3 +492,15 @@ it.each([
   const parsed = parseScenario(textOf(setup), "stream.yaml");
   expect(parsed.ok ? "" : parsed.error.map(formatInputError).join()).toContain(message);
 });
+
+it("counts acknowledged messages above a stalled high watermark as lag", () => {
+  // The crashed follower stays in the in-sync set for the whole run, so consumers see none of the last 29 messages.
+  const { metrics } = runOf({
+    replication: { acks: 1, brokerSessionTimeout: "1min", replicaLagTime: "1min" },
+    faults: [{ at: "5.05s", crash: B3 }],
+    metrics: ["consumer-lag max", "queue-age max"],
+    until: "10s",
+  }).result();
+  expect(metrics["consumer-lag max"]).toBe(29);
+  expect(metrics["queue-age max"]).toBeCloseTo(4_900, -2);
+});

@@ -1,8 +1,8 @@
 /** Reads traces in a worker, and then checks the imported system on the worker pool. */
 import { proxy } from "comlink";
 // oxlint-disable-next-line import/default
-import workerUrl from "../../../../workers/traces.worker.ts?worker&url";
-import type { TracesWorkerApi } from "../../../../workers/traces.worker.ts";
+import workerUrl from "../../../../workers/session.worker.ts?worker&url";
+import type { importBlobs } from "../../../../workers/traces.web.ts";
 import { formatInputError, type InputError } from "../../../base/index.ts";
 import {
   assumptionJobs,
@@ -43,7 +43,7 @@ export function useReading(
     ...files.map(({ name, size, lastModified }) => [name, size, lastModified]),
   ];
   return useExperiment(key, UNREAD, async ({ signal }, onProgress) => {
-    const remote = startRemote<TracesWorkerApi>(workerUrl, "trace import");
+    const remote = startRemote<typeof importBlobs>(workerUrl, "trace import");
     signal.addEventListener("abort", () => remote.stop());
     try {
       const report = proxy((bytes: number, spans: number) => onProgress({ bytes, spans }));

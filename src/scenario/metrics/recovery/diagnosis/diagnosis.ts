@@ -44,6 +44,7 @@ import {
   admittedWhenBusy,
   blockedSlots,
   blockingFaults,
+  busyDevice,
   chanceDeviations,
   congestionOf,
   failureRatio,
@@ -494,6 +495,11 @@ function examinePart(
     hasDeadlock: deadlock !== undefined,
     loss: cluster.spec.network.defaults.loss,
   });
+  // Everything behind a full receive buffer is idle, and every queue before it is a symptom.
+  const isUndisturbed =
+    final !== undefined && activeIn(final).every(({ kind }) => kind === "load" || kind === "reconfigure");
+  const [blocked] = isUndisturbed ? describeFullBuffers(cluster, part, final) : [];
+  if (blocked !== undefined) return blocked;
   const examine = (whole: LoadWindow | undefined): Diagnosis | undefined => {
     if (whole === undefined || !isSampled) return undefined;
     const span = whole.toUs === final?.toUs ? whole : withoutChanges(system, whole);
@@ -727,7 +733,6 @@ function examinePart(
   const sender = groups.find((group) =>
     group.nodes.some((node) => saturatedDevice(node, final) === "network"),
   );
-  const [blocked] = hasFault ? [] : describeFullBuffers(cluster, part);
   const burst =
     isSampled && recovery?.kind !== "not-recovered" && failed < MARGIN
       ? findBurst(
@@ -765,7 +770,6 @@ function examinePart(
     loop: isHealthy && isSampled ? "none" : "unknown",
     retrying: [],
     ...(callerLimit ? explainCallerLimit(callerLimit) : burst && withEjections(explainBurst(burst))),
-    ...blocked,
     ...(sender && {
       headline: `The bottleneck is the network link of ${sender.name}`,
       detail: "Requests wait for the link's `bandwidth` before they reach any service.",
@@ -773,22 +777,34 @@ function examinePart(
   };
 }
 
-/** Describes each connection on which many messages wait for the receive buffer at the end of the run. */
+/** Describes each connection on which many messages wait at the end of the run, unless its receiver is too busy to read. */
 function describeFullBuffers(
   cluster: Cluster,
   part: ReadonlySet<NodeId> | undefined,
-): Pick<Diagnosis, "headline" | "detail" | "loop">[] {
+  window: LoadWindow,
+): Diagnosis[] {
   return Array.from(cluster.connections?.backlogs() ?? [], ([{ node, unsent }, peer]) => ({
     node,
     peer,
     count: fifoLength(unsent!),
   }))
-    .filter(({ node, count }) => count >= MIN_COLLAPSE && part?.has(node) !== false)
+    .filter(
+      ({ node, peer, count }) =>
+        count >= MIN_COLLAPSE &&
+        part?.has(node) !== false &&
+        busyDevice(cluster.nodes[peer]!, window) !== "cpu" &&
+        busyDevice(cluster.nodes[node]!, window) !== "network",
+    )
     .sort((a, b) => b.count - a.count)
     .map(({ node, peer, count }) => ({
       headline: `The bottleneck is the connection from ${cluster.nameOf(node)} to ${cluster.nameOf(peer)}`,
       detail: `It carries at most one \`receiveBuffer\` per round trip, and ${pluralize(count, "message")} wait in the sender at the end of the run.`,
+      fromUs: window.fromUs,
+      toUs: window.toUs,
+      isOngoing: true,
+      path: [],
       loop: "unknown",
+      retrying: [],
     }));
 }
 

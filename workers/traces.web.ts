@@ -1,4 +1,3 @@
-import { expose } from "comlink";
 import { importTraces } from "../src/importers/index.ts";
 
 const CHUNK_BYTES = 1 << 20;
@@ -9,7 +8,7 @@ async function* chunksOf(file: Blob): AsyncIterable<Uint8Array> {
 }
 
 /** Infers a system from local files, and reports the bytes and the spans that it has read. */
-function importBlobs(
+export function importBlobs(
   files: readonly File[],
   samplingRate: number | undefined,
   onProgress: (bytes: number, spans: number) => void,
@@ -19,8 +18,3 @@ function importBlobs(
     { samplingRate, onProgress },
   );
 }
-
-export type TracesWorkerApi = typeof importBlobs;
-
-/** The web worker that imports traces. */
-expose(importBlobs);
