@@ -745,6 +745,13 @@ test("lengthens a timeout behind the bottleneck, and that of closed-loop clients
     ),
   );
   expect(settingsOf(closed)["Longer timeouts"]).toEqual({ "clients.u.policy.timeout": "4s" });
+  const pooled = planOf(
+    system(
+      "pool: { program: pooler, calls: db, queryTimeout: 200ms }, db: { concurrency: 50, serviceTime: exponential(200ms) }",
+      "calls: pool, rate: 20/s, policy: { timeout: 30s }",
+    ),
+  );
+  expect(settingsOf(pooled)["Longer timeouts"]).toMatchObject({ "services.pool.queryTimeout": "800ms" });
 });
 
 test("says that the fastest mitigation discards acknowledged messages", async () => {

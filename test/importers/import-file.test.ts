@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { formatInputError } from "../../src/base/index.ts";
+import { formatInputError, parseDuration } from "../../src/base/index.ts";
 import { importFile, type ImportOptions } from "../../src/importers/index.ts";
 import { createRun, dataOf, parseScenario, valueAtPath } from "../../src/scenario/index.ts";
 
@@ -59,6 +59,15 @@ describe("a CSV timeline", () => {
       { at: "10s", crash: "n1" },
       { at: "70s", restart: "n1" },
     ]);
+  });
+
+  it.each([
+    ["1m30s", "90s"],
+    ["T+1h5m", "3900s"],
+    ["1h 1min 0.5s", "3660.5s"],
+  ])("reads the duration %s", async (text, time) => {
+    const { at } = await imported(`${text},n1,crash`);
+    expect(parseDuration(String(at("faults", "0", "at")))).toEqual(parseDuration(time));
   });
 
   it.each([

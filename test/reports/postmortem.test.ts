@@ -936,3 +936,46 @@ network: { connections: { idleTimeout: 200ms } }
 run: { until: 60s }`);
   expect(/Contributing factors:\*\* (.*)/.exec(section("Summary"))![1]).toContain("idleTimeout");
 });
+
+it("finds the causes of a loss that conflicting logs leave open, and of a lagging replica", async () => {
+  // Six writes of one per second reach only db1, between the stop of db2's replication and the switchover to db2.
+  const { section } = await postmortemOf(`
+services:
+  db: { program: primary-backup, nodes: 3, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  patroni: { program: failover-manager, nodes: 3, options: { preset: patroni, manages: db, coordinator: etcd } }
+  etcd: { program: single-node, nodes: 1 }
+clients:
+  app: { calls: db, rate: 1/s, arrivals: constant, mix: { write: 100 }, keys: 100, policy: { timeout: 2s } }
+network: { latency: 200us, connections: {} }
+faults:
+  - { at: 19.5s, admin: db2, command: stop-replication }
+  - { at: 22.5s, admin: db3, command: stop-replication }
+  - { at: 25.5s, admin: patroni1, command: switchover, target: db2 }
+checks: []
+run: { until: 100s }`);
+  const summary = section("Summary");
+  expect(summary).toContain("6 acknowledged updates missing from the latest leader's log");
+  expect(summary).toContain("at db3 with \\`start-replication");
+  expect(summary).toMatch(/Trigger:\*\* db2: stop-replication.*db3: stop-replication.*switchover/);
+  expect(section("Trigger and contributing factors")).toContain('leaves open: "More updates may be lost"');
+});
+
+it("omits the mechanism of a congestion that an unrelated fault causes", async () => {
+  const { section } = await postmortemOf(`
+services:
+  orders:
+    program: stream
+    replication: { factor: 3, acks: 1, minInSyncReplicas: 2 }
+    partitions: 1
+    consumerGroups: { billing: { consumer: workers } }
+  workers: { serviceTime: 5ms, calls: ledger }
+  ledger: { program: single-node, nodes: 1 }
+clients:
+  shop: { calls: orders, rate: 5/s, keys: 100, mix: { write: 100 }, policy: { timeout: 2s } }
+faults:
+  - { at: 5s, partition: [[orders-broker1], [orders-broker2, orders-broker3, orders-controller]], for: 15s }
+  - { at: 30s, crash: orders-broker3, for: 1s }
+run: { until: 40s }`);
+  expect(section("Summary")).toMatch(/messages lost[^]*Trigger:\*\* partition [^;]*\n/);
+  expect(section("Mechanism")).toBe("");
+});

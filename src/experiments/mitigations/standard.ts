@@ -38,6 +38,7 @@ interface Options {
   readonly maxLength?: number;
   readonly overflow?: string;
   readonly visibilityTimeout?: number;
+  readonly queryTimeout?: number;
   readonly algorithm?: string;
   readonly serviceTime?: Distribution;
   readonly healthCheck?: { readonly interval: number; readonly timeout: number };
@@ -444,11 +445,21 @@ function longerTimeouts(site: Site): Proposal {
       timeoutOf(call.policy) < Infinity &&
       (behind.has(call.from) || site.calls.some(({ from, to }) => from === call.from && to === call.to)),
   );
-  if (calls.length === 0) return NO_TIMEOUT;
-  return changePolicies(site, calls, "4× timeouts and deadlines", ({ timeoutUs, deadlineUs }) => ({
-    ...(timeoutUs < Infinity && { timeout: formatDuration(4 * timeoutUs) }),
-    ...(deadlineUs < Infinity && { deadline: formatDuration(4 * deadlineUs) }),
-  }));
+  const called = [...site.calls, ...site.edges.filter(({ from }) => behind.has(from))];
+  const ofPoolers = Array.from(new Set(called.map(({ to }) => to))).flatMap((system) => {
+    const { queryTimeout } = optionsOf(system);
+    return queryTimeout === undefined
+      ? []
+      : changeOption(system, "queryTimeout", formatDuration(4 * queryTimeout), "4× queryTimeout");
+  });
+  const ofCalls =
+    calls.length === 0
+      ? NO_TIMEOUT
+      : changePolicies(site, calls, "4× timeouts and deadlines", ({ timeoutUs, deadlineUs }) => ({
+          ...(timeoutUs < Infinity && { timeout: formatDuration(4 * timeoutUs) }),
+          ...(deadlineUs < Infinity && { deadline: formatDuration(4 * deadlineUs) }),
+        }));
+  return combine([ofCalls, ...ofPoolers]);
 }
 
 /** Puts the breaker in front of an unavailable or optional dependency, and otherwise at the callers that add the load. */

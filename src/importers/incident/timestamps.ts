@@ -20,6 +20,8 @@ const MAX_UNIX_SECONDS = 4e9;
 const MAX_STEP_BACK_US = 3_600 * SECOND_US;
 const FORMS = ["90s", "22:52:10", "2024-03-01T22:52:10Z", "1709333530"];
 
+/** A duration in several units, as Go and Prometheus write it: `1h5m`, `2m30s`. */
+const COMPOUND = /^(?:T?\+)?(?:(\d{1,5})h ?)?(?:(\d{1,5})m(?:in)? ?)?(?:(\d{1,5}(?:\.\d+)?)s)?$/;
 const CLOCK =
   /^(?:(\d{4})[-/](\d\d)[-/](\d\d)[T ])?(\d\d?):(\d\d)(?::(\d\d(?:\.\d+)?))?\s*(?:([AaPp])[Mm]\s*)?(Z|[A-Z]{3,5}|(?:UTC|GMT)?[+-]\d\d?(?::?\d\d)?)?$/;
 
@@ -51,6 +53,11 @@ function tryTimestamp(field: Field): Timestamp | undefined {
   }
   const duration = parseDuration(text.replace(/^T?\+/, ""));
   if (duration.ok) return { ...field, kind: "offset", us: duration.value, zone: "" };
+  const parts = COMPOUND.exec(text)?.slice(1) ?? [];
+  if (parts.filter(Boolean).length > 1) {
+    const total = parts.reduce((sum, part = "0") => 60 * sum + Number(part), 0);
+    return { ...field, kind: "offset", us: Math.round(total * SECOND_US), zone: "" };
+  }
   const [, year, month, day, hour, minute, second = "0", half, zone = ""] = CLOCK.exec(text) ?? [];
   if (
     hour === undefined ||

@@ -8,7 +8,13 @@ import {
   type IncidentAnalysis,
   type Removal,
 } from "../../experiments/index.ts";
-import { BAD_REQUESTS, DELAYED_REQUESTS, headlineWithSpan, startsWith } from "../../scenario/index.ts";
+import {
+  BAD_REQUESTS,
+  DELAYED_REQUESTS,
+  headlineWithSpan,
+  startsWith,
+  type Diagnosis,
+} from "../../scenario/index.ts";
 import { aside, blank, list, table } from "../document.ts";
 import { badPeriodOf } from "./impact.ts";
 import { variantOf, type Incident } from "./incident.ts";
@@ -151,6 +157,7 @@ export function causesSection(incident: Incident): string[] {
   return [
     "## Trigger and contributing factors",
     `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference of less than a tenth counts as none. ${recurrenceOf(incident)}`,
+    ...scopeOf(incident),
     "### Trigger",
     ...orElse(
       tableOf("Fault", triggers),
@@ -163,9 +170,7 @@ export function causesSection(incident: Incident): string[] {
       : []),
     "### Contributing factors",
     ...orElse(tableOf("Factor", factors), "No rule, policy or setting is confirmed as a factor."),
-    // The diagnosis of the healthy time after the incident explains nothing.
-    ...(diagnosis === undefined ||
-    (diagnosis.path.length === 0 && diagnosis.fromUs >= (badPeriodOf(analysis.impact)?.toUs ?? 0))
+    ...(diagnosis === undefined || !isAboutIncident(diagnosis, incident, triggers)
       ? []
       : ["### Mechanism", doc.cite(`${headlineWithSpan(diagnosis)}. ${diagnosis.detail}`, run)]),
     ...titled(["### Actions that traded one harm for another"], tableOf("Action", mixed)),
@@ -191,6 +196,34 @@ export function causesSection(incident: Incident): string[] {
     ),
     blank("Why were these conditions in place? The simulation shows only what the scenario models."),
   ];
+}
+
+/** Warns that the tests say nothing about the findings that the incident's run leaves open. */
+function scopeOf({ doc, observed, run }: Incident): string[] {
+  const { summary } = observed.report;
+  const open = [summary, ...summary.others].filter(({ status }) => status === "unknown");
+  const titles = open.map(({ title }) => `"${title}"`);
+  const text = `The tests compare only the harms under Impact. A fault or setting that is cleared below can still matter for what the run leaves open: ${formatWordList(titles)}.`;
+  return open.length === 0 ? [] : [doc.cite(text, run)];
+}
+
+/** The diagnosis describes the run's main congestion, which can be separate from its harms. */
+function isAboutIncident(
+  { path, fromUs, toUs, isOngoing }: Diagnosis,
+  { analysis, harms }: Incident,
+  triggers: readonly Removal[],
+): boolean {
+  const period = badPeriodOf(analysis.impact);
+  if (path.length === 0) return fromUs < (period?.toUs ?? 0);
+  if (period !== undefined && fromUs <= period.toUs && toUs >= period.fromUs) return true;
+  if (harms.some(({ atUs = -1 }) => atUs >= fromUs && atUs <= toUs)) return true;
+  if (isOngoing && harms.some((harm) => harm.isOngoing === true)) return true;
+  // Otherwise, the congestion belongs to the latest fault before its end.
+  const latestOf = (removals: readonly Removal[]): number =>
+    removals
+      .flatMap(({ candidates }) => candidates.flatMap(({ kind, atUs = 0 }) => (kind === "fault" ? atUs : [])))
+      .reduce((latest, atUs) => (atUs < toUs ? Math.max(latest, atUs) : latest), -1);
+  return triggers.length === 0 || latestOf(triggers) >= Math.max(0, latestOf(analysis.removals));
 }
 
 export function roleOf(removal: Removal): "mixed" | "helpful" | "chance" | "unknown" | "neutral" {

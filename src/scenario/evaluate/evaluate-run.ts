@@ -28,7 +28,7 @@ import {
 } from "../metrics/compute-metric.ts";
 import { countUndelivered, deliveriesOf } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
-import { discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
+import { countDisputedUpdates, discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
 import { failedElections, failedTakeovers } from "../metrics/stores/election-metrics.ts";
 import type { ExtraRunOptions } from "../metrics/recovery/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "../metrics/stores/lost-updates.ts";
@@ -138,6 +138,11 @@ export interface RunReport {
    * only with `EvaluateOptions.isInteractive`, if it was counted.
    */
   readonly loss?: { readonly value: number; readonly isAmount: boolean };
+  /**
+   * If conflicting logs leave that loss unknown, the acknowledged updates that the latest leader's log lacks. Set only
+   * with `EvaluateOptions.isInteractive`, and omitted if zero.
+   */
+  readonly disputed?: number;
 }
 
 export interface EvaluateOptions {
@@ -366,6 +371,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const losses = discards.filter((one) => one.discarded + one.unflushed > 0);
   const degraded = countDegraded(view);
   const lossValue = countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined;
+  const disputed =
+    hasAcknowledged && lost === null && options.isInteractive === true ? countDisputedUpdates(view) : 0;
   const lossKind = lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates";
   const summary = summarizeRun({
     checks: relevant,
@@ -455,6 +462,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     ...(options.isObjective === true && losses.length > 0 && { discards: losses }),
     ...(options.isInteractive === true &&
       lossValue !== undefined && { loss: { value: lossValue, isAmount: lossKind === "amount" } }),
+    ...(disputed > 0 && { disputed }),
     verdict: worstVerdict(verdicts),
     ...(isDiscardedRequested || lost === null || lost === 0 ? {} : { discarded: lost }),
   };

@@ -183,18 +183,26 @@ function violationsOf({ checks }: RunReport): Harm[] {
   });
 }
 
-function lossesOf({ loss }: RunReport, cluster: Cluster, untilUs: number): Harm[] {
+function lossesOf({ loss, disputed = 0 }: RunReport, cluster: Cluster, untilUs: number): Harm[] {
   const discards = discardsOf({ cluster, fromUs: 0, untilUs, notes: [], operations: [] });
   const [discarded, unflushed] = (["discarded", "unflushed"] as const).map((key) =>
     sum(discards.map((one) => one[key])),
   );
-  const updates = loss?.isAmount
-    ? (["unit of acknowledged updates lost", "units of acknowledged updates lost"] as const)
-    : (["acknowledged update lost", "acknowledged updates lost"] as const);
+  const isDisputed = disputed > (loss?.value ?? 0) && loss?.isAmount !== true;
+  const value = isDisputed ? disputed : loss?.value;
+  const state = isDisputed ? "missing from the latest leader's log" : "lost";
+  const nouns = loss?.isAmount
+    ? ["unit of acknowledged updates", "units of acknowledged updates"]
+    : ["acknowledged update", "acknowledged updates"];
   return [
-    ...(loss === undefined
+    ...(value === undefined
       ? []
-      : [{ ...countOf("lost", loss.value, updates[0], updates[1]), isUnsafe: true as const }]),
+      : [
+          {
+            ...countOf("lost", value, `${nouns[0]!} ${state}`, `${nouns[1]!} ${state}`),
+            isUnsafe: true as const,
+          },
+        ]),
     { ...countOf("unflushed", unflushed!, "unflushed write lost", "unflushed writes lost"), isUnsafe: true },
     countOf(DISCARDED, discarded!, "message lost or dead-lettered", "messages lost or dead-lettered"),
   ];
@@ -252,7 +260,8 @@ function latencyHarmOf({ rises, failed, slow, stuck }: RequestImpact): Harm {
 /** Covers the systems that hold acknowledged work. A backlog elsewhere shows as slow or failed requests. */
 function backlogsOf(cluster: Cluster): Harm[] {
   const taken = valuesOf(cluster.samples.taken);
-  return sampledSystems(cluster)
+  const systems = sampledSystems(cluster);
+  const queues = systems
     .filter(({ isAsync, holdsAcknowledged }) => isAsync || holdsAcknowledged)
     .map(({ name, backlog, lag, completed }) => {
       const peak = backlog.reduce((best, length, row) => (length > backlog[best]! ? row : best), 0);
@@ -270,6 +279,23 @@ function backlogsOf(cluster: Cluster): Harm[] {
         isOngoing: 2 * backlog.at(-1)! >= value,
       };
     });
+  // A replica that catches up again does no harm by itself, so only the end of the run counts.
+  const stores = systems
+    .filter(({ isReplicated, splitBrain }) => isReplicated === true && splitBrain === undefined)
+    .map(({ name, backlog, completed }): Harm => {
+      const value = Math.round(backlog.at(-1)!);
+      const perSecond = ((completed.at(-1)! + value) * 1e6) / Math.max(1, taken.at(-1)!.timeUs);
+      const isSignificant = value >= Math.max(MIN_REPORTED_BACKLOG, (MIN_STALLED.ageUs / 1e6) * perSecond);
+      const store = name === "" ? "" : ` of "${name}"`;
+      return {
+        id: `replication ${name}`,
+        value,
+        text: `a replica${store} ${pluralize(value, "update")} behind at the end`,
+        isSignificant,
+        isOngoing: isSignificant,
+      };
+    });
+  return [...queues, ...stores];
 }
 
 /** @param isAllRead - Whether no message is lost. A truncated one is lost unless its stream has consumers that read it. */

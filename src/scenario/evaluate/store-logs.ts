@@ -1,7 +1,7 @@
-import { groupBy, isLeadingRole, valuesOf } from "../../base/index.ts";
+import { formatList, groupBy, isLeadingRole, valuesOf } from "../../base/index.ts";
 import type { ClientRequest, Cluster, Node, Note, Program, Value } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce } from "../../protocols/index.ts";
-import { mayRestart, scheduledFaults } from "../metrics/recovery/disturbances.ts";
+import { disturbancesOf, mayRestart, scheduledFaults } from "../metrics/recovery/disturbances.ts";
 import { findLatestLeader } from "../metrics/stores/role-history.ts";
 
 /** One execution of an operation by a store. */
@@ -24,13 +24,17 @@ type Log = readonly (ClientRequest | null)[];
  * Returns undefined if the store has no log, no running node or conflicting logs.
  *
  * @param restarted - The result of `Cluster.withAllRestarted`.
+ * @param ignoresRivals - Whether to assume that the latest log prevails over conflicting ones.
  */
 export function receiptsFromLog(
   members: readonly Node[],
   notes: readonly Note[],
   restarted: Cluster,
+  ignoresRivals = false,
 ): Receipts | undefined {
-  const log = undisputedLog(members, notes, restarted);
+  const log = ignoresRivals
+    ? findFinalLog(members, notes, restarted).log
+    : undisputedLog(members, notes, restarted);
   if (log === undefined) return undefined;
   const committedLength = members
     .filter(({ state }) => state !== undefined)
@@ -187,8 +191,23 @@ export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster):
     cluster.nodes.some(({ status, spec }) => status !== "up" && spec.slot === undefined);
   const advice = isFaultActive
     ? "End the faults before the run ends"
-    : "No fault is active, but the replicas have not reconciled their logs";
+    : (describeOpenCommands(cluster) ??
+      "No fault is active, but the replicas have not reconciled their logs");
   return `replicas of ${store} have conflicting logs, and either log may prevail. ${advice}`;
+}
+
+/** Names the admin commands that no later command has undone by the end of the run. */
+function describeOpenCommands(cluster: Cluster): string | undefined {
+  const { untilUs } = cluster.spec;
+  const open = disturbancesOf(cluster, untilUs).flatMap(({ fault, nodes, toUs, isLasting, hadEffect }) => {
+    if (fault?.do !== "admin" || !hadEffect || (!isLasting && toUs < untilUs)) return [];
+    return nodes.flatMap((id) => {
+      const { name, program } = cluster.nodes[id]!;
+      const undo = program.admin?.undoCommands?.[fault.request];
+      return undo === undefined ? [] : `\`${fault.request}\` at ${name} with \`${undo}\``;
+    });
+  });
+  return open.length === 0 ? undefined : `Before the run ends, undo ${formatList(open)}`;
 }
 
 function commonLength(a: Log, b: Log): number {

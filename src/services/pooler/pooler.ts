@@ -123,6 +123,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
       responses: counter("requests that received a response"),
       failed: counter("requests that no server answered"),
       "queue-timeouts": counter("requests that timed out while they waited for a connection"),
+      "query-timeouts": counter("requests that timed out while they held a connection"),
       "connect-failures": counter("failed attempts to open a connection"),
       "queue-length": {
         kind: "gauge",
@@ -144,6 +145,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
       state.responded,
       state.failed,
       state.queueTimeouts,
+      state.queryTimeouts,
       state.connectFailures,
       countWaiting(state),
       state.busy,
@@ -155,7 +157,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
     ],
     isSteady: () => true,
     saveAccounting: ({ hosts }) => hosts,
-    measureDown: () => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
+    measureDown: () => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
   },
   recovery: {
     cooldowns: (state, nowUs) =>

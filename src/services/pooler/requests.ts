@@ -133,6 +133,7 @@ function onResult(pooler: Pooler, result: CallResult): void {
   if (error === "timeout") state.triggered.add("queryTimeout");
   if (isAbandoned) return;
   if (isLoad(request)) state[response === undefined ? "failed" : "responded"]++;
+  if (isLoad(request) && response === undefined && error === "timeout") state.queryTimeouts++;
   const latency = createLatencyBreakdown();
   latency[LATENCY_COMPONENT["pool-wait"]] = call.sinceUs - arrivedUs;
   addCallLatency(latency, result, nowUs);

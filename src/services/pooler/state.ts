@@ -53,6 +53,7 @@ export interface PoolerState {
   responded: number;
   failed: number;
   queueTimeouts: number;
+  queryTimeouts: number;
   connectFailures: number;
 }
 
@@ -106,6 +107,7 @@ export function createPooler(options: PoolerOptions, ctx: Context): PoolerState 
     responded: 0,
     failed: 0,
     queueTimeouts: 0,
+    queryTimeouts: 0,
     connectFailures: 0,
   };
   setHosts(state, configuredHosts(options, ctx));

@@ -1724,6 +1724,26 @@ clients: { c: { calls: pool, rate: 10/s, policy: { timeout: 1s } } }`);
   expect(found?.detail).toContain("rejects new requests during each `connectBackoff`");
 });
 
+it("names a pooler's query timeout that fails requests", () => {
+  // An exponential service time exceeds its mean with a probability of 1/e = 37%.
+  const found =
+    diagnose(`lightcone: 2\ntitle: T\nrun: { until: 60s }\nclients: { c: { calls: pool, rate: 200/s } }
+services:
+  pool: { program: pooler, calls: api, poolSize: 200, queryTimeout: 200ms }
+  api: { concurrency: 200, serviceTime: exponential(200ms) }`);
+  expect(found?.headline).toMatch(/but 3[6-8]% of the requests to pool exceed its `queryTimeout`$/);
+});
+
+it("names an idle timeout that closes connections under running requests", () => {
+  const found =
+    diagnose(`lightcone: 2\ntitle: T\nrun: { until: 120s }\nnetwork: { connections: { idleTimeout: 2s } }
+services: { api: { concurrency: 100, serviceTime: exponential(2s) } }
+clients: { c: { calls: api, count: 50, rate: 5/s, policy: { timeout: 30s } } }`);
+  expect(found?.headline).toBe(
+    "No bottleneck, but `connections.idleTimeout` closed connections during the run",
+  );
+});
+
 it("names a receive buffer that limits the throughput", () => {
   // Two messages of 100 bytes per round trip of 100 ms are 20 per second.
   const headlineAt = (rate: number) =>

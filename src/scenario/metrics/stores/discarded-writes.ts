@@ -38,18 +38,26 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     const reached = new Set(reachedStores(view));
     const traces = traceStores(whole).filter(({ store }) => reached.has(store));
     if (traces.length === 0) return null;
-    const found = new Set([
-      ...traces.flatMap((trace) =>
-        findMissing(trace).filter((one) => one.type === "ok" && trace.mustReceive(one)),
-      ),
-      ...findLosers(whole, traces).certain,
-    ]);
+    const found = new Set([...traces.flatMap(findDiscarded), ...findLosers(whole, traces).certain]);
     const count = view.operations.filter((operation) => found.has(operation)).length;
     return count === 0 && hasUntracedUpdates(view, traces) ? null : count;
   },
 });
 
 export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
+
+/**
+ * Counts the acknowledged updates that are discarded if the latest leader's log prevails. Returns 0 unless replicas end
+ * the run with conflicting logs.
+ */
+export function countDisputedUpdates(view: RunView): number {
+  if (describeSplitBrain(reachedStores(view), view.cluster) === undefined) return 0;
+  return new Set(traceStores(view, true).flatMap(findDiscarded)).size;
+}
+
+function findDiscarded(trace: StoreTrace): Operation[] {
+  return findMissing(trace).filter((one) => one.type === "ok" && trace.mustReceive(one));
+}
 
 /**
  * Returns whether any acknowledged update can reach a store that is missing from `traces`. There is no way to tell
@@ -139,11 +147,11 @@ function reachedStores(view: RunView): Node[] {
  * Determines which client updates each store received. Covers only stores that expose a log of their updates or use
  * last-write-wins.
  */
-function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
+function traceStores({ cluster, notes, operations }: RunView, ignoresRivals = false): StoreTrace[] {
   return traceUpdates(cluster, notes, operations, (members, _, restarted) =>
     members.some(keepsLatestWrite)
       ? receiptsFromTimestamps(members, notes)
-      : receiptsFromLog(members, notes, restarted),
+      : receiptsFromLog(members, notes, restarted, ignoresRivals),
   );
 }
 

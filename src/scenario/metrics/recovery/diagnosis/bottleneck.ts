@@ -78,6 +78,8 @@ export interface Evidence {
   readonly hasDeadlock: boolean;
   /** The probability that the network loses a message without a fault. */
   readonly loss: number;
+  /** The settings of `network.connections` that closed a connection at any time of the run. */
+  readonly closingSettings: readonly string[];
 }
 
 /** A resource is saturated if it is in use, or has a queue, for this fraction of the time. */

@@ -494,6 +494,9 @@ function examinePart(
     hasLoadEnded: hasPending && endUs < untilUs,
     hasDeadlock: deadlock !== undefined,
     loss: cluster.spec.network.defaults.loss,
+    closingSettings: ["idleTimeout", "keepalive", "timeout"].filter((one) =>
+      cluster.network.triggered.has(one),
+    ),
   });
   // Everything behind a full receive buffer is idle, and every queue before it is a symptom.
   const isUndisturbed =
@@ -951,7 +954,11 @@ function describeFailures(
     : (describeBlocking(clients, unnamed, tense) ??
       (causes.length === 0 ? describeRestart(system, window) : undefined) ??
       (causes.length === 0 || evidence.loss >= MARGIN ? describeLoss(evidence) : undefined));
-  return joinClauses([...causes, suspect]);
+  return joinClauses([
+    ...causes,
+    suspect,
+    isMinor || causes.length > 0 ? undefined : describeClosings(evidence),
+  ]);
 }
 
 /** Like `describeFailures`, but returns a clause for each cause that the measurements show, without suspected faults. */
@@ -973,9 +980,10 @@ function describeMeasuredCauses(
     ...(failed < MARGIN
       ? []
       : [
-          describeUnsent(system.components, window, "unrouted", tense),
+          describeProxyFailures(system.components, window, "unrouted", tense),
           describeEjected(components, evidence, tense) ??
-            describeUnsent(system.components, window, "no-backend", tense),
+            describeProxyFailures(system.components, window, "no-backend", tense),
+          describeProxyFailures(system.components, window, "query-timeouts", tense),
           describeMisdirected(components, system.phases, window, tense),
           isFinal ? describeRejectingCooldown(components, endUs) : undefined,
           describeLateResponses(components, window, tense),
@@ -1262,20 +1270,21 @@ function describeLocalRejections(
   return group && `the policy of ${group.name} ${tense("rejects", "rejected")} requests`;
 }
 
-/** Names a load balancer that rejects requests itself, for the reason that a measure counts. */
-function describeUnsent(
+/** Names a load balancer or pooler that fails requests itself, for the reason that a measure counts. */
+function describeProxyFailures(
   components: readonly Component[],
   window: LoadWindow,
-  measure: "unrouted" | "no-backend",
+  measure: "unrouted" | "no-backend" | "query-timeouts",
   tense: Tense,
 ): string | undefined {
   const shareAt = ({ nodes }: Component): number =>
     ratio(window.rate(nodes, measure), window.rate(nodes, "arrived"));
   const balancer = components.find((one) => shareAt(one) >= MARGIN);
-  const reason =
-    measure === "unrouted"
-      ? `${tense("match", "matched")} no route`
-      : `${tense("go", "went")} to a destination without a ready, healthy replica`;
+  const reason = {
+    unrouted: `${tense("match", "matched")} no route`,
+    "no-backend": `${tense("go", "went")} to a destination without a ready, healthy replica`,
+    "query-timeouts": `${tense("exceed", "exceeded")} its \`queryTimeout\``,
+  }[measure];
   return (
     balancer &&
     `${formatPercent(Math.min(1, shareAt(balancer)), 0)} of the requests to ${balancer.name} ${reason}`
@@ -1371,6 +1380,17 @@ function describeDuring(faults: readonly Disturbance[]): string | undefined {
 
 function describeLoss({ loss }: Evidence): string | undefined {
   return loss > 0 ? `the network loses ${formatPercent(loss)} of the messages` : undefined;
+}
+
+/** Names the settings that closed connections, unless a fault has stopped a node or a link. */
+function describeClosings({ closingSettings, faults }: Evidence): string | undefined {
+  if (
+    closingSettings.length === 0 ||
+    faults.some(({ kind }) => ["crash", "pause", ...NETWORK_FAULTS].includes(kind))
+  )
+    return undefined;
+  const names = closingSettings.map((one) => `\`connections.${one}\``);
+  return `${formatList(names, " and ")} closed connections during the run`;
 }
 
 /** Names the innermost caller that receives most of its responses after its timeout. */
