@@ -47,6 +47,12 @@ const prometheus = (...series: [job: string, values: [number, string][]][]): str
     1,
   );
 
+it("warns about a nemesis operation that failed on one node", async () => {
+  const { notes } = await imported(`{:type :info, :f :kill, :value nil, :process :nemesis, :time 1000000000}
+{:type :info, :f :kill, :value {"n1" :killed, "n2" "error: ssh failed"}, :process :nemesis, :time 1100000000}`);
+  expect(notes.join()).toContain("1 operation ended with an error (from line 2)");
+});
+
 describe("a CSV timeline", () => {
   it.each([
     ["20240301225210", "20240301225310"],

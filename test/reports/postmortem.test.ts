@@ -955,9 +955,10 @@ checks: []
 run: { until: 100s }`);
   const summary = section("Summary");
   expect(summary).toContain("6 acknowledged updates missing from the latest leader's log");
+  expect(summary).toMatch(/a replica of "db" 7[67](\.\d)? s behind at the end/);
   expect(summary).toContain("at db3 with \\`start-replication");
   expect(summary).toMatch(/Trigger:\*\* db2: stop-replication.*db3: stop-replication.*switchover/);
-  expect(section("Trigger and contributing factors")).toContain('leaves open: "More updates may be lost"');
+  expect(section("Trigger and contributing factors")).toContain('these findings: "More updates may be lost"');
 });
 
 it("omits the mechanism of a congestion that an unrelated fault causes", async () => {
@@ -978,4 +979,17 @@ faults:
 run: { until: 40s }`);
   expect(section("Summary")).toMatch(/messages lost[^]*Trigger:\*\* partition [^;]*\n/);
   expect(section("Mechanism")).toBe("");
+});
+
+it("traces a long recovery to a pooler's connect timeout", async () => {
+  const { section } = await postmortemOf(`
+services:
+  pool: { program: pooler, calls: db, poolSize: 5, queryTimeout: 2s }
+  db: { program: single-node, nodes: 1 }
+clients: { users: { calls: pool, rate: 10/s, keys: 10, policy: { timeout: 1s } } }
+faults: [{ at: 5s, partition: [[pool1], [db1]], for: 5s }]
+checks: []
+run: { until: 40s }`);
+  expect(section("Mechanism")).toContain("blocks further ones until \\`connectTimeout");
+  expect(section("Summary")).toContain("Best mitigation tried:** Shorter connect timeout");
 });

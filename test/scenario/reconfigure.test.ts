@@ -204,3 +204,14 @@ it("warns about the keys of a map that a restart removes", () => {
   expect(warningsWith("retryInterval: 2s")).toContain("also removes `ttl`");
   expect(warningsWith("ttl: 20s")).not.toContain("also removes");
 });
+
+it("says why the network cannot be reconfigured", () => {
+  const parsed = parseScenario(
+    `lightcone: 2\ntitle: T\nservices: { s: {} }\nrun: { until: 2s }
+faults: [{ at: 1s, reconfigure: network, to: { connections: { maxAge: 1s } } }]`,
+    "s.yaml",
+  );
+  expect(parsed.ok ? [] : parsed.error.map(({ problem }) => problem)).toEqual([
+    expect.stringContaining("the network cannot be reconfigured during a run"),
+  ]);
+});

@@ -11,6 +11,7 @@ import {
 import type { Mitigation } from "./mitigation.ts";
 
 const MIN_PING_INTERVAL_US = 1_000_000;
+const CONNECT_TIMEOUT_US = 1_000_000;
 /** The faults that drop messages without closing their connections. */
 const SILENCING = ["cut", "partition", "isolate", "packet-loss"];
 const MEMBERSHIP_COMMANDS = ["add-voter", "add-learner", "promote-learner", "remove-member", "set-voters"];
@@ -20,6 +21,7 @@ export function safeguardsOf(scenario: Scenario, timeoutUs = 0): Mitigation[] {
   const topology = new Topology(scenario);
   return [
     ...connectionSafeguards(topology, Math.max(MIN_PING_INTERVAL_US, timeoutUs)),
+    shorterConnectTimeout(topology),
     strictReconfiguration(topology),
   ].filter(({ set }) => set.length > 0);
 }
@@ -68,6 +70,25 @@ function connectionSafeguards(topology: Topology, intervalUs: number): Mitigatio
       ),
     },
   ];
+}
+
+/** A pooler opens one connection at a time, so an attempt that gets no reply blocks it. */
+function shorterConnectTimeout(topology: Topology): Mitigation {
+  const canHang = topology.faults.some((fault) =>
+    [...SILENCING, "crash", "pause"].some((kind) => kind in fault),
+  );
+  const poolers = topology.systems.filter(({ program, settings }) => {
+    const { connectTimeout = Infinity } = settings.options as { connectTimeout?: number };
+    return canHang && program.display.kind === "pooler" && connectTimeout > CONNECT_TIMEOUT_US;
+  });
+  return {
+    name: "Shorter connect timeout",
+    change: `Connection attempts abandoned after ${formatTime(CONNECT_TIMEOUT_US)}`,
+    set: poolers.map(({ optionsAt }) => [
+      formatPath([...optionsAt, "connectTimeout"]),
+      formatDuration(CONNECT_TIMEOUT_US),
+    ]),
+  };
 }
 
 function strictReconfiguration(topology: Topology): Mitigation {

@@ -67,7 +67,11 @@ export function readNemesis(text: string, file: string): RecordedFaults {
     ([f, entries]) =>
       `Left out ${pluralize(entries.length, `"${shorten(f)}" operation`)} (from line ${entries[0]!.line}) with no equivalent fault, or with no completion that lists its nodes.`,
   );
-  const failed = recording.value.faults.filter(({ hasError }) => hasError);
+  const failed = recording.value.faults.filter(
+    ({ hasError, value }) =>
+      hasError ||
+      (isRecord(value) && /\b(?:error|exception|failed)\b/i.test(JSON.stringify(Object.values(value)))),
+  );
   if (failed.length > 0)
     notes.push(
       `${pluralize(failed.length, "operation")} ended with an error (from line ${failed[0]!.line}) and may have had no effect. Check the faults at those times.`,

@@ -51,10 +51,22 @@ function createAppend({ log, epoch, round, acknowledged }: PrimaryBackupState, n
 export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
   skipSilent(state, ctx);
   if (state.log.durable > 0) state.observed.hasLogEntry = true;
-  const index = Math.min(state.log.durable, backedUpTo(state, ctx), synchronousUpTo(state, ctx));
+  // As in PostgreSQL, a promotion waits for no standby, so reads resume at once and see the whole local log.
+  const inherited = state.managed !== undefined && !mustConfirm(state) ? state.firstIndex : 0;
+  const index = Math.min(state.log.durable, Math.max(inherited, replicatedUpTo(state, ctx)));
   if (index <= state.acknowledged || epochAt(state.log, index) !== state.epoch) return;
   if (ctx.traced) ctx.annotate("commit", `acknowledges ${index}`, index);
   applyUpTo(state, index, ctx);
+}
+
+/** Returns the highest index that all backups have stored for which a write waits. */
+export function replicatedUpTo(state: PrimaryBackupState, ctx: Context): number {
+  return Math.min(backedUpTo(state, ctx), synchronousUpTo(state, ctx));
+}
+
+/** Returns whether the primary confirms its leadership with a majority before it serves a read. */
+export function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
+  return options.fencing && options.mode !== "async" && replicas.length > 1;
 }
 
 /** Executes entries in order, through `index`. The primary that appended an entry responds to its client. */

@@ -3,7 +3,7 @@ import { NO_NODE } from "../management.ts";
 import { append, epochAt } from "../replicated-log/log.ts";
 import { readKey, requestErrorOf, toResponse } from "../state-machine.ts";
 import { adoptEpoch, becomeBackup, redirect } from "./roles.ts";
-import { ship } from "./replication.ts";
+import { mustConfirm, replicatedUpTo, ship } from "./replication.ts";
 import { majorityOf, ownerOf, type PrimaryBackupState } from "./state.ts";
 
 /** Handles a client request. It responds with a failure only if the request is invalid. */
@@ -55,7 +55,9 @@ function hasSeen({ log, acknowledged }: PrimaryBackupState, epoch: number, index
  */
 function write(state: PrimaryBackupState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const known = state.machine.sessions.get(request.session);
-  if (known !== undefined && known.id >= request.id) {
+  // A managed primary executes the entries that it inherits before a standby has them. A write must still wait for one.
+  const isUnreplicated = state.managed !== undefined && replicatedUpTo(state, ctx) < state.firstIndex;
+  if (known !== undefined && known.id >= request.id + Number(isUnreplicated)) {
     const token = [epochAt(state.log, state.acknowledged), state.acknowledged];
     if (known.id === request.id) ctx.respond(from, { ...toResponse(request, known), token });
     return;
@@ -110,10 +112,6 @@ function serveRead(
 ): void {
   const token = [epochAt(log, acknowledged), acknowledged];
   ctx.respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key), token });
-}
-
-function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
-  return options.fencing && options.mode !== "async" && replicas.length > 1;
 }
 
 /**

@@ -198,12 +198,17 @@ export function causesSection(incident: Incident): string[] {
   ];
 }
 
-/** Warns that the tests say nothing about the findings that the incident's run leaves open. */
-function scopeOf({ doc, observed, run }: Incident): string[] {
-  const { summary } = observed.report;
-  const open = [summary, ...summary.others].filter(({ status }) => status === "unknown");
+/** Warns that the tests say nothing about the findings that no harm measures. */
+function scopeOf({ doc, analysis, observed, harms, run }: Incident): string[] {
+  const { summary, recovery } = observed.report;
+  const isLasting =
+    harms.some(({ isOngoing }) => isOngoing) || badPeriodOf(analysis.impact)?.isOngoing === true;
+  const open = [
+    ...[summary, ...summary.others].filter(({ status }) => status === "unknown"),
+    ...(recovery?.kind === "not-recovered" && !isLasting ? [{ title: "No recovery" }] : []),
+  ];
   const titles = open.map(({ title }) => `"${title}"`);
-  const text = `The tests compare only the harms under Impact. A fault or setting that is cleared below can still matter for what the run leaves open: ${formatWordList(titles)}.`;
+  const text = `The tests compare only the harms under Impact. A fault or setting that is cleared below can still matter for these findings: ${formatWordList(titles)}.`;
   return open.length === 0 ? [] : [doc.cite(text, run)];
 }
 

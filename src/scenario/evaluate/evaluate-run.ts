@@ -29,7 +29,12 @@ import {
 import { countUndelivered, deliveriesOf } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { countDisputedUpdates, discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
-import { failedElections, failedTakeovers } from "../metrics/stores/election-metrics.ts";
+import {
+  describeRefusedPromotions,
+  describeSplitBrains,
+  failedElections,
+  failedTakeovers,
+} from "../metrics/stores/election-metrics.ts";
 import type { ExtraRunOptions } from "../metrics/recovery/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "../metrics/stores/lost-updates.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
@@ -381,6 +386,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     isIdle,
     hasBackgroundCalls: isIdle && backgroundCallers(scenario.document).length > 0,
     failedTakeovers: done ? failedTakeovers(view) : [],
+    splitBrains: isCounting ? describeSplitBrains(view) : [],
+    refusedPromotions: recovery?.kind === "not-recovered" ? describeRefusedPromotions(view) : [],
     failedElections: done ? failedElections(view) : [],
     splitSessions: findSplitSessions(scenario, view, checks),
     mismatches: countMismatches(view),

@@ -283,14 +283,18 @@ function backlogsOf(cluster: Cluster): Harm[] {
   const stores = systems
     .filter(({ isReplicated, splitBrain }) => isReplicated === true && splitBrain === undefined)
     .map(({ name, backlog, completed }): Harm => {
-      const value = Math.round(backlog.at(-1)!);
-      const perSecond = ((completed.at(-1)! + value) * 1e6) / Math.max(1, taken.at(-1)!.timeUs);
-      const isSignificant = value >= Math.max(MIN_REPORTED_BACKLOG, (MIN_STALLED.ageUs / 1e6) * perSecond);
+      // The first sample with more updates than the slowest replica has applied by the end.
+      const row = backlog.findIndex((missing, at) => completed[at]! + missing > completed.at(-1)!);
+      const lagUs = row < 0 || backlog.at(-1) === 0 ? 0 : taken.at(-1)!.timeUs - taken[row]!.timeUs;
+      const isSignificant = backlog.at(-1)! >= MIN_STALLED.messages && lagUs >= MIN_STALLED.ageUs;
       const store = name === "" ? "" : ` of "${name}"`;
       return {
         id: `replication ${name}`,
-        value,
-        text: `a replica${store} ${pluralize(value, "update")} behind at the end`,
+        value: lagUs / 1_000,
+        text:
+          lagUs === 0
+            ? `no replica${store} behind`
+            : `a replica${store} ${formatTime(lagUs)} behind at the end`,
         isSignificant,
         isOngoing: isSignificant,
       };

@@ -92,6 +92,9 @@ interface RunFacts {
   /** A description of a large backlog that remains at the end. Not set together with `growingBacklog`. */
   readonly largeBacklog?: string | undefined;
   readonly stalled?: readonly StalledDeliveries[];
+  readonly splitBrains?: readonly string[];
+  /** If the system has not recovered, the reasons why its failover manager has promoted no node. */
+  readonly refusedPromotions?: readonly string[];
   /** Describes the long waits of replica sets for their control planes. */
   readonly controlPlaneWaits?: readonly string[];
   readonly discards?: readonly Discards[];
@@ -216,7 +219,9 @@ export function summarizeRun(facts: RunFacts): Summary {
     duplicates,
     requests,
     concludeRejections(facts),
-    concludeControlPlaneWaits(facts),
+    concludeEach("Replica changes waited for the control plane", facts.controlPlaneWaits),
+    concludeEach("Split brain", facts.splitBrains),
+    concludeEach("Promotion refused", facts.refusedPromotions),
     checks,
     facts.whyLossIsUnknown === undefined
       ? undefined
@@ -397,13 +402,8 @@ function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | und
   };
 }
 
-function concludeControlPlaneWaits({ controlPlaneWaits = [] }: RunFacts): Conclusion | undefined {
-  if (controlPlaneWaits.length === 0) return undefined;
-  return {
-    status: "degraded",
-    title: "Replica changes waited for the control plane",
-    detail: formatList(controlPlaneWaits, "; "),
-  };
+function concludeEach(title: string, details: readonly string[] = []): Conclusion | undefined {
+  return details.length === 0 ? undefined : { status: "degraded", title, detail: formatList(details, "; ") };
 }
 
 function concludeSessions({ splitSessions = [] }: RunFacts): Conclusion | undefined {

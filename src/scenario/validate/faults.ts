@@ -38,6 +38,15 @@ export function checkFaults(sections: Sections, nodes: Nodes, data: unknown): Di
 }
 
 function checkFault(fault: FaultEntry, nodes: Nodes, path: Path, data: unknown): Diagnostic[] {
+  if (
+    "reconfigure" in fault &&
+    fault.reconfigure.includes("network") &&
+    nodes.systems.every(({ name }) => name !== "network")
+  ) {
+    const problem =
+      'the network cannot be reconfigured during a run: use a "slow-link", "packet-loss", "cut" or "partition" fault. To compare settings of its connections, use --set';
+    return [{ path: [...path, "reconfigure"], problem }];
+  }
   return [
     ...(nodes.areReplicasKnown ? nodesNamedBy(fault).flatMap((named) => checkNode(named, nodes, path)) : []),
     ...checkGroups(fault, path),

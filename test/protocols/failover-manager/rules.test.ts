@@ -607,3 +607,54 @@ it("warns about a start timeout of 0 without a coordinator", () => {
   const scenario = open(scenarioOf({ manager: { ...REPMGR, startTimeout: "0s" }, until: 1 }));
   expect(warningsOf(scenario).join()).toContain("startTimeout` has no effect");
 });
+
+describe("a primary without its strictly synchronous standby", () => {
+  const manager = { ...PATRONI, synchronous: "strict" };
+  const failover: Setup["faults"] = [[0, { crash: HOST1 }]];
+  const restart: Setup["faults"] = [
+    [0, { crash: HOST2 }],
+    [10, { crash: "db1", for: "1s" }],
+  ];
+
+  // PostgreSQL 15 behaves the same way after a restart with `synchronous_standby_names = '*'` and no standby.
+  it.each([[failover], [restart]])("serves reads, but no writes, after %j", (faults) => {
+    const lastSuccess = (mix: object): number => {
+      const { gap } = runManaged({ manager, faults, clients: { mix }, until: 60 });
+      return gap.to < 60 ? 60 : gap.from;
+    };
+    expect(lastSuccess({ read: 1 })).toBe(60);
+    expect(lastSuccess({ write: 1 })).toBeLessThanOrEqual(0.01);
+  });
+
+  it("does not acknowledge the retry of a write that only its own log has", () => {
+    const policy = { preset: "failover", timeout: "1s", deadline: "50s" };
+    const { gap } = runManaged({ manager, faults: restart, clients: { policy }, until: 60 });
+    expect([gap.from <= 0.01, gap.to]).toEqual([true, 60]);
+  });
+});
+
+describe("the summary", () => {
+  const findingsOf = (setup: Setup): string[] => {
+    const run = createRun(open(scenarioOf(setup)));
+    run.advance();
+    const { summary } = run.result({ countsDiscarded: true });
+    return [summary, ...summary.others].map(({ title, detail }) => `${title}: ${detail}`);
+  };
+
+  it("reports a split brain that has ended", () => {
+    const faults: Setup["faults"] = [[0, { pause: "ha1", for: "50s" }]];
+    expect(findingsOf({ manager: PATRONI, faults, until: 90 })).toContainEqual(
+      expect.stringMatching(/^Split brain: "db" had several primaries for 2\d/),
+    );
+  });
+
+  it("says why no standby is promoted", () => {
+    const faults: Setup["faults"] = [
+      [0, { partition: [["db1"], ["db2"]] }],
+      [50, { crash: HOST1 }],
+    ];
+    expect(findingsOf({ manager: { ...PATRONI, synchronous: true }, faults, until: 120 })).toContain(
+      "Promotion refused: ha2 does not promote db2: it is not the synchronous standby",
+    );
+  });
+});

@@ -139,6 +139,42 @@ export function failedTakeovers({ cluster, notes }: RunView): string[] {
   return Array.from(requestedUs.keys(), (id) => cluster.nameOf(id));
 }
 
+/** A shorter overlap of two primaries is part of a normal failover. */
+const MIN_SPLIT_BRAIN_MS = 1_000;
+
+/** Describes each system that had several primaries for a significant time. */
+export function describeSplitBrains(view: RunView): string[] {
+  return systemViews(view, hasPrimary).flatMap((own) => {
+    const ms = timeWhile(own, (leaders) => leaders > 1) ?? 0;
+    const { group } = view.cluster.nodes[Array.from(own.replicas)[0]!]!.spec;
+    const store = group === undefined ? "the store" : `"${group}"`;
+    return ms < MIN_SPLIT_BRAIN_MS ? [] : `${store} had several primaries for ${formatTime(1_000 * ms)}`;
+  });
+}
+
+function hasPrimary(node: Node): boolean {
+  return hasLeader(node) && node.program.replication!.usesConsensus !== true;
+}
+
+/** If a store ends the run without a primary, returns each manager's latest refusal since the last promotion. */
+export function describeRefusedPromotions(view: RunView): string[] {
+  const { cluster, notes, untilUs } = view;
+  const ending = systemViews({ ...view, fromUs: untilUs - 1 }, hasPrimary);
+  if (!ending.some((own) => timeWhile(own, (leaders) => leaders === 0))) return [];
+  const latest = new Map<string | undefined, Map<NodeId, string>>();
+  for (const { kind, node, text } of notes) {
+    if (kind !== "declined" && kind !== "promoted") continue;
+    const { group } = cluster.nodes[node]!.spec;
+    if (kind === "promoted") latest.delete(group);
+    else
+      latest.set(
+        group,
+        (latest.get(group) ?? new Map<NodeId, string>()).set(node, `${cluster.nameOf(node)} ${text}`),
+      );
+  }
+  return Array.from(latest.values()).flatMap((byNode) => Array.from(byNode.values()));
+}
+
 /** The input to a metric, restricted to the replicas of one system. */
 type SystemView = RunView & { readonly replicas: ReadonlySet<NodeId> };
 

@@ -2298,9 +2298,16 @@ function describeCircumstances({ kind, path, nodes }: Limit, evidence: Evidence,
         : `, which ${tense("takes", "took")} ${formatNumber(latencyUs / 1e3)} ms per request`;
     return [`${waits}, mostly for ${slowest.name}${latency}.${describeFaults(active)}`];
   }
+  if (
+    kind === "connection-setup" &&
+    blockingFaults(path.at(-1)!, evidence.faults).some(({ fromUs }) => fromUs < window.toUs)
+  )
+    return [
+      `Requests ${tense("wait", "waited")} for new connections, which open one at a time. An attempt that gets no reply because of a fault blocks further ones until \`connectTimeout\`, and a successful one takes \`connectTime\`.`,
+    ];
   if (kind === "connection-setup")
     return [
-      `Requests ${tense("wait", "waited")} for new connections, which open one at a time: on average, ${formatNumber(window.mean(nodes, "server-connections"))} of ${formatNumber(window.mean(nodes, "max-connections"))} ${tense("are", "were")} open. Check \`connectTime\` and the options that close connections: \`maxAge\`, \`idleTimeout\` and \`queryTimeout\`.`,
+      `Requests ${tense("wait", "waited")} for new connections, which open one at a time: on average, ${formatNumber(window.mean(nodes, "server-connections"))} of ${formatNumber(window.mean(nodes, "max-connections"))} ${tense("are", "were")} open. Check \`connectTime\`, \`connectTimeout\` and the options that close connections: \`maxAge\`, \`idleTimeout\` and \`queryTimeout\`.`,
     ];
   if (kind === "hot-key") {
     const { offered, capacity } = findHotKey(nodes, window)!;
