@@ -993,3 +993,10 @@ run: { until: 40s }`);
   expect(section("Mechanism")).toContain("blocks further ones until \\`connectTimeout");
   expect(section("Summary")).toContain("Best mitigation tried:** Shorter connect timeout");
 });
+
+it("does not call a restart during an outage its trigger", async () => {
+  const faults = "{ at: 1s, pause: api, for: 7s }, { at: 8s, crash: api, for: 2s }";
+  const summary = (await postmortemOf(steady(faults))).section("Summary");
+  expect(summary).toContain("Trigger:** pause api for 7 s at 1 s.");
+  expect(summary).toContain("Later events that added harm:** crash api for 2 s at 8 s.");
+});

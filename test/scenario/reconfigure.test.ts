@@ -207,7 +207,7 @@ it("warns about the keys of a map that a restart removes", () => {
 
 it("says why the network cannot be reconfigured", () => {
   const parsed = parseScenario(
-    `lightcone: 2\ntitle: T\nservices: { s: {} }\nrun: { until: 2s }
+    `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { c: { calls: s, rate: 1/s } }\nrun: { until: 2s }
 faults: [{ at: 1s, reconfigure: network, to: { connections: { maxAge: 1s } } }]`,
     "s.yaml",
   );

@@ -10,6 +10,7 @@ import {
 } from "../../experiments/index.ts";
 import {
   BAD_REQUESTS,
+  BLOCKED_CLIENTS,
   DELAYED_REQUESTS,
   headlineWithSpan,
   startsWith,
@@ -18,6 +19,9 @@ import {
 import { aside, blank, list, table } from "../document.ts";
 import { badPeriodOf } from "./impact.ts";
 import { variantOf, type Incident } from "./incident.ts";
+
+/** A fault within this time of the first bad request can be the one that the request failed on. */
+const MIN_LATER_US = 5_000_000;
 
 type TriedMitigation = IncidentAnalysis["mitigations"][number];
 
@@ -57,6 +61,22 @@ export function factorsOf(incident: Incident): Record<"triggers" | "precondition
     preconditions: distinct.filter(isPrecondition),
     factors: distinct.filter((one) => !isTrigger(one) && !isPrecondition(one)),
   };
+}
+
+/**
+ * Returns the faults among `triggers` that begin when requests are already failing because of an earlier one, and that
+ * only make more requests fail. An operator's restart is an example.
+ */
+export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal[]): Candidate[] {
+  const startUs = badPeriodOf(analysis.impact)?.fromUs ?? Infinity;
+  const faults = triggers.flatMap(({ candidates }) => candidates);
+  if (faults.every(({ atUs = 0 }) => atUs > startUs)) return [];
+  const hasOtherHarm = (removal: Removal): boolean =>
+    effectsOf(removal, "lower").some(
+      ({ id }) => ![BAD_REQUESTS, BLOCKED_CLIENTS, DELAYED_REQUESTS].includes(id),
+    );
+  const others = new Set(triggers.filter(hasOtherHarm).flatMap(({ candidates }) => candidates));
+  return faults.filter((one) => (one.atUs ?? 0) > startUs + MIN_LATER_US && !others.has(one));
 }
 
 /**

@@ -3,7 +3,7 @@
  * what runs show, and leaves a marked blank wherever a person must decide.
  */
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
-import type { IncidentAnalysis } from "../../experiments/index.ts";
+import type { Candidate, IncidentAnalysis } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { pairOutcome, type Conclusion, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
@@ -23,6 +23,7 @@ import {
   factorsOf,
   harmsLoweredBy,
   isEffective,
+  laterFaultsOf,
   mitigationsSection,
   outcomeOf,
   rankedMitigations,
@@ -126,10 +127,12 @@ function summarySection(incident: Incident): string[] {
     ];
   }
   const { triggers, factors } = factorsOf(incident);
-  const named = (label: string, removals: typeof factors): string[] => {
-    const names = new Set(removals.flatMap(({ candidates }) => candidates.map(({ name }) => name)));
+  const named = (label: string, candidates: readonly Candidate[]): string[] => {
+    const names = new Set(candidates.map(({ name }) => name));
     return names.size === 0 ? [] : [`**${label}:** ${doc.cite(formatList([...names], "; "), run)}.`];
   };
+  const faults = triggers.flatMap(({ candidates }) => candidates);
+  const later = laterFaultsOf(incident, triggers);
   const explained = harmsLoweredBy(incident, [...triggers, ...factors]);
   const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
   const best = bestMitigationOf(incident);
@@ -148,8 +151,15 @@ function summarySection(incident: Incident): string[] {
         .map(({ text }) => doc.link(text, run))
         .join("; ")}${harms.length > MAX_LISTED ? "; and more" : ""}.`,
       verdict,
-      ...named("Trigger", triggers),
-      ...named("Contributing factors", factors),
+      ...named(
+        "Trigger",
+        faults.filter((one) => !later.includes(one)),
+      ),
+      ...named("Later events that added harm", later),
+      ...named(
+        "Contributing factors",
+        factors.flatMap(({ candidates }) => candidates),
+      ),
       ...(unexplained.length === 0
         ? []
         : [`**No confirmed cause:** ${unexplained.map(({ text }) => doc.link(text, run)).join("; ")}.`]),

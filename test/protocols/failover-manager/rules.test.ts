@@ -651,9 +651,9 @@ describe("the summary", () => {
   it("says why no standby is promoted", () => {
     const faults: Setup["faults"] = [
       [0, { partition: [["db1"], ["db2"]] }],
-      [50, { crash: HOST1 }],
+      [80, { crash: HOST1 }],
     ];
-    expect(findingsOf({ manager: { ...PATRONI, synchronous: true }, faults, until: 120 })).toContain(
+    expect(findingsOf({ manager: { ...PATRONI, synchronous: true }, faults, until: 160 })).toContain(
       "Promotion refused: ha2 does not promote db2: it is not the synchronous standby",
     );
   });
