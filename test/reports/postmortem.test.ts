@@ -1000,3 +1000,50 @@ it("does not call a restart during an outage its trigger", async () => {
   expect(summary).toContain("Trigger:** pause api for 7 s at 1 s.");
   expect(summary).toContain("Later events that added harm:** crash api for 2 s at 8 s.");
 });
+
+describe("a pooler that an operator points at the new primary", () => {
+  const withFaults = (faults: string) =>
+    postmortemOf(`
+services:
+  pool: { program: pooler, preset: pgbouncer, calls: db, hosts: [db1], poolSize: 10 }
+  db: { program: primary-backup, nodes: 2, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  patroni: { program: failover-manager, nodes: 2, options: { preset: patroni, manages: db, coordinator: etcd } }
+  etcd: { program: single-node, nodes: 1 }
+clients: { app: { calls: pool, rate: 5/s, keys: 20, policy: { timeout: 2s } } }
+network: { latency: 200us, connections: {} }
+faults: [${faults}]
+checks: []
+run: { until: 90s }`);
+  const reload = (at: string): string => `{ at: ${at}, admin: pool, command: reload, target: db2 }`;
+  const switchover = "{ at: 20s, admin: patroni1, command: switchover, target: db2 }";
+
+  it.each([
+    [`{ at: 20s, crash: [db1, patroni1] }, ${reload("55s")}`, "crash db1 patroni1 at 20 s."],
+    [`${switchover}, ${reload("30s")}`, "patroni1: switchover (db2) at 20 s."],
+    [`{ at: 5s, slow-link: [db1, db2], add: 1ms }, ${reload("30s")}`, "pool: reload (db2) at 30 s."],
+  ])("has the right trigger with %s", async (faults, trigger) => {
+    const { section } = await withFaults(faults);
+    expect(/Trigger:\*\* (.*)/.exec(section("Summary"))![1]).toBe(trigger);
+  });
+
+  it("explains the failures by the pooler's hosts, and not by a fault that coincides with them", async () => {
+    const { section } = await withFaults(
+      `{ at: 10s, admin: db2, command: stop-replication }, ${switchover}, ${reload("30s")}`,
+    );
+    expect(section("Mechanism")).toContain("that was not the leader");
+    expect(section("Mechanism")).toContain("do not confirm db2: stop-replication");
+  });
+});
+
+it("traces an outage that outlasts its fault to a pooler's backoff", async () => {
+  const { section } = await postmortemOf(`
+services:
+  pool: { program: pooler, preset: pgbouncer, calls: db, poolSize: 2 }
+  db: { concurrency: 100, serviceTime: constant(100ms) }
+clients: { app: { calls: pool, rate: 5/s, policy: { timeout: 1s } } }
+network: { latency: 200us, connections: {} }
+faults: [{ at: 10s, crash: db, for: 1s }]
+run: { until: 60s }`);
+  expect(section("Mechanism")).toContain("Requests failed while pool waited to reconnect");
+  expect(section("Summary")).toContain("Best mitigation tried:** Shorter connect backoff");
+});

@@ -167,14 +167,22 @@ class Investigation {
       ...candidates.map((one) => this.#trialWithout([one])),
       ...mitigations.map(({ set }) => ({ reference: [], set, changesLoad: false })),
     ]);
-    const singles = yield* this.#narrow(
+    const narrowed = yield* this.#narrow(
       candidates.map((one, index) => ({ ...results[index]!, candidates: [one] })),
       this.#impacts.size + MAX_NARROWING_RUNS,
     );
+    const singles = yield* this.#withoutResponses(narrowed);
     const sets = [
       ...(yield* this.#findSets(singles, ["fault", "rule"])),
       ...(yield* this.#findSets(singles, ["policy", "bug"])),
     ];
+    // The search above leaves out repairs. If it finds no trigger, they may be part of one.
+    const faults = singles.flatMap((one) => one.candidates.filter(({ kind }) => kind === "fault"));
+    const hasTrigger = [...singles, ...sets].some(
+      (one) => lowered(one).length > 0 && one.candidates.some(({ kind }) => kind === "fault"),
+    );
+    if (!hasTrigger && faults.length > 1 && faults.length <= MAX_POOL)
+      sets.push(...(yield* this.#minimalSets([], faults)));
     const otherSeeds = this.#otherSeeds.filter((other) => this.#impacts.has(keyOf([], other)));
     return {
       seed,
@@ -213,8 +221,7 @@ class Investigation {
    * @param maxRuns - The total number of runs from which groups stay whole.
    */
   *#narrow(removals: readonly Removal[], maxRuns: number): Step<Removal[]> {
-    const matters = ({ effects }: Counterfactual): boolean =>
-      effects.some(({ direction, isConfirmed }) => isConfirmed && direction === "lower");
+    const matters = (one: Counterfactual): boolean => lowered(one).length > 0;
     const groups = removals.filter((one) => one.candidates[0]!.parts !== undefined && matters(one));
     const narrowed: Removal[] = [];
     for (const removal of removals) {
@@ -226,6 +233,39 @@ class Investigation {
       narrowed.push(...(smaller.some(matters) ? yield* this.#narrow(smaller, maxRuns) : [removal]));
     }
     return narrowed;
+  }
+
+  /**
+   * Tests each fault again without the operator's later actions. An action that answers a fault can be harmful if the
+   * fault never happens, as when a pooler is pointed at a standby that was not promoted, and would hide its effect.
+   * A harm counts as lowered only if it is also lower than without those actions alone, which may be its real cause.
+   */
+  *#withoutResponses(singles: readonly Removal[]): Step<Removal[]> {
+    const actions = singles.flatMap(({ candidates }) => candidates.filter(({ isAction }) => isAction));
+    const cases = singles.flatMap((single) => {
+      const fault = single.candidates[0]!;
+      const responses = actions.filter(({ atUs = 0 }) => atUs > (fault.atUs ?? Infinity));
+      const isOpen = fault.kind === "fault" && lowered(single).length < this.#harms.length;
+      return isOpen && responses.length > 0 ? { single, fault, responses } : [];
+    });
+    const marginal = yield* this.#evaluate(
+      cases.map(({ fault, responses }) => this.#trialWithout([fault], responses)),
+    );
+    const hidden = cases
+      .map((one, index) => ({ ...one, ids: lowered(marginal[index]!) }))
+      .filter(({ single, ids }) => ids.some((id) => !lowered(single).includes(id)));
+    const totals = yield* this.#evaluate(
+      hidden.map(({ fault, responses }) => this.#trialWithout([fault, ...responses])),
+    );
+    const retested = new Map<Removal, Removal>();
+    for (const [index, { single, fault, ids }] of hidden.entries()) {
+      const total = totals[index]!;
+      const effects = total.effects.filter(({ id }) => ids.includes(id));
+      if (lowered({ ...total, effects }).length <= lowered(single).length) continue;
+      const instead = "a run that also lacks the operator's later actions";
+      retested.set(single, { ...total, effects, candidates: [{ ...fault, instead }] });
+    }
+    return singles.map((one) => retested.get(one) ?? one);
   }
 
   /** Runs the trials with the incident's seed, and tests the differences with other seeds. */
@@ -362,9 +402,7 @@ class Investigation {
     const results = yield* this.#evaluate(sets.map(trialOf));
     return sets
       .map((some, index) => ({ ...results[index]!, candidates: [...removed, ...some] }))
-      .filter(({ effects }) =>
-        effects.some(({ direction, isConfirmed }) => isConfirmed && direction === "lower"),
-      );
+      .filter((one) => lowered(one).length > 0);
   }
 
   #trialWithout(candidates: readonly Candidate[], removed: readonly Candidate[] = []): Trial {
@@ -403,6 +441,13 @@ class Investigation {
       if (isComplete && job.seed === this.#plan.seed) this.#runs.set(key, output);
     });
   }
+}
+
+/** Returns the IDs of the harms that a change is confirmed to lower. */
+function lowered({ effects }: Counterfactual): string[] {
+  return effects.flatMap(({ id, direction, isConfirmed }) =>
+    isConfirmed && direction === "lower" ? id : [],
+  );
 }
 
 function keyOf(set: SweepSet, seed: string): string {

@@ -43,6 +43,8 @@ export interface Candidate {
   readonly kind: "fault" | "rule" | "bug" | "policy" | "setting" | "load";
   /** Such as "crash n1 at 2 s". Candidates that change the same setting to different values have the same name. */
   readonly name: string;
+  /** For one entry of `faults`, the text by which a diagnosis refers to it. */
+  readonly label?: string;
   /** What the counterfactual run has instead, unless it simply lacks the candidate. */
   readonly instead?: string;
   /** Whether the fault is an operator's action, such as a command or a new setting, and not a failure. */
@@ -155,6 +157,7 @@ function scheduledFaults(scenario: Scenario, seed: string): Candidate[] {
     entries.map(([first, ...repetitions]): Candidate => ({
       kind: "fault",
       name: `${first!.label === undefined ? "" : `${first!.label}: `}${formatFaultLabel(first!.text)} ${repetitions.length > 0 ? "repeatedly from" : "at"} ${formatInstant(first!.atUs)}`,
+      label: formatFaultLabel(first!.text),
       isAction: ACTIONS.includes(first!.fault.do),
       timesUs: [first!, ...repetitions].flatMap(({ timesUs }) => timesUs),
       atUs: first!.atUs,

@@ -11,17 +11,19 @@ import {
 import type { Mitigation } from "./mitigation.ts";
 
 const MIN_PING_INTERVAL_US = 1_000_000;
-const CONNECT_TIMEOUT_US = 1_000_000;
+const RECONNECT_US = 1_000_000;
 /** The faults that drop messages without closing their connections. */
 const SILENCING = ["cut", "partition", "isolate", "packet-loss"];
 const MEMBERSHIP_COMMANDS = ["add-voter", "add-learner", "promote-learner", "remove-member", "set-voters"];
+
+type Delays = Partial<Record<"connectTimeout" | "connectBackoff", number>>;
 
 /** @param timeoutUs - The timeout of the requests that the mitigations protect. */
 export function safeguardsOf(scenario: Scenario, timeoutUs = 0): Mitigation[] {
   const topology = new Topology(scenario);
   return [
     ...connectionSafeguards(topology, Math.max(MIN_PING_INTERVAL_US, timeoutUs)),
-    shorterConnectTimeout(topology),
+    ...poolerSafeguards(topology),
     strictReconfiguration(topology),
   ].filter(({ set }) => set.length > 0);
 }
@@ -72,23 +74,28 @@ function connectionSafeguards(topology: Topology, intervalUs: number): Mitigatio
   ];
 }
 
-/** A pooler opens one connection at a time, so an attempt that gets no reply blocks it. */
-function shorterConnectTimeout(topology: Topology): Mitigation {
-  const canHang = topology.faults.some((fault) =>
-    [...SILENCING, "crash", "pause"].some((kind) => kind in fault),
+/** A pooler opens no connection while an attempt awaits its reply, or during the backoff after a failed one. */
+function poolerSafeguards(topology: Topology): Mitigation[] {
+  const canFail = topology.faults.some((fault) =>
+    [...SILENCING, "crash", "pause", "admin"].some((kind) => kind in fault),
   );
-  const poolers = topology.systems.filter(({ program, settings }) => {
-    const { connectTimeout = Infinity } = settings.options as { connectTimeout?: number };
-    return canHang && program.display.kind === "pooler" && connectTimeout > CONNECT_TIMEOUT_US;
+  const poolers = topology.systems.filter(({ program }) => canFail && program.display.kind === "pooler");
+  const shorten = (key: keyof Delays, name: string): Mitigation => ({
+    name,
+    change: `${key} of ${formatTime(RECONNECT_US)}`,
+    set: poolers
+      .filter(({ settings }) => {
+        const options = settings.options as Delays & { readonly preset?: Delays };
+        const us = options[key] ?? options.preset?.[key];
+        // Of the two defaults, only the timeout is long.
+        return us === undefined ? key === "connectTimeout" : us > RECONNECT_US;
+      })
+      .map(({ optionsAt }) => [formatPath([...optionsAt, key]), formatDuration(RECONNECT_US)]),
   });
-  return {
-    name: "Shorter connect timeout",
-    change: `Connection attempts abandoned after ${formatTime(CONNECT_TIMEOUT_US)}`,
-    set: poolers.map(({ optionsAt }) => [
-      formatPath([...optionsAt, "connectTimeout"]),
-      formatDuration(CONNECT_TIMEOUT_US),
-    ]),
-  };
+  return [
+    shorten("connectTimeout", "Shorter connect timeout"),
+    shorten("connectBackoff", "Shorter connect backoff"),
+  ];
 }
 
 function strictReconfiguration(topology: Topology): Mitigation {

@@ -192,7 +192,7 @@ export function causesSection(incident: Incident): string[] {
     ...orElse(tableOf("Factor", factors), "No rule, policy or setting is confirmed as a factor."),
     ...(diagnosis === undefined || !isAboutIncident(diagnosis, incident, triggers)
       ? []
-      : ["### Mechanism", doc.cite(`${headlineWithSpan(diagnosis)}. ${diagnosis.detail}`, run)]),
+      : ["### Mechanism", doc.cite(describeMechanism(diagnosis, incident), run)]),
     ...titled(["### Actions that traded one harm for another"], tableOf("Action", mixed)),
     ...titled(["### What limited the harm"], tableOf("Action or setting", withoutNested(helpful, "higher"))),
     ...titled(
@@ -230,6 +230,21 @@ function scopeOf({ doc, analysis, observed, harms, run }: Incident): string[] {
   const titles = open.map(({ title }) => `"${title}"`);
   const text = `The tests compare only the harms under Impact. A fault or setting that is cleared below can still matter for these findings: ${formatWordList(titles)}.`;
   return open.length === 0 ? [] : [doc.cite(text, run)];
+}
+
+/** A diagnosis names the faults that coincide with the failures, which the counterfactual runs can clear. */
+function describeMechanism(diagnosis: Diagnosis, { analysis: { removals, impact } }: Incident): string {
+  const text = `${headlineWithSpan(diagnosis)}. ${diagnosis.detail}`;
+  const labelsOf = (some: readonly Removal[]): string[] =>
+    some.flatMap(({ candidates }) => candidates.flatMap(({ label }) => label ?? []));
+  const isUnsafe = (id: string): boolean => harmOf(impact, id)?.isUnsafe === true;
+  const matters = (one: Removal): boolean => !one.isDecided || one.effects.some(({ id }) => !isUnsafe(id));
+  const relevant = new Set(labelsOf(removals.filter(matters)));
+  const cleared = new Set(labelsOf(removals).filter((one) => !relevant.has(one) && text.includes(one)));
+  const names = formatWordList([...cleared]);
+  return cleared.size === 0
+    ? text
+    : `${text} Counterfactual runs do not confirm ${names} as a cause of this.`;
 }
 
 /** The diagnosis describes the run's main congestion, which can be separate from its harms. */

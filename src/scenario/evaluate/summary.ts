@@ -398,7 +398,7 @@ function concludeTakeovers({ failedTakeovers = [] }: RunFacts): Conclusion | und
   return {
     status: "degraded",
     title: "Leader change did not complete",
-    detail: `${formatList(failedTakeovers)} had not taken over as requested by the end of the run. Possible causes are an unreachable node, a missing majority, missing log entries and the election of another node`,
+    detail: `${formatList(failedTakeovers)} had not taken over as requested by the end of the run. Possible causes are an unreachable node, a missing majority (which fencing and consensus require), missing log entries and the election of another node`,
   };
 }
 

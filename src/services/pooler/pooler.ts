@@ -124,6 +124,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
       failed: counter("requests that no server answered"),
       "queue-timeouts": counter("requests that timed out while they waited for a connection"),
       "query-timeouts": counter("requests that timed out while they held a connection"),
+      misdirected: counter("requests that went to a host that was not the leader"),
       "connect-failures": counter("failed attempts to open a connection"),
       "queue-length": {
         kind: "gauge",
@@ -146,6 +147,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
       state.failed,
       state.queueTimeouts,
       state.queryTimeouts,
+      state.misdirected,
       state.connectFailures,
       countWaiting(state),
       state.busy,
@@ -157,7 +159,7 @@ const pooler: Program<PoolerState, ClientRequest | ClientReply | Cancel, PoolerC
     ],
     isSteady: () => true,
     saveAccounting: ({ hosts }) => hosts,
-    measureDown: () => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
+    measureDown: () => [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0],
   },
   recovery: {
     cooldowns: (state, nowUs) =>

@@ -134,6 +134,7 @@ function onResult(pooler: Pooler, result: CallResult): void {
   if (isAbandoned) return;
   if (isLoad(request)) state[response === undefined ? "failed" : "responded"]++;
   if (isLoad(request) && response === undefined && error === "timeout") state.queryTimeouts++;
+  if (isLoad(request) && error === "no-leader" && state.hosts !== undefined) state.misdirected++;
   const latency = createLatencyBreakdown();
   latency[LATENCY_COMPONENT["pool-wait"]] = call.sinceUs - arrivedUs;
   addCallLatency(latency, result, nowUs);

@@ -54,6 +54,7 @@ export interface PoolerState {
   failed: number;
   queueTimeouts: number;
   queryTimeouts: number;
+  misdirected: number;
   connectFailures: number;
 }
 
@@ -108,6 +109,7 @@ export function createPooler(options: PoolerOptions, ctx: Context): PoolerState 
     failed: 0,
     queueTimeouts: 0,
     queryTimeouts: 0,
+    misdirected: 0,
     connectFailures: 0,
   };
   setHosts(state, configuredHosts(options, ctx));

@@ -984,6 +984,7 @@ function describeMeasuredCauses(
           describeEjected(components, evidence, tense) ??
             describeProxyFailures(system.components, window, "no-backend", tense),
           describeProxyFailures(system.components, window, "query-timeouts", tense),
+          describeProxyFailures(system.components, window, "misdirected", tense),
           describeMisdirected(components, system.phases, window, tense),
           isFinal ? describeRejectingCooldown(components, endUs) : undefined,
           describeLateResponses(components, window, tense),
@@ -1274,7 +1275,7 @@ function describeLocalRejections(
 function describeProxyFailures(
   components: readonly Component[],
   window: LoadWindow,
-  measure: "unrouted" | "no-backend" | "query-timeouts",
+  measure: "unrouted" | "no-backend" | "query-timeouts" | "misdirected",
   tense: Tense,
 ): string | undefined {
   const shareAt = ({ nodes }: Component): number =>
@@ -1283,6 +1284,7 @@ function describeProxyFailures(
   const reason = {
     unrouted: `${tense("match", "matched")} no route`,
     "no-backend": `${tense("go", "went")} to a destination without a ready, healthy replica`,
+    misdirected: `${tense("go", "went")} to one of its \`hosts\` that ${tense("is", "was")} not the leader`,
     "query-timeouts": `${tense("exceed", "exceeded")} its \`queryTimeout\``,
   }[measure];
   return (
@@ -2479,6 +2481,15 @@ function explainQueue(
       loop: "unknown",
     };
   }
+  if (
+    window.mean(queue.nodes, "pool-blocked") - window.mean(queue.nodes, "pool-paused") >=
+    queue.nodes.length / 2
+  )
+    return {
+      headline: `Requests ${tense("fail", "failed")} while ${queue.name} ${tense("waits", "waited")} to reconnect`,
+      detail: `After a failed attempt, it ${tense("opens", "opened")} no connection until \`connectBackoff\` ${tense("has", "had")} passed, even if the server ${tense("is", "was")} back.${faults}`,
+      loop: "unknown",
+    };
   if (redelivered >= 0.5)
     return {
       headline: `Redeliveries ${tense("delay", "delayed")} ${queue.name}`,
