@@ -1047,3 +1047,21 @@ run: { until: 60s }`);
   expect(section("Mechanism")).toContain("Requests failed while pool waited to reconnect");
   expect(section("Summary")).toContain("Best mitigation tried:** Shorter connect backoff");
 });
+
+it("names a purge that discards a backlog in the summary", async () => {
+  const { section } = await postmortemOf(`
+services:
+  q: { program: queue, consumer: w, visibilityTimeout: 2s }
+  w: { concurrency: 2, serviceTime: 100ms }
+clients: { p: { calls: q, rate: 10/s, mix: { write: 100 } } }
+faults: [{ at: 10s, crash: w, for: 30s }, { at: 25s, admin: q, command: purge }]
+run: { until: 90s }`);
+  expect(section("Summary")).toContain("Actions that traded one harm for another:** q: purge at 25 s.");
+});
+
+it("keeps a later fault as a trigger if most of the outage needs it", async () => {
+  const faults =
+    "{ at: 1s, pause: api, for: 500ms }, { at: 2s, pause: api, for: 500ms }, { at: 6.5s, crash: api }";
+  const summary = (await postmortemOf(steady(faults))).section("Summary");
+  expect(summary).toMatch(/Trigger:\*\* .*crash api at 6.5 s/);
+});

@@ -79,7 +79,15 @@ const ACTIONS = ["admin", "reconfigure", "scale", "deploy", "reshard"];
 /** Options that define the structure of a system. Removing one would model a different system. */
 const STRUCTURAL = ["program", "options", "endpoints", "versions", "nodeOptions", "routes", "shards", "disk"];
 /** Quantities that turn a mechanism on, so that leaving them out is their obvious alternative. */
-const OPTIONAL_LIMITS = ["flushInterval", "maxAge", "idleTimeout", "receiveBuffer", "queryTimeout"];
+const OPTIONAL_LIMITS = [
+  "flushInterval",
+  "maxAge",
+  "idleTimeout",
+  "receiveBuffer",
+  "queryTimeout",
+  "minInSyncReplicas",
+  "maxDeliveries",
+];
 /** The paths that describe the faults or the measurement rather than the system. */
 const NOT_OF_SYSTEM = /^(faults|nemesis|run|seed|checks|metrics)\b|\.slo\b/;
 /** The parts of a policy that can be removed. Retries are limited to one attempt instead, which also overrides a preset. */

@@ -65,7 +65,7 @@ export function factorsOf(incident: Incident): Record<"triggers" | "precondition
 
 /**
  * Returns the faults among `triggers` that begin when requests are already failing because of an earlier one, and that
- * only make more requests fail. An operator's restart is an example.
+ * only add less than half of the bad requests. An operator's restart is an example.
  */
 export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal[]): Candidate[] {
   const startUs = badPeriodOf(analysis.impact)?.fromUs ?? Infinity;
@@ -75,7 +75,12 @@ export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal
     effectsOf(removal, "lower").some(
       ({ id }) => ![BAD_REQUESTS, BLOCKED_CLIENTS, DELAYED_REQUESTS].includes(id),
     );
-  const others = new Set(triggers.filter(hasOtherHarm).flatMap(({ candidates }) => candidates));
+  const badIn = (impact: Removal["impact"]): number => harmOf(impact, BAD_REQUESTS)?.value ?? 0;
+  const causesMost = ({ candidates, impact }: Removal): boolean =>
+    candidates.length === 1 && 2 * badIn(impact) < badIn(analysis.impact);
+  const others = new Set(
+    triggers.filter((one) => hasOtherHarm(one) || causesMost(one)).flatMap(({ candidates }) => candidates),
+  );
   return faults.filter((one) => (one.atUs ?? 0) > startUs + MIN_LATER_US && !others.has(one));
 }
 
@@ -115,7 +120,7 @@ function isSafeguard({ harms }: Incident, { candidates, impact }: Removal): bool
 }
 
 /** Returns whether an operator's action lowers one harm and causes another, as a purge that ends a crash loop does. */
-function isMixed(removal: Removal): boolean {
+export function isMixed(removal: Removal): boolean {
   return (
     removal.candidates.every(({ isAction }) => isAction) &&
     isEffective(removal) &&
@@ -176,7 +181,7 @@ export function causesSection(incident: Incident): string[] {
   const hasFaults = analysis.removals.some(({ candidates }) => candidates[0]!.kind === "fault");
   return [
     "## Trigger and contributing factors",
-    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference of less than a tenth counts as none. ${recurrenceOf(incident)}`,
+    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference of less than a tenth counts as none. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
     ...scopeOf(incident),
     "### Trigger",
     ...orElse(

@@ -23,6 +23,7 @@ import {
   factorsOf,
   harmsLoweredBy,
   isEffective,
+  isMixed,
   laterFaultsOf,
   mitigationsSection,
   outcomeOf,
@@ -133,7 +134,8 @@ function summarySection(incident: Incident): string[] {
   };
   const faults = triggers.flatMap(({ candidates }) => candidates);
   const later = laterFaultsOf(incident, triggers);
-  const explained = harmsLoweredBy(incident, [...triggers, ...factors]);
+  const traded = analysis.removals.filter(isMixed);
+  const explained = harmsLoweredBy(incident, [...triggers, ...factors, ...traded]);
   const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
   const best = bestMitigationOf(incident);
   const proposed = proposedFixOf(incident);
@@ -159,6 +161,10 @@ function summarySection(incident: Incident): string[] {
       ...named(
         "Contributing factors",
         factors.flatMap(({ candidates }) => candidates),
+      ),
+      ...named(
+        "Actions that traded one harm for another",
+        traded.flatMap(({ candidates }) => candidates),
       ),
       ...(unexplained.length === 0
         ? []
