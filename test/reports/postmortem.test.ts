@@ -294,7 +294,7 @@ run: { until: 40s }
 
   it("dates an outage from the start of the requests that waited", async () => {
     const { section } = await postmortemOf(paused("rate: 10/s, arrivals: constant"));
-    expect(section("Impact")).toMatch(/From 10 s to 30\.\d s, 9\d(\.\d)?% of (19|20)\d requests/);
+    expect(section("Impact")).toMatch(/From 10 s to 30\.\d s, 9\d(\.\d)?% of the (19|20)\d requests/);
   });
 
   it("counts the time for which closed-loop clients are blocked", async () => {
@@ -521,7 +521,9 @@ run: { until: 10s }
     const { section } = await postmortemOf(
       steady("{ at: 2s, crash: api, for: 6s }, { at: 3s, cut: [users, api], for: 2s }"),
     );
-    expect(section("Trigger")).toMatch(/at 2 s \| 20 failed requests.*cut users .*together \| 0 failed/s);
+    expect(section("Trigger")).toMatch(/at 2 s \| 20 failed requests/);
+    expect(section("Masked or minor causes")).toMatch(/cut users .*together \| 0 failed/);
+    expect(section("Summary") + section("Trigger")).not.toMatch(/(?:\*\*|\|) cut users/);
   });
 
   it("lists a spike in the load as the trigger", async () => {

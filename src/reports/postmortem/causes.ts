@@ -27,9 +27,11 @@ type TriedMitigation = IncidentAnalysis["mitigations"][number];
 
 /**
  * Returns the removals that lower a harm: the faults, which are the trigger, the settings without which one of those
- * has no effect, and the others.
+ * has no effect, and the others. `masked` has the sets that extend one of those with something that changes little alone.
  */
-export function factorsOf(incident: Incident): Record<"triggers" | "preconditions" | "factors", Removal[]> {
+export function factorsOf(
+  incident: Incident,
+): Record<"triggers" | "preconditions" | "factors" | "masked", Removal[]> {
   const confirmed = incident.analysis.removals.filter(
     (one) => isEffective(one) && !isSafeguard(incident, one) && !isMixed(one),
   );
@@ -55,8 +57,13 @@ export function factorsOf(incident: Incident): Record<"triggers" | "precondition
           remainderOf(incident, a) - remainderOf(incident, b),
       )[0]!,
   );
-  const distinct = withoutNested(best, "lower");
+  const all = withoutNested(best, "lower");
+  const masked = all.filter(
+    ({ candidates }) => candidates.length > 1 && candidates.some(({ name }) => names.has(name)),
+  );
+  const distinct = all.filter((one) => !masked.includes(one));
   return {
+    masked,
     triggers: distinct.filter(isTrigger),
     preconditions: distinct.filter(isPrecondition),
     factors: distinct.filter((one) => !isTrigger(one) && !isPrecondition(one)),
@@ -77,7 +84,7 @@ export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal
     );
   const badIn = (impact: Removal["impact"]): number => harmOf(impact, BAD_REQUESTS)?.value ?? 0;
   const causesMost = ({ candidates, impact }: Removal): boolean =>
-    candidates.length === 1 && 2 * badIn(impact) < badIn(analysis.impact);
+    candidates.length > 1 || 2 * badIn(impact) < badIn(analysis.impact);
   const others = new Set(
     triggers.filter((one) => hasOtherHarm(one) || causesMost(one)).flatMap(({ candidates }) => candidates),
   );
@@ -135,8 +142,8 @@ function nameOf({ candidates }: Removal): string {
 
 export function causesSection(incident: Incident): string[] {
   const { doc, analysis, observed, run } = incident;
-  const { triggers, preconditions, factors } = factorsOf(incident);
-  const causes = [...triggers, ...preconditions, ...factors];
+  const { triggers, preconditions, factors, masked } = factorsOf(incident);
+  const causes = [...triggers, ...preconditions, ...factors, ...masked];
   const listed = new Set(causes.flatMap(({ candidates }) => candidates.map(({ name }) => name)));
   const others = analysis.removals.filter(
     (one) =>
@@ -198,6 +205,13 @@ export function causesSection(incident: Incident): string[] {
     ...(diagnosis === undefined || !isAboutIncident(diagnosis, incident, triggers)
       ? []
       : ["### Mechanism", doc.cite(describeMechanism(diagnosis, incident), run)]),
+    ...titled(
+      [
+        "### Masked or minor causes",
+        "Each row adds something to a cause above. Removing only that has no confirmed effect, but it does harm of its own once the cause is gone.",
+      ],
+      tableOf("Causes", masked),
+    ),
     ...titled(["### Actions that traded one harm for another"], tableOf("Action", mixed)),
     ...titled(["### What limited the harm"], tableOf("Action or setting", withoutNested(helpful, "higher"))),
     ...titled(

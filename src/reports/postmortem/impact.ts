@@ -57,7 +57,7 @@ export function impactSection(incident: Incident): string[] {
         .map(({ id, text }) => {
           if (id !== BAD_REQUESTS || period === undefined) return doc.link(capitalize(text), run);
           const end = period.isOngoing ? "the end of the run" : formatInstant(period.toUs);
-          const share = `. From ${formatInstant(period.fromUs)} to ${end}, ${formatPercent(period.bad / period.requests, 1)} of ${groupDigits(period.requests)} requests were affected.`;
+          const share = `. From ${formatInstant(period.fromUs)} to ${end}, ${formatPercent(period.bad / period.requests, 1)} of the ${groupDigits(period.requests)} requests that completed were affected.`;
           return doc.link(text, run) + (period.requests < 2 ? "" : doc.cite(share, run));
         }),
     ]),

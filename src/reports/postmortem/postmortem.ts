@@ -127,7 +127,7 @@ function summarySection(incident: Incident): string[] {
       ...stopped,
     ];
   }
-  const { triggers, factors } = factorsOf(incident);
+  const { triggers, factors, masked } = factorsOf(incident);
   const named = (label: string, candidates: readonly Candidate[]): string[] => {
     const names = new Set(candidates.map(({ name }) => name));
     return names.size === 0 ? [] : [`**${label}:** ${doc.cite(formatList([...names], "; "), run)}.`];
@@ -135,7 +135,7 @@ function summarySection(incident: Incident): string[] {
   const faults = triggers.flatMap(({ candidates }) => candidates);
   const later = laterFaultsOf(incident, triggers);
   const traded = analysis.removals.filter(isMixed);
-  const explained = harmsLoweredBy(incident, [...triggers, ...factors, ...traded]);
+  const explained = harmsLoweredBy(incident, [...triggers, ...factors, ...masked, ...traded]);
   const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
   const best = bestMitigationOf(incident);
   const proposed = proposedFixOf(incident);

@@ -1667,7 +1667,7 @@ it("does not blame a database that is down while its pooler is paused", () => {
     "{ at: 10s, admin: pool, command: pause }, { at: 12s, crash: db1, for: 5s }, { at: 30s, admin: pool, command: resume }",
     45,
   );
-  expect(headline).toBe("Requests backed up at pool during faults: pool: pause and crash db1 for 5 s");
+  expect(headline).toBe("Requests backed up at pool during a fault: pool: pause");
   expect(detail).not.toContain("waited for db");
 });
 
@@ -1743,6 +1743,17 @@ clients: { c: { calls: api, count: 50, rate: 5/s, policy: { timeout: 30s } } }`)
     "No bottleneck, but `connections.idleTimeout` closed connections during the run",
   );
 });
+
+it.each(["pause: app", "slow-node: app, factor: 4000"])(
+  "does not blame %s inside a longer outage",
+  (fault) => {
+    const found = diagnose(`lightcone: 2\ntitle: T\nrun: { until: 70s }\nchecks: []
+services: { app: { concurrency: 10, serviceTime: 1ms, calls: db, policy: { timeout: 200ms } }, db: { program: single-node, nodes: 1 } }
+clients: { c: { calls: app, rate: 10/s, policy: { timeout: 1s } } }
+faults: [{ at: 10s, crash: db1, for: 40s }, { at: 20s, ${fault}, for: 5s }]`);
+    expect(found?.headline).toContain("crash db1 for 40 s");
+  },
+);
 
 it("names a receive buffer that limits the throughput", () => {
   // Two messages of 100 bytes per round trip of 100 ms are 20 per second.

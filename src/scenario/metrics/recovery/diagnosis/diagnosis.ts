@@ -823,7 +823,7 @@ function failedIn(
 
 /** Returns whether a diagnosis is close enough to a period of failures, in time and in the call graph, to be its cause. */
 function canExplain(
-  one: Pick<Diagnosis, "fromUs" | "toUs" | "path" | "bottleneck">,
+  one: Pick<Diagnosis, "fromUs" | "toUs" | "path" | "bottleneck"> & Partial<Pick<Diagnosis, "loop">>,
   incident: LoadWindow,
   { components }: MeasuredSystem,
 ): boolean {
@@ -831,8 +831,15 @@ function canExplain(
   const isBriefPause =
     one.bottleneck?.kind === "unavailable" &&
     one.toUs - one.fromUs < Math.min(MIN_FINAL_US, MARGIN * (incident.toUs - incident.fromUs));
+  // A diagnosis measures the second half of a fault. If the failures surround that fault, they have another cause.
+  const spanUs = one.toUs - one.fromUs;
+  const isEpisode =
+    !(one.loop !== undefined && one.loop in LOOP_SUBJECTS) &&
+    one.fromUs - spanUs > incident.fromUs + MIN_FINAL_US &&
+    one.toUs < incident.toUs - MIN_FINAL_US &&
+    4 * spanUs < incident.toUs - incident.fromUs;
   const isInvolved = involved.some(({ name }) => one.path.includes(name));
-  return isNear(one, incident) && (involved.length === 0 || (isInvolved && !isBriefPause));
+  return isNear(one, incident) && (involved.length === 0 || (isInvolved && !isBriefPause && !isEpisode));
 }
 
 /**
