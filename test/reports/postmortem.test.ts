@@ -294,7 +294,7 @@ run: { until: 40s }
 
   it("dates an outage from the start of the requests that waited", async () => {
     const { section } = await postmortemOf(paused("rate: 10/s, arrivals: constant"));
-    expect(section("Impact")).toMatch(/From 10 s to 30\.\d s, 9\d(\.\d)?% of the (19|20)\d requests/);
+    expect(section("Impact")).toMatch(/From 10 s to 30\.\d s, 9\d(\.\d)?% of (19|20)\d requests/);
   });
 
   it("counts the time for which closed-loop clients are blocked", async () => {
@@ -356,9 +356,9 @@ faults:
   - { at: 45s, crash: db1, for: 2s }
 run: { until: 60s }
 checks: []`);
-    expect(section("Trigger")).toContain("stop-replication");
-    expect(section("Trigger")).not.toContain("crash db1");
-    expect(section("Actions that traded one harm for another")).toContain("switchover");
+    expect(section("Summary")).toContain(
+      "Trigger:** db2: stop-replication at 10 s; patroni1: switchover (db2) at 30 s.",
+    );
   });
 
   it("tests work that grows with a backlog", async () => {
@@ -522,7 +522,7 @@ run: { until: 10s }
       steady("{ at: 2s, crash: api, for: 6s }, { at: 3s, cut: [users, api], for: 2s }"),
     );
     expect(section("Trigger")).toMatch(/at 2 s \| 20 failed requests/);
-    expect(section("Masked or minor causes")).toMatch(/cut users .*together \| 0 failed/);
+    expect(section("Masked or minor causes")).toMatch(/cut users .*also lacks crash api.* \| 0 failed/);
     expect(section("Summary") + section("Trigger")).not.toMatch(/(?:\*\*|\|) cut users/);
   });
 
@@ -583,7 +583,8 @@ run: { until: 3s }
 seed: ${seed}
 `;
     const reports = [];
-    for (const seed of [31, 32, 33, 34, 35, 36]) reports.push(await postmortemOf(noisy(seed)));
+    for (const seed of [31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42])
+      reports.push(await postmortemOf(noisy(seed)));
     expect(reports.flatMap(({ listed }) => listed("Trigger"))).toEqual([]);
     expect(reports.some(({ text }) => text.includes("do not rule out chance"))).toBe(true);
   });
@@ -1066,4 +1067,38 @@ it("keeps a later fault as a trigger if most of the outage needs it", async () =
     "{ at: 1s, pause: api, for: 500ms }, { at: 2s, pause: api, for: 500ms }, { at: 6.5s, crash: api }";
   const summary = (await postmortemOf(steady(faults))).section("Summary");
   expect(summary).toMatch(/Trigger:\*\* .*crash api at 6.5 s/);
+});
+
+it("names the first fault as the trigger if a later one would have had the same effect", async () => {
+  const faults = "{ at: 2s, crash: api, for: 6s }, { at: 2.2s, cut: [users, api], for: 5.8s }";
+  const { section } = await postmortemOf(steady(faults));
+  expect(section("Summary")).toContain("Trigger:** crash api for 6 s at 2 s.");
+  expect(section("Trigger")).toMatch(/compared with a run that also lacks cut users .*\| 0 failed/);
+});
+
+describe("an outage of 20 s with closed-loop clients", async () => {
+  const { section } = await postmortemOf(`
+services:
+  app: { concurrency: 50, serviceTime: 5ms, calls: db }
+  db: { concurrency: 50, serviceTime: 5ms }
+clients: { users: { calls: app, count: 5, thinkTime: 200ms, policy: { timeout: 1s } } }
+faults: [{ at: 10s, crash: db1, for: 20s }]
+run: { until: 50s }`);
+
+  it("does not credit retries, which only make requests fail later", () => {
+    expect(section("What limited the harm")).toBe("");
+    expect(section("Not established as factors")).toContain('"app" retries');
+  });
+
+  it("calls the error budget a lower bound", () => {
+    expect(section("Error budget")).toMatch(/closed-loop clients send fewer.* lower bound: .* lasted 2[01]/);
+  });
+});
+
+it("does not call two brief, later faults triggers", async () => {
+  const faults =
+    "{ at: 1s, crash: api, for: 4s }, { at: 8s, crash: api, for: 300ms }, { at: 10s, pause: api, for: 300ms }";
+  expect((await postmortemOf(steady(faults))).section("Summary")).toContain(
+    "Trigger:** crash api for 4 s at 1 s.",
+  );
 });

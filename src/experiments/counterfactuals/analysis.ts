@@ -5,7 +5,7 @@
  * one, so sets are tested too (Halpern, "A Modification of the Halpern-Pearl Definition of Causality", 2015). The search
  * for sets is greedy, and can miss one. See docs/postmortems.md.
  */
-import { isDeepEqual } from "../../base/index.ts";
+import { formatList, isDeepEqual } from "../../base/index.ts";
 import { BAD_REQUESTS, parsePath, valueAtPath, type Impact, type MeasuredRun } from "../../scenario/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
@@ -171,7 +171,7 @@ class Investigation {
       candidates.map((one, index) => ({ ...results[index]!, candidates: [one] })),
       this.#impacts.size + MAX_NARROWING_RUNS,
     );
-    const singles = yield* this.#withoutResponses(narrowed);
+    const singles = yield* this.#withoutLaterEvents(narrowed);
     const sets = [
       ...(yield* this.#findSets(singles, ["fault", "rule"])),
       ...(yield* this.#findSets(singles, ["policy", "bug"])),
@@ -236,36 +236,37 @@ class Investigation {
   }
 
   /**
-   * Tests each fault again without the operator's later actions. An action that answers a fault can be harmful if the
-   * fault never happens, as when a pooler is pointed at a standby that was not promoted, and would hide its effect.
-   * A harm counts as lowered only if it is also lower than without those actions alone, which may be its real cause.
+   * Tests each fault again without the later events that lower no harm, which can hide its effect (preemption):
+   *
+   * - A later fault would have caused the same outage.
+   * - An operator's response is harmful without the fault, as when a pooler is pointed at a standby that was not promoted.
+   *
+   * A harm counts as lowered only if it is lower than both in the incident and without those events alone.
    */
-  *#withoutResponses(singles: readonly Removal[]): Step<Removal[]> {
-    const actions = singles.flatMap(({ candidates }) => candidates.filter(({ isAction }) => isAction));
-    const cases = singles.flatMap((single) => {
+  *#withoutLaterEvents(singles: readonly Removal[]): Step<Removal[]> {
+    const results = new Map(singles.map((one) => [one, one]));
+    const startOf = ({ candidates }: Removal): number => candidates[0]!.atUs ?? NaN;
+    const faults = singles.filter((one) => one.candidates[0]!.kind === "fault" && startOf(one) >= 0);
+    // The latest comes first, so that a fault that turns out to matter stays in the tests of earlier ones.
+    for (const single of faults.length > MAX_POOL ? [] : faults.toSorted((a, b) => startOf(b) - startOf(a))) {
+      const later = faults
+        .filter((one) => startOf(one) > startOf(single) && lowered(results.get(one)!).length === 0)
+        .flatMap(({ candidates }) => candidates);
+      const known = lowered(single);
+      if (later.length === 0 || known.length === this.#harms.length || single.isIdentical) continue;
       const fault = single.candidates[0]!;
-      const responses = actions.filter(({ atUs = 0 }) => atUs > (fault.atUs ?? Infinity));
-      const isOpen = fault.kind === "fault" && lowered(single).length < this.#harms.length;
-      return isOpen && responses.length > 0 ? { single, fault, responses } : [];
-    });
-    const marginal = yield* this.#evaluate(
-      cases.map(({ fault, responses }) => this.#trialWithout([fault], responses)),
-    );
-    const hidden = cases
-      .map((one, index) => ({ ...one, ids: lowered(marginal[index]!) }))
-      .filter(({ single, ids }) => ids.some((id) => !lowered(single).includes(id)));
-    const totals = yield* this.#evaluate(
-      hidden.map(({ fault, responses }) => this.#trialWithout([fault, ...responses])),
-    );
-    const retested = new Map<Removal, Removal>();
-    for (const [index, { single, fault, ids }] of hidden.entries()) {
-      const total = totals[index]!;
+      const ids = lowered((yield* this.#evaluate([this.#trialWithout([fault], later)]))[0]!);
+      if (ids.every((id) => known.includes(id))) continue;
+      const total = (yield* this.#evaluate([this.#trialWithout([fault, ...later])]))[0]!;
+      const instead = `a run that also lacks ${formatList(
+        later.map(({ name }) => name),
+        "; ",
+      )}`;
       const effects = total.effects.filter(({ id }) => ids.includes(id));
-      if (lowered({ ...total, effects }).length <= lowered(single).length) continue;
-      const instead = "a run that also lacks the operator's later actions";
-      retested.set(single, { ...total, effects, candidates: [{ ...fault, instead }] });
+      const retested = { ...total, effects, candidates: [{ ...fault, instead }] };
+      if (lowered(retested).length > known.length) results.set(single, retested);
     }
-    return singles.map((one) => retested.get(one) ?? one);
+    return Array.from(results.values());
   }
 
   /** Runs the trials with the incident's seed, and tests the differences with other seeds. */

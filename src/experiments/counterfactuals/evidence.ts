@@ -32,6 +32,7 @@ export function recurs(incident: Impact | undefined, other: Impact | undefined, 
  *
  * @param changesLoad - Whether the change may alter the demand. If not, fewer bad requests count only together with more
  *   good ones. Otherwise, removing the timeout of closed-loop clients would look like a fix: they hang, and send nothing.
+ *   Likewise, such clients send more requests if these fail sooner, so more bad ones count only with fewer good ones.
  */
 export function directionOf(
   pairs: readonly RunPair[],
@@ -50,11 +51,13 @@ export function directionOf(
     directionOf(pairs, BAD_REQUESTS, true) === (after > before ? "lower" : "higher")
   )
     return undefined;
-  if (after > before) return "higher";
-  if (id !== BAD_REQUESTS || changesLoad) return "lower";
+  const direction = after > before ? "higher" : "lower";
+  const hasClosedLoop = known.some(([run]) => run!.requests.hasClosedLoop);
+  if (id !== BAD_REQUESTS || (direction === "lower" ? changesLoad : !hasClosedLoop)) return direction;
   const [goodBefore = 0, goodAfter = 0] = totals((run) => run.requests.good);
-  const gain = goodAfter - goodBefore;
-  return gain > 0 && gain >= Math.min((before - after) / 2, MIN_GAIN * goodBefore) ? "lower" : undefined;
+  const change = direction === "lower" ? goodAfter - goodBefore : goodBefore - goodAfter;
+  const needed = Math.min(Math.abs(before - after) / 2, MIN_GAIN * goodBefore);
+  return change > 0 && change >= needed ? direction : undefined;
 }
 
 /** A change in one harm with the incident's seed, and its test with other seeds. */

@@ -338,7 +338,8 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
       title: `${verb} ${asyncSystems === undefined ? "from" : "after"} ${anOutage}`,
       reason: `a separate incident had the slowest recovery, ${time}, ${reason}`,
     };
-  return { title: `${verb} ${time}${isLong ? `, ending ${anOutage}` : ""}`, reason };
+  const relation = outage !== undefined && outage.toUs < faultEndUs - 1_000_000 ? "following" : "ending";
+  return { title: `${verb} ${time}${isLong ? `, ${relation} ${anOutage}` : ""}`, reason };
 }
 
 /** Returns whether a duration is more than twice another plus 5 s, so that the other alone would be misleading. */

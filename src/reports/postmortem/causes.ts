@@ -1,5 +1,5 @@
 /** The sections of a postmortem that rest on counterfactual runs: the factors, and the mitigations tried. */
-import { formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
+import { formatList, formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
 import {
   harmOf,
   type Candidate,
@@ -62,8 +62,16 @@ export function factorsOf(
     ({ candidates }) => candidates.length > 1 && candidates.some(({ name }) => names.has(name)),
   );
   const distinct = all.filter((one) => !masked.includes(one));
+  const withoutConfirmed = ({ candidates, ...rest }: Removal): Removal[] => {
+    const [known, own] = [true, false].map((is) => candidates.filter(({ name }) => names.has(name) === is));
+    const instead = `a run that also lacks ${formatList(
+      known!.map(({ name }) => name),
+      "; ",
+    )}`;
+    return own!.length === 0 ? [] : [{ ...rest, candidates: own!.map((one) => ({ ...one, instead })) }];
+  };
   return {
-    masked,
+    masked: masked.flatMap(withoutConfirmed),
     triggers: distinct.filter(isTrigger),
     preconditions: distinct.filter(isPrecondition),
     factors: distinct.filter((one) => !isTrigger(one) && !isPrecondition(one)),
@@ -83,8 +91,7 @@ export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal
       ({ id }) => ![BAD_REQUESTS, BLOCKED_CLIENTS, DELAYED_REQUESTS].includes(id),
     );
   const badIn = (impact: Removal["impact"]): number => harmOf(impact, BAD_REQUESTS)?.value ?? 0;
-  const causesMost = ({ candidates, impact }: Removal): boolean =>
-    candidates.length > 1 || 2 * badIn(impact) < badIn(analysis.impact);
+  const causesMost = ({ impact }: Removal): boolean => 2 * badIn(impact) < badIn(analysis.impact);
   const others = new Set(
     triggers.filter((one) => hasOtherHarm(one) || causesMost(one)).flatMap(({ candidates }) => candidates),
   );
@@ -208,9 +215,9 @@ export function causesSection(incident: Incident): string[] {
     ...titled(
       [
         "### Masked or minor causes",
-        "Each row adds something to a cause above. Removing only that has no confirmed effect, but it does harm of its own once the cause is gone.",
+        "Removing only one of these has no confirmed effect. Each does harm of its own once the causes above are gone.",
       ],
-      tableOf("Causes", masked),
+      tableOf("Candidate", masked),
     ),
     ...titled(["### Actions that traded one harm for another"], tableOf("Action", mixed)),
     ...titled(["### What limited the harm"], tableOf("Action or setting", withoutNested(helpful, "higher"))),
@@ -380,7 +387,13 @@ export function mitigationsSection(incident: Incident): string[] {
       one.whyUnengaged === undefined ? outcomeOf(incident, one) : doc.link(one.whyUnengaged, run);
     const verdict = verdictOf(incident, one);
     const baseline = incident.harms.map(({ text }) => doc.link(text, incident.run)).join("; ");
-    const comparison = verdict === "No clear effect" ? aside(`without it: ${baseline}`) : "";
+    // Closed-loop clients send a different number of requests in each run, so the failures alone can mislead.
+    const { requests } = incident.analysis.impact;
+    const successes =
+      requests.hasClosedLoop && one.impact !== undefined
+        ? `; ${doc.link(pluralize(one.impact.requests.good, "good request"), run)} against ${doc.link(groupDigits(requests.good), incident.run)}`
+        : "";
+    const comparison = verdict === "No clear effect" ? aside(`without it: ${baseline}`) + successes : "";
     return [name, `${verdict}: ${outcome}${comparison}`, agreementOf(incident, one)];
   });
   const hasUnengaged = incident.analysis.mitigations.some(({ whyUnengaged }) => whyUnengaged !== undefined);

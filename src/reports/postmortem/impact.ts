@@ -57,7 +57,7 @@ export function impactSection(incident: Incident): string[] {
         .map(({ id, text }) => {
           if (id !== BAD_REQUESTS || period === undefined) return doc.link(capitalize(text), run);
           const end = period.isOngoing ? "the end of the run" : formatInstant(period.toUs);
-          const share = `. From ${formatInstant(period.fromUs)} to ${end}, ${formatPercent(period.bad / period.requests, 1)} of the ${groupDigits(period.requests)} requests that completed were affected.`;
+          const share = `. From ${formatInstant(period.fromUs)} to ${end}, ${formatPercent(period.bad / period.requests, 1)} of ${groupDigits(period.requests)} requests were affected, counted when they completed or became overdue.`;
           return doc.link(text, run) + (period.requests < 2 ? "" : doc.cite(share, run));
         }),
     ]),
@@ -93,7 +93,7 @@ function errorBudget(incident: Incident): string[] {
     spent.value === null
       ? `The part of the error budget that the run used is unknown${why(spent)}.`
       : speedup === undefined
-        ? `The run used ${use(spent.value)}${why(spent)}.`
+        ? `The run used ${use(spent.value)}${why(spent)}.${describeOpenLoop(incident)}`
         : `If the failures lasted in proportion to the faults, the incident used about ${use(speedup * spent.value)}, which is ${speedup} times as much as the compressed run${why(spent)}. This estimate does not hold for failures that last a fixed time, as during a failover, or that build up, as with a backlog.`,
     speedup !== undefined
       ? "The time to detection is not known, because the window of the burn-rate alert is not compressed with the timeline."
@@ -111,6 +111,13 @@ function errorBudget(incident: Incident): string[] {
     doc.cite([assumption, ...sentences].join(" "), run),
     blank("What is the SLO? Set `slo` for each client group, and write the report again."),
   ];
+}
+
+/** Closed-loop clients hide most of an outage from a count of requests (coordinated omission). */
+function describeOpenLoop({ analysis: { impact } }: Incident): string {
+  const period = badPeriodOf(impact);
+  if (period === undefined || !impact.requests.hasClosedLoop) return "";
+  return ` This is a lower bound: by time, the main period of failures lasted ${formatTime(period.toUs - period.fromUs)}.`;
 }
 
 /** Returns whether the run ends during the incident. */

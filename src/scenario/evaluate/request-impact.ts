@@ -52,6 +52,8 @@ export interface RequestImpact {
    * client in any group.
    */
   readonly blocked: { readonly us: number; readonly share: number };
+  /** Whether some clients wait for a response before they send again. The number of requests then depends on the system. */
+  readonly hasClosedLoop: boolean;
   /** Absent if no request is bad. */
   readonly period?: BadPeriod;
   /** The client groups that sent requests. */
@@ -224,6 +226,7 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
   return {
     ...totals,
     blocked,
+    hasClosedLoop: Array.from(closedLoop.values()).some((clients = 0) => clients > 0),
     groups,
     rises: rises.sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),

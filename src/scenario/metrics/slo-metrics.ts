@@ -305,7 +305,13 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
     const name = group.nodes[0]!.spec.group;
     return name === undefined ? rate : `${rate} from "${name}"`;
   });
-  return rates.length === 0 ? "" : `assumes ${rates.join(", ")} before the run`;
+  const hasClosedLoop = clientGroups(cluster, Infinity).some(
+    ({ closedLoopClients = 0 }) => closedLoopClients > 0,
+  );
+  const caveat = hasClosedLoop
+    ? "; closed-loop clients send fewer requests while they wait, so independent users would see more errors"
+    : "";
+  return rates.length === 0 ? "" : `assumes ${rates.join(", ")} before the run${caveat}`;
 }
 
 /**
