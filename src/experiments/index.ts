@@ -18,7 +18,7 @@ export * from "./sampling/sample.ts";
 export * from "./sampling/sensitivity-indices.ts";
 export { applicableSearches } from "./applicable.ts";
 export * from "./counterfactuals/analysis.ts";
-export type { Candidate } from "./counterfactuals/candidates.ts";
+export { alsoWithout, type Candidate } from "./counterfactuals/candidates.ts";
 export { harmOf, type HarmEffect } from "./counterfactuals/evidence.ts";
 export * from "./experiment.ts";
 export * from "./runner/jobs.ts";

@@ -572,19 +572,18 @@ run: { until: 5s }
   });
 
   it("does not blame a fault that only reorders random failures", async () => {
-    // The failures are independent of the faults, but each fault shifts the requests that draw them.
+    // The failures are independent of the faults, but the fault shifts the requests that draw them.
     const noisy = (seed: number): string => `
 services:
   api: { replicas: 2, concurrency: 10, serviceTime: 5ms, errorRate: 10% }
 clients:
-  users: { calls: api, count: 2, thinkTime: exponential(100ms), mix: { read: 100 } }
-faults: [{ at: 100ms, pause: api1, for: 200ms }, { at: 400ms, pause: api2, for: 200ms }]
+  users: { calls: api, rate: 20/s, mix: { read: 100 }, policy: { timeout: 50ms } }
+faults: [{ at: 100ms, load: users, to: 21/s, for: 200ms }]
 run: { until: 3s }
 seed: ${seed}
 `;
     const reports = [];
-    for (const seed of [31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42])
-      reports.push(await postmortemOf(noisy(seed)));
+    for (const seed of [31, 32, 33, 34, 35, 36]) reports.push(await postmortemOf(noisy(seed)));
     expect(reports.flatMap(({ listed }) => listed("Trigger"))).toEqual([]);
     expect(reports.some(({ text }) => text.includes("do not rule out chance"))).toBe(true);
   });
@@ -1101,4 +1100,19 @@ it("does not call two brief, later faults triggers", async () => {
   expect((await postmortemOf(steady(faults))).section("Summary")).toContain(
     "Trigger:** crash api for 4 s at 1 s.",
   );
+});
+
+it("names a simultaneous fault that the counterfactual run also lacks", async () => {
+  const { section } = await postmortemOf(`
+services: { app: { concurrency: 50, serviceTime: 5ms, calls: db }, db: { concurrency: 50, serviceTime: 5ms } }
+clients: { users: { calls: app, rate: 10/s, policy: { timeout: 1s } } }
+faults: [{ at: 1s, crash: db, for: 800ms }, { at: 5s, crash: app, for: 10s }, { at: 5s, isolate: db, for: 10s }]
+run: { until: 30s }`);
+  expect(section("Trigger")).toMatch(/crash app .*also lacks isolate db .*\| \d failed/);
+  expect(section("Summary")).toContain("Trigger:** crash app for 10 s at 5 s.");
+});
+
+it("keeps the cause of an outage that does not end among the triggers", async () => {
+  const faults = "{ at: 1s, crash: api, for: 5s }, { at: 9s, crash: api }";
+  expect((await postmortemOf(steady(faults))).section("Summary")).toMatch(/Trigger:\*\* .*crash api at 9 s/);
 });

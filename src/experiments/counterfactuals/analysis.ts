@@ -5,12 +5,12 @@
  * one, so sets are tested too (Halpern, "A Modification of the Halpern-Pearl Definition of Causality", 2015). The search
  * for sets is greedy, and can miss one. See docs/postmortems.md.
  */
-import { formatList, isDeepEqual } from "../../base/index.ts";
+import { isDeepEqual } from "../../base/index.ts";
 import { BAD_REQUESTS, parsePath, valueAtPath, type Impact, type MeasuredRun } from "../../scenario/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
 import type { SweepSet } from "../sweep/sweep.ts";
-import { removalOf, type Candidate } from "./candidates.ts";
+import { alsoWithout, removalOf, type Candidate } from "./candidates.ts";
 import {
   directionOf,
   harmOf,
@@ -244,6 +244,7 @@ class Investigation {
    * A harm counts as lowered only if it is lower than both in the incident and without those events alone.
    */
   *#withoutLaterEvents(singles: readonly Removal[]): Step<Removal[]> {
+    const { seed, impact } = this.#plan;
     const results = new Map(singles.map((one) => [one, one]));
     const startOf = ({ candidates }: Removal): number => candidates[0]!.atUs ?? NaN;
     const faults = singles.filter((one) => one.candidates[0]!.kind === "fault" && startOf(one) >= 0);
@@ -255,15 +256,16 @@ class Investigation {
       const known = lowered(single);
       if (later.length === 0 || known.length === this.#harms.length || single.isIdentical) continue;
       const fault = single.candidates[0]!;
-      const ids = lowered((yield* this.#evaluate([this.#trialWithout([fault], later)]))[0]!);
+      const trial = this.#trialWithout([fault], later);
+      // A small harm that remains without the later events says nothing about the incident.
+      const ids = lowered((yield* this.#evaluate([trial]))[0]!).filter((id) => {
+        const [before, after] = this.#pairs(trial, [seed])[0]!.map((run) => harmOf(run, id)!.value);
+        return before! - after! >= MIN_EFFECT * harmOf(impact, id)!.value;
+      });
       if (ids.every((id) => known.includes(id))) continue;
       const total = (yield* this.#evaluate([this.#trialWithout([fault, ...later])]))[0]!;
-      const instead = `a run that also lacks ${formatList(
-        later.map(({ name }) => name),
-        "; ",
-      )}`;
       const effects = total.effects.filter(({ id }) => ids.includes(id));
-      const retested = { ...total, effects, candidates: [{ ...fault, instead }] };
+      const retested = { ...total, effects, candidates: [alsoWithout(fault, later)] };
       if (lowered(retested).length > known.length) results.set(single, retested);
     }
     return Array.from(results.values());
@@ -349,7 +351,11 @@ class Investigation {
       entries?.some((entry) => !skippedEntries.includes(entry)) !== false;
     const sets = rest.length < 2 ? [] : yield* this.#minimalSets([], rest);
     const redundant = sets
-      .map((one) => ({ ...one, candidates: one.candidates.filter(acted) }))
+      .map((one) => {
+        const idle = one.candidates.filter((candidate) => !acted(candidate));
+        const own = one.candidates.filter(acted);
+        return { ...one, candidates: idle.length === 0 ? own : own.map((fault) => alsoWithout(fault, idle)) };
+      })
       .filter(({ candidates }) => candidates.length > 0);
     // A response to the incident that changed nothing is not a cause, even if it would harm a healthy system.
     const isResponse = ({ isAction, atUs = 0 }: Candidate): boolean =>

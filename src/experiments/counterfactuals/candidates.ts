@@ -142,6 +142,12 @@ export function removalOf(candidates: readonly Candidate[]): SweepSet {
   return [...faults, ...candidates.flatMap(({ set }) => set)];
 }
 
+/** Notes that the counterfactual run of a candidate lacks others too. */
+export function alsoWithout(candidate: Candidate, others: readonly Candidate[]): Candidate {
+  const names = others.map(({ name }) => name);
+  return { ...candidate, instead: `a run that also lacks ${formatList(names, "; ")}` };
+}
+
 function setting(path: Path, value: unknown): SweepSet[number] {
   return [formatPath(path), typeof value === "string" ? value : formatFlowYaml(value)];
 }

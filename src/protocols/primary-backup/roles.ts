@@ -1,5 +1,5 @@
 import type { ClientRequest, Context, NodeId, Role } from "../../runtime/index.ts";
-import { append, dropDeferred, lastIndex, writeCell } from "../replicated-log/log.ts";
+import { append, dropDeferred, entryAt, lastIndex, writeCell } from "../replicated-log/log.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { NO_NODE } from "../management.ts";
 import { ownerOf, type PrimaryBackupState, type Progress } from "./state.ts";
@@ -64,6 +64,7 @@ export function lead(state: PrimaryBackupState, ctx: Context): void {
  * Becomes a backup of `primary`, or waits for a primary if none is known.
  *
  * A deposed primary does not respond to pending writes, because it cannot know whether its successor will retain them.
+ * A managed one ends them with an unknown outcome, because a demotion restarts the database, which closes its sessions.
  * Pending reads have no side effects, so their clients are redirected.
  */
 export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Context): void {
@@ -77,6 +78,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
     state.progress = [];
     for (const { client, request } of state.waitingReads) redirect(primary, client, request, ctx);
     state.waitingReads = [];
+    if (state.managed !== undefined) abortPendingWrites(state, ctx);
   }
   state.role = "backup";
   state.primary = primary;
@@ -86,6 +88,14 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   if (hasChanged) noteRole(state, ctx);
   ctx.cancelTimer("failover");
   armFailover(state, ctx);
+}
+
+function abortPendingWrites({ log, acknowledged, firstIndex }: PrimaryBackupState, ctx: Context): void {
+  for (let index = Math.max(acknowledged, firstIndex) + 1; index <= lastIndex(log); index++) {
+    const { command, client } = entryAt(log, index)!;
+    if (command !== null)
+      ctx.respond(client, { session: command.session, id: command.id, outcome: "info", error: "unknown" });
+  }
 }
 
 function createProgress(next: number, nowUs: number): Progress {

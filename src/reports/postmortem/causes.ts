@@ -1,6 +1,7 @@
 /** The sections of a postmortem that rest on counterfactual runs: the factors, and the mitigations tried. */
-import { formatList, formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
+import { formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
 import {
+  alsoWithout,
   harmOf,
   type Candidate,
   type Counterfactual,
@@ -64,11 +65,7 @@ export function factorsOf(
   const distinct = all.filter((one) => !masked.includes(one));
   const withoutConfirmed = ({ candidates, ...rest }: Removal): Removal[] => {
     const [known, own] = [true, false].map((is) => candidates.filter(({ name }) => names.has(name) === is));
-    const instead = `a run that also lacks ${formatList(
-      known!.map(({ name }) => name),
-      "; ",
-    )}`;
-    return own!.length === 0 ? [] : [{ ...rest, candidates: own!.map((one) => ({ ...one, instead })) }];
+    return own!.length === 0 ? [] : [{ ...rest, candidates: own!.map((one) => alsoWithout(one, known!)) }];
   };
   return {
     masked: masked.flatMap(withoutConfirmed),
@@ -91,7 +88,9 @@ export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal
       ({ id }) => ![BAD_REQUESTS, BLOCKED_CLIENTS, DELAYED_REQUESTS].includes(id),
     );
   const badIn = (impact: Removal["impact"]): number => harmOf(impact, BAD_REQUESTS)?.value ?? 0;
-  const causesMost = ({ impact }: Removal): boolean => 2 * badIn(impact) < badIn(analysis.impact);
+  const causesMost = ({ impact }: Removal): boolean =>
+    2 * badIn(impact) < badIn(analysis.impact) ||
+    (badPeriodOf(analysis.impact)?.isOngoing === true && impact?.requests.period?.isOngoing !== true);
   const others = new Set(
     triggers.filter((one) => hasOtherHarm(one) || causesMost(one)).flatMap(({ candidates }) => candidates),
   );
@@ -331,6 +330,7 @@ export function rankedMitigations(incident: Incident): TriedMitigation[] {
 const VERDICTS = [
   "Prevents the incident",
   "Reduces the harm",
+  "Reduces only some harms",
   "Trades one harm for another",
   "Better in this run, but not confirmed",
   "No effect",
@@ -362,7 +362,10 @@ export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof 
     );
   if (isEffective(tried)) {
     if (isWorse) return "Trades one harm for another";
-    return tried.isHarmless && tried.isDecided ? "Prevents the incident" : "Reduces the harm";
+    if (tried.isHarmless && tried.isDecided) return "Prevents the incident";
+    const isLower = ({ id }: (typeof harms)[number]): boolean =>
+      tried.effects.some((one) => one.id === id && one.direction === "lower");
+    return harms.every(isLower) ? "Reduces the harm" : "Reduces only some harms";
   }
   if (effectsOf(tried, "higher").length > 0) return "Makes it worse";
   if (tried.effects.length === 0) {

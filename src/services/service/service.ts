@@ -453,7 +453,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     "loadShedding.adaptiveLifo":
       !state.hadLifoOvertake && "no request overtook another while waiting for a slot",
     queueTimeout: shed + expired === 0 && "no queue timeout",
-    queueDiscipline: !state.hadBacklog && "never more than one queued request",
+    queueDiscipline: !state.hadBacklog && "never more than one request waited for a slot",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",

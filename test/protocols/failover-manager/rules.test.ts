@@ -658,3 +658,17 @@ describe("the summary", () => {
     );
   });
 });
+
+it("frees a pooler's connections when a primary with waiting writes is demoted", () => {
+  const { gap } = runManaged({
+    manager: PATRONI,
+    services: { pool: { program: "pooler", calls: "db", poolSize: 2 } },
+    clients: { calls: "pool" },
+    faults: [
+      [0, { "disk-stall": "db1", for: "40s" }],
+      [2, { admin: "ha1", command: "switchover", target: "db2" }],
+    ],
+    until: 30,
+  });
+  expect(gap.to).toBeLessThan(5);
+});

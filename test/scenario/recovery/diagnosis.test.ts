@@ -1755,6 +1755,14 @@ faults: [{ at: 10s, crash: db1, for: 40s }, { at: 20s, ${fault}, for: 5s }]`);
   },
 );
 
+it("does not lead with a brief restart during a bad release", () => {
+  const found =
+    diagnose(`lightcone: 2\ntitle: T\nrun: { until: 60s }\nservices: { app: { concurrency: 50, serviceTime: 5ms } }
+clients: { c: { calls: app, rate: 20/s, policy: { timeout: 1s } } }
+faults: [{ at: 10s, reconfigure: app, to: { errorRate: 50% } }, { at: 20s, crash: app, for: 1s }, { at: 30s, reconfigure: app, to: { errorRate: 0% } }]`);
+  expect(found?.headline).toMatch(/but the error rate of app was (4\d|5\d)%$/);
+});
+
 it("names a receive buffer that limits the throughput", () => {
   // Two messages of 100 bytes per round trip of 100 ms are 20 per second.
   const headlineAt = (rate: number) =>

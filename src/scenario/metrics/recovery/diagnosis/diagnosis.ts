@@ -884,15 +884,16 @@ function explainIncident(
       one.kind === "clients" ? failedIn(seriesOf(cluster, one), "byStart", window) : 0,
     ),
   );
+  const measured = describeMeasuredCauses(system, evidence, worst);
+  // Faults that cover little of the period do not outrank a cause that was measured over all of it.
+  const isBrief =
+    measured.length > 0 &&
+    sum(blocking.map((one) => shareOf(one.isLasting ? { ...one, toUs: Infinity } : one, window))) < 0.25;
   const cause =
-    faults === undefined
+    faults === undefined || isBrief
       ? (describeFailures(system, evidence, worst) ??
         (leaderless && [leaderless, describeDuring(active) ?? []].flat().join(" ")))
-      : joinClauses([
-          `requests failed ${faults}`,
-          leaderless,
-          ...describeMeasuredCauses(system, evidence, worst),
-        ]);
+      : joinClauses([`requests failed ${faults}`, leaderless, ...measured]);
   const during = `during the failures ${formatSpan(window)}`;
   const common = { isOngoing: false, loop: "unknown", retrying: [] } as const;
   // Requests also pile up while they wait for a failed dependency, so a burst leads only if no such fault is known.
