@@ -1000,7 +1000,7 @@ it("does not call a restart during an outage its trigger", async () => {
   const faults = "{ at: 1s, pause: api, for: 7s }, { at: 8s, crash: api, for: 2s }";
   const summary = (await postmortemOf(steady(faults))).section("Summary");
   expect(summary).toContain("Trigger:** pause api for 7 s at 1 s.");
-  expect(summary).toContain("Later events that added harm:** crash api for 2 s at 8 s.");
+  expect(summary).toContain("Events that added harm:** crash api for 2 s at 8 s.");
 });
 
 describe("a pooler that an operator points at the new primary", () => {
@@ -1116,3 +1116,14 @@ it("keeps the cause of an outage that does not end among the triggers", async ()
   const faults = "{ at: 1s, crash: api, for: 5s }, { at: 9s, crash: api }";
   expect((await postmortemOf(steady(faults))).section("Summary")).toMatch(/Trigger:\*\* .*crash api at 9 s/);
 });
+
+it.each(["15/s", "6/s"])(
+  "does not attribute an outage to a harmless change of the load to %s",
+  async (rate) => {
+    const { section } = await postmortemOf(
+      steady(`{ at: 1s, load: users, to: ${rate} }, { at: 4s, crash: api, for: 5s }`),
+    );
+    expect(section("Summary")).toContain("Trigger:** crash api for 5 s at 4 s.");
+    expect(section("Not established as factors")).toContain(`load users to ${rate}`);
+  },
+);

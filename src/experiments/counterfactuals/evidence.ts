@@ -53,6 +53,12 @@ export function directionOf(
     return undefined;
   const direction = after > before ? "higher" : "lower";
   const hasClosedLoop = known.some(([run]) => run!.requests.hasClosedLoop);
+  // More traffic during an outage makes more requests fail, but does not make the outage worse.
+  const [sentBefore = 0, sentAfter = 0] = totals((run) => run.requests.started);
+  if (id === BAD_REQUESTS && !hasClosedLoop && sentBefore !== sentAfter) {
+    const [from = 0, to = 0] = totals((run) => run.requests.downtimeUs);
+    if ((direction === "lower" ? from - to : to - from) < MIN_EFFECT * Math.max(from, to)) return undefined;
+  }
   if (id !== BAD_REQUESTS || (direction === "lower" ? changesLoad : !hasClosedLoop)) return direction;
   const [goodBefore = 0, goodAfter = 0] = totals((run) => run.requests.good);
   const change = direction === "lower" ? goodAfter - goodBefore : goodBefore - goodAfter;

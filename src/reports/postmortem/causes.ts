@@ -11,7 +11,6 @@ import {
 } from "../../experiments/index.ts";
 import {
   BAD_REQUESTS,
-  BLOCKED_CLIENTS,
   DELAYED_REQUESTS,
   headlineWithSpan,
   startsWith,
@@ -20,9 +19,6 @@ import {
 import { aside, blank, list, table } from "../document.ts";
 import { badPeriodOf } from "./impact.ts";
 import { variantOf, type Incident } from "./incident.ts";
-
-/** A fault within this time of the first bad request can be the one that the request failed on. */
-const MIN_LATER_US = 5_000_000;
 
 type TriedMitigation = IncidentAnalysis["mitigations"][number];
 
@@ -76,25 +72,21 @@ export function factorsOf(
 }
 
 /**
- * Returns the faults among `triggers` that begin when requests are already failing because of an earlier one, and that
- * only add less than half of the bad requests. An operator's restart is an example.
+ * Returns the triggers that only add to the harm of another: for each harm that one lowers, most of that harm remains
+ * without it, but not without the other. An operator's restart is an example. The cause of a lasting outage is never minor.
  */
-export function laterFaultsOf({ analysis }: Incident, triggers: readonly Removal[]): Candidate[] {
-  const startUs = badPeriodOf(analysis.impact)?.fromUs ?? Infinity;
-  const faults = triggers.flatMap(({ candidates }) => candidates);
-  if (faults.every(({ atUs = 0 }) => atUs > startUs)) return [];
-  const hasOtherHarm = (removal: Removal): boolean =>
-    effectsOf(removal, "lower").some(
-      ({ id }) => ![BAD_REQUESTS, BLOCKED_CLIENTS, DELAYED_REQUESTS].includes(id),
-    );
-  const badIn = (impact: Removal["impact"]): number => harmOf(impact, BAD_REQUESTS)?.value ?? 0;
-  const causesMost = ({ impact }: Removal): boolean =>
-    2 * badIn(impact) < badIn(analysis.impact) ||
-    (badPeriodOf(analysis.impact)?.isOngoing === true && impact?.requests.period?.isOngoing !== true);
-  const others = new Set(
-    triggers.filter((one) => hasOtherHarm(one) || causesMost(one)).flatMap(({ candidates }) => candidates),
+export function minorTriggersOf({ analysis }: Incident, triggers: readonly Removal[]): Removal[] {
+  const causesMost = ({ impact }: Removal, id: string): boolean =>
+    2 * (harmOf(impact, id)?.value ?? Infinity) < harmOf(analysis.impact, id)!.value;
+  const endsOutage = ({ impact }: Removal): boolean =>
+    badPeriodOf(analysis.impact)?.isOngoing === true && impact?.requests.period?.isOngoing !== true;
+  return triggers.filter(
+    (one) =>
+      !endsOutage(one) &&
+      effectsOf(one, "lower").every(
+        ({ id }) => !causesMost(one, id) && triggers.some((other) => causesMost(other, id)),
+      ),
   );
-  return faults.filter((one) => (one.atUs ?? 0) > startUs + MIN_LATER_US && !others.has(one));
 }
 
 /**
@@ -194,7 +186,7 @@ export function causesSection(incident: Incident): string[] {
   const hasFaults = analysis.removals.some(({ candidates }) => candidates[0]!.kind === "fault");
   return [
     "## Trigger and contributing factors",
-    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference of less than a tenth counts as none. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
+    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference of less than a tenth counts as none, and so does a change in traffic that leaves the failure rate the same. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
     ...scopeOf(incident),
     "### Trigger",
     ...orElse(
@@ -214,7 +206,7 @@ export function causesSection(incident: Incident): string[] {
     ...titled(
       [
         "### Masked or minor causes",
-        "Removing only one of these has no confirmed effect. Each does harm of its own once the causes above are gone.",
+        "Removing only one of these has no confirmed effect. Each does harm in a run without the causes above, and may have done a little in the incident.",
       ],
       tableOf("Candidate", masked),
     ),

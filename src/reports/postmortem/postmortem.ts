@@ -3,7 +3,7 @@
  * what runs show, and leaves a marked blank wherever a person must decide.
  */
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
-import type { Candidate, IncidentAnalysis } from "../../experiments/index.ts";
+import type { IncidentAnalysis } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { pairOutcome, type Conclusion, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
@@ -24,7 +24,7 @@ import {
   harmsLoweredBy,
   isEffective,
   isMixed,
-  laterFaultsOf,
+  minorTriggersOf,
   mitigationsSection,
   outcomeOf,
   rankedMitigations,
@@ -128,12 +128,11 @@ function summarySection(incident: Incident): string[] {
     ];
   }
   const { triggers, factors, masked } = factorsOf(incident);
-  const named = (label: string, candidates: readonly Candidate[]): string[] => {
-    const names = new Set(candidates.map(({ name }) => name));
+  const named = (label: string, removals: typeof factors): string[] => {
+    const names = new Set(removals.flatMap(({ candidates }) => candidates.map(({ name }) => name)));
     return names.size === 0 ? [] : [`**${label}:** ${doc.cite(formatList([...names], "; "), run)}.`];
   };
-  const faults = triggers.flatMap(({ candidates }) => candidates);
-  const later = laterFaultsOf(incident, triggers);
+  const minor = minorTriggersOf(incident, triggers);
   const traded = analysis.removals.filter(isMixed);
   const explained = harmsLoweredBy(incident, [...triggers, ...factors, ...masked, ...traded]);
   const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
@@ -155,17 +154,11 @@ function summarySection(incident: Incident): string[] {
       verdict,
       ...named(
         "Trigger",
-        faults.filter((one) => !later.includes(one)),
+        triggers.filter((one) => !minor.includes(one)),
       ),
-      ...named("Later events that added harm", later),
-      ...named(
-        "Contributing factors",
-        factors.flatMap(({ candidates }) => candidates),
-      ),
-      ...named(
-        "Actions that traded one harm for another",
-        traded.flatMap(({ candidates }) => candidates),
-      ),
+      ...named("Events that added harm", minor),
+      ...named("Contributing factors", factors),
+      ...named("Actions that traded one harm for another", traded),
       ...(unexplained.length === 0
         ? []
         : [`**No confirmed cause:** ${unexplained.map(({ text }) => doc.link(text, run)).join("; ")}.`]),

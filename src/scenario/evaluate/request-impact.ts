@@ -29,6 +29,8 @@ const MIN_SLOW_US = 1 << 19;
 const SLOW_FACTOR = 8;
 /** A request is delayed from 2 to 4 times that median. */
 const DELAYED_FACTOR = 2;
+/** After a longer gap between requests, the clients count as idle. */
+const MAX_GAP_US = 10_000_000;
 const MIN_EARLY_REQUESTS = 10;
 /** A closed-loop client is blocked by a request that is slow and takes at least this long (4.19 s). */
 const MIN_BLOCKED_US = 1 << 22;
@@ -52,6 +54,8 @@ export interface RequestImpact {
    * client in any group.
    */
   readonly blocked: { readonly us: number; readonly share: number };
+  /** The integral over time of the fraction of bad requests, in microseconds. It does not grow with the request rate. */
+  readonly downtimeUs: number;
   /** Whether some clients wait for a response before they send again. The number of requests then depends on the system. */
   readonly hasClosedLoop: boolean;
   /** Absent if no request is bad. */
@@ -226,12 +230,23 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
   return {
     ...totals,
     blocked,
+    downtimeUs: downtimeOf(sorted),
     hasClosedLoop: Array.from(closedLoop.values()).some((clients = 0) => clients > 0),
     groups,
     rises: rises.sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),
     ...(found && { period: withWaiting(found, sorted, spans, cluster) }),
   };
+}
+
+/** Each bin stands for the time since the previous one. */
+function downtimeOf(bins: readonly Bin[]): number {
+  return sum(
+    bins.map(({ timeUs, bad, requests }, at) => {
+      const gapUs = at === 0 ? REQUEST_BIN_US : timeUs - bins[at - 1]!.timeUs;
+      return (Math.min(gapUs, MAX_GAP_US) * bad) / Math.max(bad, requests, 1);
+    }),
+  );
 }
 
 /** Finds the span in which delayed requests outnumber the other timely ones by the most (Kadane's algorithm). */

@@ -49,7 +49,7 @@ export function evaluateSlos(view: RunView): SloResult | undefined {
       const share = covered === 0 ? "none" : formatPercent(good / covered, 2, Math.floor);
       return {
         verdict: !meets(good + undecided) ? "missed" : covered > 0 && meets(good) ? "met" : "undecided",
-        detail: `${share} of the requests of "${name}" succeeded${within} (SLO: ${Number((group.slo * 100).toPrecision(12))}%)`,
+        detail: `${share} of the ${undecided > 0 ? "completed " : ""}requests of "${name}" succeeded${within} (SLO: ${Number((group.slo * 100).toPrecision(12))}%)`,
       };
     });
   const verdict = (["missed", "undecided", "met"] as const).find((wanted) =>

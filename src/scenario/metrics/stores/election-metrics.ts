@@ -153,7 +153,7 @@ export function describeSplitBrains(view: RunView): string[] {
 }
 
 function hasPrimary(node: Node): boolean {
-  return hasLeader(node) && node.program.replication!.usesConsensus !== true;
+  return node.program.replication?.roles?.includes("primary") === true;
 }
 
 /** If a store ends the run without a primary, returns each manager's latest refusal since the last promotion. */

@@ -928,7 +928,7 @@ function describeLeaderless(
   { fromUs, toUs }: Span,
 ): string | undefined {
   const timesUs = [0.25, 0.5, 0.75].map((share) => fromUs + share * (toUs - fromUs));
-  for (const one of components.filter(({ nodes }) => hasLeader(nodes[0]!))) {
+  for (const one of components.filter(({ nodes }) => nodes.length > 1 && hasLeader(nodes[0]!))) {
     const ids = idsOf([one]);
     const own = valuesOf(notes).filter(({ node }) => ids.has(node));
     const former = roleChanges(own).find(({ role }) => isLeadingRole(role));
