@@ -1127,3 +1127,20 @@ it.each(["15/s", "6/s"])(
     expect(section("Not established as factors")).toContain(`load users to ${rate}`);
   },
 );
+
+it("keeps the fault that starts an outage as a trigger, although the response does more harm", async () => {
+  const faults = "{ at: 1s, crash: api, for: 3s }, { at: 4s, reconfigure: api, to: { errorRate: 100% } }";
+  expect((await postmortemOf(steady(faults))).section("Summary")).toContain(
+    "Trigger:** crash api for 3 s at 1 s; reconfigure api",
+  );
+});
+
+it("counts the time to detection from the start of the outage, not from a later rise in load", async () => {
+  // The alert needs 1.44% of an hour at 5/s, which is 259 failures: 25 in the first 5 s, and the rest at 10/s in 23.4 s.
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 10, serviceTime: constant(1ms) } }
+clients: { users: { calls: api, rate: 5/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 50ms } } }
+faults: [{ at: 20s, crash: api, for: 35s }, { at: 25s, load: users, to: 10/s }]
+run: { until: 70s }`);
+  expect(section("Error budget")).toMatch(/alert fires 28\.\d s after the fault/);
+});

@@ -55,7 +55,7 @@ function tryTimestamp(field: Field): Timestamp | undefined {
   if (duration.ok) return { ...field, kind: "offset", us: duration.value, zone: "" };
   const parts = COMPOUND.exec(text)?.slice(1) ?? [];
   if (parts.filter(Boolean).length > 1) {
-    const total = parts.reduce((sum, part = "0") => 60 * sum + Number(part), 0);
+    const total = parts.reduce((sum, part) => 60 * sum + Number(part || 0), 0);
     return { ...field, kind: "offset", us: Math.round(total * SECOND_US), zone: "" };
   }
   const [, year, month, day, hour, minute, second = "0", half, zone = ""] = CLOCK.exec(text) ?? [];

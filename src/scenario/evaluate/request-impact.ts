@@ -231,7 +231,7 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
     ...totals,
     blocked,
     downtimeUs: downtimeOf(sorted),
-    hasClosedLoop: Array.from(closedLoop.values()).some((clients = 0) => clients > 0),
+    hasClosedLoop: Array.from(closedLoop.values()).some((clients) => clients > 0),
     groups,
     rises: rises.sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),

@@ -71,7 +71,7 @@ export const sloMetrics: readonly Metric[] = [
   },
   ...BURN_ALERTS.map(({ name, burnRate }): Metric => ({
     ...clientMetricFields(`time-to-detect ${name}`, "ms"),
-    description: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. If an outage begins before the first fault and lasts until then, the time counts from the start of that outage. ${SLO_DESCRIPTION}. The result is the earliest alert of any group. ${PRIOR_TRAFFIC_DESCRIPTION}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; otherwise unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
+    description: `Time from the start of the fault or load change that triggers the alert on a burn rate of ${burnRate} over ${name} until it fires. With several faults, control runs find the trigger: the first fault for which the alert still fires, at most twice as late, without the later faults. Earlier faults may have used up part of the threshold. If an earlier fault is then still in effect and has begun an outage, the time counts from that one. If an outage begins before the first fault and lasts until then, the time counts from the start of that outage. ${SLO_DESCRIPTION}. The result is the earliest alert of any group. ${PRIOR_TRAFFIC_DESCRIPTION}. The alert is evaluated every 100 ms in which a request completes. None if it does not fire; otherwise unknown if it is already firing at the first fault, or if it fires at most twice as late in a control run without faults.`,
     compute(view) {
       const found = detectionOf(name, view);
       return found === undefined || "advice" in found || found.delayUs < 0 ? null : found.delayUs / 1000;
@@ -202,7 +202,14 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
     else low = middle + 1;
   }
   if (low < 0 && startsUs.length > 0) return uncaused;
-  const triggerUs = startsUs[low] ?? firstUs;
+  // The fault that makes the alert fire can join an outage that an earlier one began.
+  const decisiveUs = startsUs[low] ?? firstUs;
+  const running = findEarlierOutage(clientGroups(cluster, Infinity), decisiveUs, Infinity);
+  const began = ({ fromUs, toUs, isLasting }: Disturbance): boolean =>
+    running?.isOngoing === true &&
+    fromUs <= Math.min(decisiveUs, running.fromUs + REQUEST_BIN_US) &&
+    (isLasting || toUs >= decisiveUs);
+  const triggerUs = faults.findLast(began)?.fromUs ?? decisiveUs;
   return { delayUs: atUs - triggerUs, atUs, triggerUs };
 }
 
@@ -306,7 +313,7 @@ function describePriorRates({ cluster }: RunView, atUs = Infinity): string {
     return name === undefined ? rate : `${rate} from "${name}"`;
   });
   const hasClosedLoop = clientGroups(cluster, Infinity).some(
-    ({ closedLoopClients = 0 }) => closedLoopClients > 0,
+    ({ closedLoopClients }) => closedLoopClients > 0,
   );
   const caveat = hasClosedLoop
     ? "; closed-loop clients send fewer requests while they wait, so independent users would see more errors"
