@@ -1144,3 +1144,20 @@ faults: [{ at: 20s, crash: api, for: 35s }, { at: 25s, load: users, to: 10/s }]
 run: { until: 70s }`);
   expect(section("Error budget")).toMatch(/alert fires 28\.\d s after the fault/);
 });
+
+describe("two separate outages", async () => {
+  const { section } = await postmortemOf(
+    steady("{ at: 1s, crash: api, for: 1100ms }, { at: 9s, crash: api, for: 1s }"),
+  );
+
+  it("are separate periods", () => {
+    expect(section("Impact")).toMatch(
+      /in 2 separate periods\. From 1 s to 2\.\d s, 100% .* From 9 s to 10(\.\d)? s, 100% /,
+    );
+    expect(section("Timeline").match(/A period of failed or slow requests (begins|ends)/g)).toHaveLength(4);
+  });
+
+  it("have a trigger each", () => {
+    expect(section("Summary")).toContain("Trigger:** crash api for 1.1 s at 1 s; crash api for 1 s at 9 s.");
+  });
+});

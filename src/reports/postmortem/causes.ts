@@ -17,7 +17,7 @@ import {
   type Diagnosis,
 } from "../../scenario/index.ts";
 import { aside, blank, list, table } from "../document.ts";
-import { badPeriodOf } from "./impact.ts";
+import { badPeriodOf, badPeriodsOf } from "./impact.ts";
 import { variantOf, type Incident } from "./incident.ts";
 
 const MAX_ONSET_ERROR_US = 1_000_000;
@@ -75,7 +75,7 @@ export function factorsOf(
 
 /**
  * Returns the triggers that only add to the harm of another: for each harm that one lowers, most of that harm remains
- * without it, but not without the other. An operator's restart is an example. The fault that starts the main period of
+ * without it, but not without the other. An operator's restart is an example. The fault that starts a period of
  * failures is never minor, and neither is one that makes it last until the end.
  */
 export function minorTriggersOf({ analysis }: Incident, triggers: readonly Removal[]): Removal[] {
@@ -83,12 +83,14 @@ export function minorTriggersOf({ analysis }: Incident, triggers: readonly Remov
     2 * (harmOf(impact, id)?.value ?? Infinity) < harmOf(analysis.impact, id)!.value;
   const endsOutage = ({ impact }: Removal): boolean =>
     badPeriodOf(analysis.impact)?.isOngoing === true && impact?.requests.period?.isOngoing !== true;
-  const onsetUs = badPeriodOf(analysis.impact)?.fromUs ?? -Infinity;
   const startOf = ({ candidates }: Removal): number => Math.min(...candidates.map(({ atUs = 0 }) => atUs));
-  // The period is measured in bins, and can begin with a request that was sent just before its fault.
-  const starterUs = Math.max(...triggers.map(startOf).filter((us) => us <= onsetUs));
   const startsOutage = (one: Removal): boolean =>
-    startOf(one) >= starterUs && startOf(one) <= onsetUs + MAX_ONSET_ERROR_US;
+    badPeriodsOf(analysis.impact).some(
+      // A period is measured in bins, and can begin with a request that was sent just before its fault.
+      ({ fromUs }) =>
+        startOf(one) <= fromUs + MAX_ONSET_ERROR_US &&
+        triggers.every((other) => startOf(other) <= startOf(one) || startOf(other) > fromUs),
+    );
   return triggers.filter(
     (one) =>
       !startsOutage(one) &&

@@ -6,6 +6,8 @@ import {
   formatPercent,
   formatTime,
   groupDigits,
+  MAX_LISTED,
+  sum,
 } from "../../base/index.ts";
 import { harmOf } from "../../experiments/index.ts";
 import { BAD_REQUESTS, BLOCKED_CLIENTS, type Impact } from "../../scenario/index.ts";
@@ -56,9 +58,19 @@ export function impactSection(incident: Incident): string[] {
         .filter(({ id }) => !id.startsWith("check "))
         .map(({ id, text }) => {
           if (id !== BAD_REQUESTS || period === undefined) return doc.link(capitalize(text), run);
-          const end = period.isOngoing ? "the end of the run" : formatInstant(period.toUs);
-          const share = `. From ${formatInstant(period.fromUs)} to ${end}, ${formatPercent(period.bad / period.requests, 1)} of ${groupDigits(period.requests)} requests were affected, counted when they completed or became overdue.`;
-          return doc.link(text, run) + (period.requests < 2 ? "" : doc.cite(share, run));
+          const periods = badPeriodsOf(analysis.impact);
+          const shares = periods
+            .slice(0, MAX_LISTED)
+            .map(({ fromUs, toUs, bad, requests: count, isOngoing: isOpen }) => {
+              const end = isOpen ? "the end of the run" : formatInstant(toUs);
+              return `From ${formatInstant(fromUs)} to ${end}, ${formatPercent(bad / count, 1)} of ${groupDigits(count)} requests were affected.`;
+            });
+          const opening =
+            periods.length > 1
+              ? `, in ${groupDigits(periods.length)} separate periods${periods.length > MAX_LISTED ? ", of which these are the first" : ""}`
+              : "";
+          const details = `${opening}. ${shares.join(" ")} Requests count when they complete or become overdue.`;
+          return doc.link(text, run) + (period.requests < 2 ? "" : doc.cite(details, run));
         }),
     ]),
     ...(requests.started === 0
@@ -115,9 +127,9 @@ function errorBudget(incident: Incident): string[] {
 
 /** Closed-loop clients hide most of an outage from a count of requests (coordinated omission). */
 function describeOpenLoop({ analysis: { impact } }: Incident): string {
-  const period = badPeriodOf(impact);
-  if (period === undefined || !impact.requests.hasClosedLoop) return "";
-  return ` This is a lower bound: by time, the main period of failures lasted ${formatTime(period.toUs - period.fromUs)}.`;
+  const us = sum(badPeriodsOf(impact).map(({ fromUs, toUs }) => toUs - fromUs));
+  if (us === 0 || !impact.requests.hasClosedLoop) return "";
+  return ` This is a lower bound: by time, the failures lasted ${formatTime(us)}.`;
 }
 
 /** Returns whether the run ends during the incident. */
@@ -133,4 +145,11 @@ export function isOngoing({ analysis, observed, harms }: Incident): boolean {
 export function badPeriodOf(impact: Impact): Impact["requests"]["period"] {
   const isSignificant = [BAD_REQUESTS, BLOCKED_CLIENTS].some((id) => harmOf(impact, id)?.isSignificant);
   return isSignificant ? impact.requests.period : undefined;
+}
+
+/** Like `badPeriodOf`, but returns each period if there are separate ones. */
+export function badPeriodsOf(impact: Impact): Impact["requests"]["episodes"] {
+  const period = badPeriodOf(impact);
+  if (period === undefined) return [];
+  return impact.requests.episodes.length > 0 ? impact.requests.episodes : [period];
 }

@@ -6,7 +6,7 @@ import { BIN_US } from "../../session/index.ts";
 import { blank, escape, table } from "../document.ts";
 import { MAX_EVENTS_PER_KIND, type RunEvent } from "../observe-run.ts";
 import { factorsOf, roleOf } from "./causes.ts";
-import { badPeriodOf, isOngoing } from "./impact.ts";
+import { badPeriodsOf, isOngoing } from "./impact.ts";
 import { speedupOf, type Incident } from "./incident.ts";
 
 const MAX_NOTES = 100;
@@ -96,20 +96,20 @@ function trafficTriggers(incident: Incident): RunEvent[] {
 function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] {
   const { analysis, observed, harms } = incident;
   const { impact, budget } = analysis;
-  const period = badPeriodOf(impact);
+  const periods = badPeriodsOf(impact);
   const { recovery } = observed.report;
   const events: RunEvent[] = harms.flatMap(({ text, atUs }) =>
     atUs === undefined ? [] : { timeUs: atUs, text: `Peak: ${text}` },
   );
   const add = (timeUs: number, text: string): void => void events.push({ timeUs, text });
-  if (period !== undefined) {
+  const subject = `${periods.length > 1 ? "A" : "The main"} period of failed or slow requests`;
+  for (const period of [...periods.slice(0, MAX_EVENTS_PER_KIND), ...periods.slice(-1)]) {
     // A bin can begin before the fault that it contains.
     const fault = [...faults, ...observed.events].find(
       ({ timeUs }) => timeUs >= period.fromUs && timeUs < period.fromUs + BIN_US,
     );
-    add(fault?.timeUs ?? period.fromUs, "The main period of failed or slow requests begins");
-    if (!period.isOngoing)
-      add(period.toUs, "The main period of failed or slow requests ends, as the last one completes");
+    add(fault?.timeUs ?? period.fromUs, `${subject} begins`);
+    if (!period.isOngoing) add(period.toUs, `${subject} ends, as the last one completes`);
   }
   const [rise] = harms.some(({ id }) => id === DELAYED_REQUESTS) ? impact.requests.rises : [];
   if (rise !== undefined) {

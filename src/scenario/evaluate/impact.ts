@@ -10,7 +10,13 @@ import type { RequestedMetric, Scenario } from "../scenario.ts";
 import { systemsOf } from "../topology/systems.ts";
 import { untriggeredSettings, type UntriggeredSetting } from "../warnings/untriggered-settings.ts";
 import { evaluateRun, type RunReport } from "./evaluate-run.ts";
-import { measureRequests, slowLimitsOf, type RequestImpact, type SlowLimits } from "./request-impact.ts";
+import {
+  measureRequests,
+  MIN_OUTAGE,
+  slowLimitsOf,
+  type RequestImpact,
+  type SlowLimits,
+} from "./request-impact.ts";
 import { findSkippedEntries } from "./skipped-faults.ts";
 import { reportedChecks } from "./summary.ts";
 
@@ -51,8 +57,6 @@ export const DELAYED_REQUESTS = "delayed";
 const MIN_DELAYED = 20;
 /** The significant fraction of bad requests if there is no SLO, and of degraded responses. */
 const MIN_BAD_FRACTION = 0.01;
-/** A period with this many bad requests, and this fraction of them, is significant however long the run is. */
-const MIN_OUTAGE = { requests: 5, fraction: 0.2 };
 /** A backlog is significant from one second of work, or if it has this many messages and the oldest has this age. */
 const MIN_STALLED = { messages: 5, ageUs: 5_000_000 };
 

@@ -60,6 +60,8 @@ export interface RequestImpact {
   readonly hasClosedLoop: boolean;
   /** Absent if no request is bad. */
   readonly period?: BadPeriod;
+  /** The separate periods that hold most bad requests, in order. Empty unless there are several. */
+  readonly episodes: readonly BadPeriod[];
   /** The client groups that sent requests. */
   readonly groups: readonly GroupImpact[];
   /** The main lasting rise in latency of each client group and operation that has one, with the most requests first. */
@@ -101,6 +103,12 @@ interface BadPeriod {
   readonly isOngoing: boolean;
 }
 
+/** A period with this many bad requests, and this fraction of them, is an outage however long the run is. */
+export const MIN_OUTAGE = { requests: 5, fraction: 0.2 };
+/** Two outages are separate if this much time and this many good requests lie between them. */
+const EPISODE_GAP = { us: 5_000_000, requests: 5 };
+/** Finding the start of an outage takes a pass over the run. Later ones start with their first bad completion. */
+const MAX_DATED_EPISODES = 20;
 /** A period that ends less than this before the end of the run may not be over. */
 const MIN_QUIET_US = 1_000_000;
 /** Clients that complete nothing for this many of their mean gaps between requests have stopped. */
@@ -231,12 +239,42 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
     ...totals,
     blocked,
     downtimeUs: downtimeOf(sorted),
+    episodes: findEpisodes(sorted, endUs, totals.stuck > 0).map((one, index) =>
+      index < MAX_DATED_EPISODES ? withWaiting(one, sorted, spans, cluster) : one,
+    ),
     hasClosedLoop: Array.from(closedLoop.values()).some((clients) => clients > 0),
     groups,
     rises: rises.sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),
     ...(found && { period: withWaiting(found, sorted, spans, cluster) }),
   };
+}
+
+/** Splits the run wherever requests succeed for a while, and returns the parts that are outages, if there are several. */
+function findEpisodes(bins: readonly Bin[], endUs: number, hasStuck: boolean): BadPeriod[] {
+  const parts: { fromUs: number; toUs: number; bad: number; requests: number }[] = [];
+  let good = 0;
+  for (const { timeUs, bad, requests } of bins) {
+    if (bad === 0) {
+      good += requests;
+      continue;
+    }
+    const last = parts.at(-1);
+    const toUs = Math.min(endUs, timeUs + REQUEST_BIN_US);
+    if (last === undefined || (good >= EPISODE_GAP.requests && timeUs - last.toUs >= EPISODE_GAP.us))
+      parts.push({ fromUs: timeUs, toUs, bad, requests });
+    else Object.assign(last, { toUs, bad: last.bad + bad, requests: last.requests + good + requests });
+    good = 0;
+  }
+  const outages = parts.filter(
+    ({ bad, requests }) => bad >= Math.max(MIN_OUTAGE.requests, MIN_OUTAGE.fraction * requests),
+  );
+  const countOf = (some: typeof parts): number => sum(some.map(({ bad }) => bad));
+  if (outages.length < 2 || 2 * countOf(outages) < countOf(parts)) return [];
+  return outages.map((one) => ({
+    ...one,
+    isOngoing: one === outages.at(-1) && isUnfinished(one, bins, endUs, hasStuck),
+  }));
 }
 
 /** Each bin stands for the time since the previous one. */
@@ -362,12 +400,19 @@ function findBadPeriod(bins: readonly Bin[], endUs: number, hasStuck: boolean): 
     if (excessOf(current) > excessOf(worst)) worst = current;
   }
   if (worst === none) return undefined;
-  const succeedsLater = bins.some(({ timeUs, bad, requests }) => timeUs >= worst.toUs && requests > bad);
-  const quietUs = endUs - worst.toUs;
+  return { ...worst, isOngoing: isUnfinished(worst, bins, endUs, hasStuck) };
+}
+
+/** Returns whether the run ends before requests are seen to succeed again after a period. */
+function isUnfinished(
+  period: Omit<BadPeriod, "isOngoing">,
+  bins: readonly Bin[],
+  endUs: number,
+  hasStuck: boolean,
+): boolean {
+  const succeedsLater = bins.some(({ timeUs, bad, requests }) => timeUs >= period.toUs && requests > bad);
+  const quietUs = endUs - period.toUs;
   // After the clients have stopped, the lack of later successes says nothing.
-  const isActive = hasStuck || quietUs < (MAX_QUIET_GAPS * (worst.toUs - worst.fromUs)) / worst.requests;
-  return {
-    ...worst,
-    isOngoing: (isActive && !succeedsLater) || quietUs < Math.min(MIN_QUIET_US, endUs / 10),
-  };
+  const isActive = hasStuck || quietUs < (MAX_QUIET_GAPS * (period.toUs - period.fromUs)) / period.requests;
+  return (isActive && !succeedsLater) || quietUs < Math.min(MIN_QUIET_US, endUs / 10);
 }
