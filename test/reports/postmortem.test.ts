@@ -1161,3 +1161,16 @@ describe("two separate outages", async () => {
     expect(section("Summary")).toContain("Trigger:** crash api for 1.1 s at 1 s; crash api for 1 s at 9 s.");
   });
 });
+
+it("reports the outage of a small client group, and its trigger", async () => {
+  const { section } = await postmortemOf(`
+services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { serviceTime: 1ms } }
+clients:
+  users: { calls: app, rate: 40/s, arrivals: constant, policy: { timeout: 100ms } }
+  buyers: { calls: pay, rate: 1/s, arrivals: constant, policy: { timeout: 100ms } }
+faults: [{ at: 2s, crash: app, for: 6s }, { at: 14.5s, crash: pay }]
+run: { until: 30s }`);
+  expect(section("Summary")).toContain("Trigger:** crash app for 6 s at 2 s; crash pay at 14.5 s.");
+  expect(section("Impact")).toMatch(/From 15 s to the end of the run, 100% of 15 requests of "buyers"/);
+  expect(section("Masked or minor causes")).toBe("");
+});

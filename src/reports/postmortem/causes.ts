@@ -31,7 +31,7 @@ type TriedMitigation = IncidentAnalysis["mitigations"][number];
 export function factorsOf(
   incident: Incident,
 ): Record<"triggers" | "preconditions" | "factors" | "masked", Removal[]> {
-  const confirmed = incident.analysis.removals.filter(
+  const confirmed = withSeparateCauses(incident.analysis).filter(
     (one) => isEffective(one) && !isSafeguard(incident, one) && !isMixed(one),
   );
   const isTrigger = ({ candidates }: Removal): boolean => candidates.some(({ kind }) => kind === "fault");
@@ -71,6 +71,32 @@ export function factorsOf(
     preconditions: distinct.filter(isPrecondition),
     factors: distinct.filter((one) => !isTrigger(one) && !isPrecondition(one)),
   };
+}
+
+/**
+ * Confirms the faults that cause a small outage of their own. Removing one changes the total by too little, but ends a
+ * separate period of failures or those of a client group, and other seeds confirm its effect without the larger causes.
+ */
+function withSeparateCauses({ removals, impact: { requests } }: IncidentAnalysis): Removal[] {
+  const endsOutage = ({ impact }: Removal): boolean => {
+    if (impact === undefined || requests.episodes.length === 0) return false;
+    const { episodes, period } = impact.requests;
+    const remaining = episodes.length > 0 ? episodes : [period ?? []].flat();
+    return requests.episodes.some((own) =>
+      remaining.every(
+        ({ fromUs, toUs, group = own.group }) =>
+          fromUs >= own.toUs || toUs <= own.fromUs || group !== (own.group ?? group),
+      ),
+    );
+  };
+  return removals.map((one) => {
+    const [first, ...others] = one.candidates;
+    if (first!.kind !== "fault" || others.length > 0 || isEffective(one) || !endsOutage(one)) return one;
+    const set = removals.find(
+      (other) => isEffective(other) && other.candidates.some(({ name }) => name === first!.name),
+    );
+    return set === undefined ? one : { ...one, effects: set.effects.filter(({ id }) => id === BAD_REQUESTS) };
+  });
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   formatNumber,
   formatPercent,
   formatTime,
+  groupBy,
   groupDigits,
   MAX_LISTED,
   sum,
@@ -61,9 +62,9 @@ export function impactSection(incident: Incident): string[] {
           const periods = badPeriodsOf(analysis.impact);
           const shares = periods
             .slice(0, MAX_LISTED)
-            .map(({ fromUs, toUs, bad, requests: count, isOngoing: isOpen }) => {
+            .map(({ fromUs, toUs, bad, requests: count, group, isOngoing: isOpen }) => {
               const end = isOpen ? "the end of the run" : formatInstant(toUs);
-              return `From ${formatInstant(fromUs)} to ${end}, ${formatPercent(bad / count, 1)} of ${groupDigits(count)} requests were affected.`;
+              return `From ${formatInstant(fromUs)} to ${end}, ${formatPercent(bad / count, 1)} of ${groupDigits(count)} requests${group === undefined ? "" : ` of "${group}"`} were affected.`;
             });
           const opening =
             periods.length > 1
@@ -127,7 +128,8 @@ function errorBudget(incident: Incident): string[] {
 
 /** Closed-loop clients hide most of an outage from a count of requests (coordinated omission). */
 function describeOpenLoop({ analysis: { impact } }: Incident): string {
-  const us = sum(badPeriodsOf(impact).map(({ fromUs, toUs }) => toUs - fromUs));
+  const byGroup = groupBy(badPeriodsOf(impact), ({ group }) => group).values();
+  const us = Math.max(0, ...Array.from(byGroup, (own) => sum(own.map(({ fromUs, toUs }) => toUs - fromUs))));
   if (us === 0 || !impact.requests.hasClosedLoop) return "";
   return ` This is a lower bound: by time, the failures lasted ${formatTime(us)}.`;
 }

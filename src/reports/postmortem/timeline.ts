@@ -102,8 +102,9 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
     atUs === undefined ? [] : { timeUs: atUs, text: `Peak: ${text}` },
   );
   const add = (timeUs: number, text: string): void => void events.push({ timeUs, text });
-  const subject = `${periods.length > 1 ? "A" : "The main"} period of failed or slow requests`;
   for (const period of [...periods.slice(0, MAX_EVENTS_PER_KIND), ...periods.slice(-1)]) {
+    const owner = period.group === undefined ? "" : ` of "${period.group}"`;
+    const subject = `${periods.length > 1 ? "A" : "The main"} period of failed or slow requests${owner}`;
     // A bin can begin before the fault that it contains.
     const fault = [...faults, ...observed.events].find(
       ({ timeUs }) => timeUs >= period.fromUs && timeUs < period.fromUs + BIN_US,

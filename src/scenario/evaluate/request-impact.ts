@@ -99,6 +99,8 @@ interface BadPeriod {
   readonly toUs: number;
   readonly bad: number;
   readonly requests: number;
+  /** Set if the period covers only this client group. */
+  readonly group?: string;
   /** Whether the run ends before requests are seen to succeed again. */
   readonly isOngoing: boolean;
 }
@@ -180,11 +182,7 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
   /** The start and the end of the bins of `byStart` that have a bad request. */
   const spans: (readonly [fromUs: number, toUs: number])[] = [];
   const bins = new Map<number, Bin>();
-  const add = (us: number, bad: number, requests: number): void => {
-    const timeUs = us - (us % REQUEST_BIN_US);
-    const bin = bins.get(timeUs) ?? { timeUs, bad: 0, requests: 0 };
-    bins.set(timeUs, { timeUs, bad: bin.bad + bad, requests: bin.requests + requests });
-  };
+  const binsByGroup = new Map<string, Map<number, Bin>>();
   const groups: GroupImpact[] = [];
   const rises: LatencyRise[] = [];
   const countBad = (): number => totals.failed + totals.slow + totals.stuck;
@@ -192,6 +190,15 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
     const { group = "", options } = nodes[0]!.spec;
     const earlier = { started: totals.started, bad: countBad() };
     const clients = closedLoop.get(group) ?? 0;
+    const groupBins = new Map<number, Bin>();
+    binsByGroup.set(group, groupBins);
+    const add = (us: number, bad: number, requests: number): void => {
+      const timeUs = us - (us % REQUEST_BIN_US);
+      for (const all of [bins, groupBins]) {
+        const bin = all.get(timeUs) ?? { timeUs, bad: 0, requests: 0 };
+        all.set(timeUs, { timeUs, bad: bin.bad + bad, requests: bin.requests + requests });
+      }
+    };
     let waits = 0;
     for (const [operation, series] of requestLog(cluster).get(group) ?? []) {
       const { byStart, byEnd } = series;
@@ -233,15 +240,28 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
       ...((options as { slo?: number } | undefined)?.slo !== undefined && { slo }),
     });
   }
-  const sorted = Array.from(bins.values()).sort((a, b) => a.timeUs - b.timeUs);
+  const inOrder = (some: typeof bins): Bin[] => Array.from(some.values()).sort((a, b) => a.timeUs - b.timeUs);
+  const sorted = inOrder(bins);
   const found = findBadPeriod(sorted, endUs, totals.stuck > 0);
+  const outagesIn = (some: readonly Bin[]): BadPeriod[] =>
+    findOutages(some, endUs, totals.stuck > 0).map((one, index) =>
+      index < MAX_DATED_EPISODES ? withWaiting(one, some, spans, cluster) : one,
+    );
+  const shared = outagesIn(sorted);
+  const known = shared.length > 1 ? shared : [found ?? []].flat();
+  // The outage of a small client group can vanish among the requests of the others.
+  const ofGroups = Array.from(binsByGroup.size > 1 ? binsByGroup : [])
+    .flatMap(([group, own]) => outagesIn(inOrder(own)).map((one) => ({ ...one, group })))
+    .sort((a, b) => a.fromUs - b.fromUs);
+  const isCovered = ofGroups.every(({ fromUs, toUs }) =>
+    known.some((one) => fromUs >= one.fromUs - EPISODE_GAP.us && toUs <= one.toUs + EPISODE_GAP.us),
+  );
+  const episodes = isCovered ? shared : ofGroups;
   return {
     ...totals,
     blocked,
     downtimeUs: downtimeOf(sorted),
-    episodes: findEpisodes(sorted, endUs, totals.stuck > 0).map((one, index) =>
-      index < MAX_DATED_EPISODES ? withWaiting(one, sorted, spans, cluster) : one,
-    ),
+    episodes: episodes.length > 1 ? episodes : [],
     hasClosedLoop: Array.from(closedLoop.values()).some((clients) => clients > 0),
     groups,
     rises: rises.sort((a, b) => b.delayed - a.delayed),
@@ -250,8 +270,8 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
   };
 }
 
-/** Splits the run wherever requests succeed for a while, and returns the parts that are outages, if there are several. */
-function findEpisodes(bins: readonly Bin[], endUs: number, hasStuck: boolean): BadPeriod[] {
+/** Splits the run wherever requests succeed for a while, and returns the parts that are outages, if they hold most bad requests. */
+function findOutages(bins: readonly Bin[], endUs: number, hasStuck: boolean): BadPeriod[] {
   const parts: { fromUs: number; toUs: number; bad: number; requests: number }[] = [];
   let good = 0;
   for (const { timeUs, bad, requests } of bins) {
@@ -270,7 +290,7 @@ function findEpisodes(bins: readonly Bin[], endUs: number, hasStuck: boolean): B
     ({ bad, requests }) => bad >= Math.max(MIN_OUTAGE.requests, MIN_OUTAGE.fraction * requests),
   );
   const countOf = (some: typeof parts): number => sum(some.map(({ bad }) => bad));
-  if (outages.length < 2 || 2 * countOf(outages) < countOf(parts)) return [];
+  if (2 * countOf(outages) < countOf(parts)) return [];
   return outages.map((one) => ({
     ...one,
     isOngoing: one === outages.at(-1) && isUnfinished(one, bins, endUs, hasStuck),
