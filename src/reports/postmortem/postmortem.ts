@@ -186,11 +186,11 @@ function proposedFixOf({
   return analysis.mitigations.find(({ name }) => name === observed.pair?.sides[1].name);
 }
 
-/** Returns the run to show beside the incident: the second side of a pair, or else the best mitigation. */
+/** Returns the run to show beside the incident: the second side of a pair, or else the best effective mitigation. */
 function fixOf(
   incident: Incident,
 ): { readonly set: Incident["run"]["set"]; readonly caption: string } | undefined {
-  const fix = proposedFixOf(incident) ?? bestMitigationOf(incident);
+  const fix = proposedFixOf(incident) ?? rankedMitigations(incident).find(isEffective);
   return fix && { set: fix.set, caption: `in the run "${shorten(fix.name)}"` };
 }
 
