@@ -1174,3 +1174,25 @@ run: { until: 30s }`);
   expect(section("Impact")).toMatch(/From 15 s to the end of the run, 100% of 15 requests of "buyers"/);
   expect(section("Masked or minor causes")).toBe("");
 });
+
+it("does not let background errors extend separate outages", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 50, serviceTime: 1ms, errorRate: 2% } }
+clients: { users: { calls: api, rate: 40/s, arrivals: constant, policy: { timeout: 50ms } } }
+faults: [{ at: 5s, crash: api, for: 4s }, { at: 17s, crash: api, for: 2s }]
+run: { until: 25s }`);
+  expect(section("Impact")).toMatch(
+    /2 separate periods\. From 5 s to 9(\.1)? s, .* From 17 s to 19(\.1)? s, /,
+  );
+});
+
+it("finds the trigger of a small group's outage that overlaps a larger one", async () => {
+  const { section } = await postmortemOf(`
+services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { serviceTime: 1ms } }
+clients:
+  users: { calls: app, rate: 40/s, arrivals: constant, policy: { timeout: 100ms } }
+  buyers: { calls: pay, rate: 1/s, arrivals: constant, policy: { timeout: 100ms } }
+faults: [{ at: 2s, crash: app, for: 6s }, { at: 4.5s, crash: pay, for: 15s }]
+run: { until: 30s }`);
+  expect(section("Summary")).toContain("Trigger:** crash app for 6 s at 2 s; crash pay for 15 s at 4.5 s.");
+});

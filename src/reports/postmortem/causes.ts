@@ -77,26 +77,31 @@ export function factorsOf(
  * Confirms the faults that cause a small outage of their own. Removing one changes the total by too little, but ends a
  * separate period of failures or those of a client group, and other seeds confirm its effect without the larger causes.
  */
-function withSeparateCauses({ removals, impact: { requests } }: IncidentAnalysis): Removal[] {
-  const endsOutage = ({ impact }: Removal): boolean => {
-    if (impact === undefined || requests.episodes.length === 0) return false;
-    const { episodes, period } = impact.requests;
-    const remaining = episodes.length > 0 ? episodes : [period ?? []].flat();
-    return requests.episodes.some((own) =>
-      remaining.every(
-        ({ fromUs, toUs, group = own.group }) =>
-          fromUs >= own.toUs || toUs <= own.fromUs || group !== (own.group ?? group),
-      ),
-    );
-  };
+function withSeparateCauses(analysis: IncidentAnalysis): Removal[] {
+  const { removals } = analysis;
   return removals.map((one) => {
     const [first, ...others] = one.candidates;
-    if (first!.kind !== "fault" || others.length > 0 || isEffective(one) || !endsOutage(one)) return one;
+    if (first!.kind !== "fault" || others.length > 0 || isEffective(one) || !removesPeriod(analysis, one))
+      return one;
     const set = removals.find(
       (other) => isEffective(other) && other.candidates.some(({ name }) => name === first!.name),
     );
     return set === undefined ? one : { ...one, effects: set.effects.filter(({ id }) => id === BAD_REQUESTS) };
   });
+}
+
+/** Returns whether one of the incident's separate periods of failures is absent from a counterfactual run. */
+function removesPeriod({ impact: { requests } }: IncidentAnalysis, { impact }: Removal): boolean {
+  if (impact === undefined) return false;
+  const { episodes, period, groups } = impact.requests;
+  const remaining = episodes.length > 0 ? episodes : [period ?? []].flat();
+  const badOf = (all: typeof groups, group: string): number =>
+    all.find(({ name }) => name === group)?.bad ?? 0;
+  return requests.episodes.some(({ fromUs, toUs, bad, group }) =>
+    group === undefined
+      ? remaining.every((other) => other.fromUs >= toUs || other.toUs <= fromUs)
+      : badOf(requests.groups, group) - badOf(groups, group) > bad / 2,
+  );
 }
 
 /**
@@ -194,8 +199,10 @@ export function causesSection(incident: Incident): string[] {
     safeguard = [],
     chance = [],
     unknown = [],
-    neutral = [],
+    neutral: unchanged = [],
   } = Object.fromEntries(groupBy(others, (one) => (isSafeguard(incident, one) ? "safeguard" : roleOf(one))));
+  const separate = unchanged.filter((one) => removesPeriod(analysis, one));
+  const neutral = unchanged.filter((one) => !separate.includes(one));
   const tableOf = (heading: string, removals: readonly Removal[]): string[] =>
     table(
       [heading, "Without it", "Other seeds"],
@@ -256,6 +263,12 @@ export function causesSection(incident: Incident): string[] {
         ...titled(
           ["These are preconditions of the trigger, which has no effect without them:"],
           linked(preconditions),
+        ),
+        ...titled(
+          [
+            "Without one of these, a separate period of failures does not occur. It is too small a part of the total to test with other seeds:",
+          ],
+          linked(separate),
         ),
         ...titled(["Without any one of these, the incident's harms are about the same:"], linked(neutral)),
         ...titled(["Without one of these, a check fails or writes are lost:"], tableOf("Setting", safeguard)),

@@ -1,7 +1,7 @@
 /** The timeline of a postmortem: the events of the run, and the times and notes that were recorded for the incident. */
 import { formatInstant, formatTime, pluralize } from "../../base/index.ts";
 import { recordedTimeAt } from "../../importers/index.ts";
-import { DELAYED_REQUESTS } from "../../scenario/index.ts";
+import { BAD_REQUESTS, DELAYED_REQUESTS } from "../../scenario/index.ts";
 import { BIN_US } from "../../session/index.ts";
 import { blank, escape, table } from "../document.ts";
 import { MAX_EVENTS_PER_KIND, type RunEvent } from "../observe-run.ts";
@@ -10,6 +10,7 @@ import { badPeriodsOf, isOngoing } from "./impact.ts";
 import { speedupOf, type Incident } from "./incident.ts";
 
 const MAX_NOTES = 100;
+const MAX_SETTLING_US = 5_000_000;
 
 export function timelineSection(incident: Incident): string[] {
   const { doc, analysis, observed, harms, run } = incident;
@@ -130,7 +131,12 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
       (us, event) => (event.timeUs < timeUs + BIN_US ? Math.max(us, event.timeUs) : us),
       timeUs,
     );
-    if (timeUs <= observed.endUs) add(lastUs, "The system is back to normal for new requests");
+    // The last recovery can be from a harmless fault, long after the only harm has ended.
+    const isUnrelated =
+      harms.every(({ id }) => id === BAD_REQUESTS) &&
+      timeUs > Math.max(...periods.map(({ toUs }) => toUs)) + MAX_SETTLING_US;
+    if (timeUs <= observed.endUs && !isUnrelated)
+      add(lastUs, "The system is back to normal for new requests");
   }
   const state = isOngoing(incident) ? " before the system recovers" : "";
   add(

@@ -1,5 +1,5 @@
 /** Counts the requests that a run served badly, and finds the period in which most of them fall. */
-import { sum } from "../../base/index.ts";
+import { groupBy, sum } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type RequestSeries } from "../../metrics/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
@@ -273,9 +273,17 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
 /** Splits the run wherever requests succeed for a while, and returns the parts that are outages, if they hold most bad requests. */
 function findOutages(bins: readonly Bin[], endUs: number, hasStuck: boolean): BadPeriod[] {
   const parts: { fromUs: number; toUs: number; bad: number; requests: number }[] = [];
+  const secondOf = ({ timeUs }: Pick<Bin, "timeUs">): number => Math.floor(timeUs / 1e6);
+  // Background errors must not extend or join outages.
+  const failing = new Set(
+    Array.from(groupBy(bins, secondOf)).flatMap(([second, own]) =>
+      sum(own.map(({ bad, requests }) => bad - MIN_OUTAGE.fraction * requests)) >= 0 ? second : [],
+    ),
+  );
   let good = 0;
   for (const { timeUs, bad, requests } of bins) {
-    if (bad === 0) {
+    const continues = good === 0 && parts.length > 0;
+    if (bad === 0 || !(continues || failing.has(secondOf({ timeUs })))) {
       good += requests;
       continue;
     }
@@ -289,8 +297,8 @@ function findOutages(bins: readonly Bin[], endUs: number, hasStuck: boolean): Ba
   const outages = parts.filter(
     ({ bad, requests }) => bad >= Math.max(MIN_OUTAGE.requests, MIN_OUTAGE.fraction * requests),
   );
-  const countOf = (some: typeof parts): number => sum(some.map(({ bad }) => bad));
-  if (2 * countOf(outages) < countOf(parts)) return [];
+  const countOf = (some: readonly Pick<Bin, "bad">[]): number => sum(some.map(({ bad }) => bad));
+  if (2 * countOf(outages) < countOf(bins)) return [];
   return outages.map((one) => ({
     ...one,
     isOngoing: one === outages.at(-1) && isUnfinished(one, bins, endUs, hasStuck),
