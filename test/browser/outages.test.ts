@@ -279,15 +279,14 @@ for (const [name, labels] of [
       .locator(".pair-outcome > span:not(.quiet)")
       .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).length);
     expect(clipped).toBe(0);
-    const overflowing = await page
-      .locator(".key-figure text.tf")
-      .evaluateAll((all) =>
-        all.flatMap((one) =>
-          one.getBoundingClientRect().right > one.closest("svg")!.getBoundingClientRect().right
-            ? one.textContent
-            : [],
-        ),
-      );
+    // The figure can be redrawn at any time, so its labels are found and measured in one step.
+    const overflowing = await page.evaluate(() =>
+      Array.from(document.querySelectorAll(".key-figure text.tf")).flatMap((one) =>
+        one.getBoundingClientRect().right > one.closest("svg")!.getBoundingClientRect().right
+          ? one.textContent
+          : [],
+      ),
+    );
     expect(overflowing).toEqual([]);
   });
 
