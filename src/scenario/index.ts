@@ -54,7 +54,7 @@ export {
   type Impact,
   type MeasuredRun,
 } from "./evaluate/impact.ts";
-export type { SlowLimits } from "./evaluate/request-impact.ts";
+export type { Yardstick } from "./evaluate/request-impact.ts";
 export { faultMessagePairs } from "./run/fault-coverage.ts";
 export { callTotalsOf, type EdgeTotals, type EndpointTotals } from "./metrics/call-totals.ts";
 export type { Unit } from "./metrics/metric.ts";

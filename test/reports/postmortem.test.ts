@@ -422,8 +422,8 @@ run: { until: 12s }`);
     const scenario = open(text);
     const set = removalOf(candidatesOf(scenario, "1", () => ok(scenario)).slice(0, 1));
     expect(set).toEqual([["faults[0..125].disabled", "true"]]);
-    const { slowLimits } = measureImpact(scenario, "1");
-    expect(runCounterfactualJob(source, { kind: "run", set, seed: "1", slowLimits })).toMatchObject({
+    const { yardstick } = measureImpact(scenario, "1");
+    expect(runCounterfactualJob(source, { kind: "run", set, seed: "1", yardstick })).toMatchObject({
       value: { impact: { requests: { failed: 0 } } },
     });
   });
@@ -1195,4 +1195,44 @@ clients:
 faults: [{ at: 2s, crash: app, for: 6s }, { at: 4.5s, crash: pay, for: 15s }]
 run: { until: 30s }`);
   expect(section("Summary")).toContain("Trigger:** crash app for 6 s at 2 s; crash pay for 15 s at 4.5 s.");
+});
+
+describe("outages that vanish in the total", async () => {
+  const { section, listed } = await postmortemOf(`
+services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { serviceTime: 1ms, calls: db }, db: { serviceTime: 1ms } }
+clients:
+  users: { calls: app, rate: 50/s, arrivals: constant, policy: { timeout: 100ms } }
+  buyers: { calls: pay, rate: 2/s, arrivals: constant, policy: { timeout: 100ms } }
+faults:
+  - { at: 1.2s, crash: app, for: 6s }
+  - { at: 1.2s, crash: pay, for: 6s }
+  - { at: 15.2s, crash: pay, for: 4s }
+  - { at: 15.2s, crash: db, for: 4s }
+run: { until: 25s }`);
+
+  it("have their triggers, also if they coincide with a larger one or have redundant causes", () => {
+    expect(listed("Trigger")).toEqual([
+      "crash app for 6 s at 1.2 s",
+      "crash pay for 6 s at 1.2 s",
+      "crash pay for 4 s at 15.2 s and crash db for 4 s at 15.2 s, removed together",
+    ]);
+  });
+
+  it("are counted and tested on their own", () => {
+    // The group sends 2 requests per second for 6 s.
+    expect(section("Trigger")).toMatch(
+      /0 instead of 12 failed or slow requests of "buyers" from 1.5 s .* all 5 seeds \(applies to: 12 failed/,
+    );
+  });
+});
+
+it("names an outage that no fault explains", async () => {
+  const { section } = await postmortemOf(`
+services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { serviceTime: 1ms, errorRate: 100% } }
+clients:
+  users: { calls: app, rate: 50/s, arrivals: constant, policy: { timeout: 100ms } }
+  buyers: { calls: pay, rate: 1/s, arrivals: constant, policy: { timeout: 100ms } }
+faults: [{ at: 2s, crash: app, for: 6s }]
+run: { until: 12s }`);
+  expect(section("Summary")).toMatch(/No confirmed cause:\*\* 1[12] failed or slow requests of "buyers"/);
 });

@@ -14,7 +14,9 @@ import { alsoWithout, removalOf, type Candidate } from "./candidates.ts";
 import {
   directionOf,
   harmOf,
+  harmsOf,
   MIN_EFFECT,
+  partsOf,
   recurs,
   testEffect,
   type HarmEffect,
@@ -112,7 +114,7 @@ export class CounterfactualAnalysis implements Experiment<CounterfactualJob, Cou
   *#analyze(seed: string | undefined): Step<IncidentAnalysis> {
     const incident = yield* outputOf({ kind: "incident", seed });
     const isComplete = incident.impact.exceededLimit === undefined;
-    const harms = incident.impact.harms.filter(({ isSignificant }) => isSignificant);
+    const harms = harmsOf(incident.impact);
     // Each of these jobs takes at least one run, so they are separate steps of the progress.
     const budget = isComplete ? (yield* outputOf({ kind: "budget", seed: incident.seed })).budget : undefined;
     const changes =
@@ -143,16 +145,16 @@ interface Trial {
 
 class Investigation {
   readonly #plan: IncidentPlan;
-  /** The IDs of the significant harms of the incident. */
+  /** The IDs of the significant harms of the incident, and then those of their parts. */
   readonly #harms: readonly string[];
   readonly #otherSeeds: readonly string[];
   readonly #impacts = new Map<string, Impact | undefined>();
   /** The complete runs with the incident's seed. */
-  readonly #runs = new Map<string, Omit<MeasuredRun, "slowLimits">>();
+  readonly #runs = new Map<string, Omit<MeasuredRun, "yardstick">>();
 
   constructor(plan: IncidentPlan) {
     this.#plan = plan;
-    this.#harms = plan.impact.harms.filter(({ isSignificant }) => isSignificant).map(({ id }) => id);
+    this.#harms = [...harmsOf(plan.impact), ...partsOf(plan.impact)].map(({ id }) => id);
     this.#otherSeeds = Array.from({ length: MAX_SEEDS + 1 }, (_, index) => String(index + 1))
       .filter((seed) => seed !== plan.seed)
       .slice(0, MAX_SEEDS);
@@ -190,7 +192,9 @@ class Investigation {
       budget,
       records,
       otherSeeds,
-      recurringSeeds: otherSeeds.filter((other) => this.#harms.some((id) => this.#recurs([], other, id))),
+      recurringSeeds: otherSeeds.filter((other) =>
+        harmsOf(impact).some(({ id }) => this.#recurs([], other, id)),
+      ),
       removals: [...singles, ...sets],
       mitigations: mitigations.map((one, index) => ({
         ...one,
@@ -275,7 +279,7 @@ class Investigation {
   *#evaluate(trials: readonly Trial[]): Step<Counterfactual[]> {
     const { seed } = this.#plan;
     const seedsOf = new Map<Trial, readonly string[]>();
-    const effectsOf = (trial: Trial): HarmEffect[] =>
+    const testsOf = (trial: Trial): HarmEffect[] =>
       this.#harms.flatMap((id) => {
         const own = this.#pairs(trial, [seed]);
         const pairs = this.#pairs(trial, seedsOf.get(trial) ?? []);
@@ -285,7 +289,7 @@ class Investigation {
       seeds.filter((other) => this.#recurs(reference, other, id)).length;
     /** Returns the reductions that are neither confirmed nor contradicted by most seeds. */
     const doubtsOf = (trial: Trial): HarmEffect[] =>
-      effectsOf(trial).filter(
+      testsOf(trial).filter(
         ({ id, direction, agreeing, isConfirmed }) =>
           !isConfirmed &&
           direction === "lower" &&
@@ -294,7 +298,7 @@ class Investigation {
     const sidesOf = (some: readonly Trial[]): SweepSet[] =>
       some.flatMap(({ reference, set }) => [reference, set]);
     yield* this.#simulate(sidesOf(trials), [seed]);
-    let open = trials.filter((trial) => effectsOf(trial).length > 0);
+    let open = trials.filter((trial) => testsOf(trial).length > 0);
     for (let count = MIN_SEEDS; count <= MAX_SEEDS; count *= 2) {
       const seeds = this.#otherSeeds.slice(0, count);
       yield* this.#simulate(
@@ -315,7 +319,7 @@ class Investigation {
       return {
         set: trial.set,
         impact: runs[0],
-        effects: effectsOf(trial),
+        effects: testsOf(trial),
         isDecided: this.#harms.every((id) => harmOf(runs[0], id) !== undefined),
         isIdentical: this.#runs.get(keyOf(trial.set, seed))?.fingerprint === this.#plan.fingerprint,
         isHarmless: runs.every((run) => run?.harms.every(({ isSignificant }) => !isSignificant)),
@@ -379,7 +383,8 @@ class Investigation {
     if (id === undefined) return [];
     // A fault that starts after the last bad request did not cause any, even if it does harm in a counterfactual run.
     const { period, failed, slow, stuck } = this.#plan.impact.requests;
-    const endUs = id === BAD_REQUESTS && period?.bad === failed + slow + stuck ? period.toUs : Infinity;
+    const isWhole = id === BAD_REQUESTS && period?.bad === failed + slow + stuck;
+    const endUs = (isWhole ? period : harmOf(this.#plan.impact, id)!.scope)?.toUs ?? Infinity;
     const earlier = pool.filter(({ atUs = 0 }) => atUs <= endUs);
     if (earlier.length < pool.length)
       return earlier.length === 0 ? [] : yield* this.#minimalSets(removed, earlier);
@@ -433,12 +438,12 @@ class Investigation {
 
   /** Runs each variant with each seed, unless that run is known. */
   *#simulate(sets: readonly SweepSet[], seeds: readonly string[]): Step<void> {
-    const { slowLimits } = this.#plan;
+    const { yardstick } = this.#plan;
     const jobs = new Map<string, CounterfactualJob>();
     for (const set of sets)
       for (const seed of seeds)
         if (!this.#impacts.has(keyOf(set, seed)))
-          jobs.set(keyOf(set, seed), { kind: "run", set, seed, slowLimits });
+          jobs.set(keyOf(set, seed), { kind: "run", set, seed, yardstick });
     if (jobs.size === 0) return;
     const outputs = yield Array.from(jobs.values());
     Array.from(jobs).forEach(([key, job], index) => {
@@ -450,11 +455,14 @@ class Investigation {
   }
 }
 
+/** Returns the confirmed effects of a change in one direction. */
+export function effectsOf({ effects }: Counterfactual, direction: HarmEffect["direction"]): HarmEffect[] {
+  return effects.filter((effect) => effect.isConfirmed && effect.direction === direction);
+}
+
 /** Returns the IDs of the harms that a change is confirmed to lower. */
-function lowered({ effects }: Counterfactual): string[] {
-  return effects.flatMap(({ id, direction, isConfirmed }) =>
-    isConfirmed && direction === "lower" ? id : [],
-  );
+function lowered(change: Counterfactual): string[] {
+  return effectsOf(change, "lower").map(({ id }) => id);
 }
 
 function keyOf(set: SweepSet, seed: string): string {

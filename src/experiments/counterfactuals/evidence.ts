@@ -5,6 +5,8 @@ import { BAD_REQUESTS, DELAYED_REQUESTS, type Harm, type Impact } from "../../sc
 
 /** A harm changes if the smaller value is lower than the larger one by at least this fraction. */
 export const MIN_EFFECT = 0.1;
+/** The same for one outage or client group. It is higher, because these counts are smaller and there are more of them. */
+const MIN_PART_EFFECT = 0.5;
 /** The level of the one-sided sign test. It needs at least five pairs that differ. */
 const SIGNIFICANCE = 0.05;
 /** A gain of this fraction of the good requests shows that requests are served, however many failed before. */
@@ -18,7 +20,18 @@ export type Direction = "lower" | "higher";
 export type RunPair = readonly [before: Impact | undefined, after: Impact | undefined];
 
 export function harmOf(impact: Impact | undefined, id: string): Harm | undefined {
-  return impact?.harms.find((harm) => harm.id === id);
+  const matches = (harm: Harm): boolean => harm.id === id;
+  return impact?.harms.find(matches) ?? impact?.parts.find(matches);
+}
+
+/** Returns the significant harms of a run. It has an incident if there are any. */
+export function harmsOf({ harms }: Impact): Harm[] {
+  return harms.filter(({ isSignificant }) => isSignificant);
+}
+
+/** Returns the parts of an incident's bad requests, if these are among its harms. */
+export function partsOf(impact: Impact): readonly Harm[] {
+  return harmOf(impact, BAD_REQUESTS)?.isSignificant === true ? impact.parts : [];
 }
 
 /** Returns whether a run with another seed has a harm of an incident, at a comparable size. */
@@ -39,12 +52,16 @@ export function directionOf(
   id: string,
   changesLoad: boolean,
 ): Direction | undefined {
-  const known = pairs.filter((pair) => pair.every((run) => harmOf(run, id) !== undefined));
-  if (!known.flat().some((run) => harmOf(run, id)!.isSignificant)) return undefined;
-  const totals = (of: (run: Impact) => number): number[] =>
+  const known = pairs
+    .map((pair) => pair.map((run) => harmOf(run, id)))
+    .filter((pair): pair is Harm[] => pair.every((harm) => harm !== undefined));
+  if (!known.flat().some(({ isSignificant }) => isSignificant)) return undefined;
+  const totals = (of: (harm: Harm) => number): number[] =>
     [0, 1].map((side) => sum(known.map((pair) => of(pair[side]!))));
-  const [before = 0, after = 0] = totals((run) => harmOf(run, id)!.value);
-  if (Math.abs(after - before) < MIN_EFFECT * Math.max(before, after)) return undefined;
+  const [before = 0, after = 0] = totals(({ value }) => value);
+  const { scope, traffic } = known[0]![0]!;
+  const minEffect = scope === undefined ? MIN_EFFECT : MIN_PART_EFFECT;
+  if (Math.abs(after - before) < minEffect * Math.max(before, after)) return undefined;
   // A request that is delayed instead of bad is no loss, and the reverse is no gain.
   if (
     id === DELAYED_REQUESTS &&
@@ -52,15 +69,16 @@ export function directionOf(
   )
     return undefined;
   const direction = after > before ? "higher" : "lower";
-  const hasClosedLoop = known.some(([run]) => run!.requests.hasClosedLoop);
+  if (traffic === undefined) return direction;
+  const { hasClosedLoop } = traffic;
   // More traffic during an outage makes more requests fail, but does not make the outage worse.
-  const [sentBefore = 0, sentAfter = 0] = totals((run) => run.requests.started);
-  if (id === BAD_REQUESTS && !hasClosedLoop && sentBefore !== sentAfter) {
-    const [from = 0, to = 0] = totals((run) => run.requests.downtimeUs);
-    if ((direction === "lower" ? from - to : to - from) < MIN_EFFECT * Math.max(from, to)) return undefined;
+  const [sentBefore = 0, sentAfter = 0] = totals((harm) => harm.traffic!.started);
+  if (!hasClosedLoop && sentBefore !== sentAfter) {
+    const [from = 0, to = 0] = totals((harm) => harm.traffic!.downtimeUs);
+    if ((direction === "lower" ? from - to : to - from) < minEffect * Math.max(from, to)) return undefined;
   }
-  if (id !== BAD_REQUESTS || (direction === "lower" ? changesLoad : !hasClosedLoop)) return direction;
-  const [goodBefore = 0, goodAfter = 0] = totals((run) => run.requests.good);
+  if (direction === "lower" ? changesLoad : !hasClosedLoop) return direction;
+  const [goodBefore = 0, goodAfter = 0] = totals((harm) => harm.traffic!.good);
   const change = direction === "lower" ? goodAfter - goodBefore : goodBefore - goodAfter;
   const needed = Math.min(Math.abs(before - after) / 2, MIN_GAIN * goodBefore);
   return change > 0 && change >= needed ? direction : undefined;

@@ -13,7 +13,7 @@ import {
   type Impact,
   type MeasuredRun,
   type Scenario,
-  type SlowLimits,
+  type Yardstick,
 } from "../../scenario/index.ts";
 import { claimedMitigations, hasLoad, planMitigations } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
@@ -27,13 +27,13 @@ export type CounterfactualJob =
   | { readonly kind: "incident"; readonly seed: string | undefined }
   | { readonly kind: "budget"; readonly seed: string }
   | { readonly kind: "changes"; readonly seed: string; readonly harms: Impact["harms"] }
-  | { readonly kind: "run"; readonly set: SweepSet; readonly seed: string; readonly slowLimits: SlowLimits };
+  | { readonly kind: "run"; readonly set: SweepSet; readonly seed: string; readonly yardstick: Yardstick };
 
 export type CounterfactualOutput =
   | ({ readonly kind: "incident" } & IncidentRun)
   | { readonly kind: "budget"; readonly budget: ErrorBudget | undefined }
   | ({ readonly kind: "changes" } & Changes)
-  | ({ readonly kind: "run" } & Omit<MeasuredRun, "slowLimits">)
+  | ({ readonly kind: "run" } & Omit<MeasuredRun, "yardstick">)
   /** The settings do not form a valid scenario. */
   | { readonly kind: "invalid" };
 
@@ -104,7 +104,7 @@ export function runCounterfactualJob(
       const { impact, fingerprint, untriggered, skippedEntries } = measureImpact(
         scenario,
         job.seed,
-        job.slowLimits,
+        job.yardstick,
       );
       return ok({ kind: "run", impact, fingerprint, untriggered, skippedEntries });
     }

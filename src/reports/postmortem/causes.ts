@@ -2,7 +2,11 @@
 import { formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
 import {
   alsoWithout,
+  effectsOf,
   harmOf,
+  harmsOf,
+  MIN_EFFECT,
+  partsOf,
   type Candidate,
   type Counterfactual,
   type HarmEffect,
@@ -15,12 +19,14 @@ import {
   headlineWithSpan,
   startsWith,
   type Diagnosis,
+  type Harm,
 } from "../../scenario/index.ts";
 import { aside, blank, list, table } from "../document.ts";
 import { badPeriodOf, badPeriodsOf } from "./impact.ts";
 import { variantOf, type Incident } from "./incident.ts";
 
 const MAX_ONSET_ERROR_US = 1_000_000;
+const MAX_NAMED_PARTS = 3;
 
 type TriedMitigation = IncidentAnalysis["mitigations"][number];
 
@@ -31,7 +37,7 @@ type TriedMitigation = IncidentAnalysis["mitigations"][number];
 export function factorsOf(
   incident: Incident,
 ): Record<"triggers" | "preconditions" | "factors" | "masked", Removal[]> {
-  const confirmed = withSeparateCauses(incident.analysis).filter(
+  const confirmed = incident.analysis.removals.filter(
     (one) => isEffective(one) && !isSafeguard(incident, one) && !isMixed(one),
   );
   const isTrigger = ({ candidates }: Removal): boolean => candidates.some(({ kind }) => kind === "fault");
@@ -71,37 +77,6 @@ export function factorsOf(
     preconditions: distinct.filter(isPrecondition),
     factors: distinct.filter((one) => !isTrigger(one) && !isPrecondition(one)),
   };
-}
-
-/**
- * Confirms the faults that cause a small outage of their own. Removing one changes the total by too little, but ends a
- * separate period of failures or those of a client group, and other seeds confirm its effect without the larger causes.
- */
-function withSeparateCauses(analysis: IncidentAnalysis): Removal[] {
-  const { removals } = analysis;
-  return removals.map((one) => {
-    const [first, ...others] = one.candidates;
-    if (first!.kind !== "fault" || others.length > 0 || isEffective(one) || !removesPeriod(analysis, one))
-      return one;
-    const set = removals.find(
-      (other) => isEffective(other) && other.candidates.some(({ name }) => name === first!.name),
-    );
-    return set === undefined ? one : { ...one, effects: set.effects.filter(({ id }) => id === BAD_REQUESTS) };
-  });
-}
-
-/** Returns whether one of the incident's separate periods of failures is absent from a counterfactual run. */
-function removesPeriod({ impact: { requests } }: IncidentAnalysis, { impact }: Removal): boolean {
-  if (impact === undefined) return false;
-  const { episodes, period, groups } = impact.requests;
-  const remaining = episodes.length > 0 ? episodes : [period ?? []].flat();
-  const badOf = (all: typeof groups, group: string): number =>
-    all.find(({ name }) => name === group)?.bad ?? 0;
-  return requests.episodes.some(({ fromUs, toUs, bad, group }) =>
-    group === undefined
-      ? remaining.every((other) => other.fromUs >= toUs || other.toUs <= fromUs)
-      : badOf(requests.groups, group) - badOf(groups, group) > bad / 2,
-  );
 }
 
 /**
@@ -172,8 +147,12 @@ export function isMixed(removal: Removal): boolean {
   return (
     removal.candidates.every(({ isAction }) => isAction) &&
     isEffective(removal) &&
-    removal.effects.some(({ direction }) => direction === "higher")
+    removal.effects.some(({ id, direction }) => direction === "higher" && !isPart(removal, id))
   );
+}
+
+function isPart({ impact }: Counterfactual, id: string): boolean {
+  return harmOf(impact, id)?.scope !== undefined;
 }
 
 function nameOf({ candidates }: Removal): string {
@@ -199,10 +178,8 @@ export function causesSection(incident: Incident): string[] {
     safeguard = [],
     chance = [],
     unknown = [],
-    neutral: unchanged = [],
+    neutral = [],
   } = Object.fromEntries(groupBy(others, (one) => (isSafeguard(incident, one) ? "safeguard" : roleOf(one))));
-  const separate = unchanged.filter((one) => removesPeriod(analysis, one));
-  const neutral = unchanged.filter((one) => !separate.includes(one));
   const tableOf = (heading: string, removals: readonly Removal[]): string[] =>
     table(
       [heading, "Without it", "Other seeds"],
@@ -231,7 +208,7 @@ export function causesSection(incident: Incident): string[] {
   const hasFaults = analysis.removals.some(({ candidates }) => candidates[0]!.kind === "fault");
   return [
     "## Trigger and contributing factors",
-    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference of less than a tenth counts as none, and so does a change in traffic that leaves the failure rate the same. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
+    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference counts as none if it is less than a tenth of a harm${partsOf(analysis.impact).length === 0 ? "" : " and less than half of each outage"}, and so does a change in traffic that leaves the failure rate the same. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
     ...scopeOf(incident),
     "### Trigger",
     ...orElse(
@@ -263,12 +240,6 @@ export function causesSection(incident: Incident): string[] {
         ...titled(
           ["These are preconditions of the trigger, which has no effect without them:"],
           linked(preconditions),
-        ),
-        ...titled(
-          [
-            "Without one of these, a separate period of failures does not occur. It is too small a part of the total to test with other seeds:",
-          ],
-          linked(separate),
         ),
         ...titled(["Without any one of these, the incident's harms are about the same:"], linked(neutral)),
         ...titled(["Without one of these, a check fails or writes are lost:"], tableOf("Setting", safeguard)),
@@ -388,15 +359,20 @@ export function isEffective(mitigation: Counterfactual): boolean {
   return effectsOf(mitigation, "lower").length > 0;
 }
 
-/** Returns the harms that at least one of `changes` is confirmed to reduce. */
-export function harmsLoweredBy({ harms }: Incident, changes: readonly Counterfactual[]): Incident["harms"] {
-  const ids = new Set(changes.flatMap((one) => effectsOf(one, "lower").map(({ id }) => id)));
-  return harms.filter(({ id }) => ids.has(id));
+/** Returns the harms that none of `causes` is confirmed to lower, and the outages that are about the same without each. */
+export function unexplainedHarms({ analysis, harms }: Incident, causes: readonly Counterfactual[]): Harm[] {
+  const ids = new Set(
+    causes.flatMap((one) => effectsOf(one, "lower").map(({ id }) => (isPart(one, id) ? BAD_REQUESTS : id))),
+  );
+  const parts = (ids.has(BAD_REQUESTS) ? partsOf(analysis.impact) : []).filter(({ id, value }) =>
+    causes.every(({ impact }) => (harmOf(impact, id)?.value ?? value) > (1 - MIN_EFFECT) * value),
+  );
+  return [...harms.filter(({ id }) => !ids.has(id)), ...parts];
 }
 
 export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
   if (tried.whyUnengaged !== undefined) return "Never engaged";
-  const remaining = tried.impact?.harms.filter(({ isSignificant }) => isSignificant) ?? [];
+  const remaining = tried.impact === undefined ? [] : harmsOf(tried.impact);
   const isWorse =
     effectsOf(tried, "higher").length > 0 ||
     remaining.some(
@@ -457,42 +433,63 @@ export function mitigationsSection(incident: Incident): string[] {
   ];
 }
 
-function effectsOf({ effects }: Counterfactual, direction: HarmEffect["direction"]): HarmEffect[] {
-  return effects.filter((effect) => effect.isConfirmed && effect.direction === direction);
-}
-
 /** Adds up the fractions of the incident's harms that remain in a run. */
 function remainderOf({ harms }: Incident, { impact }: Counterfactual): number {
   return sum(harms.map(({ id, value }) => (harmOf(impact, id)?.value ?? value) / value));
 }
 
 /** Describes the incident's harms in another run, and the harms that are new there. */
-export function outcomeOf(incident: Incident, { set, impact }: Counterfactual): string {
-  const { doc, harms } = incident;
+export function outcomeOf(incident: Incident, change: Counterfactual): string {
+  const { doc, harms, analysis } = incident;
+  const { set, impact } = change;
   const run = variantOf(incident, set);
   if (impact === undefined) return doc.link("the run exceeds a limit", run);
   const shown = impact.harms.filter(
     ({ id, isSignificant }) => isSignificant || harms.some((one) => one.id === id),
   );
   const unknown = harms.filter(({ id }) => harmOf(impact, id) === undefined);
+  const named = notableEffects(change).flatMap(({ id }) =>
+    isPart(change, id) ? harmOf(analysis.impact, id)! : [],
+  );
   return [
     ...shown.map(({ text }) => doc.link(text, run)),
+    ...named
+      .slice(0, MAX_NAMED_PARTS)
+      .map(
+        ({ id, text }) =>
+          `${doc.link(groupDigits(harmOf(impact, id)!.value), run)} instead of ${doc.link(text, incident.run)}`,
+      ),
+    ...(named.length > MAX_NAMED_PARTS ? ["and more"] : []),
     ...unknown.map(
       ({ text }) => `${doc.link("no result", run)} to compare with ${doc.link(text, incident.run)}`,
     ),
   ].join("; ");
 }
 
+/** Omits the effects on single outages that the effect on all bad requests covers. */
+function notableEffects(change: Counterfactual): HarmEffect[] {
+  const total = change.effects.find(({ id }) => id === BAD_REQUESTS);
+  return change.effects.filter(
+    ({ id, direction, isConfirmed }) =>
+      !isPart(change, id) || direction !== total?.direction || (isConfirmed && !total.isConfirmed),
+  );
+}
+
 /** Describes the test with other seeds: for each confirmed effect, or else for the first effect. */
 function agreementOf(incident: Incident, tried: Counterfactual): string {
   const { doc, harms, analysis } = incident;
   if (tried.effects.length === 0) return "Not run";
-  const confirmed = [...effectsOf(tried, "lower"), ...effectsOf(tried, "higher")];
-  const shown = confirmed.length > 0 ? confirmed : tried.effects.slice(0, 1);
+  const notable = notableEffects(tried);
+  const confirmed = notable.filter(({ isConfirmed }) => isConfirmed);
+  const shown =
+    confirmed.length > 0
+      ? confirmed.toSorted((a, b) => Number(a.direction === "higher") - Number(b.direction === "higher"))
+      : notable.slice(0, 1);
   const sentences = Array.from(groupBy(shown, describeAgreement), ([predicate, same]) => {
-    const names = harms.filter(({ id }) => same.some((one) => one.id === id)).map(({ text }) => text);
+    const names = same.map(({ id }) => harmOf(analysis.impact, id)!.text);
+    const isAll = same.length === harms.length && same.every(({ id }) => !isPart(tried, id));
     // The text of a harm can be a noun phrase or a clause, so it stays outside the sentence.
-    return `The harm ${predicate}${names.length === harms.length ? "" : aside(`applies to: ${names.join("; ")}`)}`;
+    return `The harm ${predicate}${isAll ? "" : aside(`applies to: ${names.join("; ")}`)}`;
   });
   return doc.link(sentences.join(". "), { ...variantOf(incident, tried.set), seed: analysis.otherSeeds[0]! });
 }

@@ -3,7 +3,7 @@
  * what runs show, and leaves a marked blank wherever a person must decide.
  */
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
-import type { IncidentAnalysis } from "../../experiments/index.ts";
+import { harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { pairOutcome, type Conclusion, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
@@ -21,13 +21,13 @@ import type { ObservedRun } from "../observe-run.ts";
 import {
   causesSection,
   factorsOf,
-  harmsLoweredBy,
   isEffective,
   isMixed,
   minorTriggersOf,
   mitigationsSection,
   outcomeOf,
   rankedMitigations,
+  unexplainedHarms,
   verdictOf,
 } from "./causes.ts";
 import { impactSection, isOngoing } from "./impact.ts";
@@ -51,7 +51,7 @@ export async function writePostmortem(
   const observed = await observe({ file, text, seed, set });
   if (observed === undefined) return undefined;
   const doc = new ReportDocument(subject, observed.params);
-  const harms = impact.harms.filter(({ isSignificant }) => isSignificant);
+  const harms = harmsOf(impact);
   const incident: Incident = { doc, analysis, observed, harms, run: { set: [], seed, atUs: observed.endUs } };
   const isAnalyzed = harms.length > 0 && impact.exceededLimit === undefined;
   const fix = isAnalyzed ? fixOf(incident) : undefined;
@@ -134,8 +134,8 @@ function summarySection(incident: Incident): string[] {
   };
   const minor = minorTriggersOf(incident, triggers);
   const traded = analysis.removals.filter(isMixed);
-  const explained = harmsLoweredBy(incident, [...triggers, ...factors, ...masked, ...traded]);
-  const unexplained = exceededLimit === undefined ? harms.filter((one) => !explained.includes(one)) : [];
+  const causes = [...triggers, ...factors, ...masked, ...traded];
+  const unexplained = exceededLimit === undefined ? unexplainedHarms(incident, causes) : [];
   const best = bestMitigationOf(incident);
   const proposed = proposedFixOf(incident);
   const tried = (label: string, one: typeof best): string[] =>

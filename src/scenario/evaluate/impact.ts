@@ -1,5 +1,5 @@
 /** Measures the harm that a run does to its users, in quantities that can be compared between runs. */
-import { formatTime, groupDigits, pluralize, sum, valuesOf } from "../../base/index.ts";
+import { formatInstant, formatTime, groupDigits, pluralize, sum, valuesOf } from "../../base/index.ts";
 import { MIN_REPORTED_BACKLOG } from "../../metrics/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
@@ -11,11 +11,14 @@ import { systemsOf } from "../topology/systems.ts";
 import { untriggeredSettings, type UntriggeredSetting } from "../warnings/untriggered-settings.ts";
 import { evaluateRun, type RunReport } from "./evaluate-run.ts";
 import {
+  excessOf,
   measureRequests,
+  MIN_BAD_FRACTION,
   MIN_OUTAGE,
   slowLimitsOf,
   type RequestImpact,
-  type SlowLimits,
+  type Scope,
+  type Yardstick,
 } from "./request-impact.ts";
 import { findSkippedEntries } from "./skipped-faults.ts";
 import { reportedChecks } from "./summary.ts";
@@ -36,11 +39,17 @@ export interface Harm {
   readonly atUs?: number;
   /** Whether it lasts until the end of the run. For a backlog, at least half of the peak remains. */
   readonly isOngoing?: boolean;
+  /** For a count of bad requests, the traffic that it comes from. */
+  readonly traffic?: Pick<RequestImpact, "started" | "good" | "downtimeUs" | "hasClosedLoop">;
+  /** For one of `Impact.parts`, the requests that it covers. */
+  readonly scope?: Scope;
 }
 
 export interface Impact {
   /** Omits the harms that the run does not determine. */
   readonly harms: readonly Harm[];
+  /** The bad requests of each outage and client group, in which a small one does not vanish as it does in the total. */
+  readonly parts: readonly Harm[];
   readonly requests: RequestImpact;
   /** The limit that stopped the run. The other fields then cover only a part of it. */
   readonly exceededLimit?: string;
@@ -55,8 +64,6 @@ export const DELAYED_REQUESTS = "delayed";
 
 /** A rise in latency is significant from this number of requests. */
 const MIN_DELAYED = 20;
-/** The significant fraction of bad requests if there is no SLO, and of degraded responses. */
-const MIN_BAD_FRACTION = 0.01;
 /** A backlog is significant from one second of work, or if it has this many messages and the oldest has this age. */
 const MIN_STALLED = { messages: 5, ageUs: 5_000_000 };
 
@@ -91,7 +98,7 @@ const MIN_WAIT_MS = 1_000;
 
 export interface MeasuredRun {
   readonly impact: Impact;
-  readonly slowLimits: SlowLimits;
+  readonly yardstick: Yardstick;
   readonly fingerprint: string;
   /** The settings that never came into play. */
   readonly untriggered: readonly UntriggeredSetting[];
@@ -102,9 +109,9 @@ export interface MeasuredRun {
 /**
  * Runs a scenario and measures its impact. Claims are not evaluated.
  *
- * @param slowLimits - Runs that are compared must use the same limits. Default: derived from this run.
+ * @param yardstick - Runs that are compared must use the same one. Default: derived from this run.
  */
-export function measureImpact(scenario: Scenario, seed: string, slowLimits?: SlowLimits): MeasuredRun {
+export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yardstick): MeasuredRun {
   const countsWaits = scenario.clients.length === 0 && !isPlanEmpty(scenario);
   const metrics = scenario.metrics.filter(
     ({ name }) => ANOMALIES.has(name) || name === SPLIT_BRAIN || (countsWaits && WAITS.has(name)),
@@ -122,8 +129,8 @@ export function measureImpact(scenario: Scenario, seed: string, slowLimits?: Slo
     omitsRecovery: true,
   });
   const endUs = report.done ? scenario.untilUs : cluster.nowUs;
-  const limits = slowLimits ?? slowLimitsOf(cluster);
-  const requests = measureRequests(cluster, limits, endUs);
+  const slowLimits = yardstick?.slowLimits ?? slowLimitsOf(cluster);
+  const requests = measureRequests(cluster, yardstick ?? { slowLimits }, endUs);
   const losses = lossesOf(report, cluster, endUs);
   const isAllRead = losses.some(({ id, value }) => id === DISCARDED && value === 0);
   const harms = [
@@ -135,8 +142,13 @@ export function measureImpact(scenario: Scenario, seed: string, slowLimits?: Slo
     ...metricHarmsOf(report, measured, isAllRead),
   ];
   return {
-    impact: { harms, requests, ...(exceededLimit !== undefined && { exceededLimit }) },
-    slowLimits: limits,
+    impact: {
+      harms,
+      parts: partsOf(requests, endUs),
+      requests,
+      ...(exceededLimit !== undefined && { exceededLimit }),
+    },
+    yardstick: { slowLimits, scopes: requests.scoped.map(({ scope }) => scope) },
     fingerprint: cluster.fingerprint(),
     untriggered: report.done ? untriggeredSettings(scenario, cluster, []) : [],
     skippedEntries: findSkippedEntries(scenario, seed, cluster),
@@ -213,11 +225,9 @@ function lossesOf({ loss, disputed = 0 }: RunReport, cluster: Cluster, untilUs: 
 }
 
 function requestHarmsOf(requests: RequestImpact): Harm[] {
-  const { started, failed, slow, stuck, degraded, period, blocked, groups } = requests;
+  const { started, good, failed, slow, stuck, degraded, downtimeUs, hasClosedLoop, period, blocked, groups } =
+    requests;
   const bad = failed + slow + stuck;
-  // Each group has its own allowance, so that the SLO of a nearly idle one does not apply to the others.
-  const excessOf = (group: (typeof groups)[number]): number =>
-    group.bad - (group.slo === undefined ? MIN_BAD_FRACTION : 1 - group.slo) * group.started - 1e-9;
   const hasOutage =
     period !== undefined &&
     period.bad >= Math.max(MIN_OUTAGE.requests, MIN_OUTAGE.fraction * period.requests);
@@ -225,6 +235,8 @@ function requestHarmsOf(requests: RequestImpact): Harm[] {
   return [
     {
       ...countOf(BAD_REQUESTS, bad, `${kind} request`, `${kind} requests`),
+      traffic: { started, good, downtimeUs, hasClosedLoop },
+      // Each group has its own allowance, so that the SLO of a nearly idle one does not apply to the others.
       isSignificant:
         hasOutage ||
         sum(groups.map(excessOf)) > 0 ||
@@ -242,6 +254,28 @@ function requestHarmsOf(requests: RequestImpact): Harm[] {
       isSignificant: blocked.share >= MIN_OUTAGE.fraction,
     },
   ];
+}
+
+function partsOf({ scoped, groups }: RequestImpact, endUs: number): Harm[] {
+  return scoped.map(({ scope, bad, downtimeUs }, index) => {
+    const {
+      started = 0,
+      good = 0,
+      isClosedLoop = false,
+    } = groups.find(({ name }) => name === scope.group) ?? {};
+    const owner = groups.length === 1 && started > 0 ? "" : ` of "${scope.group}"`;
+    const end = scope.toUs >= endUs ? "the end" : formatInstant(scope.toUs);
+    const span =
+      scope.fromUs === 0 && scope.toUs >= endUs ? "" : ` from ${formatInstant(scope.fromUs)} to ${end}`;
+    return {
+      id: `${BAD_REQUESTS} ${index}`,
+      value: bad,
+      text: pluralize(bad, "failed or slow request") + owner + span,
+      isSignificant: bad >= MIN_OUTAGE.requests,
+      traffic: { started, good, downtimeUs, hasClosedLoop: isClosedLoop },
+      scope,
+    };
+  });
 }
 
 /** A rise that is over, and affects fewer requests than are bad, is only the edge of that outage. */

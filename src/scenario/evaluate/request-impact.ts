@@ -12,7 +12,29 @@ import { groupsOf } from "../metrics/slo-metrics.ts";
  * The latencies against which requests are measured if their clients have no `slo.latency`, by client group and
  * operation. The limits are powers of two, because that is the resolution of the request log.
  */
-export type SlowLimits = Readonly<Record<string, LatencyLimits>>;
+type SlowLimits = Readonly<Record<string, LatencyLimits>>;
+
+/** What runs must have in common so that their requests can be compared. */
+export interface Yardstick {
+  readonly slowLimits: SlowLimits;
+  /** The parts of the run to count separately. Default: the outages of the run itself. */
+  readonly scopes?: readonly Scope[];
+}
+
+/** The requests of one client group that complete in a span of time. */
+export interface Scope {
+  readonly group: string;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** The bad requests of one scope. */
+export interface ScopedRequests {
+  readonly scope: Scope;
+  readonly bad: number;
+  /** See `RequestImpact.downtimeUs`. */
+  readonly downtimeUs: number;
+}
 
 interface LatencyLimits {
   /** The latency from which a request is slow, µs. */
@@ -62,6 +84,8 @@ export interface RequestImpact {
   readonly period?: BadPeriod;
   /** The separate periods that hold most bad requests, in order. Empty unless there are several. */
   readonly episodes: readonly BadPeriod[];
+  /** One for each of `Yardstick.scopes`. Empty if the total says it all. */
+  readonly scoped: readonly ScopedRequests[];
   /** The client groups that sent requests. */
   readonly groups: readonly GroupImpact[];
   /** The main lasting rise in latency of each client group and operation that has one, with the most requests first. */
@@ -72,7 +96,9 @@ interface GroupImpact {
   /** Empty for the `workload`. */
   readonly name: string;
   readonly started: number;
+  readonly good: number;
   readonly bad: number;
+  readonly isClosedLoop: boolean;
   /** The fraction of requests that must be good, if the scenario sets one. */
   readonly slo?: number;
 }
@@ -111,6 +137,10 @@ export const MIN_OUTAGE = { requests: 5, fraction: 0.2 };
 const EPISODE_GAP = { us: 5_000_000, requests: 5 };
 /** Finding the start of an outage takes a pass over the run. Later ones start with their first bad completion. */
 const MAX_DATED_EPISODES = 20;
+/** Only this many of the largest outages become scopes. */
+const MAX_SCOPES = 20;
+/** The fraction of bad requests that a client group without an SLO tolerates. */
+export const MIN_BAD_FRACTION = 0.01;
 /** A period that ends less than this before the end of the run may not be over. */
 const MIN_QUIET_US = 1_000_000;
 /** Clients that complete nothing for this many of their mean gaps between requests have stopped. */
@@ -174,7 +204,7 @@ function shortestUs(bits: number): number {
 }
 
 /** Classifies the requests of a run that has been simulated up to `endUs`. */
-export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: number): RequestImpact {
+export function measureRequests(cluster: Cluster, yardstick: Yardstick, endUs: number): RequestImpact {
   const totals = { started: 0, good: 0, failed: 0, slow: 0, stuck: 0, degraded: 0 };
   const slowUs = new Set<number>();
   const blocked = { us: 0, share: 0 };
@@ -188,7 +218,7 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
   const countBad = (): number => totals.failed + totals.slow + totals.stuck;
   for (const { nodes, latencyUs, slo } of groupsOf(cluster)) {
     const { group = "", options } = nodes[0]!.spec;
-    const earlier = { started: totals.started, bad: countBad() };
+    const earlier = { ...totals, bad: countBad() };
     const clients = closedLoop.get(group) ?? 0;
     const groupBins = new Map<number, Bin>();
     binsByGroup.set(group, groupBins);
@@ -202,7 +232,8 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
     let waits = 0;
     for (const [operation, series] of requestLog(cluster).get(group) ?? []) {
       const { byStart, byEnd } = series;
-      const own = latencyUs < Infinity ? { slowUs: latencyUs } : limits[`${group} ${operation}`];
+      const own =
+        latencyUs < Infinity ? { slowUs: latencyUs } : yardstick.slowLimits[`${group} ${operation}`];
       const limitUs = own?.slowUs ?? MIN_SLOW_US;
       const rise = own && findLatencyRise(series, own, endUs);
       if (rise !== undefined) rises.push({ group, ...rise });
@@ -236,7 +267,9 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
     groups.push({
       name: group,
       started: totals.started - earlier.started,
+      good: totals.good - earlier.good,
       bad: countBad() - earlier.bad,
+      isClosedLoop: clients > 0,
       ...((options as { slo?: number } | undefined)?.slo !== undefined && { slo }),
     });
   }
@@ -250,24 +283,57 @@ export function measureRequests(cluster: Cluster, limits: SlowLimits, endUs: num
   const shared = outagesIn(sorted);
   const known = shared.length > 1 ? shared : [found ?? []].flat();
   // The outage of a small client group can vanish among the requests of the others.
-  const ofGroups = Array.from(binsByGroup.size > 1 ? binsByGroup : [])
-    .flatMap(([group, own]) => outagesIn(inOrder(own)).map((one) => ({ ...one, group })))
+  const byGroup = new Map(Array.from(binsByGroup, ([group, own]) => [group, inOrder(own)]));
+  const ofGroups = Array.from(byGroup)
+    .flatMap(([group, own]) => (byGroup.size > 1 ? outagesIn(own) : shared).map((one) => ({ ...one, group })))
     .sort((a, b) => a.fromUs - b.fromUs);
   const isCovered = ofGroups.every(({ fromUs, toUs }) =>
     known.some((one) => fromUs >= one.fromUs - EPISODE_GAP.us && toUs <= one.toUs + EPISODE_GAP.us),
   );
-  const episodes = isCovered ? shared : ofGroups;
+  const episodes = isCovered || byGroup.size === 1 ? shared : ofGroups;
+  const scoped = (yardstick.scopes ?? scopesOf(ofGroups, groups, endUs)).map((scope) => {
+    const within = (byGroup.get(scope.group) ?? []).filter(
+      ({ timeUs }) => timeUs >= scope.fromUs && timeUs < scope.toUs,
+    );
+    return { scope, bad: sum(within.map(({ bad }) => bad)), downtimeUs: downtimeOf(within) };
+  });
   return {
     ...totals,
     blocked,
     downtimeUs: downtimeOf(sorted),
     episodes: episodes.length > 1 ? episodes : [],
     hasClosedLoop: Array.from(closedLoop.values()).some((clients) => clients > 0),
+    scoped,
     groups,
     rises: rises.sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),
     ...(found && { period: withWaiting(found, sorted, spans, cluster) }),
   };
+}
+
+/** Returns how many more bad requests a client group has than it tolerates. */
+export function excessOf({ bad, started, slo }: GroupImpact): number {
+  return bad - (slo === undefined ? MIN_BAD_FRACTION : 1 - slo) * started - 1e-9;
+}
+
+/** Returns the outages of each client group, and the whole run for a group that has too many bad requests but no outage. */
+function scopesOf(
+  outages: readonly (BadPeriod & Scope)[],
+  groups: readonly GroupImpact[],
+  endUs: number,
+): Scope[] {
+  const affected = new Set(outages.map(({ group }) => group));
+  const all = [
+    ...outages,
+    ...groups
+      .filter((one) => !affected.has(one.name) && one.bad >= MIN_OUTAGE.requests && excessOf(one) > 0)
+      .map(({ name, bad }) => ({ group: name, fromUs: 0, toUs: endUs, bad })),
+  ].sort((a, b) => b.bad - a.bad);
+  if (all.length === 1 && 2 * all[0]!.bad > sum(groups.map(({ bad }) => bad))) return [];
+  return all
+    .slice(0, MAX_SCOPES)
+    .map(({ group, fromUs, toUs }) => ({ group, fromUs, toUs }))
+    .sort((a, b) => a.fromUs - b.fromUs);
 }
 
 /** Splits the run wherever requests succeed for a while, and returns the parts that are outages, if they hold most bad requests. */
@@ -415,17 +481,17 @@ interface Bin {
 function findBadPeriod(bins: readonly Bin[], endUs: number, hasStuck: boolean): BadPeriod | undefined {
   const rate = sum(bins.map(({ bad }) => bad)) / sum(bins.map(({ requests }) => requests)) / 2;
   const none = { fromUs: Infinity, toUs: 0, bad: 0, requests: 0 };
-  const excessOf = ({ bad, requests }: typeof none): number => bad - rate * requests;
+  const scoreOf = ({ bad, requests }: typeof none): number => bad - rate * requests;
   let [current, worst] = [none, none];
   for (const { timeUs, bad, requests } of bins) {
-    if (excessOf(current) <= 0) current = none;
+    if (scoreOf(current) <= 0) current = none;
     current = {
       fromUs: Math.min(current.fromUs, timeUs),
       toUs: Math.min(endUs, timeUs + REQUEST_BIN_US),
       bad: current.bad + bad,
       requests: current.requests + requests,
     };
-    if (excessOf(current) > excessOf(worst)) worst = current;
+    if (scoreOf(current) > scoreOf(worst)) worst = current;
   }
   if (worst === none) return undefined;
   return { ...worst, isOngoing: isUnfinished(worst, bins, endUs, hasStuck) };
