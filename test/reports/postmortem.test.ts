@@ -1236,3 +1236,41 @@ faults: [{ at: 2s, crash: app, for: 6s }]
 run: { until: 12s }`);
   expect(section("Summary")).toMatch(/No confirmed cause:\*\* 1[12] failed or slow requests of "buyers"/);
 });
+
+it.each([
+  ["db2", false],
+  ["db3", true],
+])(
+  "leaves the loss open if two standbys are promoted and the clients write to %s",
+  async (target, isMissing) => {
+    // db3 is promoted first, but has the higher epoch.
+    const { section } = await postmortemOf(`
+services:
+  db: { program: primary-backup, nodes: 3, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  m: { program: failover-manager, nodes: 3, options: { manages: db, preset: repmgr } }
+clients: { app: { calls: db, rate: 2/s, keys: 100, target: ${target}, policy: { timeout: 2s } } }
+network: { latency: 200us, connections: {} }
+faults: [{ at: 20s, crash: [db1, m1] }, { at: 20s, partition: [[db2, m2], [db3, m3]] }]
+run: { until: 130s }
+checks: []`);
+    expect(section("Timeline")).toMatch(/db3 [^\n]*(promot|takes over)[^]*db2 [^\n]*(promot|takes over)/);
+    expect(section("Summary")).toContain("Number of lost updates unknown");
+    expect(section("Summary").includes("missing from the latest leader's log")).toBe(isMissing);
+  },
+);
+
+it("blames a pooler's fixed host, and not the threads that wait for it", async () => {
+  const { section } = await postmortemOf(`
+services:
+  app: { concurrency: 2, serviceTime: 10ms, calls: pool }
+  pool: { program: pooler, calls: db, hosts: [db1] }
+  db: { program: primary-backup, nodes: 2, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  patroni: { program: failover-manager, nodes: 2, options: { preset: patroni, manages: db, coordinator: etcd } }
+  etcd: { program: single-node, nodes: 1 }
+clients: { users: { calls: app, rate: 5/s, keys: 20, policy: { timeout: 2s } } }
+faults: [{ at: 5s, admin: patroni1, command: switchover, target: db2 }]
+checks: []
+run: { until: 40s }`);
+  expect(section("Summary")).toMatch(/Contributing factors:\*\* .*"pool" has hosts set to/);
+  expect(section("Mechanism")).toMatch(/^Mechanism\s+100% of the requests to pool go to one of its/);
+});

@@ -88,6 +88,7 @@ const OPTIONAL_LIMITS = [
   "minInSyncReplicas",
   "maxDeliveries",
 ];
+const TARGET_KEYS = ["hosts", "target", "readTarget"];
 /** The paths that describe the faults or the measurement rather than the system. */
 const NOT_OF_SYSTEM = /^(faults|nemesis|run|seed|checks|metrics)\b|\.slo\b/;
 /** The parts of a policy that can be removed. Retries are limited to one attempt instead, which also overrides a preset. */
@@ -123,6 +124,7 @@ export function candidatesOf(scenario: Scenario, seed: string, vary: Vary): Cand
     ...policies(scenario),
     ...steps(scenario, scenario.written, []),
     ...spares(scenario),
+    ...fixedTargets(scenario),
     ...options(scenario, vary),
     ...alternatives(scenario),
     ...replacedDesign(scenario),
@@ -250,6 +252,29 @@ function spares({ document }: Scenario): Candidate[] {
       instead: "running from the start",
       set: [setting([...system.path, "initiallyDown"], 0)],
     };
+  });
+}
+
+/** Covers the settings that tie a caller to certain nodes, so that it cannot follow a failover. */
+function fixedTargets(scenario: Scenario): Candidate[] {
+  const { document, written } = scenario;
+  const systems = systemsOf(document);
+  const nodes = new Set(systems.flatMap(({ replicas }) => replicas));
+  const owners = [
+    ...systems.map(({ optionsAt }) => optionsAt),
+    ...clientGroupsOf(document).map(({ path }) => path),
+  ];
+  return owners.flatMap((owner) => {
+    const all = asRecord(valueAtPath(written, owner));
+    return TARGET_KEYS.filter((key) => [all[key]].flat().some((one) => nodes.has(one as string))).map(
+      (key): Candidate => ({
+        kind: "setting",
+        name: describeSetting(scenario, [...owner, key]),
+        path: [...owner, key],
+        instead: "leaving it unset",
+        set: [setting(owner, withoutKeys(all, [key]))],
+      }),
+    );
   });
 }
 

@@ -271,7 +271,7 @@ network: { latency: 200us, connections: {} }`,
     tier: "pool",
     summary: "Transaction pooling with the defaults of PgBouncer 1.24.",
     yaml: `services:
-  pooler: { program: pooler, preset: pgbouncer, calls: db, hosts: [db1] }
+  pooler: { program: pooler, preset: pgbouncer, calls: db }
   db: { program: primary-backup, nodes: 2, options: { mode: async, failover: manual, fencing: false } }
 clients:
   app: { calls: pooler, rate: 20/s, policy: { timeout: 1s } }

@@ -2,7 +2,7 @@ import { formatList, groupBy, isLeadingRole, valuesOf } from "../../base/index.t
 import type { ClientRequest, Cluster, Node, Note, Program, Value } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce } from "../../protocols/index.ts";
 import { disturbancesOf, mayRestart, scheduledFaults } from "../metrics/recovery/disturbances.ts";
-import { findLatestLeader } from "../metrics/stores/role-history.ts";
+import { findLatestLeader, findRivalLeader, rolesAt } from "../metrics/stores/role-history.ts";
 
 /** One execution of an operation by a store. */
 export interface Receipt {
@@ -131,7 +131,7 @@ export function executedEntries(
  * The logs of paused nodes and on the disks of crashed nodes are candidates too.
  *
  * `hasRival` reports a possible split brain: another replica has different entries that may be committed, so its log
- * could win instead.
+ * could win instead. That includes a leader with a lower term that was promoted later, whose log is then the latest.
  */
 function findFinalLog(
   members: readonly Node[],
@@ -143,6 +143,8 @@ function findFinalLog(
     const log = logOf(restarted.nodes[node.id]!);
     return log === undefined ? [] : { node, log };
   });
+  const rivalId = findRivalLeader(members, notes);
+  const rival = logs.find(({ node }) => node.id === rivalId)?.log;
   const reference = logs.find(({ node }) => node.id === leader?.node)?.log;
   const log = leader?.isRunning
     ? reference
@@ -150,6 +152,8 @@ function findFinalLog(
         .map((one) => ({ ...one, common: commonLength(one.log, reference ?? []) }))
         .sort((a, b) => b.common - a.common || b.log.length - a.log.length)[0]?.log;
   if (log === undefined) return {};
+  if (rival !== undefined && commonLength(rival, log) < Math.max(log.length, rival.length))
+    return { log: rival, hasRival: true };
   const diverged = logs
     .map((one) => ({ ...one, common: commonLength(one.log, log) }))
     .filter((one) => one.log.length > one.common);
@@ -185,10 +189,15 @@ export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster):
   );
   if (split === undefined) return undefined;
   const store = split[0] === undefined ? "the store" : `"${split[0]}"`;
+  const roles = rolesAt(notes, Infinity);
+  const hasSeveralLeaders =
+    split[1].filter(({ id, status }) => status === "up" && isLeadingRole(roles.get(id)?.role ?? "")).length >
+    1;
   const isFaultActive =
     scheduledFaults(cluster).length > 0 ||
     cluster.network.conditions.length > 0 ||
-    cluster.nodes.some(({ status, spec }) => status !== "up" && spec.slot === undefined);
+    (!hasSeveralLeaders &&
+      cluster.nodes.some(({ status, spec }) => status !== "up" && spec.slot === undefined));
   const advice = isFaultActive
     ? "End the faults before the run ends"
     : (describeOpenCommands(cluster) ??

@@ -77,7 +77,7 @@ import {
 } from "./disturbances.ts";
 import { loadOf } from "./load-plan.ts";
 import type { RunView } from "../metric.ts";
-import { hasLeader, leaderAt, rolesAt } from "../stores/role-history.ts";
+import { findRivalLeader, hasLeader, leaderAt, rolesAt } from "../stores/role-history.ts";
 import { reachableStores } from "../../topology/reachability.ts";
 import {
   findOutages,
@@ -1320,7 +1320,11 @@ function strandedReplicas(
   const ids = new Set(running.map(({ node }) => node));
   const own = valuesOf(notes).filter(({ node }) => ids.has(node));
   const leader = leaderAt(own, taken.at(-1)!.timeUs)?.node;
-  return new Set(cutOff.map(({ node }) => node).filter((node) => node !== leader));
+  const rival = findRivalLeader(
+    running.map(({ node }) => nodes[node]!),
+    own,
+  );
+  return new Set(cutOff.map(({ node }) => node).filter((node) => node !== leader && node !== rival));
 }
 
 /**

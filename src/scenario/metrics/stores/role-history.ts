@@ -70,6 +70,23 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
 }
 
 /**
+ * Returns the running leader that took its role after the one with the highest term did, as when two standbys are
+ * promoted independently. The terms then do not say which of them prevails, except in a consensus protocol.
+ */
+export function findRivalLeader(members: readonly Node[], notes: readonly Note[]): NodeId | undefined {
+  const ids = new Set(
+    members.filter(({ program }) => program.replication?.usesConsensus !== true).map(({ id }) => id),
+  );
+  const own = notes.filter(({ node }) => ids.has(node));
+  const roles = rolesAt(own, Infinity);
+  const last = own.findLast(
+    ({ kind, node }) => kind === "role" && roles.get(node)!.isUp && isLeadingRole(roles.get(node)!.role),
+  )?.node;
+  const highest = leaderAt(own, Infinity);
+  return last === undefined || last === highest!.node ? undefined : last;
+}
+
+/**
  * The replica of a store that has been leader in the highest term. It may be a backup that promoted itself and has no
  * followers.
  */

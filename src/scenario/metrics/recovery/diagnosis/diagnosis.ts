@@ -1781,11 +1781,17 @@ function withOtherCauses(
     return found;
   const required = requiredByFailingClients(control.components, window);
   const next = nextLimit(control, { ...evidence, window });
+  const misrouted = joinClauses(
+    (["unrouted", "misdirected"] as const).map((one) =>
+      describeProxyFailures(control.components, window, one, tenseOf(true)),
+    ),
+  );
   const cause =
     joinClauses([
       describeStopped(components.filter(({ name }) => Array.from(required).some((one) => one.name === name))),
       describeInjected(Array.from(required), window),
       describeUnsupported(Array.from(required), window),
+      misrouted,
     ]) ??
     (next === undefined
       ? (describeLocalRejections(control.components, window) ??
@@ -1815,7 +1821,7 @@ function withOtherCauses(
   const isSymptom =
     relieved < succeeded + MARGIN &&
     cause !== undefined &&
-    /^(most responses|requests fail during|the network)/.test(cause) &&
+    (cause === misrouted || /^(most responses|requests fail during|the network)/.test(cause)) &&
     !(found.loop in LOOP_SUBJECTS);
   const headline = isSymptom
     ? `${capitalize(cause)}; in addition, ${uncapitalize(found.headline)}`
