@@ -49,12 +49,13 @@ export {
   BAD_REQUESTS,
   BLOCKED_CLIENTS,
   DELAYED_REQUESTS,
+  FAILED_REQUESTS,
   measureImpact,
   type Harm,
   type Impact,
   type MeasuredRun,
+  type Yardstick,
 } from "./evaluate/impact.ts";
-export type { Yardstick } from "./evaluate/request-impact.ts";
 export { faultMessagePairs } from "./run/fault-coverage.ts";
 export { callTotalsOf, type EdgeTotals, type EndpointTotals } from "./metrics/call-totals.ts";
 export type { Unit } from "./metrics/metric.ts";

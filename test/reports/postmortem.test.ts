@@ -956,9 +956,9 @@ faults:
 checks: []
 run: { until: 100s }`);
   const summary = section("Summary");
-  expect(summary).toContain("6 acknowledged updates missing from the latest leader's log");
+  expect(summary).toContain("6 acknowledged updates at risk, because the latest leader lacks them");
   expect(summary).toMatch(/a replica of "db" 7[67](\.\d)? s behind at the end/);
-  expect(summary).toContain("at db3 with \\`start-replication");
+  expect(section("Findings in detail")).toContain("at db3 with \\`start-replication");
   expect(summary).toMatch(/Trigger:\*\* db2: stop-replication.*db3: stop-replication.*switchover/);
   expect(section("Trigger and contributing factors")).toContain('these findings: "More updates may be lost"');
 });
@@ -1221,7 +1221,7 @@ run: { until: 25s }`);
   it("are counted and tested on their own", () => {
     // The group sends 2 requests per second for 6 s.
     expect(section("Trigger")).toMatch(
-      /0 instead of 12 failed or slow requests of "buyers" from 1.5 s .* all 5 seeds \(applies to: 12 failed/,
+      / 0 failed or slow requests of "buyers" from 1.5 s [^|]*\(was 12\) .* all 5 seeds \(applies to: 12 failed/,
     );
   });
 });
@@ -1253,14 +1253,19 @@ network: { latency: 200us, connections: {} }
 faults: [{ at: 20s, crash: [db1, m1] }, { at: 20s, partition: [[db2, m2], [db3, m3]] }]
 run: { until: 130s }
 checks: []`);
-    expect(section("Timeline")).toMatch(/db3 [^\n]*(promot|takes over)[^]*db2 [^\n]*(promot|takes over)/);
+    expect(section("Timeline")).toMatch(/db3 leads[^]*db2 leads/);
     expect(section("Summary")).toContain("Number of lost updates unknown");
-    expect(section("Summary").includes("missing from the latest leader's log")).toBe(isMissing);
+    expect(section("Summary").includes("at risk")).toBe(isMissing);
   },
 );
 
-it("blames a pooler's fixed host, and not the threads that wait for it", async () => {
-  const { section } = await postmortemOf(`
+it.each([
+  ["lasts", ""],
+  ["ends", "{ at: 25s, admin: pool, command: reload, target: db2 }"],
+])(
+  "blames a pooler's fixed host, and not the threads that wait for it, if the outage %s",
+  async (_, repair) => {
+    const { section } = await postmortemOf(`
 services:
   app: { concurrency: 2, serviceTime: 10ms, calls: pool }
   pool: { program: pooler, calls: db, hosts: [db1] }
@@ -1268,9 +1273,38 @@ services:
   patroni: { program: failover-manager, nodes: 2, options: { preset: patroni, manages: db, coordinator: etcd } }
   etcd: { program: single-node, nodes: 1 }
 clients: { users: { calls: app, rate: 5/s, keys: 20, policy: { timeout: 2s } } }
-faults: [{ at: 5s, admin: patroni1, command: switchover, target: db2 }]
+faults: [{ at: 5s, admin: patroni1, command: switchover, target: db2 }, ${repair}]
 checks: []
 run: { until: 40s }`);
-  expect(section("Summary")).toMatch(/Contributing factors:\*\* .*"pool" has hosts set to/);
-  expect(section("Mechanism")).toMatch(/^Mechanism\s+100% of the requests to pool go to one of its/);
+    expect(section("Summary")).toMatch(/Contributing factors:\*\* .*"pool" has hosts set to/);
+    expect(section("Mechanism")).toMatch(/^Mechanism\s+100% of the requests to pool (go|went) to one of its/);
+  },
+);
+
+it("credits a mitigation that turns failures into slow successes, but not a longer wait", async () => {
+  // Two slots serve 2 of the 5 requests per second. With enough slots, each takes 1 s, within the timeout.
+  const { section } = await postmortemOf(`
+services: { app: { concurrency: 2, serviceTime: 10ms } }
+clients: { users: { calls: app, rate: 5/s, arrivals: constant, policy: { timeout: 2s } } }
+faults: [{ at: 5s, reconfigure: app, to: { serviceTime: constant(1s) } }]
+run: { until: 40s }`);
+  expect(section("Summary")).toMatch(
+    /Best mitigation tried:\*\* More capacity .* 0 failed requests \(was 1\d\d\)/,
+  );
+  expect(section("Mitigations tried")).toMatch(/Longer timeouts.* \| No (clear )?effect/);
+  expect(section("Summary")).not.toContain("Contributing factors");
+});
+
+it("reports separate backlogs, each with its trigger", async () => {
+  // Ten messages per second wait for 8 s, and then for 20 s.
+  const { section } = await postmortemOf(`
+services:
+  q: { program: queue, consumer: w }
+  w: { concurrency: 10, serviceTime: constant(10ms) }
+clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 100 } } }
+faults: [{ at: 5s, pause: w, for: 8s }, { at: 20s, pause: w, for: 20s }]
+run: { until: 50s }`);
+  expect(section("Summary")).toContain("Trigger:** pause w for 8 s at 5 s; pause w for 20 s at 20 s.");
+  expect(section("Impact")).toMatch(/2 separate backlogs: a backlog of up to (7\d|80) .* up to (19\d|200) /);
+  expect(section("Timeline").match(/Peak: /g)).toHaveLength(2);
 });

@@ -29,6 +29,8 @@ export interface Counterfactual {
   readonly set: SweepSet;
   /** The run with the incident's seed. Undefined if it is invalid or exceeded a limit. */
   readonly impact: Impact | undefined;
+  /** The variant with which it is compared, unless that is the incident itself. */
+  readonly reference?: { readonly set: SweepSet; readonly impact: Impact | undefined };
   /** The harms of the incident that differ in that run. */
   readonly effects: readonly HarmEffect[];
   /** Whether that run determines all harms of the incident. */
@@ -319,6 +321,9 @@ class Investigation {
       return {
         set: trial.set,
         impact: runs[0],
+        ...(trial.reference.length > 0 && {
+          reference: { set: trial.reference, impact: this.#impacts.get(keyOf(trial.reference, seed)) },
+        }),
         effects: testsOf(trial),
         isDecided: this.#harms.every((id) => harmOf(runs[0], id) !== undefined),
         isIdentical: this.#runs.get(keyOf(trial.set, seed))?.fingerprint === this.#plan.fingerprint,
@@ -384,7 +389,7 @@ class Investigation {
     // A fault that starts after the last bad request did not cause any, even if it does harm in a counterfactual run.
     const { period, failed, slow, stuck } = this.#plan.impact.requests;
     const isWhole = id === BAD_REQUESTS && period?.bad === failed + slow + stuck;
-    const endUs = (isWhole ? period : harmOf(this.#plan.impact, id)!.scope)?.toUs ?? Infinity;
+    const endUs = (isWhole ? period : harmOf(this.#plan.impact, id)!.span)?.toUs ?? Infinity;
     const earlier = pool.filter(({ atUs = 0 }) => atUs <= endUs);
     if (earlier.length < pool.length)
       return earlier.length === 0 ? [] : yield* this.#minimalSets(removed, earlier);

@@ -5,7 +5,7 @@ import { BAD_REQUESTS, DELAYED_REQUESTS, type Harm, type Impact } from "../../sc
 
 /** A harm changes if the smaller value is lower than the larger one by at least this fraction. */
 export const MIN_EFFECT = 0.1;
-/** The same for one outage or client group. It is higher, because these counts are smaller and there are more of them. */
+/** The same for one of several outages or backlogs. It is higher, because these counts are smaller and there are more of them. */
 const MIN_PART_EFFECT = 0.5;
 /** The level of the one-sided sign test. It needs at least five pairs that differ. */
 const SIGNIFICANCE = 0.05;
@@ -29,9 +29,11 @@ export function harmsOf({ harms }: Impact): Harm[] {
   return harms.filter(({ isSignificant }) => isSignificant);
 }
 
-/** Returns the parts of an incident's bad requests, if these are among its harms. */
-export function partsOf(impact: Impact): readonly Harm[] {
-  return harmOf(impact, BAD_REQUESTS)?.isSignificant === true ? impact.parts : [];
+/** Returns the significant parts of a run's significant harms. */
+export function partsOf(impact: Impact): Harm[] {
+  return impact.parts.filter(
+    ({ isSignificant, partOf }) => isSignificant && harmOf(impact, partOf!)!.isSignificant,
+  );
 }
 
 /** Returns whether a run with another seed has a harm of an incident, at a comparable size. */
@@ -59,8 +61,8 @@ export function directionOf(
   const totals = (of: (harm: Harm) => number): number[] =>
     [0, 1].map((side) => sum(known.map((pair) => of(pair[side]!))));
   const [before = 0, after = 0] = totals(({ value }) => value);
-  const { scope, traffic } = known[0]![0]!;
-  const minEffect = scope === undefined ? MIN_EFFECT : MIN_PART_EFFECT;
+  const { span, traffic } = known[0]![0]!;
+  const minEffect = span === undefined ? MIN_EFFECT : MIN_PART_EFFECT;
   if (Math.abs(after - before) < minEffect * Math.max(before, after)) return undefined;
   // A request that is delayed instead of bad is no loss, and the reverse is no gain.
   if (

@@ -16,6 +16,7 @@ import {
 import {
   BAD_REQUESTS,
   DELAYED_REQUESTS,
+  FAILED_REQUESTS,
   headlineWithSpan,
   startsWith,
   type Diagnosis,
@@ -152,7 +153,7 @@ export function isMixed(removal: Removal): boolean {
 }
 
 function isPart({ impact }: Counterfactual, id: string): boolean {
-  return harmOf(impact, id)?.scope !== undefined;
+  return harmOf(impact, id)?.partOf !== undefined;
 }
 
 function nameOf({ candidates }: Removal): string {
@@ -208,7 +209,7 @@ export function causesSection(incident: Incident): string[] {
   const hasFaults = analysis.removals.some(({ candidates }) => candidates[0]!.kind === "fault");
   return [
     "## Trigger and contributing factors",
-    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference counts as none if it is less than a tenth of a harm${partsOf(analysis.impact).length === 0 ? "" : " and less than half of each outage"}, and so does a change in traffic that leaves the failure rate the same. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
+    `A factor is listed only if a run without it does less harm, both with the incident's seed and with other seeds. A difference counts as none if it is less than a tenth of a harm${partsOf(analysis.impact).some(({ span }) => span !== undefined) ? " and less than half of each separate outage or backlog" : ""}, and so does a change in traffic that leaves the failure rate the same. Sizes and durations are varied only if the scenario suggests another value. ${recurrenceOf(incident)}`,
     ...scopeOf(incident),
     "### Trigger",
     ...orElse(
@@ -230,7 +231,15 @@ export function causesSection(incident: Incident): string[] {
         "### Masked or minor causes",
         "Removing only one of these has no confirmed effect. Each does harm in a run without the causes above, and may have done a little in the incident.",
       ],
-      tableOf("Candidate", masked),
+      table(
+        ["Candidate", "With it", "Without it", "Other seeds"],
+        masked.map((one) => [
+          describeRemoval(incident, one),
+          outcomeOf(incident, { ...one, ...one.reference, effects: [] }),
+          outcomeOf(incident, one),
+          agreementOf(incident, one),
+        ]),
+      ),
     ),
     ...titled(["### Actions that traded one harm for another"], tableOf("Action", mixed)),
     ...titled(["### What limited the harm"], tableOf("Action or setting", withoutNested(helpful, "higher"))),
@@ -268,7 +277,14 @@ function scopeOf({ doc, analysis, observed, harms, run }: Incident): string[] {
   ];
   const titles = open.map(({ title }) => `"${title}"`);
   const text = `The tests compare only the harms under Impact. A fault or setting that is cleared below can still matter for these findings: ${formatWordList(titles)}.`;
-  return open.length === 0 ? [] : [doc.cite(text, run)];
+  return [
+    ...(open.length === 0 ? [] : [doc.cite(text, run)]),
+    ...(isLasting
+      ? [
+          "The run ends during the incident, so a setting that prevents the recovery can be cleared by mistake. To test that, increase `run.until`.",
+        ]
+      : []),
+  ];
 }
 
 /** A diagnosis names the faults that coincide with the failures, which the counterfactual runs can clear. */
@@ -362,15 +378,20 @@ export function isEffective(mitigation: Counterfactual): boolean {
 /** Returns the harms that none of `causes` is confirmed to lower, and the outages that are about the same without each. */
 export function unexplainedHarms({ analysis, harms }: Incident, causes: readonly Counterfactual[]): Harm[] {
   const ids = new Set(
-    causes.flatMap((one) => effectsOf(one, "lower").map(({ id }) => (isPart(one, id) ? BAD_REQUESTS : id))),
+    causes.flatMap((one) =>
+      effectsOf(one, "lower").map(({ id }) => harmOf(analysis.impact, id)!.partOf ?? id),
+    ),
   );
-  const parts = (ids.has(BAD_REQUESTS) ? partsOf(analysis.impact) : []).filter(({ id, value }) =>
-    causes.every(({ impact }) => (harmOf(impact, id)?.value ?? value) > (1 - MIN_EFFECT) * value),
+  const parts = partsOf(analysis.impact).filter(
+    ({ id, value, partOf, span }) =>
+      span !== undefined &&
+      ids.has(partOf!) &&
+      causes.every(({ impact }) => (harmOf(impact, id)?.value ?? value) > (1 - MIN_EFFECT) * value),
   );
   return [...harms.filter(({ id }) => !ids.has(id)), ...parts];
 }
 
-export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
+export function verdictOf({ harms, analysis }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
   if (tried.whyUnengaged !== undefined) return "Never engaged";
   const remaining = tried.impact === undefined ? [] : harmsOf(tried.impact);
   const isWorse =
@@ -390,7 +411,9 @@ export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof 
   if (tried.effects.length === 0) {
     if (!tried.isDecided) return "Unknown";
     if (isWorse) return "Worse in this run, but not confirmed";
-    const isSame = harms.every(({ id, value }) => harmOf(tried.impact, id)?.value === value);
+    const isSame = [...harms, ...partsOf(analysis.impact)].every(
+      ({ id, value }) => harmOf(tried.impact, id)?.value === value,
+    );
     return isSame ? "No effect" : "No clear effect";
   }
   const isBetter = tried.effects.every(({ direction }) => direction === "lower");
@@ -434,8 +457,9 @@ export function mitigationsSection(incident: Incident): string[] {
 }
 
 /** Adds up the fractions of the incident's harms that remain in a run. */
-function remainderOf({ harms }: Incident, { impact }: Counterfactual): number {
-  return sum(harms.map(({ id, value }) => (harmOf(impact, id)?.value ?? value) / value));
+function remainderOf({ harms, analysis }: Incident, { impact }: Counterfactual): number {
+  const failures = partsOf(analysis.impact).filter(({ id }) => id === FAILED_REQUESTS);
+  return sum([...harms, ...failures].map(({ id, value }) => (harmOf(impact, id)?.value ?? value) / value));
 }
 
 /** Describes the incident's harms in another run, and the harms that are new there. */
@@ -443,21 +467,23 @@ export function outcomeOf(incident: Incident, change: Counterfactual): string {
   const { doc, harms, analysis } = incident;
   const { set, impact } = change;
   const run = variantOf(incident, set);
+  const reference = change.reference ?? { set: [], impact: analysis.impact };
   if (impact === undefined) return doc.link("the run exceeds a limit", run);
   const shown = impact.harms.filter(
     ({ id, isSignificant }) => isSignificant || harms.some((one) => one.id === id),
   );
   const unknown = harms.filter(({ id }) => harmOf(impact, id) === undefined);
   const named = notableEffects(change).flatMap(({ id }) =>
-    isPart(change, id) ? harmOf(analysis.impact, id)! : [],
+    isPart(change, id) ? harmOf(reference.impact, id)! : [],
   );
   return [
     ...shown.map(({ text }) => doc.link(text, run)),
     ...named
       .slice(0, MAX_NAMED_PARTS)
       .map(
-        ({ id, text }) =>
-          `${doc.link(groupDigits(harmOf(impact, id)!.value), run)} instead of ${doc.link(text, incident.run)}`,
+        ({ id, value }) =>
+          doc.link(harmOf(impact, id)!.text, run) +
+          aside(`was ${doc.link(groupDigits(value), variantOf(incident, reference.set))}`),
       ),
     ...(named.length > MAX_NAMED_PARTS ? ["and more"] : []),
     ...unknown.map(
@@ -466,13 +492,12 @@ export function outcomeOf(incident: Incident, change: Counterfactual): string {
   ].join("; ");
 }
 
-/** Omits the effects on single outages that the effect on all bad requests covers. */
-function notableEffects(change: Counterfactual): HarmEffect[] {
-  const total = change.effects.find(({ id }) => id === BAD_REQUESTS);
-  return change.effects.filter(
-    ({ id, direction, isConfirmed }) =>
-      !isPart(change, id) || direction !== total?.direction || (isConfirmed && !total.isConfirmed),
-  );
+/** Omits the effects on parts of a harm that the effect on its total covers. */
+function notableEffects({ effects, impact }: Counterfactual): HarmEffect[] {
+  return effects.filter(({ id, direction, isConfirmed }) => {
+    const total = effects.find((one) => one.id === harmOf(impact, id)!.partOf);
+    return direction !== total?.direction || (isConfirmed && !total.isConfirmed);
+  });
 }
 
 /** Describes the test with other seeds: for each confirmed effect, or else for the first effect. */

@@ -2,6 +2,7 @@
 import {
   capitalize,
   formatInstant,
+  formatList,
   formatNumber,
   formatPercent,
   formatTime,
@@ -12,9 +13,25 @@ import {
 } from "../../base/index.ts";
 import { harmOf } from "../../experiments/index.ts";
 import { BAD_REQUESTS, BLOCKED_CLIENTS, type Impact } from "../../scenario/index.ts";
-import { formatMetric } from "../../session/index.ts";
+import { formatMetric, type Conclusion } from "../../session/index.ts";
 import { aside, blank, escape, list, table } from "../document.ts";
 import { speedupOf, variantOf, type Incident } from "./incident.ts";
+
+const STATUS_ORDER = ["failed", "degraded", "ok", "unknown"] as const;
+
+/** Returns the findings of the run, most severe first. Its own headline may not be about the incident. */
+export function findingsOf({ observed }: Incident): Conclusion[] {
+  const { summary } = observed.report;
+  return (
+    STATUS_ORDER.flatMap((wanted) =>
+      [summary, ...summary.others].filter(
+        (one) => one.status === wanted && (wanted !== "ok" || one === summary),
+      ),
+    )
+      // Whether the scenario expects a violation means nothing to the reader of a postmortem.
+      .map((one) => ({ ...one, title: one.title.replace(" (expected)", "").replace("(expected; ", "(") }))
+  );
+}
 
 export function impactSection(incident: Incident): string[] {
   const { doc, analysis, observed, harms, run } = incident;
@@ -46,6 +63,9 @@ export function impactSection(incident: Incident): string[] {
   ]);
   const violations = observed.report.checks.filter(({ verdict }) => verdict === "invalid");
   const period = badPeriodOf(analysis.impact);
+  const explained = findingsOf(incident).flatMap(({ title, detail }) =>
+    detail === "" ? [] : doc.cite(`${title}: ${detail.replace(/\.$/, "")}.`, run),
+  );
   return [
     "## Impact",
     ...(speedupOf(incident) === undefined
@@ -58,6 +78,15 @@ export function impactSection(incident: Incident): string[] {
       ...harms
         .filter(({ id }) => !id.startsWith("check "))
         .map(({ id, text }) => {
+          const parts =
+            id === BAD_REQUESTS ? [] : analysis.impact.parts.filter(({ partOf }) => partOf === id);
+          if (parts.length > 0) {
+            const all = formatList(
+              parts.map((one) => one.text),
+              "; ",
+            );
+            return doc.cite(`${groupDigits(parts.length)} separate backlogs: ${all}`, run);
+          }
           if (id !== BAD_REQUESTS || period === undefined) return doc.link(capitalize(text), run);
           const periods = badPeriodsOf(analysis.impact);
           const shares = periods
@@ -85,6 +114,7 @@ export function impactSection(incident: Incident): string[] {
     ...table(["Client group", "Requests", "Failed or slow"], groupRows),
     ...table(["Metric of the scenario", "Value"], metricRows),
     ...(harms.length === 0 ? [] : [blank("Who was affected, and what did the incident cost?")]),
+    ...(explained.length === 0 ? [] : ["### Findings in detail", ...list(explained)]),
     "### Error budget",
     ...errorBudget(incident),
   ];

@@ -5,7 +5,7 @@
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
 import { harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { pairOutcome, type Conclusion, type RunChart, type ScenarioSource } from "../../session/index.ts";
+import { pairOutcome, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
   aside,
   blank,
@@ -30,7 +30,7 @@ import {
   unexplainedHarms,
   verdictOf,
 } from "./causes.ts";
-import { impactSection, isOngoing } from "./impact.ts";
+import { findingsOf, impactSection, isOngoing } from "./impact.ts";
 import { speedupOf, variantOf, type Incident } from "./incident.ts";
 import { timelineSection } from "./timeline.ts";
 
@@ -92,19 +92,11 @@ function compressionNotice(incident: Incident): string[] {
   return [`**Time is compressed.** ${incident.doc.cite(text, incident.run)}`];
 }
 
-const STATUS_ORDER = ["failed", "degraded", "ok", "unknown"] as const;
-
 function summarySection(incident: Incident): string[] {
-  const { doc, analysis, observed, harms, run } = incident;
-  const { summary } = observed.report;
+  const { doc, analysis, harms, run } = incident;
   const { exceededLimit } = analysis.impact;
-  // The run's own headline may not be about the incident, so use its most severe findings.
-  const findings = STATUS_ORDER.flatMap((wanted) =>
-    [summary, ...summary.others].filter(
-      (one) => one.status === wanted && (wanted !== "ok" || one === summary),
-    ),
-  );
-  const verdict = `**Result:** ${doc.cite(findings.map(describeFinding).join(" "), run)}`;
+  const findings = findingsOf(incident);
+  const verdict = `**Result:** ${doc.cite(findings.map(({ title }) => `${title}.`).join(" "), run)}`;
   const stopped =
     exceededLimit === undefined
       ? []
@@ -170,12 +162,6 @@ function summarySection(incident: Incident): string[] {
       : []),
     ...stopped,
   ];
-}
-
-/** Whether the scenario expects a violation means nothing to the reader of a postmortem. */
-function describeFinding({ title, detail }: Conclusion): string {
-  const plain = title.replace(" (expected)", "").replace("(expected; ", "(");
-  return detail === "" ? `${plain}.` : `${plain}: ${detail.replace(/\.$/, "")}.`;
 }
 
 /** Returns the second side of the scenario's pair. */

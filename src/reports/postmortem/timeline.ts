@@ -99,7 +99,11 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
   const { impact, budget } = analysis;
   const periods = badPeriodsOf(impact);
   const { recovery } = observed.report;
-  const events: RunEvent[] = harms.flatMap(({ text, atUs }) =>
+  const peaks = harms.flatMap((harm) => {
+    const parts = impact.parts.filter(({ partOf }) => partOf === harm.id);
+    return parts.length > 0 ? parts : harm;
+  });
+  const events: RunEvent[] = peaks.flatMap(({ text, atUs }) =>
     atUs === undefined ? [] : { timeUs: atUs, text: `Peak: ${text}` },
   );
   const add = (timeUs: number, text: string): void => void events.push({ timeUs, text });

@@ -1,5 +1,13 @@
 /** Measures the harm that a run does to its users, in quantities that can be compared between runs. */
-import { formatInstant, formatTime, groupDigits, pluralize, sum, valuesOf } from "../../base/index.ts";
+import {
+  formatInstant,
+  formatTime,
+  groupBy,
+  groupDigits,
+  pluralize,
+  sum,
+  valuesOf,
+} from "../../base/index.ts";
 import { MIN_REPORTED_BACKLOG } from "../../metrics/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
@@ -17,8 +25,7 @@ import {
   MIN_OUTAGE,
   slowLimitsOf,
   type RequestImpact,
-  type Scope,
-  type Yardstick,
+  type RequestYardstick,
 } from "./request-impact.ts";
 import { findSkippedEntries } from "./skipped-faults.ts";
 import { reportedChecks } from "./summary.ts";
@@ -41,14 +48,27 @@ export interface Harm {
   readonly isOngoing?: boolean;
   /** For a count of bad requests, the traffic that it comes from. */
   readonly traffic?: Pick<RequestImpact, "started" | "good" | "downtimeUs" | "hasClosedLoop">;
-  /** For one of `Impact.parts`, the requests that it covers. */
-  readonly scope?: Scope;
+  /** For one of `Impact.parts`, the `id` of the harm that it belongs to. */
+  readonly partOf?: string;
+  /** The time span of a part that is one of several outages or backlogs. */
+  readonly span?: Span;
+}
+
+interface Span {
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/** What runs must have in common so that their harms can be compared. `measureImpact` derives it from the incident. */
+export interface Yardstick extends RequestYardstick {
+  /** The separate backlogs of the systems that have several. */
+  readonly backlogs: readonly (Span & { readonly system: string })[];
 }
 
 export interface Impact {
   /** Omits the harms that the run does not determine. */
   readonly harms: readonly Harm[];
-  /** The bad requests of each outage and client group, in which a small one does not vanish as it does in the total. */
+  /** What can vanish in the total of a harm: each outage of a client group, the failures, and each separate backlog. */
   readonly parts: readonly Harm[];
   readonly requests: RequestImpact;
   /** The limit that stopped the run. The other fields then cover only a part of it. */
@@ -57,6 +77,8 @@ export interface Impact {
 
 /** The `id` of the harm that counts the failed, slow and stuck requests. */
 export const BAD_REQUESTS = "requests";
+/** The `id` of the part of that harm without the requests that succeed slowly. */
+export const FAILED_REQUESTS = "failures";
 /** The `id` of the harm that adds up long waits of closed-loop clients. They send nothing meanwhile, so few requests are bad. */
 export const BLOCKED_CLIENTS = "blocked";
 /** The `id` of the harm that counts the requests in a lasting rise in latency. They are not slow enough to be bad. */
@@ -64,6 +86,10 @@ export const DELAYED_REQUESTS = "delayed";
 
 /** A rise in latency is significant from this number of requests. */
 const MIN_DELAYED = 20;
+/** The failures are tested apart from the slow requests if they are this fraction of both. */
+const MIN_FAILED_SHARE = 0.1;
+/** Only this many of the highest separate backlogs are tested. */
+const MAX_BACKLOGS = 20;
 /** A backlog is significant from one second of work, or if it has this many messages and the oldest has this age. */
 const MIN_STALLED = { messages: 5, ageUs: 5_000_000 };
 
@@ -133,6 +159,8 @@ export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yard
   const requests = measureRequests(cluster, yardstick ?? { slowLimits }, endUs);
   const losses = lossesOf(report, cluster, endUs);
   const isAllRead = losses.some(({ id, value }) => id === DISCARDED && value === 0);
+  const backlogs = yardstick?.backlogs ?? findSeparateBacklogs(cluster);
+  const parts = [...requestPartsOf(requests, endUs), ...backlogPartsOf(cluster, backlogs)];
   const harms = [
     ...violationsOf(report),
     ...losses,
@@ -144,11 +172,16 @@ export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yard
   return {
     impact: {
       harms,
-      parts: partsOf(requests, endUs),
+      parts,
       requests,
       ...(exceededLimit !== undefined && { exceededLimit }),
     },
-    yardstick: { slowLimits, scopes: requests.scoped.map(({ scope }) => scope) },
+    yardstick: {
+      slowLimits,
+      scopes: requests.scoped.map(({ scope }) => scope),
+      patienceUs: requests.overdue.patienceUs,
+      backlogs,
+    },
     fingerprint: cluster.fingerprint(),
     untriggered: report.done ? untriggeredSettings(scenario, cluster, []) : [],
     skippedEntries: findSkippedEntries(scenario, seed, cluster),
@@ -206,7 +239,9 @@ function lossesOf({ loss, disputed = 0 }: RunReport, cluster: Cluster, untilUs: 
   );
   const isDisputed = disputed > (loss?.value ?? 0) && loss?.isAmount !== true;
   const value = isDisputed ? disputed : loss?.value;
-  const state = isDisputed ? "missing from the latest leader's log" : "lost";
+  const state = isDisputed
+    ? `at risk, because the latest leader lacks ${value === 1 ? "it" : "them"}`
+    : "lost";
   const nouns = loss?.isAmount
     ? ["unit of acknowledged updates", "units of acknowledged updates"]
     : ["acknowledged update", "acknowledged updates"];
@@ -256,26 +291,47 @@ function requestHarmsOf(requests: RequestImpact): Harm[] {
   ];
 }
 
-function partsOf({ scoped, groups }: RequestImpact, endUs: number): Harm[] {
-  return scoped.map(({ scope, bad, downtimeUs }, index) => {
+function requestPartsOf(requests: RequestImpact, endUs: number): Harm[] {
+  const { scoped, groups, overdue, slow, stuck, hasClosedLoop } = requests;
+  const outages = scoped.map(({ scope, bad, downtimeUs }, index): Harm => {
     const {
       started = 0,
       good = 0,
       isClosedLoop = false,
     } = groups.find(({ name }) => name === scope.group) ?? {};
     const owner = groups.length === 1 && started > 0 ? "" : ` of "${scope.group}"`;
-    const end = scope.toUs >= endUs ? "the end" : formatInstant(scope.toUs);
-    const span =
-      scope.fromUs === 0 && scope.toUs >= endUs ? "" : ` from ${formatInstant(scope.fromUs)} to ${end}`;
     return {
       id: `${BAD_REQUESTS} ${index}`,
+      partOf: BAD_REQUESTS,
+      span: scope,
       value: bad,
-      text: pluralize(bad, "failed or slow request") + owner + span,
+      text: pluralize(bad, "failed or slow request") + owner + describeSpan(scope, endUs),
       isSignificant: bad >= MIN_OUTAGE.requests,
       traffic: { started, good, downtimeUs, hasClosedLoop: isClosedLoop },
-      scope,
     };
   });
+  const { started, good, downtimeUs } = requests;
+  const count = requests.failed + overdue.succeeded + overdue.waiting;
+  const bad = requests.failed + slow + stuck;
+  const failures: Harm = {
+    id: FAILED_REQUESTS,
+    partOf: BAD_REQUESTS,
+    value: count,
+    text: pluralize(count, count > requests.failed ? "failed or very slow request" : "failed request"),
+    isSignificant: count >= Math.max(MIN_OUTAGE.requests, MIN_FAILED_SHARE * bad),
+    traffic: {
+      started,
+      good: good + slow - overdue.succeeded,
+      downtimeUs: (downtimeUs * count) / Math.max(1, bad),
+      hasClosedLoop,
+    },
+  };
+  return [...outages, failures];
+}
+
+function describeSpan({ fromUs, toUs }: Span, endUs: number): string {
+  if (fromUs === 0 && toUs >= endUs) return "";
+  return ` from ${formatInstant(fromUs)} to ${toUs >= endUs ? "the end" : formatInstant(toUs)}`;
 }
 
 /** A rise that is over, and affects fewer requests than are bad, is only the edge of that outage. */
@@ -295,35 +351,102 @@ function latencyHarmOf({ rises, failed, slow, stuck }: RequestImpact): Harm {
   };
 }
 
-/** Covers the systems that hold acknowledged work. A backlog elsewhere shows as slow or failed requests. */
+type SampledSystem = ReturnType<typeof sampledSystems>[number];
+
+/** Returns the systems that hold acknowledged work. A backlog elsewhere shows as slow or failed requests. */
+function queuesOf(cluster: Cluster): SampledSystem[] {
+  return sampledSystems(cluster).filter(({ isAsync, holdsAcknowledged }) => isAsync || holdsAcknowledged);
+}
+
+/** Measures the peak of a backlog among some of the samples, which are taken at `timesUs`. */
+function backlogHarmOf(
+  { name, backlog, lag, completed }: SampledSystem,
+  timesUs: readonly number[],
+  rows: readonly number[],
+): Harm {
+  const peak = rows.reduce((best, row) => (backlog[row]! > backlog[best]! ? row : best), rows[0] ?? -1);
+  const value = Math.round(backlog[peak] ?? 0);
+  const perSecond = (completed.at(-1)! * 1e6) / Math.max(1, timesUs.at(-1)!);
+  const isStalled = rows.some(
+    (row) => backlog[row]! >= MIN_STALLED.messages && lag[row]! >= MIN_STALLED.ageUs,
+  );
+  return {
+    id: `backlog ${name}`,
+    value,
+    text: `${value === 0 ? "no backlog" : `a backlog of up to ${groupDigits(value)}`} at "${name}"`,
+    isSignificant: isStalled || value >= Math.max(MIN_REPORTED_BACKLOG, perSecond),
+    atUs: timesUs[peak] ?? 0,
+  };
+}
+
+function sampleTimesOf({ samples }: Cluster): number[] {
+  return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
+}
+
+/** Splits each backlog wherever it has nearly drained, and returns the parts that are significant or hold its peak. */
+function findSeparateBacklogs(cluster: Cluster): Yardstick["backlogs"] {
+  const timesUs = sampleTimesOf(cluster);
+  const found = queuesOf(cluster).flatMap((queue) => {
+    const { name: system, backlog } = queue;
+    const total = backlogHarmOf(queue, timesUs, Array.from(backlog.keys()));
+    const drained = Math.max(
+      MIN_STALLED.messages,
+      backlog.toSorted((a, b) => a - b)[backlog.length >> 3]! * 2,
+    );
+    const rows = Array.from(backlog.keys()).filter((row) => backlog[row]! >= drained);
+    // Consecutive rows have the same distance from their rank.
+    const spans = Array.from(groupBy(rows.entries(), ([rank, row]) => row - rank).values(), (run) => ({
+      system,
+      fromUs: timesUs[run[0]![1]]!,
+      toUs: timesUs[run.at(-1)![1]]!,
+      harm: backlogHarmOf(
+        queue,
+        timesUs,
+        run.map(([, row]) => row),
+      ),
+    })).filter(({ harm }) => harm.isSignificant || harm.atUs === total.atUs);
+    return total.isSignificant && spans.length > 1 ? spans : [];
+  });
+  return found
+    .sort((a, b) => b.harm.value - a.harm.value)
+    .slice(0, MAX_BACKLOGS)
+    .map(({ system, fromUs, toUs }) => ({ system, fromUs, toUs }))
+    .sort((a, b) => a.fromUs - b.fromUs);
+}
+
+function backlogPartsOf(cluster: Cluster, spans: Yardstick["backlogs"]): Harm[] {
+  const timesUs = sampleTimesOf(cluster);
+  const queues = spans.length === 0 ? [] : queuesOf(cluster);
+  return spans.flatMap((span, index) => {
+    const queue = queues.find(({ name }) => name === span.system);
+    if (queue === undefined) return [];
+    const rows = timesUs.flatMap((us, row) => (us >= span.fromUs && us <= span.toUs ? row : []));
+    const { id, value, text, atUs } = backlogHarmOf(queue, timesUs, rows);
+    return {
+      id: `${id} ${index}`,
+      partOf: id,
+      span,
+      value,
+      text: text + describeSpan(span, timesUs.at(-1)!),
+      isSignificant: value >= MIN_STALLED.messages,
+      atUs: atUs!,
+    };
+  });
+}
+
 function backlogsOf(cluster: Cluster): Harm[] {
-  const taken = valuesOf(cluster.samples.taken);
-  const systems = sampledSystems(cluster);
-  const queues = systems
-    .filter(({ isAsync, holdsAcknowledged }) => isAsync || holdsAcknowledged)
-    .map(({ name, backlog, lag, completed }) => {
-      const peak = backlog.reduce((best, length, row) => (length > backlog[best]! ? row : best), 0);
-      const value = Math.round(backlog[peak]!);
-      const perSecond = (completed.at(-1)! * 1e6) / Math.max(1, taken.at(-1)!.timeUs);
-      const isStalled = backlog.some(
-        (length, row) => length >= MIN_STALLED.messages && lag[row]! >= MIN_STALLED.ageUs,
-      );
-      return {
-        id: `backlog ${name}`,
-        value,
-        text: `${value === 0 ? "no backlog" : `a backlog of up to ${groupDigits(value)}`} at "${name}"`,
-        isSignificant: isStalled || value >= Math.max(MIN_REPORTED_BACKLOG, perSecond),
-        atUs: taken[peak]!.timeUs,
-        isOngoing: 2 * backlog.at(-1)! >= value,
-      };
-    });
+  const timesUs = sampleTimesOf(cluster);
+  const queues = queuesOf(cluster).map((queue) => {
+    const harm = backlogHarmOf(queue, timesUs, Array.from(timesUs.keys()));
+    return { ...harm, isOngoing: 2 * queue.backlog.at(-1)! >= harm.value };
+  });
   // A replica that catches up again does no harm by itself, so only the end of the run counts.
-  const stores = systems
+  const stores = sampledSystems(cluster)
     .filter(({ isReplicated, splitBrain }) => isReplicated === true && splitBrain === undefined)
     .map(({ name, backlog, completed }): Harm => {
       // The first sample with more updates than the slowest replica has applied by the end.
       const row = backlog.findIndex((missing, at) => completed[at]! + missing > completed.at(-1)!);
-      const lagUs = row < 0 || backlog.at(-1) === 0 ? 0 : taken.at(-1)!.timeUs - taken[row]!.timeUs;
+      const lagUs = row < 0 || backlog.at(-1) === 0 ? 0 : timesUs.at(-1)! - timesUs[row]!;
       const isSignificant = backlog.at(-1)! >= MIN_STALLED.messages && lagUs >= MIN_STALLED.ageUs;
       const store = name === "" ? "" : ` of "${name}"`;
       return {

@@ -15,21 +15,23 @@ import { groupsOf } from "../metrics/slo-metrics.ts";
 type SlowLimits = Readonly<Record<string, LatencyLimits>>;
 
 /** What runs must have in common so that their requests can be compared. */
-export interface Yardstick {
+export interface RequestYardstick {
   readonly slowLimits: SlowLimits;
   /** The parts of the run to count separately. Default: the outages of the run itself. */
   readonly scopes?: readonly Scope[];
+  /** See `RequestImpact.overdue`. Default: the power of two above the longest request of the run itself. */
+  readonly patienceUs?: number;
 }
 
 /** The requests of one client group that complete in a span of time. */
-export interface Scope {
+interface Scope {
   readonly group: string;
   readonly fromUs: number;
   readonly toUs: number;
 }
 
 /** The bad requests of one scope. */
-export interface ScopedRequests {
+interface ScopedRequests {
   readonly scope: Scope;
   readonly bad: number;
   /** See `RequestImpact.downtimeUs`. */
@@ -67,6 +69,11 @@ export interface RequestImpact {
   readonly slow: number;
   /** Requests that are in flight at the end of the run, and already late. */
   readonly stuck: number;
+  /**
+   * The requests that succeeded only after `patienceUs`, or have waited that long at the end. They count like failures,
+   * or else a longer timeout would seem to serve the requests that it only keeps waiting.
+   */
+  readonly overdue: { readonly succeeded: number; readonly waiting: number; readonly patienceUs: number };
   /** Requests that succeeded with a degraded response. */
   readonly degraded: number;
   /** The distinct latencies from which requests count as slow or stuck, µs, in ascending order. Absent if none does. */
@@ -84,7 +91,7 @@ export interface RequestImpact {
   readonly period?: BadPeriod;
   /** The separate periods that hold most bad requests, in order. Empty unless there are several. */
   readonly episodes: readonly BadPeriod[];
-  /** One for each of `Yardstick.scopes`. Empty if the total says it all. */
+  /** One for each of `RequestYardstick.scopes`. Empty if the total says it all. */
   readonly scoped: readonly ScopedRequests[];
   /** The client groups that sent requests. */
   readonly groups: readonly GroupImpact[];
@@ -204,7 +211,7 @@ function shortestUs(bits: number): number {
 }
 
 /** Classifies the requests of a run that has been simulated up to `endUs`. */
-export function measureRequests(cluster: Cluster, yardstick: Yardstick, endUs: number): RequestImpact {
+export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, endUs: number): RequestImpact {
   const totals = { started: 0, good: 0, failed: 0, slow: 0, stuck: 0, degraded: 0 };
   const slowUs = new Set<number>();
   const blocked = { us: 0, share: 0 };
@@ -299,6 +306,7 @@ export function measureRequests(cluster: Cluster, yardstick: Yardstick, endUs: n
   });
   return {
     ...totals,
+    overdue: countOverdue(cluster, endUs, yardstick.patienceUs),
     blocked,
     downtimeUs: downtimeOf(sorted),
     episodes: episodes.length > 1 ? episodes : [],
@@ -308,6 +316,23 @@ export function measureRequests(cluster: Cluster, yardstick: Yardstick, endUs: n
     rises: rises.sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),
     ...(found && { period: withWaiting(found, sorted, spans, cluster) }),
+  };
+}
+
+function countOverdue(
+  cluster: Cluster,
+  endUs: number,
+  knownUs: number | undefined,
+): RequestImpact["overdue"] {
+  const all = Array.from(requestLog(cluster).values(), (one) => Array.from(one.values())).flat();
+  const bits = all.flatMap(({ byDuration }) => Array.from(byDuration.keys(), Math.abs));
+  const patienceUs =
+    knownUs ?? Math.max(MIN_SLOW_US, 2 * shortestUs(bits.reduce((a, b) => Math.max(a, b), 1)));
+  const early = all.map(({ byStart }) => sumBins(byStart, 0, endUs - patienceUs - REQUEST_BIN_US));
+  return {
+    succeeded: sum(all.flatMap((series) => slowerThan(series, patienceUs).map(([, count]) => count))),
+    waiting: sum(early.map(({ requests, succeeded, failed }) => requests - succeeded - failed)),
+    patienceUs,
   };
 }
 

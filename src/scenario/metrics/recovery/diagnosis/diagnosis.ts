@@ -693,15 +693,21 @@ function examinePart(
           burst,
         });
   };
+  const ifPast = (one: Diagnosis): Diagnosis => {
+    const window = one.toUs === final?.toUs ? undefined : system.window(one.fromUs, one.toUs);
+    return window === undefined ? one : withPastCause(one, system, evidenceOf(window), controls);
+  };
   if (found !== undefined) {
     const main =
       outage && isSampled && !found.isOngoing ? system.window(outage.fromUs, outage.toUs) : undefined;
     const instead =
       main === undefined || canExplain(found, main, system)
         ? undefined
-        : ([duringOutage()].find((one) => one && canExplain(one, main, system)) ?? examineIncident(main));
+        : ifPast(
+            [duringOutage()].find((one) => one && canExplain(one, main, system)) ?? examineIncident(main),
+          );
     return instead === undefined
-      ? withEjections(final ? withOtherCauses(found, atFinal, evidenceOf(final), controls) : found)
+      ? withEjections(final ? withOtherCauses(ifPast(found), atFinal, evidenceOf(final), controls) : found)
       : { ...instead, detail: `${instead.detail} Separately, ${uncapitalize(headlineWithSpan(found))}.` };
   }
   if (hasFewRequests || !hasServices(cluster.nodes)) return undefined;
@@ -751,7 +757,7 @@ function examinePart(
     past !== undefined &&
     groups.some((one) => failedIn(seriesOf(cluster, one), "byStart", past) >= 2 * MARGIN)
   )
-    return examineIncident(past, burst);
+    return ifPast(examineIncident(past, burst));
   return {
     headline: !isSampled
       ? "Bottleneck unknown"
@@ -1843,6 +1849,36 @@ function withOtherCauses(
         ? found.headline
         : headline,
     detail: `${found.detail} In a control run without ${resources.length === 1 ? `this limit of ${found.bottleneck.system}` : "these limits"}, ${outcome}.${rest}`,
+  };
+}
+
+/** Leads with the cause of an outage that is over, if its requests fail just the same without the slots that they filled. */
+function withPastCause(
+  found: Diagnosis,
+  system: MeasuredSystem,
+  evidence: Evidence,
+  controls: ControlRuns,
+): Diagnosis {
+  const { bottleneck, loop, headline, detail } = found;
+  if (bottleneck === undefined || !HELD.includes(bottleneck.kind) || loop in LOOP_SUBJECTS) return found;
+  const { components } = system.during(evidence.window);
+  const succeeded = successRatio(components, evidence.window) ?? 1;
+  if (succeeded > 1 - 2 * MARGIN || !components.some(({ name }) => name === bottleneck.system)) return found;
+  const control = controls.measureUnlimited([resourceOf(found, components)], evidence.window);
+  if (control === undefined || "reason" in control) return found;
+  const window = control.window(found.fromUs, found.toUs)!;
+  const relieved = weightedSuccessRatio(components, evidence.window, window);
+  if (relieved >= succeeded + MARGIN || nextLimit(control, { ...evidence, window }) !== undefined)
+    return found;
+  const cause = describeFailures(control, { ...evidence, window }, 1 - relieved);
+  const outcome = compareOutcomes(components, evidence.window, control).description;
+  return {
+    ...found,
+    headline:
+      cause === undefined
+        ? `${headline}; requests failed even with unlimited capacity there`
+        : `${capitalize(cause)}; in addition, ${uncapitalize(headline)}`,
+    detail: `${detail} In a control run without this limit of ${bottleneck.system}, ${outcome}.`,
   };
 }
 
