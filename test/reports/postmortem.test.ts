@@ -1221,7 +1221,7 @@ run: { until: 25s }`);
   it("are counted and tested on their own", () => {
     // The group sends 2 requests per second for 6 s.
     expect(section("Trigger")).toMatch(
-      / 0 failed or slow requests of "buyers" from 1.5 s [^|]*\(was 12\) .* all 5 seeds \(applies to: 12 failed/,
+      / 0 failed or slow requests of "buyers" between 1.5 s [^|]*\(was 12\) .* all 5 seeds \(applies to: 12 failed/,
     );
   });
 });
@@ -1305,6 +1305,75 @@ clients: { p: { calls: q, rate: 10/s, arrivals: constant, mix: { write: 100 } } 
 faults: [{ at: 5s, pause: w, for: 8s }, { at: 20s, pause: w, for: 20s }]
 run: { until: 50s }`);
   expect(section("Summary")).toContain("Trigger:** pause w for 8 s at 5 s; pause w for 20 s at 20 s.");
-  expect(section("Impact")).toMatch(/2 separate backlogs: a backlog of up to (7\d|80) .* up to (19\d|200) /);
+  expect(section("Impact")).toMatch(
+    /Divided where faults begin: a backlog of up to (7\d|80) .* up to (19\d|200) /,
+  );
   expect(section("Timeline").match(/Peak: /g)).toHaveLength(2);
+});
+
+describe("a harm that occurs twice", () => {
+  const managed = (faults: string, until: string) =>
+    postmortemOf(`
+services:
+  db: { program: primary-backup, nodes: 2, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  ha: { program: failover-manager, nodes: 2, options: { preset: patroni, manages: db, coordinator: etcd } }
+  etcd: { program: single-node, nodes: 1 }
+clients: { app: { calls: db, rate: 1/s, arrivals: constant, mix: { write: 100 }, policy: { timeout: 1s } } }
+faults: [${faults}]
+checks: []
+run: { until: ${until} }`);
+  const loss = `{ at: 10.5s, admin: db2, command: stop-replication },
+    { at: 50.5s, admin: ha1, command: switchover, target: db2 },
+    { at: 80.5s, admin: db1, command: stop-replication }`;
+
+  it("has the cause of the smaller loss", async () => {
+    const { section } = await managed(
+      `${loss}, { at: 83.5s, admin: ha2, command: switchover, target: db1 }`,
+      "100s",
+    );
+    expect(section("Impact")).toMatch(
+      /43 acknowledged .* 40 acknowledged .* 3 acknowledged updates lost, of those sent between 80.5 s and 83.5 s/,
+    );
+    expect(section("Summary")).toMatch(/Trigger:\*\* .*db1: stop-replication at 80.5 s/);
+  });
+
+  it("measures a replica's lag without the updates that were discarded", async () => {
+    const { section } = await managed(loss, "110s");
+    expect(section("Summary")).toMatch(/a replica of "db" (28\.\d|29) s behind at the end/);
+    expect(section("Summary")).toMatch(/Trigger:\*\* .*ha1: switchover/);
+  });
+
+  it("has the cause of the shorter split brain", async () => {
+    const { section } = await managed(
+      "{ at: 10s, crash: ha1, for: 200s }, { at: 250s, crash: ha2, for: 35s }",
+      "300s",
+    );
+    expect(section("Summary")).toContain(
+      "Trigger:** crash ha1 for 200 s at 10 s; crash ha2 for 35 s at 250 s.",
+    );
+  });
+});
+
+it.each(["5%", "18%"])("reports a lasting error rate of %s after an outage as one period", async (rate) => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 50, serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 40/s, arrivals: constant, policy: { timeout: 50ms } } }
+faults: [{ at: 5s, crash: api, for: 30s }, { at: 45s, reconfigure: api, to: { errorRate: ${rate} } }]
+run: { until: 60s }`);
+  expect(section("Impact")).toMatch(
+    /in 2 separate periods\. From 5 s .* From 4[56](\.\d)? s to the end of the run/,
+  );
+  expect(section("Summary")).toMatch(/Trigger:\*\* crash api .*; reconfigure api: errorRate/);
+});
+
+it("finds a fault that adds to a backlog without raising its peak", async () => {
+  const { section } = await postmortemOf(`
+services:
+  events: { program: stream, partitions: 1, consumerGroups: { a: { consumer: mail }, b: { consumer: pay } } }
+  mail: { serviceTime: 1ms }
+  pay: { serviceTime: 1ms }
+clients: { shop: { calls: events, rate: 5/s, arrivals: constant, mix: { write: 100 } } }
+faults: [{ at: 5s, pause: mail, for: 40s }, { at: 10s, pause: pay, for: 19s }]
+run: { until: 60s }`);
+  expect(section("Summary")).toContain("Events that added harm:** pause pay for 19 s at 10 s.");
 });

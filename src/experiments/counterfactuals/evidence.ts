@@ -5,7 +5,7 @@ import { BAD_REQUESTS, DELAYED_REQUESTS, type Harm, type Impact } from "../../sc
 
 /** A harm changes if the smaller value is lower than the larger one by at least this fraction. */
 export const MIN_EFFECT = 0.1;
-/** The same for one of several outages or backlogs. It is higher, because these counts are smaller and there are more of them. */
+/** The same for one outage or phase. It is higher, because these counts are smaller and there are more of them. */
 const MIN_PART_EFFECT = 0.5;
 /** The level of the one-sided sign test. It needs at least five pairs that differ. */
 const SIGNIFICANCE = 0.05;
@@ -61,7 +61,7 @@ export function directionOf(
   const totals = (of: (harm: Harm) => number): number[] =>
     [0, 1].map((side) => sum(known.map((pair) => of(pair[side]!))));
   const [before = 0, after = 0] = totals(({ value }) => value);
-  const { span, traffic } = known[0]![0]!;
+  const { span, traffic, partOf, atUs } = known[0]![0]!;
   const minEffect = span === undefined ? MIN_EFFECT : MIN_PART_EFFECT;
   if (Math.abs(after - before) < minEffect * Math.max(before, after)) return undefined;
   // A request that is delayed instead of bad is no loss, and the reverse is no gain.
@@ -71,7 +71,14 @@ export function directionOf(
   )
     return undefined;
   const direction = after > before ? "higher" : "lower";
-  if (traffic === undefined) return direction;
+  if (traffic === undefined) {
+    // A setting can move a harm to another phase. The peaks of a backlog do not add up, so they cannot show that.
+    if (span === undefined || changesLoad || atUs !== undefined) return direction;
+    const [from = 0, to = 0] = [0, 1].map((side) =>
+      sum(pairs.map((pair) => harmOf(pair[side], partOf!)?.value ?? 0)),
+    );
+    return (to - from) / (after - before) >= 0.5 ? direction : undefined;
+  }
   const { hasClosedLoop } = traffic;
   // More traffic during an outage makes more requests fail, but does not make the outage worse.
   const [sentBefore = 0, sentAfter = 0] = totals((harm) => harm.traffic!.started);

@@ -77,17 +77,20 @@ export function impactSection(incident: Incident): string[] {
       ),
       ...harms
         .filter(({ id }) => !id.startsWith("check "))
-        .map(({ id, text }) => {
-          const parts =
-            id === BAD_REQUESTS ? [] : analysis.impact.parts.filter(({ partOf }) => partOf === id);
-          if (parts.length > 0) {
-            const all = formatList(
+        .map(({ id, value, text }) => {
+          if (id !== BAD_REQUESTS || period === undefined) {
+            const parts = analysis.impact.parts.filter(
+              ({ partOf, span }) => partOf === id && span !== undefined,
+            );
+            const phases = formatList(
               parts.map((one) => one.text),
               "; ",
             );
-            return doc.cite(`${groupDigits(parts.length)} separate backlogs: ${all}`, run);
+            return doc.cite(
+              capitalize(text) + (parts.length === 0 ? "" : `. Divided where faults begin: ${phases}.`),
+              run,
+            );
           }
-          if (id !== BAD_REQUESTS || period === undefined) return doc.link(capitalize(text), run);
           const periods = badPeriodsOf(analysis.impact);
           const shares = periods
             .slice(0, MAX_LISTED)
@@ -95,11 +98,12 @@ export function impactSection(incident: Incident): string[] {
               const end = isOpen ? "the end of the run" : formatInstant(toUs);
               return `From ${formatInstant(fromUs)} to ${end}, ${formatPercent(bad / count, 1)} of ${groupDigits(count)} requests${group === undefined ? "" : ` of "${group}"`} were affected.`;
             });
+          const rest = periods.length > MAX_LISTED ? 0 : value - sum(periods.map(({ bad }) => bad));
           const opening =
             periods.length > 1
               ? `, in ${groupDigits(periods.length)} separate periods${periods.length > MAX_LISTED ? ", of which these are the first" : ""}`
               : "";
-          const details = `${opening}. ${shares.join(" ")} Requests count when they complete or become overdue.`;
+          const details = `${opening}. ${shares.join(" ")}${rest > 0 ? ` Affected at other times: ${groupDigits(rest)}.` : ""} Requests count when they complete or become overdue.`;
           return doc.link(text, run) + (period.requests < 2 ? "" : doc.cite(details, run));
         }),
     ]),

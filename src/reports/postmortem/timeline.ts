@@ -100,8 +100,12 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
   const periods = badPeriodsOf(impact);
   const { recovery } = observed.report;
   const peaks = harms.flatMap((harm) => {
-    const parts = impact.parts.filter(({ partOf }) => partOf === harm.id);
-    return parts.length > 0 ? parts : harm;
+    // A backlog that still grows when its phase ends has not peaked.
+    const others = impact.parts.filter(
+      ({ partOf, atUs = 0, span }) =>
+        partOf === harm.id && span !== undefined && atUs !== harm.atUs && atUs < span.toUs - BIN_US,
+    );
+    return [harm, ...others];
   });
   const events: RunEvent[] = peaks.flatMap(({ text, atUs }) =>
     atUs === undefined ? [] : { timeUs: atUs, text: `Peak: ${text}` },
@@ -115,7 +119,8 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
       ({ timeUs }) => timeUs >= period.fromUs && timeUs < period.fromUs + BIN_US,
     );
     add(fault?.timeUs ?? period.fromUs, `${subject} begins`);
-    if (!period.isOngoing) add(period.toUs, `${subject} ends, as the last one completes`);
+    if (!period.isOngoing)
+      add(period.toUs, `${subject} ends${impact.requests.stuck > 0 ? "" : ", as the last one completes"}`);
   }
   const [rise] = harms.some(({ id }) => id === DELAYED_REQUESTS) ? impact.requests.rises : [];
   if (rise !== undefined) {

@@ -1,17 +1,10 @@
 /** Measures the harm that a run does to its users, in quantities that can be compared between runs. */
-import {
-  formatInstant,
-  formatTime,
-  groupBy,
-  groupDigits,
-  pluralize,
-  sum,
-  valuesOf,
-} from "../../base/index.ts";
+import { formatInstant, formatTime, groupDigits, pluralize, sum, valuesOf } from "../../base/index.ts";
 import { MIN_REPORTED_BACKLOG } from "../../metrics/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { discardsOf, sampledSystems } from "../metrics/recovery/recovery-evidence.ts";
+import { knownMetric } from "../metrics/metric-names.ts";
 import { requiresHistory } from "../metrics/metric-request.ts";
 import { createRun, singleRunRecording } from "../run/run.ts";
 import type { RequestedMetric, Scenario } from "../scenario.ts";
@@ -20,6 +13,7 @@ import { untriggeredSettings, type UntriggeredSetting } from "../warnings/untrig
 import { evaluateRun, type RunReport } from "./evaluate-run.ts";
 import {
   excessOf,
+  faultStartsOf,
   measureRequests,
   MIN_BAD_FRACTION,
   MIN_OUTAGE,
@@ -40,6 +34,8 @@ export interface Harm {
   readonly text: string;
   /** Whether the harm is large enough to make the run an incident. */
   readonly isSignificant: boolean;
+  /** Whether it is a risk that users do not notice yet, such as a replica that is behind. */
+  readonly isLatent?: true;
   /** Whether it concerns correctness: a violated check or lost writes. */
   readonly isUnsafe?: true;
   /** For a backlog, the time of its peak. */
@@ -50,7 +46,7 @@ export interface Harm {
   readonly traffic?: Pick<RequestImpact, "started" | "good" | "downtimeUs" | "hasClosedLoop">;
   /** For one of `Impact.parts`, the `id` of the harm that it belongs to. */
   readonly partOf?: string;
-  /** The time span of a part that is one of several outages or backlogs. */
+  /** The time span of a part that is an outage or a phase. */
   readonly span?: Span;
 }
 
@@ -61,14 +57,24 @@ interface Span {
 
 /** What runs must have in common so that their harms can be compared. `measureImpact` derives it from the incident. */
 export interface Yardstick extends RequestYardstick {
-  /** The separate backlogs of the systems that have several. */
-  readonly backlogs: readonly (Span & { readonly system: string })[];
+  /** For the harms that occur in several phases of the incident, those phases. A phase begins with a fault. */
+  readonly phases: readonly (Span & { readonly id: string })[];
 }
+
+/** A harm that can also be measured in a time span. The result is undefined if the run does not determine it. */
+interface DivisibleHarm extends Harm {
+  readonly during?: (span: Span) => Harm | undefined;
+  /** A second measure of the harm, which becomes one of `Impact.parts`. */
+  readonly part?: Harm;
+}
+
+/** Computes a metric in a time span. */
+type Measure = (metric: RequestedMetric, span: Span) => number | null;
 
 export interface Impact {
   /** Omits the harms that the run does not determine. */
   readonly harms: readonly Harm[];
-  /** What can vanish in the total of a harm: each outage of a client group, the failures, and each separate backlog. */
+  /** What can vanish in the total of a harm: each outage of a client group, the failures, the wait in a backlog, and phases. */
   readonly parts: readonly Harm[];
   readonly requests: RequestImpact;
   /** The limit that stopped the run. The other fields then cover only a part of it. */
@@ -88,11 +94,12 @@ export const DELAYED_REQUESTS = "delayed";
 const MIN_DELAYED = 20;
 /** The failures are tested apart from the slow requests if they are this fraction of both. */
 const MIN_FAILED_SHARE = 0.1;
-/** Only this many of the highest separate backlogs are tested. */
-const MAX_BACKLOGS = 20;
+/** A run with more faults is divided only at some of them. */
+const MAX_PHASES = 12;
 /** A backlog is significant from one second of work, or if it has this many messages and the oldest has this age. */
 const MIN_STALLED = { messages: 5, ageUs: 5_000_000 };
 
+const LOST = "lost";
 const DISCARDED = "discarded";
 const TRUNCATED = "messages-truncated";
 
@@ -157,22 +164,29 @@ export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yard
   const endUs = report.done ? scenario.untilUs : cluster.nowUs;
   const slowLimits = yardstick?.slowLimits ?? slowLimitsOf(cluster);
   const requests = measureRequests(cluster, yardstick ?? { slowLimits }, endUs);
-  const losses = lossesOf(report, cluster, endUs);
+  const measure: Measure = (metric, { fromUs, toUs }) => {
+    const windowed = { ...measured, checks: [], metrics: [{ ...metric, fromUs, toUs }] };
+    return evaluateRun(windowed, cluster, { omitsRecovery: true }).metrics[0]![1];
+  };
+  const losses = lossesOf(report, cluster, endUs, measure);
   const isAllRead = losses.some(({ id, value }) => id === DISCARDED && value === 0);
-  const backlogs = yardstick?.backlogs ?? findSeparateBacklogs(cluster);
-  const parts = [...requestPartsOf(requests, endUs), ...backlogPartsOf(cluster, backlogs)];
-  const harms = [
+  const harms: DivisibleHarm[] = [
     ...violationsOf(report),
     ...losses,
     ...requestHarmsOf(requests),
     latencyHarmOf(requests),
     ...backlogsOf(cluster),
-    ...metricHarmsOf(report, measured, isAllRead),
+    ...metricHarmsOf(report, measured, isAllRead, measure),
   ];
+  const phases = yardstick?.phases ?? findPhases(harms, cluster, endUs);
   return {
     impact: {
-      harms,
-      parts,
+      harms: harms.map(({ during: _, part: __, ...harm }) => harm),
+      parts: [
+        ...requestPartsOf(requests, endUs),
+        ...harms.flatMap(({ part }) => part ?? []),
+        ...phasePartsOf(harms, phases, endUs),
+      ],
       requests,
       ...(exceededLimit !== undefined && { exceededLimit }),
     },
@@ -180,12 +194,68 @@ export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yard
       slowLimits,
       scopes: requests.scoped.map(({ scope }) => scope),
       patienceUs: requests.overdue.patienceUs,
-      backlogs,
+      phases,
     },
     fingerprint: cluster.fingerprint(),
     untriggered: report.done ? untriggeredSettings(scenario, cluster, []) : [],
     skippedEntries: findSkippedEntries(scenario, seed, cluster),
   };
+}
+
+/** Divides the run where faults begin, and returns the phases of each significant harm that occurs in several. */
+function findPhases(harms: readonly DivisibleHarm[], cluster: Cluster, endUs: number): Yardstick["phases"] {
+  const all = faultStartsOf(cluster, endUs);
+  const startsUs = [0, ...all.filter((_, index) => index % Math.ceil(all.length / MAX_PHASES) === 0)];
+  const spans = startsUs.map((fromUs, index) => ({ fromUs, toUs: startsUs[index + 1] ?? endUs }));
+  return harms.flatMap(({ id, value, isSignificant, atUs, during }) => {
+    if (!isSignificant || during === undefined || spans.length < 2) return [];
+    const parts = spans.map(during);
+    // Some metrics, such as a maximum, do not divide into parts that add up.
+    const total = sum(parts.map((part) => part?.value ?? 0));
+    if (atUs === undefined && Math.abs(total - value) > value / 100) return [];
+    // The highest backlog belongs to the incident, even if only a lower one is significant for its age.
+    const own = spans.filter(
+      (_, index) => parts[index]?.isSignificant === true || parts[index]?.value === value,
+    );
+    return own.length < 2 ? [] : own.map((span) => ({ ...span, id }));
+  });
+}
+
+function phasePartsOf(harms: readonly DivisibleHarm[], phases: Yardstick["phases"], endUs: number): Harm[] {
+  return phases.flatMap(({ id, ...span }, index) => {
+    const part = harms.find((harm) => harm.id === id)?.during?.(span);
+    if (part === undefined) return [];
+    const isSignificant = part.atUs === undefined ? part.isSignificant : part.value >= MIN_STALLED.messages;
+    return {
+      ...part,
+      id: `${id} ${index}`,
+      partOf: id,
+      span,
+      isSignificant,
+      text: part.text + (id === LOST ? ", of those sent" : "") + describeSpan(span, endUs),
+    };
+  });
+}
+
+/** Returns the harm that `describe` makes of a value, and can measure it in a time span if there is a metric for that. */
+function divisible(
+  value: number,
+  describe: (value: number) => Harm,
+  metric: RequestedMetric | undefined,
+  measure: Measure,
+): DivisibleHarm {
+  if (
+    metric === undefined ||
+    metric.fromUs !== undefined ||
+    metric.toUs !== undefined ||
+    !knownMetric(metric.name)!.hasWindow
+  )
+    return describe(value);
+  const during = (span: Span): Harm | undefined => {
+    const part = value === 0 ? 0 : measure(metric, span);
+    return part === null ? undefined : describe(part);
+  };
+  return { ...describe(value), during };
 }
 
 /**
@@ -214,7 +284,7 @@ function unlistedMetrics({ document, metrics }: Scenario, { nodes, notes }: Clus
       text: name === undefined ? SPLIT_BRAIN : `${SPLIT_BRAIN} of ${name}`,
     }));
   const damage = DAMAGE.filter((name) => !isListed(name))
-    .map((name) => ({ name, text: name }))
+    .map(metricOf)
     .filter((one) => document.run.record !== "metrics" || !requiresHistory(one));
   return [...splitBrains, ...damage];
 }
@@ -232,7 +302,12 @@ function violationsOf({ checks }: RunReport): Harm[] {
   });
 }
 
-function lossesOf({ loss, disputed = 0 }: RunReport, cluster: Cluster, untilUs: number): Harm[] {
+function lossesOf(
+  { loss, disputed = 0 }: RunReport,
+  cluster: Cluster,
+  untilUs: number,
+  measure: Measure,
+): DivisibleHarm[] {
   const discards = discardsOf({ cluster, fromUs: 0, untilUs, notes: [], operations: [] });
   const [discarded, unflushed] = (["discarded", "unflushed"] as const).map((key) =>
     sum(discards.map((one) => one[key])),
@@ -245,18 +320,35 @@ function lossesOf({ loss, disputed = 0 }: RunReport, cluster: Cluster, untilUs: 
   const nouns = loss?.isAmount
     ? ["unit of acknowledged updates", "units of acknowledged updates"]
     : ["acknowledged update", "acknowledged updates"];
+  const describeLost = (count: number): Harm => ({
+    ...countOf(LOST, count, `${nouns[0]!} ${state}`, `${nouns[1]!} ${state}`),
+    isUnsafe: true,
+  });
+  const describeDiscarded = (count: number): Harm =>
+    countOf(DISCARDED, count, "message lost or dead-lettered", "messages lost or dead-lettered");
+  const lost = isDisputed || loss?.isAmount === true ? undefined : metricOf("discarded-writes");
   return [
-    ...(value === undefined
-      ? []
-      : [
-          {
-            ...countOf("lost", value, `${nouns[0]!} ${state}`, `${nouns[1]!} ${state}`),
-            isUnsafe: true as const,
-          },
-        ]),
+    ...(value === undefined ? [] : [divisible(value, describeLost, lost, measure)]),
     { ...countOf("unflushed", unflushed!, "unflushed write lost", "unflushed writes lost"), isUnsafe: true },
-    countOf(DISCARDED, discarded!, "message lost or dead-lettered", "messages lost or dead-lettered"),
+    { ...describeDiscarded(discarded!), during: (span) => describeDiscarded(countDiscarded(cluster, span)) },
   ];
+}
+
+function countDiscarded(cluster: Cluster, { fromUs, toUs }: Span): number {
+  const taken = valuesOf(cluster.samples.taken);
+  // A crash loses messages at the instant at which its phase begins.
+  const first = taken.findLastIndex(({ timeUs }) => timeUs < fromUs);
+  const last =
+    toUs >= taken.at(-1)!.timeUs ? taken.length - 1 : taken.findLastIndex(({ timeUs }) => timeUs < toUs);
+  return sum(
+    sampledSystems(cluster).flatMap(({ droppedByOutcome }) =>
+      Array.from(droppedByOutcome?.values() ?? [], (counts) => (counts[last] ?? 0) - (counts[first] ?? 0)),
+    ),
+  );
+}
+
+function metricOf(name: string): RequestedMetric {
+  return { name, text: name };
 }
 
 function requestHarmsOf(requests: RequestImpact): Harm[] {
@@ -331,7 +423,7 @@ function requestPartsOf(requests: RequestImpact, endUs: number): Harm[] {
 
 function describeSpan({ fromUs, toUs }: Span, endUs: number): string {
   if (fromUs === 0 && toUs >= endUs) return "";
-  return ` from ${formatInstant(fromUs)} to ${toUs >= endUs ? "the end" : formatInstant(toUs)}`;
+  return ` between ${formatInstant(fromUs)} and ${toUs >= endUs ? "the end" : formatInstant(toUs)}`;
 }
 
 /** A rise that is over, and affects fewer requests than are bad, is only the edge of that outage. */
@@ -352,11 +444,6 @@ function latencyHarmOf({ rises, failed, slow, stuck }: RequestImpact): Harm {
 }
 
 type SampledSystem = ReturnType<typeof sampledSystems>[number];
-
-/** Returns the systems that hold acknowledged work. A backlog elsewhere shows as slow or failed requests. */
-function queuesOf(cluster: Cluster): SampledSystem[] {
-  return sampledSystems(cluster).filter(({ isAsync, holdsAcknowledged }) => isAsync || holdsAcknowledged);
-}
 
 /** Measures the peak of a backlog among some of the samples, which are taken at `timesUs`. */
 function backlogHarmOf(
@@ -379,74 +466,41 @@ function backlogHarmOf(
   };
 }
 
-function sampleTimesOf({ samples }: Cluster): number[] {
-  return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
-}
-
-/** Splits each backlog wherever it has nearly drained, and returns the parts that are significant or hold its peak. */
-function findSeparateBacklogs(cluster: Cluster): Yardstick["backlogs"] {
-  const timesUs = sampleTimesOf(cluster);
-  const found = queuesOf(cluster).flatMap((queue) => {
-    const { name: system, backlog } = queue;
-    const total = backlogHarmOf(queue, timesUs, Array.from(backlog.keys()));
-    const drained = Math.max(
-      MIN_STALLED.messages,
-      backlog.toSorted((a, b) => a - b)[backlog.length >> 3]! * 2,
-    );
-    const rows = Array.from(backlog.keys()).filter((row) => backlog[row]! >= drained);
-    // Consecutive rows have the same distance from their rank.
-    const spans = Array.from(groupBy(rows.entries(), ([rank, row]) => row - rank).values(), (run) => ({
-      system,
-      fromUs: timesUs[run[0]![1]]!,
-      toUs: timesUs[run.at(-1)![1]]!,
-      harm: backlogHarmOf(
-        queue,
-        timesUs,
-        run.map(([, row]) => row),
-      ),
-    })).filter(({ harm }) => harm.isSignificant || harm.atUs === total.atUs);
-    return total.isSignificant && spans.length > 1 ? spans : [];
-  });
-  return found
-    .sort((a, b) => b.harm.value - a.harm.value)
-    .slice(0, MAX_BACKLOGS)
-    .map(({ system, fromUs, toUs }) => ({ system, fromUs, toUs }))
-    .sort((a, b) => a.fromUs - b.fromUs);
-}
-
-function backlogPartsOf(cluster: Cluster, spans: Yardstick["backlogs"]): Harm[] {
-  const timesUs = sampleTimesOf(cluster);
-  const queues = spans.length === 0 ? [] : queuesOf(cluster);
-  return spans.flatMap((span, index) => {
-    const queue = queues.find(({ name }) => name === span.system);
-    if (queue === undefined) return [];
-    const rows = timesUs.flatMap((us, row) => (us >= span.fromUs && us <= span.toUs ? row : []));
-    const { id, value, text, atUs } = backlogHarmOf(queue, timesUs, rows);
-    return {
-      id: `${id} ${index}`,
-      partOf: id,
-      span,
-      value,
-      text: text + describeSpan(span, timesUs.at(-1)!),
-      isSignificant: value >= MIN_STALLED.messages,
-      atUs: atUs!,
-    };
-  });
-}
-
-function backlogsOf(cluster: Cluster): Harm[] {
-  const timesUs = sampleTimesOf(cluster);
-  const queues = queuesOf(cluster).map((queue) => {
-    const harm = backlogHarmOf(queue, timesUs, Array.from(timesUs.keys()));
-    return { ...harm, isOngoing: 2 * queue.backlog.at(-1)! >= harm.value };
-  });
+/** Covers the systems that hold acknowledged work. A backlog elsewhere shows as slow or failed requests. */
+function backlogsOf(cluster: Cluster): DivisibleHarm[] {
+  const timesUs = valuesOf(cluster.samples.taken).map(({ timeUs }) => timeUs);
+  const rows = Array.from(timesUs.keys());
+  const systems = sampledSystems(cluster);
+  const queues = systems
+    .filter(({ isAsync, holdsAcknowledged }) => isAsync || holdsAcknowledged)
+    .map((queue): DivisibleHarm => {
+      const harm = backlogHarmOf(queue, timesUs, rows);
+      const during = ({ fromUs, toUs }: Span): Harm => {
+        const within = rows.filter((row) => timesUs[row]! >= fromUs && timesUs[row]! <= toUs);
+        // What remains of an earlier backlog does not count until it grows again.
+        const first = within.findIndex((row) => queue.backlog[row + 1]! > queue.backlog[row]!);
+        return backlogHarmOf(queue, timesUs, first < 0 ? [] : within.slice(first));
+      };
+      // The peak does not show how fast a backlog drains, or that a second consumer group fell behind before it.
+      const waitUs = sum(
+        queue.backlog.map((length, row) => length * (timesUs[row]! - (timesUs[row - 1] ?? 0))),
+      );
+      const part = {
+        id: `${harm.id} wait`,
+        partOf: harm.id,
+        value: Math.round(waitUs / 1e6),
+        text: `a total wait of ${groupDigits(Math.round(waitUs / 1e6))} message-seconds at "${queue.name}"`,
+        isSignificant: harm.isSignificant,
+      };
+      return { ...harm, isOngoing: 2 * queue.backlog.at(-1)! >= harm.value, during, part };
+    });
   // A replica that catches up again does no harm by itself, so only the end of the run counts.
-  const stores = sampledSystems(cluster)
+  const stores = systems
     .filter(({ isReplicated, splitBrain }) => isReplicated === true && splitBrain === undefined)
     .map(({ name, backlog, completed }): Harm => {
-      // The first sample with more updates than the slowest replica has applied by the end.
-      const row = backlog.findIndex((missing, at) => completed[at]! + missing > completed.at(-1)!);
-      const lagUs = row < 0 || backlog.at(-1) === 0 ? 0 : timesUs.at(-1)! - timesUs[row]!;
+      // From this sample on, there are more updates than the slowest replica has applied by the end. Earlier ones can be discarded.
+      const row = backlog.findLastIndex((missing, at) => completed[at]! + missing <= completed.at(-1)!) + 1;
+      const lagUs = row === backlog.length || backlog.at(-1) === 0 ? 0 : timesUs.at(-1)! - timesUs[row]!;
       const isSignificant = backlog.at(-1)! >= MIN_STALLED.messages && lagUs >= MIN_STALLED.ageUs;
       const store = name === "" ? "" : ` of "${name}"`;
       return {
@@ -457,6 +511,7 @@ function backlogsOf(cluster: Cluster): Harm[] {
             ? `no replica${store} behind`
             : `a replica${store} ${formatTime(lagUs)} behind at the end`,
         isSignificant,
+        isLatent: true,
         isOngoing: isSignificant,
       };
     });
@@ -464,18 +519,26 @@ function backlogsOf(cluster: Cluster): Harm[] {
 }
 
 /** @param isAllRead - Whether no message is lost. A truncated one is lost unless its stream has consumers that read it. */
-function metricHarmsOf({ metrics }: RunReport, scenario: Scenario, isAllRead: boolean): Harm[] {
-  return scenario.metrics.flatMap(({ name, text: id }, index) => {
-    const [, value] = metrics[index]!;
-    if (value === null) return [];
+function metricHarmsOf(
+  { metrics }: RunReport,
+  scenario: Scenario,
+  isAllRead: boolean,
+  measure: Measure,
+): DivisibleHarm[] {
+  return scenario.metrics.flatMap((metric, index) => {
+    const { name, text: id } = metric;
     const part = id.slice(name.length);
     const nouns = ANOMALIES.get(name);
-    const clause =
-      name === TRUNCATED && value > 0 && isAllRead ? ", which the consumers had already read" : "";
-    if (nouns !== undefined) return countOf(id, value, nouns[0] + part + clause, nouns[1] + part + clause);
-    const time = formatTime(1_000 * value);
-    const splitBrain = value === 0 ? `no split brain${part}` : `a split brain${part} for ${time}`;
-    const text = name === SPLIT_BRAIN ? splitBrain : `${time} ${WAITS.get(name)!}${part}`;
-    return { id, value, text, isSignificant: value >= MIN_WAIT_MS };
+    const describe = (value: number): Harm => {
+      const clause =
+        name === TRUNCATED && value > 0 && isAllRead ? ", which the consumers had already read" : "";
+      if (nouns !== undefined) return countOf(id, value, nouns[0] + part + clause, nouns[1] + part + clause);
+      const time = formatTime(1_000 * value);
+      const splitBrain = value === 0 ? `no split brain${part}` : `a split brain${part} for ${time}`;
+      const text = name === SPLIT_BRAIN ? splitBrain : `${time} ${WAITS.get(name)!}${part}`;
+      return { id, value, text, isSignificant: value >= MIN_WAIT_MS };
+    };
+    const [, total] = metrics[index]!;
+    return total === null ? [] : divisible(total, describe, metric, measure);
   });
 }

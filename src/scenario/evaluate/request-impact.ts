@@ -140,6 +140,8 @@ interface BadPeriod {
 
 /** A period with this many bad requests, and this fraction of them, is an outage however long the run is. */
 export const MIN_OUTAGE = { requests: 5, fraction: 0.2 };
+/** A smaller rise in the error rate is an outage from this many bad requests. */
+const MIN_MILD_REQUESTS = 10;
 /** Two outages are separate if this much time and this many good requests lie between them. */
 const EPISODE_GAP = { us: 5_000_000, requests: 5 };
 /** Finding the start of an outage takes a pass over the run. Later ones start with their first bad completion. */
@@ -283,8 +285,9 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   const inOrder = (some: typeof bins): Bin[] => Array.from(some.values()).sort((a, b) => a.timeUs - b.timeUs);
   const sorted = inOrder(bins);
   const found = findBadPeriod(sorted, endUs, totals.stuck > 0);
+  const startsUs = faultStartsOf(cluster, endUs);
   const outagesIn = (some: readonly Bin[]): BadPeriod[] =>
-    findOutages(some, endUs, totals.stuck > 0).map((one, index) =>
+    findOutages(some, startsUs, endUs, totals.stuck > 0).map((one, index) =>
       index < MAX_DATED_EPISODES ? withWaiting(one, some, spans, cluster) : one,
     );
   const shared = outagesIn(sorted);
@@ -306,7 +309,7 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   });
   return {
     ...totals,
-    overdue: countOverdue(cluster, endUs, yardstick.patienceUs),
+    overdue: overdueOf(cluster, endUs, yardstick.patienceUs),
     blocked,
     downtimeUs: downtimeOf(sorted),
     episodes: episodes.length > 1 ? episodes : [],
@@ -319,11 +322,7 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   };
 }
 
-function countOverdue(
-  cluster: Cluster,
-  endUs: number,
-  knownUs: number | undefined,
-): RequestImpact["overdue"] {
+function overdueOf(cluster: Cluster, endUs: number, knownUs: number | undefined): RequestImpact["overdue"] {
   const all = Array.from(requestLog(cluster).values(), (one) => Array.from(one.values())).flat();
   const bits = all.flatMap(({ byDuration }) => Array.from(byDuration.keys(), Math.abs));
   const patienceUs =
@@ -334,6 +333,14 @@ function countOverdue(
     waiting: sum(early.map(({ requests, succeeded, failed }) => requests - succeeded - failed)),
     patienceUs,
   };
+}
+
+/** Returns the distinct times at which faults and load changes begin during the run, in order. */
+export function faultStartsOf(cluster: Cluster, endUs: number): number[] {
+  const all = disturbancesOf(cluster, cluster.spec.untilUs).flatMap(({ fromUs, hadEffect }) =>
+    hadEffect && fromUs > 0 && fromUs < endUs ? fromUs : [],
+  );
+  return Array.from(new Set(all)).sort((a, b) => a - b);
 }
 
 /** Returns how many more bad requests a client group has than it tolerates. */
@@ -361,8 +368,72 @@ function scopesOf(
     .sort((a, b) => a.fromUs - b.fromUs);
 }
 
-/** Splits the run wherever requests succeed for a while, and returns the parts that are outages, if they hold most bad requests. */
-function findOutages(bins: readonly Bin[], endUs: number, hasStuck: boolean): BadPeriod[] {
+type Period = Omit<BadPeriod, "isOngoing">;
+
+/**
+ * Returns the periods in which many requests are bad, and those in which a fault raises the error rate by less. Returns
+ * none if most bad requests lie outside of them.
+ *
+ * @param startsUs - See `faultStartsOf`.
+ */
+function findOutages(
+  bins: readonly Bin[],
+  startsUs: readonly number[],
+  endUs: number,
+  hasStuck: boolean,
+): BadPeriod[] {
+  const severe = findSevereOutages(bins, endUs);
+  const isSevere = ({ timeUs }: Bin): boolean =>
+    severe.some(({ fromUs, toUs }) => timeUs >= fromUs && timeUs < toUs);
+  const baseline = totalOf(bins.filter(({ timeUs }) => timeUs < startsUs[0]! - REQUEST_BIN_US));
+  // Twice the baseline, with room for its sampling error.
+  const minRate = Math.max(MIN_BAD_FRACTION, (2 * baseline.bad + 3) / baseline.requests);
+  const mild = (startsUs.length > MAX_DATED_EPISODES ? [] : startsUs).flatMap((fromUs, index) => {
+    const toUs = startsUs[index + 1] ?? Infinity;
+    const phase = bins.filter(
+      (bin) => bin.timeUs >= fromUs - (fromUs % REQUEST_BIN_US) && bin.timeUs < toUs && !isSevere(bin),
+    );
+    const period = findBadPeriod(phase, endUs, hasStuck);
+    if (period === undefined || period.bad < MIN_MILD_REQUESTS || period.bad <= minRate * period.requests)
+      return [];
+    const head = phase.filter(({ timeUs }) => timeUs < period.fromUs);
+    return hasSameRate(head, period)
+      ? { ...period, fromUs: phase.find(({ bad }) => bad > 0)!.timeUs }
+      : period;
+  });
+  const spans: Pick<Period, "fromUs" | "toUs">[] = [];
+  for (const { fromUs, toUs } of [...severe, ...mild].sort((a, b) => a.fromUs - b.fromUs)) {
+    const last = spans.at(-1);
+    if (last === undefined || fromUs - last.toUs >= EPISODE_GAP.us) spans.push({ fromUs, toUs });
+    else spans[spans.length - 1] = { ...last, toUs: Math.max(last.toUs, toUs) };
+  }
+  const outages =
+    mild.length === 0
+      ? severe
+      : spans.map((span) => ({
+          ...span,
+          ...totalOf(bins.filter(({ timeUs }) => timeUs >= span.fromUs && timeUs < span.toUs)),
+        }));
+  if (2 * totalOf(outages).bad < totalOf(bins).bad) return [];
+  return outages.map((one) => {
+    const isOngoing = one === outages.at(-1) && isUnfinished(one, bins, endUs, hasStuck);
+    return { ...one, isOngoing };
+  });
+}
+
+/** Returns whether some bins are within three standard deviations of a period's rate of bad requests, or above it. */
+function hasSameRate(bins: readonly Bin[], period: Period): boolean {
+  const { bad, requests } = totalOf(bins);
+  const expected = (requests * period.bad) / period.requests;
+  return bad >= expected - 3 * Math.sqrt(expected);
+}
+
+function totalOf(some: readonly Pick<Bin, "bad" | "requests">[]): Pick<Bin, "bad" | "requests"> {
+  return { bad: sum(some.map(({ bad }) => bad)), requests: sum(some.map(({ requests }) => requests)) };
+}
+
+/** Splits the run wherever requests succeed for a while, and returns the parts that reach `MIN_OUTAGE`. */
+function findSevereOutages(bins: readonly Bin[], endUs: number): Period[] {
   const parts: { fromUs: number; toUs: number; bad: number; requests: number }[] = [];
   const secondOf = ({ timeUs }: Pick<Bin, "timeUs">): number => Math.floor(timeUs / 1e6);
   // Background errors must not extend or join outages.
@@ -385,15 +456,9 @@ function findOutages(bins: readonly Bin[], endUs: number, hasStuck: boolean): Ba
     else Object.assign(last, { toUs, bad: last.bad + bad, requests: last.requests + good + requests });
     good = 0;
   }
-  const outages = parts.filter(
+  return parts.filter(
     ({ bad, requests }) => bad >= Math.max(MIN_OUTAGE.requests, MIN_OUTAGE.fraction * requests),
   );
-  const countOf = (some: readonly Pick<Bin, "bad">[]): number => sum(some.map(({ bad }) => bad));
-  if (2 * countOf(outages) < countOf(bins)) return [];
-  return outages.map((one) => ({
-    ...one,
-    isOngoing: one === outages.at(-1) && isUnfinished(one, bins, endUs, hasStuck),
-  }));
 }
 
 /** Each bin stands for the time since the previous one. */
@@ -476,12 +541,7 @@ function withWaiting(
   const hitUs = faultUs - (faultUs % REQUEST_BIN_US);
   const fromUs = hitUs <= period.fromUs ? Math.max(sentUs, hitUs) : sentUs;
   const within = bins.filter(({ timeUs }) => timeUs >= fromUs && timeUs < period.toUs);
-  return {
-    ...period,
-    fromUs,
-    bad: sum(within.map(({ bad }) => bad)),
-    requests: sum(within.map(({ requests }) => requests)),
-  };
+  return { ...period, fromUs, ...totalOf(within) };
 }
 
 function slowerThan(
@@ -523,13 +583,18 @@ function findBadPeriod(bins: readonly Bin[], endUs: number, hasStuck: boolean): 
 }
 
 /** Returns whether the run ends before requests are seen to succeed again after a period. */
-function isUnfinished(
-  period: Omit<BadPeriod, "isOngoing">,
-  bins: readonly Bin[],
-  endUs: number,
-  hasStuck: boolean,
-): boolean {
+function isUnfinished(period: Period, bins: readonly Bin[], endUs: number, hasStuck: boolean): boolean {
   const succeedsLater = bins.some(({ timeUs, bad, requests }) => timeUs >= period.toUs && requests > bad);
+  const isMild = period.bad >= MIN_MILD_REQUESTS && 2 * period.bad < period.requests;
+  if (
+    isMild &&
+    succeedsLater &&
+    hasSameRate(
+      bins.filter(({ timeUs }) => timeUs >= period.toUs),
+      period,
+    )
+  )
+    return true;
   const quietUs = endUs - period.toUs;
   // After the clients have stopped, the lack of later successes says nothing.
   const isActive = hasStuck || quietUs < (MAX_QUIET_GAPS * (period.toUs - period.fromUs)) / period.requests;
