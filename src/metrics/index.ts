@@ -43,6 +43,7 @@ export {
   findSignalNormalAt,
   describeOnset,
   describeHealthyPeriod,
+  findFirstTestUs,
   findSilence,
   inconclusive,
   normalSince,

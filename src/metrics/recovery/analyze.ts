@@ -722,6 +722,27 @@ function lastNormalFrom(findings: readonly Finding[], evidence: RecoveryEvidence
 }
 
 /**
+ * Returns the time of the first request that tests an apparent recovery at `normalUs`, if the requests before it failed
+ * and the gap exceeds 2 s. The system may have recovered at any time in the gap.
+ */
+export function findFirstTestUs(
+  evidence: RecoveryEvidence,
+  normalUs: number,
+  recoveryTimeUs: number,
+): number | undefined {
+  const nextUs = evidence.groups
+    .flatMap(({ operations }) => Array.from(operations.values()))
+    .flatMap(({ byStart: { timesUs, succeeded, failed } }) => {
+      const next = countLeading(timesUs.length, (row) => timesUs[row]! < normalUs);
+      const hasFailed = failed[next - 1]! > 0 && succeeded[next - 1] === 0;
+      return hasFailed && timesUs[next - 1]! >= normalUs - recoveryTimeUs ? (timesUs[next] ?? []) : [];
+    })
+    .reduce((first, us) => Math.min(first, us), Infinity);
+  const isUntested = nextUs < Infinity && nextUs - normalUs > MIN_STABLE_US;
+  return isUntested ? nextUs + REQUEST_BIN_US : undefined;
+}
+
+/**
  * Postpones an apparent recovery at `normalUs` until a replica set that was failing requests has a ready replica again.
  * With little traffic, the last failed request can come long before that. A success in between shows that the clients
  * no longer need the set.

@@ -112,6 +112,11 @@ export type Recovery =
        * time: had a request been sent, it might have failed.
        */
       readonly silence?: Silence;
+      /**
+       * The longest that the true recovery time can be, µs. Set if a gap in the traffic follows the last failed request,
+       * so that `recoveryTimeUs` is only a lower bound.
+       */
+      readonly maxRecoveryTimeUs?: number;
       /** Set if requests from before the recovery remain in flight long after it, for example in a backoff. */
       readonly stragglers?: Stragglers;
       /** A clause that describes a fault that keeps repeating after the end of the run, if any. */
@@ -259,6 +264,7 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
     busyPeriod,
     coversLastFaultOnly,
     silence,
+    maxRecoveryTimeUs,
     stragglers,
     repeatingFault,
     unmeasuredReplication = [],
@@ -297,7 +303,9 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
     ...unmeasured,
     ...(stragglers === undefined ? [] : [describeStragglers(stragglers)]),
     ...(silence === undefined
-      ? []
+      ? maxRecoveryTimeUs === undefined
+        ? []
+        : ["the recovery time is uncertain because a gap in the traffic follows the last failure"]
       : [
           `no request started between ${formatInstant(silence.fromUs)} and ${formatInstant(silence.toUs)}, so that time is untested`,
         ]),
@@ -316,6 +324,7 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
       ? [recoveryTimeUs]
       : [busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs]),
     ...(lookahead === undefined ? [] : [lookahead.recoveryTimeUs]),
+    ...(maxRecoveryTimeUs === undefined ? [] : [maxRecoveryTimeUs]),
   ];
   const time =
     timesUs.length === 1

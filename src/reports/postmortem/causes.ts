@@ -23,7 +23,7 @@ import {
   type Harm,
 } from "../../scenario/index.ts";
 import { aside, blank, list, table } from "../document.ts";
-import { badPeriodOf, badPeriodsOf } from "./impact.ts";
+import { badPeriodOf, badPeriodsOf, endsInOutage } from "./impact.ts";
 import { variantOf, type Incident } from "./incident.ts";
 
 const MAX_ONSET_ERROR_US = 1_000_000;
@@ -89,7 +89,7 @@ export function minorTriggersOf({ analysis }: Incident, triggers: readonly Remov
   const causesMost = ({ impact }: Removal, id: string): boolean =>
     2 * (harmOf(impact, id)?.value ?? Infinity) < harmOf(analysis.impact, id)!.value;
   const endsOutage = ({ impact }: Removal): boolean =>
-    badPeriodOf(analysis.impact)?.isOngoing === true && impact?.requests.period?.isOngoing !== true;
+    endsInOutage(analysis.impact) && (impact === undefined || !endsInOutage(impact));
   const startOf = ({ candidates }: Removal): number => Math.min(...candidates.map(({ atUs = 0 }) => atUs));
   const startsOutage = (one: Removal): boolean =>
     badPeriodsOf(analysis.impact).some(
@@ -272,8 +272,7 @@ export function causesSection(incident: Incident): string[] {
 /** Warns that the tests say nothing about the findings that no harm measures. */
 function scopeOf({ doc, analysis, observed, harms, run }: Incident): string[] {
   const { summary, recovery } = observed.report;
-  const isLasting =
-    harms.some(({ isOngoing }) => isOngoing) || badPeriodOf(analysis.impact)?.isOngoing === true;
+  const isLasting = harms.some(({ isOngoing }) => isOngoing) || endsInOutage(analysis.impact);
   const open = [
     ...[summary, ...summary.others].filter(({ status }) => status === "unknown"),
     ...(recovery?.kind === "not-recovered" && !isLasting ? [{ title: "No recovery" }] : []),

@@ -132,7 +132,7 @@ function errorBudget(incident: Incident): string[] {
   const run = variantOf(incident, budget.set);
   const { spent, detectionMs } = budget;
   const why = ({ note }: typeof spent): string => (note === undefined ? "" : aside(note));
-  const bound = badPeriodOf(analysis.impact)?.isOngoing === true ? " so far" : "";
+  const bound = endsInOutage(analysis.impact) ? " so far" : "";
   const speedup = speedupOf(incident);
   const use = (value: number): string => `${formatNumber(100 * value)}% of a monthly error budget${bound}`;
   const whyDetection = detectionMs.note === spent.note ? "" : why(detectionMs);
@@ -172,9 +172,13 @@ function describeOpenLoop({ analysis: { impact } }: Incident): string {
 export function isOngoing({ analysis, observed, harms }: Incident): boolean {
   return (
     observed.report.recovery?.kind === "not-recovered" ||
-    (analysis.budget !== undefined && badPeriodOf(analysis.impact)?.isOngoing === true) ||
+    (analysis.budget !== undefined && endsInOutage(analysis.impact)) ||
     harms.some((harm) => harm.isOngoing === true)
   );
+}
+
+export function endsInOutage(impact: Impact): boolean {
+  return badPeriodsOf(impact).some((one) => one.isOngoing);
 }
 
 /** Returns the period of the bad requests, if they are significant. */

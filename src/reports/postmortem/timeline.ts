@@ -134,7 +134,9 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
   if (budget?.alertUs !== undefined && speedupOf(incident) === undefined)
     add(budget.alertUs, `The one-hour burn-rate alert fires${budget.hasSlo ? "" : ", with the assumed SLO"}`);
   if (harms.length > 0 && recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0) {
-    const timeUs = recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs;
+    const timeUs =
+      recovery.lastRecoveryUs ??
+      recovery.faultEndUs + (recovery.maxRecoveryTimeUs ?? recovery.recoveryTimeUs);
     // The recovery is dated to the start of a bin, which can contain its cause.
     const lastUs = [...faults, ...observed.events].reduce(
       (us, event) => (event.timeUs < timeUs + BIN_US ? Math.max(us, event.timeUs) : us),
@@ -143,7 +145,8 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
     // The last recovery can be from a harmless fault, long after the only harm has ended.
     const isUnrelated =
       harms.every(({ id }) => id === BAD_REQUESTS) &&
-      timeUs > Math.max(...periods.map(({ toUs }) => toUs)) + MAX_SETTLING_US;
+      (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs) >
+        Math.max(...periods.map(({ toUs }) => toUs)) + MAX_SETTLING_US;
     if (timeUs <= observed.endUs && !isUnrelated)
       add(lastUs, "The system is back to normal for new requests");
   }

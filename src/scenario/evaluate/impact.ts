@@ -1,5 +1,13 @@
 /** Measures the harm that a run does to its users, in quantities that can be compared between runs. */
-import { formatInstant, formatTime, groupDigits, pluralize, sum, valuesOf } from "../../base/index.ts";
+import {
+  formatInstant,
+  formatTime,
+  groupDigits,
+  pluralize,
+  sum,
+  valuesOf,
+  withoutKeys,
+} from "../../base/index.ts";
 import { MIN_REPORTED_BACKLOG } from "../../metrics/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
@@ -181,7 +189,7 @@ export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yard
   const phases = yardstick?.phases ?? findPhases(harms, cluster, endUs);
   return {
     impact: {
-      harms: harms.map(({ during: _, part: __, ...harm }) => harm),
+      harms: harms.map(toPlainHarm),
       parts: [
         ...requestPartsOf(requests, endUs),
         ...harms.flatMap(({ part }) => part ?? []),
@@ -200,6 +208,11 @@ export function measureImpact(scenario: Scenario, seed: string, yardstick?: Yard
     untriggered: report.done ? untriggeredSettings(scenario, cluster, []) : [],
     skippedEntries: findSkippedEntries(scenario, seed, cluster),
   };
+}
+
+function toPlainHarm(harm: DivisibleHarm): Harm {
+  const { during: _, part: __, ...plain } = harm;
+  return plain;
 }
 
 /** Divides the run where faults begin, and returns the phases of each significant harm that occurs in several. */

@@ -99,3 +99,14 @@ it.each([1, 20, 200].flatMap((clients) => [300, 1000, 3000].map((timeoutMs) => [
     expect(timeMs).toBeLessThanOrEqual(280);
   },
 );
+
+describe("a gap in the traffic after the last failure", () => {
+  // The breaker of `front` opens within a second of the crash, and rejects calls for 20 s after that.
+  const services = `front: { calls: db, policy: { timeout: 20ms, circuitBreaker: { cooldown: 20s } } }, db: { serviceTime: 1ms }`;
+  const users = "p: { calls: front, rate: 200/s, policy: { timeout: 50ms } }";
+
+  it("makes the recovery time a range that ends with the next request", () => {
+    const faults = "{ at: 10s, crash: db, for: 2s }, { at: 17s, load: p, to: 0/s, for: 25s }";
+    expect(verdictOf(services, users, faults, 60)).toMatch(/^Recovered after 5 s to 30\.1 s/);
+  });
+});

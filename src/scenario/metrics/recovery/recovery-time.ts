@@ -8,6 +8,7 @@ import {
   awaitsRepair,
   findIncidents,
   findSignalNormalAt,
+  findFirstTestUs,
   findSilence,
   findStragglers,
   mergeOverlapping,
@@ -169,6 +170,7 @@ export function withLongestRecovery(
   const normalUs = timed.faultEndUs + timed.recoveryTimeUs;
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
+  const testedUs = findFirstTestUs(evidence, normalUs, timed.recoveryTimeUs);
   const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
   // Find the measurement, such as a latency or a backlog, that was the last to return to normal. The recovery time came
   // either from the whole run (`evidence`) or from the run cut off at the next fault (`longest.stage`), so search both.
@@ -187,6 +189,7 @@ export function withLongestRecovery(
     ...(lastSignal !== undefined && { lastSignal }),
     ...(lastUs > normalUs && { lastRecoveryUs: lastUs }),
     ...(silence && { silence }),
+    ...(testedUs !== undefined && { maxRecoveryTimeUs: testedUs - timed.faultEndUs }),
     ...(stragglers && { stragglers }),
   };
 }

@@ -191,6 +191,7 @@ function degradedForUs(recovery: Recovery | undefined): number | undefined {
  *
  * - The measured time.
  * - A lower bound, because the system may have recovered between two samples.
+ * - An upper bound, because it may have recovered in a gap between two requests.
  * - The time measured when the run was continued past its end.
  * - The start and the end of a busy period, such as a latency peak. If the peak is random, the system had recovered at
  *   its start. If the fault caused it, the system recovered at its end.
@@ -200,11 +201,13 @@ function possibleTimesUs({
   busyPeriod,
   recoveryTimeUs,
   minRecoveryTimeUs,
+  maxRecoveryTimeUs,
   lookahead,
 }: Recovered): number[] {
   const timesUs = [
     recoveryTimeUs,
     minRecoveryTimeUs ?? recoveryTimeUs,
+    maxRecoveryTimeUs ?? recoveryTimeUs,
     lookahead?.recoveryTimeUs ?? recoveryTimeUs,
   ];
   if (busyPeriod !== undefined) timesUs.push(busyPeriod.fromUs - faultEndUs, busyPeriod.toUs - faultEndUs);
@@ -216,18 +219,20 @@ function possibleTimesUs({
  * undefined if the recovery time is exact.
  */
 function boundsOfTime(recovery: Recovered): Bounds | undefined {
-  const { busyPeriod, resolutionUs, lookahead } = recovery;
-  if (resolutionUs === undefined && lookahead === undefined && busyPeriod === undefined) return undefined;
+  const { busyPeriod, resolutionUs, lookahead, maxRecoveryTimeUs } = recovery;
+  if ((resolutionUs ?? lookahead ?? busyPeriod ?? maxRecoveryTimeUs) === undefined) return undefined;
   const timesUs = possibleTimesUs(recovery);
   return {
     low: Math.min(...timesUs) / 1000,
     high: Math.max(...timesUs) / 1000,
     reason:
-      busyPeriod !== undefined
-        ? `but ${busyPeriod.signal} also has random peaks`
-        : lookahead === undefined
-          ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
-          : `but the recovery time is different if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+      maxRecoveryTimeUs !== undefined
+        ? "but a gap in the traffic follows the last failure"
+        : busyPeriod !== undefined
+          ? `but ${busyPeriod.signal} also has random peaks`
+          : lookahead === undefined
+            ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
+            : `but the recovery time is different if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
   };
 }
 
@@ -519,8 +524,10 @@ function longestOf(all: readonly Recovered[]): Recovered {
     if ((other.lookahead?.recoveryTimeUs ?? 0) > Math.max(recoveryTimeUs, lookahead?.recoveryTimeUs ?? 0))
       lookahead = other.lookahead;
   }
+  const maxUs = Math.max(...all.map(({ maxRecoveryTimeUs = 0 }) => maxRecoveryTimeUs));
   return {
     ...longest,
+    ...(maxUs > recoveryTimeUs && { maxRecoveryTimeUs: maxUs }),
     ...(lookahead && { lookahead }),
     ...(busyPeriod && { busyPeriod: { ...busyPeriod, fromUs: faultEndUs + minUs } }),
     ...(longest.minRecoveryTimeUs !== undefined && { minRecoveryTimeUs: minUs }),
