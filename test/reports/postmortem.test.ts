@@ -1377,3 +1377,37 @@ faults: [{ at: 5s, pause: mail, for: 40s }, { at: 10s, pause: pay, for: 19s }]
 run: { until: 60s }`);
   expect(section("Summary")).toContain("Events that added harm:** pause pay for 19 s at 10 s.");
 });
+
+it.each([1, 4])("finds the separate stalls of %d closed-loop clients", async (count) => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 10, serviceTime: 1ms } }
+clients: { users: { calls: api, count: ${count}, thinkTime: constant(100ms), policy: { timeout: 2min } } }
+faults: [{ at: 5s, pause: api, for: 60s }, { at: 85s, pause: api, for: 5s }]
+run: { until: 100s }`);
+  expect(section("Error budget")).toMatch(/by time, the failures lasted 6(4\.9|5(\.\d)?) s/);
+  expect(section("Summary")).toContain("Trigger:** pause api for 60 s at 5 s; pause api for 5 s at 85 s.");
+});
+
+it("takes its baseline from the end of the run if a slowdown begins with it", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 100, serviceTime: constant(10ms) } }
+clients: { users: { calls: api, rate: 10/s, arrivals: constant, policy: { timeout: 10s } } }
+faults: [{ at: 0s, reconfigure: api, to: { serviceTime: constant(3s) } }, { at: 10s, reconfigure: api, to: { serviceTime: constant(10ms) } }]
+run: { until: 40s }`);
+  expect(section("Summary")).toMatch(/Impact:\*\* (99|100) slow requests/);
+});
+
+it("reports a rise in latency that is smaller than a separate outage", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 100, serviceTime: constant(10ms) } }
+clients: { users: { calls: api, rate: 10/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 1s } } }
+faults: [{ at: 5s, crash: api, for: 20s }, { at: 40s, reconfigure: api, to: { serviceTime: constant(300ms) } }, { at: 50s, reconfigure: api, to: { serviceTime: constant(10ms) } }]
+run: { until: 60s }`);
+  expect(section("Summary")).toMatch(/; (99|100) delayed requests/);
+  expect(section("Summary")).toMatch(/Trigger:\*\* crash api .*; reconfigure api/);
+});
+
+it("gives lower bounds if the run ends in its second outage", async () => {
+  const { section } = await postmortemOf(steady("{ at: 1s, crash: api, for: 3s }, { at: 11s, crash: api }"));
+  expect(section("Summary")).toContain("The run ends during the incident");
+});

@@ -1,7 +1,13 @@
 /** Decides whether a change alters the outcome of an incident, from pairs of runs with the same seed. */
 import binomialCdf from "@stdlib/stats-base-dists-binomial-cdf";
 import { sum } from "../../base/index.ts";
-import { BAD_REQUESTS, DELAYED_REQUESTS, type Harm, type Impact } from "../../scenario/index.ts";
+import {
+  BAD_REQUESTS,
+  BLOCKED_CLIENTS,
+  DELAYED_REQUESTS,
+  type Harm,
+  type Impact,
+} from "../../scenario/index.ts";
 
 /** A harm changes if the smaller value is lower than the larger one by at least this fraction. */
 export const MIN_EFFECT = 0.1;
@@ -31,9 +37,8 @@ export function harmsOf({ harms }: Impact): Harm[] {
 
 /** Returns the significant parts of a run's significant harms. */
 export function partsOf(impact: Impact): Harm[] {
-  return impact.parts.filter(
-    ({ isSignificant, partOf }) => isSignificant && harmOf(impact, partOf!)!.isSignificant,
-  );
+  const ids = new Set(harmsOf(impact).map(({ id }) => (id === BLOCKED_CLIENTS ? BAD_REQUESTS : id)));
+  return impact.parts.filter(({ isSignificant, partOf }) => isSignificant && ids.has(partOf!));
 }
 
 /** Returns whether a run with another seed has a harm of an incident, at a comparable size. */

@@ -730,14 +730,20 @@ export function findFirstTestUs(
   normalUs: number,
   recoveryTimeUs: number,
 ): number | undefined {
-  const nextUs = evidence.groups
+  const failing = evidence.groups
     .flatMap(({ operations }) => Array.from(operations.values()))
-    .flatMap(({ byStart: { timesUs, succeeded, failed } }) => {
-      const next = countLeading(timesUs.length, (row) => timesUs[row]! < normalUs);
-      const hasFailed = failed[next - 1]! > 0 && succeeded[next - 1] === 0;
-      return hasFailed && timesUs[next - 1]! >= normalUs - recoveryTimeUs ? (timesUs[next] ?? []) : [];
-    })
-    .reduce((first, us) => Math.min(first, us), Infinity);
+    .map(({ byStart }) => ({
+      ...byStart,
+      next: countLeading(byStart.timesUs.length, (row) => byStart.timesUs[row]! < normalUs),
+    }))
+    .filter(
+      ({ timesUs, succeeded, failed, next }) =>
+        failed[next - 1]! > 0 && succeeded[next - 1] === 0 && timesUs[next - 1]! >= normalUs - recoveryTimeUs,
+    );
+  // Another signal, such as a backlog, may have determined the recovery long after the last failure.
+  if (!failing.some(({ lastEndUs, next }) => lastEndUs[next - 1]! >= normalUs - MIN_STABLE_US))
+    return undefined;
+  const nextUs = failing.reduce((us, { timesUs, next }) => Math.min(us, timesUs[next] ?? Infinity), Infinity);
   const isUntested = nextUs < Infinity && nextUs - normalUs > MIN_STABLE_US;
   return isUntested ? nextUs + REQUEST_BIN_US : undefined;
 }

@@ -253,7 +253,10 @@ export function causesSection(incident: Incident): string[] {
           ["These are preconditions of the trigger, which has no effect without them:"],
           linked(preconditions),
         ),
-        ...titled(["Without any one of these, the incident's harms are about the same:"], linked(neutral)),
+        ...titled(
+          ["Without any one of these, the incident's harms are about the same, relative to the traffic:"],
+          linked(neutral),
+        ),
         ...titled(["Without one of these, a check fails or writes are lost:"], tableOf("Setting", safeguard)),
         ...titled(
           ["These change the incident's run, but the other seeds do not rule out chance:"],
@@ -413,7 +416,7 @@ export function verdictOf({ harms, analysis }: Incident, tried: TriedMitigation)
   if (tried.effects.length === 0) {
     if (!tried.isDecided) return "Unknown";
     if (isWorse) return "Worse in this run, but not confirmed";
-    const isSame = [...harms, ...partsOf(analysis.impact)].every(
+    const isSame = [...harms, ...partsOf(analysis.impact).filter(({ span }) => span === undefined)].every(
       ({ id, value }) => harmOf(tried.impact, id)?.value === value,
     );
     return isSame ? "No effect" : "No clear effect";

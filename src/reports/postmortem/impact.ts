@@ -6,7 +6,6 @@ import {
   formatNumber,
   formatPercent,
   formatTime,
-  groupBy,
   groupDigits,
   MAX_LISTED,
   sum,
@@ -29,7 +28,13 @@ export function findingsOf({ observed }: Incident): Conclusion[] {
       ),
     )
       // Whether the scenario expects a violation means nothing to the reader of a postmortem.
-      .map((one) => ({ ...one, title: one.title.replace(" (expected)", "").replace("(expected; ", "(") }))
+      .map((one) => ({
+        ...one,
+        title: one.title
+          .replace(" (expected)", "")
+          .replace("(expected; ", "(")
+          .replace(/^Recovered immediately$/, "Recovered as soon as the fault ended"),
+      }))
   );
 }
 
@@ -148,7 +153,7 @@ function errorBudget(incident: Incident): string[] {
         ? `The time to detection is not known${whyDetection}.`
         : `The one-hour burn-rate alert fires ${formatTime(1_000 * detectionMs.value)} after the fault${whyDetection}.`,
     "The budget counts only failed requests, and slow ones if the SLO has a latency threshold.",
-    ...(analysis.impact.requests.groups.length > 1
+    ...(analysis.impact.requests.groups.length > 1 && spent.value !== null
       ? ["Each client group has its own budget, and this is the one that lost the most."]
       : []),
   ];
@@ -162,9 +167,8 @@ function errorBudget(incident: Incident): string[] {
 
 /** Closed-loop clients hide most of an outage from a count of requests (coordinated omission). */
 function describeOpenLoop({ analysis: { impact } }: Incident): string {
-  const byGroup = groupBy(badPeriodsOf(impact), ({ group }) => group).values();
-  const us = Math.max(0, ...Array.from(byGroup, (own) => sum(own.map(({ fromUs, toUs }) => toUs - fromUs))));
-  if (us === 0 || !impact.requests.hasClosedLoop) return "";
+  const us = impact.requests.closedLoopOutageUs;
+  if (us === 0) return "";
   return ` This is a lower bound: by time, the failures lasted ${formatTime(us)}.`;
 }
 

@@ -122,8 +122,16 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
     if (!period.isOngoing)
       add(period.toUs, `${subject} ends${impact.requests.stuck > 0 ? "" : ", as the last one completes"}`);
   }
-  const [rise] = harms.some(({ id }) => id === DELAYED_REQUESTS) ? impact.requests.rises : [];
-  if (rise !== undefined) {
+  const rises = harms.some(({ id }) => id === DELAYED_REQUESTS)
+    ? impact.requests.rises.filter(({ isEdge }) => !isEdge)
+    : [];
+  // The operations and client groups of one rise have an entry each.
+  const distinct = rises
+    .slice(0, MAX_EVENTS_PER_KIND)
+    .filter((one, index) =>
+      rises.slice(0, index).every(({ fromUs, toUs }) => toUs <= one.fromUs || fromUs >= one.toUs),
+    );
+  for (const rise of distinct) {
     // The bin of the first delayed request can begin before its cause.
     add(
       Math.min(rise.fromUs + BIN_US, rise.toUs),

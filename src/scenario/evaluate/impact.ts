@@ -1,14 +1,6 @@
 /** Measures the harm that a run does to its users, in quantities that can be compared between runs. */
-import {
-  formatInstant,
-  formatTime,
-  groupDigits,
-  pluralize,
-  sum,
-  valuesOf,
-  withoutKeys,
-} from "../../base/index.ts";
-import { MIN_REPORTED_BACKLOG } from "../../metrics/index.ts";
+import { formatInstant, formatTime, groupDigits, pluralize, sum, valuesOf } from "../../base/index.ts";
+import { MIN_REPORTED_BACKLOG, REQUEST_BIN_US } from "../../metrics/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
 import { discardsOf, sampledSystems } from "../metrics/recovery/recovery-evidence.ts";
@@ -411,7 +403,7 @@ function requestPartsOf(requests: RequestImpact, endUs: number): Harm[] {
       span: scope,
       value: bad,
       text: pluralize(bad, "failed or slow request") + owner + describeSpan(scope, endUs),
-      isSignificant: bad >= MIN_OUTAGE.requests,
+      isSignificant: bad >= (isClosedLoop ? 1 : MIN_OUTAGE.requests),
       traffic: { started, good, downtimeUs, hasClosedLoop: isClosedLoop },
     };
   });
@@ -439,20 +431,28 @@ function describeSpan({ fromUs, toUs }: Span, endUs: number): string {
   return ` between ${formatInstant(fromUs)} and ${toUs >= endUs ? "the end" : formatInstant(toUs)}`;
 }
 
-/** A rise that is over, and affects fewer requests than are bad, is only the edge of that outage. */
-function latencyHarmOf({ rises, failed, slow, stuck }: RequestImpact): Harm {
-  const value = sum(rises.map(({ delayed }) => delayed));
-  const [main] = rises;
-  if (main === undefined || value < MIN_DELAYED)
-    return { id: DELAYED_REQUESTS, value, text: "no lasting rise in latency", isSignificant: false };
-  const change = `${main.group === "" ? "" : `of "${main.group}" `}up from about ${formatTime(main.typicalUs)} to ${formatTime(main.meanUs)}`;
-  const isOngoing = rises.some((one) => one.isOngoing);
+function latencyHarmOf({ rises }: RequestImpact): DivisibleHarm {
+  const describe = (some: typeof rises): Harm => {
+    const value = sum(some.map(({ delayed }) => delayed));
+    const own = some.filter(({ isEdge }) => !isEdge);
+    const main = own[0] ?? some[0];
+    if (main === undefined || value < MIN_DELAYED)
+      return { id: DELAYED_REQUESTS, value, text: "no lasting rise in latency", isSignificant: false };
+    const change = `${main.group === "" ? "" : `of "${main.group}" `}up from about ${formatTime(main.typicalUs)} to ${formatTime(main.meanUs)}`;
+    return {
+      id: DELAYED_REQUESTS,
+      value,
+      text: `${groupDigits(value)} delayed requests (latency ${change})`,
+      isSignificant: sum(own.map(({ delayed }) => delayed)) >= MIN_DELAYED,
+      isOngoing: some.some((one) => one.isOngoing),
+    };
+  };
+  // The bin of the first delayed request can begin before its cause.
+  const startOf = ({ fromUs }: Span): number => fromUs + REQUEST_BIN_US;
   return {
-    id: DELAYED_REQUESTS,
-    value,
-    text: `${groupDigits(value)} delayed requests (latency ${change})`,
-    isSignificant: isOngoing || value > failed + slow + stuck,
-    isOngoing,
+    ...describe(rises),
+    during: ({ fromUs, toUs }) =>
+      describe(rises.filter((one) => startOf(one) >= fromUs && startOf(one) < toUs)),
   };
 }
 

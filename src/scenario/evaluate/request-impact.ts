@@ -1,5 +1,5 @@
 /** Counts the requests that a run served badly, and finds the period in which most of them fall. */
-import { groupBy, sum } from "../../base/index.ts";
+import { countLeading, groupBy, sum } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins, type RequestSeries } from "../../metrics/index.ts";
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { Cluster } from "../../runtime/index.ts";
@@ -48,6 +48,8 @@ interface LatencyLimits {
 /** A rise in latency matters only if it reaches this latency (16.4 ms), and lasts for `MIN_RISE_US`. */
 const MIN_DELAYED_US = 1 << 14;
 const MIN_RISE_US = 5_000_000;
+/** The search for further rises beside the largest stops at this depth. */
+const MAX_RISE_DEPTH = 4;
 const MIN_SLOW_US = 1 << 19;
 /** A limit is this multiple of the power of two above the normal median latency, so 8 to 16 times that median. */
 const SLOW_FACTOR = 8;
@@ -85,6 +87,8 @@ export interface RequestImpact {
   readonly blocked: { readonly us: number; readonly share: number };
   /** The integral over time of the fraction of bad requests, in microseconds. It does not grow with the request rate. */
   readonly downtimeUs: number;
+  /** The longest total duration of the outages of one closed-loop client group, µs. Mild ones do not count. */
+  readonly closedLoopOutageUs: number;
   /** Whether some clients wait for a response before they send again. The number of requests then depends on the system. */
   readonly hasClosedLoop: boolean;
   /** Absent if no request is bad. */
@@ -95,7 +99,7 @@ export interface RequestImpact {
   readonly scoped: readonly ScopedRequests[];
   /** The client groups that sent requests. */
   readonly groups: readonly GroupImpact[];
-  /** The main lasting rise in latency of each client group and operation that has one, with the most requests first. */
+  /** The lasting rises in latency of each client group and operation, with the most requests first. */
   readonly rises: readonly LatencyRise[];
 }
 
@@ -121,6 +125,8 @@ interface LatencyRise {
   readonly meanUs: number;
   readonly typicalUs: number;
   readonly isOngoing: boolean;
+  /** Whether it is over, and more requests were bad around that time than delayed. It is then only the edge of an outage. */
+  readonly isEdge: boolean;
 }
 
 /**
@@ -133,7 +139,7 @@ interface BadPeriod {
   readonly bad: number;
   readonly requests: number;
   /** Set if the period covers only this client group. */
-  readonly group?: string;
+  readonly group?: string | undefined;
   /** Whether the run ends before requests are seen to succeed again. */
   readonly isOngoing: boolean;
 }
@@ -161,20 +167,31 @@ const MAX_QUIET_GAPS = 10;
  */
 export function slowLimitsOf(cluster: Cluster): SlowLimits {
   const { untilUs } = cluster.spec;
-  const faultUs = disturbancesOf(cluster, untilUs)[0]?.fromUs ?? 0;
+  const [first] = disturbancesOf(cluster, untilUs);
+  const faultUs = first?.fromUs ?? 0;
   const limits = groupsOf(cluster).flatMap(({ nodes }) => {
     const { group = "", options } = nodes[0]!.spec;
     const timeoutUs = (options as { policy?: CallPolicy } | undefined)?.policy?.timeoutUs ?? Infinity;
     return Array.from(requestLog(cluster).get(group) ?? [], ([operation, series]) => {
+      // A fault at the start leaves no baseline, so the fastest tenth of the run stands in for it.
+      const tenths =
+        first === undefined || medianOf(series, faultUs, MIN_EARLY_REQUESTS) !== undefined
+          ? []
+          : Array.from(
+              { length: 10 },
+              (_, at) =>
+                medianOf(series, ((at + 1) * untilUs) / 10, MIN_EARLY_REQUESTS, (at * untilUs) / 10) ?? [],
+            ).flat();
+      const [fastest] = tenths.sort((a, b) => a.boundUs - b.boundUs);
       const median =
-        medianOf(series, faultUs) ?? medianOf(series, untilUs / 10) ?? medianOf(series, Infinity);
+        medianOf(series, faultUs) ?? fastest ?? medianOf(series, untilUs / 10) ?? medianOf(series, Infinity);
       // The system may be overloaded before its first fault.
       const early = medianOf(series, untilUs / 10, MIN_EARLY_REQUESTS);
       let limitUs = SLOW_FACTOR * Math.min(median?.boundUs ?? 0, early?.boundUs ?? Infinity);
       // Without any success, only the timeout says how long a request may take.
       if (median === undefined && timeoutUs < Infinity) limitUs = 2 * shortestUs(32 - Math.clz32(timeoutUs));
       while (limitUs >= 2 * timeoutUs) limitUs /= 2;
-      const before = medianOf(series, faultUs, MIN_EARLY_REQUESTS) ?? early;
+      const before = medianOf(series, faultUs, MIN_EARLY_REQUESTS) ?? fastest ?? early;
       const normal = before && {
         typicalUs: before.typicalUs,
         delayedUs: Math.max(MIN_DELAYED_US, DELAYED_FACTOR * before.boundUs),
@@ -187,19 +204,21 @@ export function slowLimitsOf(cluster: Cluster): SlowLimits {
 }
 
 /**
- * Returns the power of two above the median latency before a time, and the mean latency in the median's range.
+ * Returns the power of two above the median latency from `fromUs` until `beforeUs`, and the mean latency in the median's range.
  * Returns undefined if fewer than `minCount` requests succeeded.
  */
 function medianOf(
   { byDuration }: RequestSeries,
   beforeUs: number,
   minCount = 1,
+  fromUs = 0,
 ): { boundUs: number; typicalUs: number } | undefined {
   const counts = Array.from(byDuration)
     .filter(([bits]) => bits > 0)
     .sort(([a], [b]) => a - b)
     .map(([bits, { timesUs, requests, totalUs }]) => {
-      const isBefore = (_: number, row: number): boolean => timesUs[row]! < beforeUs;
+      const isBefore = (_: number, row: number): boolean =>
+        timesUs[row]! >= fromUs && timesUs[row]! < beforeUs;
       return { bits, count: sum(requests.filter(isBefore)), us: sum(totalUs.filter(isBefore)) };
     });
   let remaining = sum(counts.map(({ count }) => count)) / 2;
@@ -218,12 +237,12 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   const slowUs = new Set<number>();
   const blocked = { us: 0, share: 0 };
   const closedLoop = new Map(clientGroups(cluster, Infinity).map((one) => [one.name, one.closedLoopClients]));
-  /** The start and the end of the bins of `byStart` that have a bad request. */
-  const spans: (readonly [fromUs: number, toUs: number])[] = [];
+  /** For each client group, the start and the end of the bins of `byStart` that have a bad request. */
+  const waitsByGroup = new Map<string, Span[]>();
   const bins = new Map<number, Bin>();
   const binsByGroup = new Map<string, Map<number, Bin>>();
   const groups: GroupImpact[] = [];
-  const rises: LatencyRise[] = [];
+  const rises: Omit<LatencyRise, "isEdge">[] = [];
   const countBad = (): number => totals.failed + totals.slow + totals.stuck;
   for (const { nodes, latencyUs, slo } of groupsOf(cluster)) {
     const { group = "", options } = nodes[0]!.spec;
@@ -231,6 +250,8 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
     const clients = closedLoop.get(group) ?? 0;
     const groupBins = new Map<number, Bin>();
     binsByGroup.set(group, groupBins);
+    const spans: Span[] = [];
+    waitsByGroup.set(group, spans);
     const add = (us: number, bad: number, requests: number): void => {
       const timeUs = us - (us % REQUEST_BIN_US);
       for (const all of [bins, groupBins]) {
@@ -244,8 +265,8 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
       const own =
         latencyUs < Infinity ? { slowUs: latencyUs } : yardstick.slowLimits[`${group} ${operation}`];
       const limitUs = own?.slowUs ?? MIN_SLOW_US;
-      const rise = own && findLatencyRise(series, own, endUs);
-      if (rise !== undefined) rises.push({ group, ...rise });
+      if (own !== undefined)
+        rises.push(...findLatencyRises(series, own, endUs).map((one) => ({ group, ...one })));
       slowUs.add(limitUs);
       byEnd.timesUs.forEach((us, row) => add(us, byEnd.failed[row]!, byEnd.requests[row]!));
       for (const [us, count] of latencyUs < Infinity ? (series.slow ?? []) : slowerThan(series, limitUs)) {
@@ -256,10 +277,10 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
       byStart.timesUs.forEach((us, row) => {
         const inFlight = byStart.requests[row]! - byStart.succeeded[row]! - byStart.failed[row]!;
         if (byStart.failed[row]! > 0 || byStart.longestUs[row]! >= limitUs)
-          spans.push([us, byStart.lastEndUs[row]!]);
+          spans.push({ fromUs: us, toUs: byStart.lastEndUs[row]! });
         if (inFlight === 0 || us + REQUEST_BIN_US + limitUs > endUs) return;
         add(us + limitUs, inFlight, inFlight);
-        spans.push([us, us + limitUs]);
+        spans.push({ fromUs: us, toUs: us + limitUs, isStuck: true });
         totals.stuck += inFlight;
       });
       const { requests, succeeded, failed } = sumBins(byStart, 0, Infinity);
@@ -286,25 +307,43 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   const sorted = inOrder(bins);
   const found = findBadPeriod(sorted, endUs, totals.stuck > 0);
   const startsUs = faultStartsOf(cluster, endUs);
-  const outagesIn = (some: readonly Bin[]): BadPeriod[] =>
-    findOutages(some, startsUs, endUs, totals.stuck > 0).map((one, index) =>
-      index < MAX_DATED_EPISODES ? withWaiting(one, some, spans, cluster) : one,
+  const allWaits = Array.from(waitsByGroup.values()).flat();
+  const outagesIn = (some: readonly Bin[], waits: readonly Span[], stalls: readonly Span[]): BadPeriod[] =>
+    findOutages(some, stalls, startsUs, endUs, totals.stuck > 0).map((one, index) =>
+      index < MAX_DATED_EPISODES ? withWaiting(one, some, waits, cluster) : one,
     );
-  const shared = outagesIn(sorted);
-  const known = shared.length > 1 ? shared : [found ?? []].flat();
   // The outage of a small client group can vanish among the requests of the others.
   const byGroup = new Map(Array.from(binsByGroup, ([group, own]) => [group, inOrder(own)]));
-  const ofGroups = Array.from(byGroup)
-    .flatMap(([group, own]) => (byGroup.size > 1 ? outagesIn(own) : shared).map((one) => ({ ...one, group })))
+  let closedLoopOutageUs = 0;
+  const ofGroups = groups
+    .flatMap(({ name, isClosedLoop }) => {
+      const [own, waits] = [byGroup.get(name)!, waitsByGroup.get(name)!];
+      const stalls = isClosedLoop ? findStalls(own, waits, endUs) : [];
+      const outages = outagesIn(own, waits, stalls);
+      const severe = outages.filter(
+        ({ fromUs, toUs, bad, requests }) =>
+          bad >= MIN_OUTAGE.fraction * requests ||
+          stalls.some((one) => one.fromUs < toUs && one.toUs > fromUs),
+      );
+      if (isClosedLoop)
+        closedLoopOutageUs = Math.max(
+          closedLoopOutageUs,
+          sum(severe.map(({ fromUs, toUs }) => toUs - fromUs)),
+        );
+      return outages.map((one) => ({ ...one, group: name }));
+    })
     .sort((a, b) => a.fromUs - b.fromUs);
+  const shared =
+    byGroup.size === 1
+      ? ofGroups.map((one) => ({ ...one, group: undefined }))
+      : outagesIn(sorted, allWaits, []);
+  const known = shared.length > 1 ? shared : [found ?? []].flat();
   const isCovered = ofGroups.every(({ fromUs, toUs }) =>
     known.some((one) => fromUs >= one.fromUs - EPISODE_GAP.us && toUs <= one.toUs + EPISODE_GAP.us),
   );
   const episodes = isCovered || byGroup.size === 1 ? shared : ofGroups;
   const scoped = (yardstick.scopes ?? scopesOf(ofGroups, groups, endUs)).map((scope) => {
-    const within = (byGroup.get(scope.group) ?? []).filter(
-      ({ timeUs }) => timeUs >= scope.fromUs && timeUs < scope.toUs,
-    );
+    const within = binsIn(byGroup.get(scope.group) ?? [], scope);
     return { scope, bad: sum(within.map(({ bad }) => bad)), downtimeUs: downtimeOf(within) };
   });
   return {
@@ -316,9 +355,18 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
     hasClosedLoop: Array.from(closedLoop.values()).some((clients) => clients > 0),
     scoped,
     groups,
-    rises: rises.sort((a, b) => b.delayed - a.delayed),
+    closedLoopOutageUs,
+    rises: rises
+      .map((rise) => {
+        const near = binsIn(byGroup.get(rise.group)!, {
+          fromUs: rise.fromUs - EPISODE_GAP.us,
+          toUs: rise.toUs + EPISODE_GAP.us,
+        });
+        return { ...rise, isEdge: !rise.isOngoing && totalOf(near).bad >= rise.delayed };
+      })
+      .sort((a, b) => b.delayed - a.delayed),
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),
-    ...(found && { period: withWaiting(found, sorted, spans, cluster) }),
+    ...(found && { period: withWaiting(found, sorted, allWaits, cluster) }),
   };
 }
 
@@ -370,14 +418,56 @@ function scopesOf(
 
 type Period = Omit<BadPeriod, "isOngoing">;
 
+interface Span {
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Set if requests from the start of the span are still waiting at the end of the run. */
+  readonly isStuck?: true;
+}
+
+/** Joins the spans that are less than `gapUs` apart. */
+function joinSpans(spans: readonly Span[], gapUs: number): Span[] {
+  const joined: Span[] = [];
+  for (const { fromUs, toUs } of spans.toSorted((a, b) => a.fromUs - b.fromUs)) {
+    const last = joined.at(-1);
+    if (last === undefined || fromUs - last.toUs >= gapUs) joined.push({ fromUs, toUs });
+    else joined[joined.length - 1] = { ...last, toUs: Math.max(last.toUs, toUs) };
+  }
+  return joined;
+}
+
+function binsIn(bins: readonly Bin[], { fromUs, toUs }: Span): Bin[] {
+  const indexOf = (us: number): number => countLeading(bins.length, (at) => bins[at]!.timeUs < us);
+  return bins.slice(indexOf(fromUs), indexOf(toUs));
+}
+
+/**
+ * Returns the long spans in which closed-loop clients wait for bad requests, and hardly any other succeeds. Blocked
+ * clients send nothing, so such an outage can have very few bad requests.
+ */
+function findStalls(bins: readonly Bin[], waits: readonly Span[], endUs: number): Span[] {
+  const all = waits.map(({ fromUs, toUs, isStuck }) => ({ fromUs, toUs: isStuck ? endUs : toUs }));
+  return joinSpans(
+    all.filter(({ fromUs, toUs }) => toUs - fromUs >= MIN_SLOW_US),
+    MIN_SLOW_US,
+  ).flatMap(({ fromUs, toUs }) => {
+    const lastUs = toUs - (toUs % REQUEST_BIN_US);
+    const { bad, requests } = totalOf(binsIn(bins, { fromUs: fromUs + MIN_SLOW_US, toUs: lastUs }));
+    const isStall = toUs - fromUs >= MIN_BLOCKED_US && bad >= MIN_OUTAGE.fraction * requests;
+    return isStall ? { fromUs, toUs: Math.min(endUs, lastUs + REQUEST_BIN_US) } : [];
+  });
+}
+
 /**
  * Returns the periods in which many requests are bad, and those in which a fault raises the error rate by less. Returns
  * none if most bad requests lie outside of them.
  *
+ * @param stalls - See `findStalls`.
  * @param startsUs - See `faultStartsOf`.
  */
 function findOutages(
   bins: readonly Bin[],
+  stalls: readonly Span[],
   startsUs: readonly number[],
   endUs: number,
   hasStuck: boolean,
@@ -401,18 +491,12 @@ function findOutages(
       ? { ...period, fromUs: phase.find(({ bad }) => bad > 0)!.timeUs }
       : period;
   });
-  const spans: Pick<Period, "fromUs" | "toUs">[] = [];
-  for (const { fromUs, toUs } of [...severe, ...mild].sort((a, b) => a.fromUs - b.fromUs)) {
-    const last = spans.at(-1);
-    if (last === undefined || fromUs - last.toUs >= EPISODE_GAP.us) spans.push({ fromUs, toUs });
-    else spans[spans.length - 1] = { ...last, toUs: Math.max(last.toUs, toUs) };
-  }
   const outages =
-    mild.length === 0
+    mild.length + stalls.length === 0
       ? severe
-      : spans.map((span) => ({
+      : joinSpans([...severe, ...mild, ...stalls], EPISODE_GAP.us).map((span) => ({
           ...span,
-          ...totalOf(bins.filter(({ timeUs }) => timeUs >= span.fromUs && timeUs < span.toUs)),
+          ...totalOf(binsIn(bins, span)),
         }));
   if (2 * totalOf(outages).bad < totalOf(bins).bad) return [];
   return outages.map((one) => {
@@ -471,13 +555,13 @@ function downtimeOf(bins: readonly Bin[]): number {
   );
 }
 
-/** Finds the span in which delayed requests outnumber the other timely ones by the most (Kadane's algorithm). */
-function findLatencyRise(
+/** Finds the spans in which delayed requests outnumber the other timely ones (Kadane's algorithm, repeated on each side). */
+function findLatencyRises(
   { byDuration }: RequestSeries,
   { slowUs, normal }: LatencyLimits,
   endUs: number,
-): Omit<LatencyRise, "group"> | undefined {
-  if (normal === undefined) return undefined;
+): Omit<LatencyRise, "group" | "isEdge">[] {
+  if (normal === undefined) return [];
   const rows = Array.from(byDuration)
     .filter(([bits]) => bits > 0 && shortestUs(bits) < slowUs)
     .flatMap(([bits, { timesUs, requests, totalUs }]) =>
@@ -490,23 +574,34 @@ function findLatencyRise(
     )
     .sort((a, b) => a.timeUs - b.timeUs);
   const none = { fromUs: Infinity, toUs: 0, delayed: 0, us: 0, excess: 0 };
-  let [current, worst] = [none, none];
-  for (const { timeUs, count, us, isDelayed } of rows) {
-    if (!isDelayed) current = current.excess > count ? { ...current, excess: current.excess - count } : none;
-    else
-      current = {
-        fromUs: Math.min(current.fromUs, timeUs - (timeUs % REQUEST_BIN_US)),
-        toUs: Math.min(endUs, timeUs - (timeUs % REQUEST_BIN_US) + REQUEST_BIN_US),
-        delayed: current.delayed + count,
-        us: current.us + us,
-        excess: current.excess + count,
-      };
-    if (current.excess > worst.excess) worst = current;
-  }
-  const { fromUs, toUs, delayed, us } = worst;
-  if (toUs - fromUs < MIN_RISE_US) return undefined;
-  const isOngoing = endUs - toUs < MIN_QUIET_US;
-  return { fromUs, toUs, delayed, meanUs: us / delayed, typicalUs: normal.typicalUs, isOngoing };
+  const search = (some: typeof rows, depth: number): Omit<LatencyRise, "group" | "isEdge">[] => {
+    let [current, worst] = [none, none];
+    for (const { timeUs, count, us, isDelayed } of some) {
+      if (!isDelayed)
+        current = current.excess > count ? { ...current, excess: current.excess - count } : none;
+      else
+        current = {
+          fromUs: Math.min(current.fromUs, timeUs - (timeUs % REQUEST_BIN_US)),
+          toUs: Math.min(endUs, timeUs - (timeUs % REQUEST_BIN_US) + REQUEST_BIN_US),
+          delayed: current.delayed + count,
+          us: current.us + us,
+          excess: current.excess + count,
+        };
+      if (current.excess > worst.excess) worst = current;
+    }
+    const { fromUs, toUs, delayed, us } = worst;
+    if (toUs - fromUs < MIN_RISE_US) return [];
+    const isOngoing = endUs - toUs < MIN_QUIET_US;
+    const sides =
+      depth === MAX_RISE_DEPTH
+        ? []
+        : [some.filter(({ timeUs }) => timeUs < fromUs), some.filter(({ timeUs }) => timeUs >= toUs)];
+    return [
+      { fromUs, toUs, delayed, meanUs: us / delayed, typicalUs: normal.typicalUs, isOngoing },
+      ...sides.flatMap((side) => search(side, depth + 1)),
+    ];
+  };
+  return search(rows, 0);
 }
 
 /** Counts and adds up the requests that took at least about `minUs`, whatever their outcome. */
@@ -529,19 +624,18 @@ function longWaits(
 function withWaiting(
   period: BadPeriod,
   bins: readonly Bin[],
-  spans: readonly (readonly [fromUs: number, toUs: number])[],
+  spans: readonly Span[],
   cluster: Cluster,
 ): BadPeriod {
   const sentUs = spans.reduce(
-    (us, [fromUs, toUs]) => (toUs >= period.fromUs && toUs < period.toUs ? Math.min(us, fromUs) : us),
+    (us, { fromUs, toUs }) => (toUs >= period.fromUs && toUs < period.toUs ? Math.min(us, fromUs) : us),
     period.fromUs,
   );
   const faultUs =
     disturbancesOf(cluster, cluster.spec.untilUs).find(({ toUs }) => toUs >= sentUs)?.fromUs ?? 0;
   const hitUs = faultUs - (faultUs % REQUEST_BIN_US);
   const fromUs = hitUs <= period.fromUs ? Math.max(sentUs, hitUs) : sentUs;
-  const within = bins.filter(({ timeUs }) => timeUs >= fromUs && timeUs < period.toUs);
-  return { ...period, fromUs, ...totalOf(within) };
+  return { ...period, fromUs, ...totalOf(binsIn(bins, { fromUs, toUs: period.toUs })) };
 }
 
 function slowerThan(

@@ -100,13 +100,17 @@ it.each([1, 20, 200].flatMap((clients) => [300, 1000, 3000].map((timeoutMs) => [
   },
 );
 
-describe("a gap in the traffic after the last failure", () => {
-  // The breaker of `front` opens within a second of the crash, and rejects calls for 20 s after that.
-  const services = `front: { calls: db, policy: { timeout: 20ms, circuitBreaker: { cooldown: 20s } } }, db: { serviceTime: 1ms }`;
-  const users = "p: { calls: front, rate: 200/s, policy: { timeout: 50ms } }";
-
-  it("makes the recovery time a range that ends with the next request", () => {
-    const faults = "{ at: 10s, crash: db, for: 2s }, { at: 17s, load: p, to: 0/s, for: 25s }";
-    expect(verdictOf(services, users, faults, 60)).toMatch(/^Recovered after 5 s to 30\.1 s/);
-  });
+it("gives a range up to the next request if the traffic stops during a failover", () => {
+  // The backup takes over 20 s after the crash, when no request tests it.
+  const store =
+    "s: { program: primary-backup, nodes: 2, options: { mode: async, fencing: false, failoverTimeout: 20s } }";
+  const faults = "{ at: 10s, crash: s1 }, { at: 15s, load: p, to: 0/s, for: 25s }";
+  expect(
+    verdictOf(
+      store,
+      "p: { calls: s, rate: 100/s, policy: { preset: failover, timeout: 50ms, deadline: 200ms } }",
+      faults,
+      60,
+    ),
+  ).toMatch(/^Recovered after 5 s to 30\.1 s/);
 });
