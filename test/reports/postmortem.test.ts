@@ -1403,11 +1403,40 @@ services: { api: { concurrency: 100, serviceTime: constant(10ms) } }
 clients: { users: { calls: api, rate: 10/s, arrivals: constant, mix: { read: 100 }, policy: { timeout: 1s } } }
 faults: [{ at: 5s, crash: api, for: 20s }, { at: 40s, reconfigure: api, to: { serviceTime: constant(300ms) } }, { at: 50s, reconfigure: api, to: { serviceTime: constant(10ms) } }]
 run: { until: 60s }`);
-  expect(section("Summary")).toMatch(/; (99|100) delayed requests/);
+  expect(section("Summary")).toMatch(/; (9[89]|100) delayed requests/);
   expect(section("Summary")).toMatch(/Trigger:\*\* crash api .*; reconfigure api/);
 });
 
 it("gives lower bounds if the run ends in its second outage", async () => {
   const { section } = await postmortemOf(steady("{ at: 1s, crash: api, for: 3s }, { at: 11s, crash: api }"));
   expect(section("Summary")).toContain("The run ends during the incident");
+});
+
+describe("a pause that outlasts the timeout", () => {
+  const paused = (policy: string) =>
+    postmortemOf(`
+services: { api: { concurrency: 8, serviceTime: 10ms } }
+clients: { u: { calls: api, rate: 20/s, mix: { read: 1 }, policy: ${policy} } }
+faults: [{ at: 40s, pause: api, for: 5s }]
+run: { until: 60s }`);
+
+  it.each(["2s", "2.2s", "3s"])("is not blamed on a timeout of %s", async (timeout) => {
+    expect((await paused(`{ timeout: ${timeout} }`)).listed("Contributing factors")).toEqual([]);
+  });
+
+  it("affects no more requests than complete in its period", async () => {
+    const { section } = await paused("failover");
+    const [, percent, count] = /([\d.]+)% of (\d+) requests were affected/.exec(section("Impact"))!;
+    expect(Number(percent)).toBeLessThanOrEqual(100);
+    expect(Number(count)).toBeGreaterThanOrEqual(
+      Number(/- (\d+) failed or slow/.exec(section("Impact"))![1]),
+    );
+  });
+});
+
+it("tests a configured error rate", async () => {
+  const { section } = await postmortemOf(
+    steady("").replace("concurrency: 10,", "concurrency: 10, errorRate: 30%,"),
+  );
+  expect(section("Summary")).toMatch(/Contributing factors:\*\* "api" has errorRate set to 30%/);
 });

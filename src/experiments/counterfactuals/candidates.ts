@@ -87,6 +87,7 @@ const OPTIONAL_LIMITS = [
   "queryTimeout",
   "minInSyncReplicas",
   "maxDeliveries",
+  "errorRate",
 ];
 const TARGET_KEYS = ["hosts", "target", "readTarget"];
 /** The paths that describe the faults or the measurement rather than the system. */

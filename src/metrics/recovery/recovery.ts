@@ -334,7 +334,7 @@ function formatVerdict(recovery: Recovery): ReturnType<typeof formatRecovery> {
   // The start of an outage that precedes the first fault is reported separately.
   const outage = recovery.earlierOutage?.isOngoing === true ? undefined : recovery.outage;
   const outageUs = outage === undefined ? 0 : outage.toUs - outage.fromUs;
-  const anOutage = `an outage of ${formatTime(outageUs)}`;
+  const anOutage = `an outage of ${(silence ?? maxRecoveryTimeUs) === undefined ? "" : "at least "}${formatTime(outageUs)}`;
   const isLong = isMuchLonger(outageUs, Math.max(...timesUs));
   if (recoveryTimeUs === 0 && lookahead === undefined) {
     const steady = saturation === undefined ? "Keeping up" : "Stable but saturated";

@@ -482,7 +482,11 @@ export function outcomeOf(incident: Incident, change: Counterfactual): string {
     isPart(change, id) ? harmOf(reference.impact, id)! : [],
   );
   return [
-    ...shown.map(({ text }) => doc.link(text, run)),
+    ...shown
+      .filter(
+        ({ text }) => !named.slice(0, MAX_NAMED_PARTS).some(({ id }) => harmOf(impact, id)!.text === text),
+      )
+      .map(({ text }) => doc.link(text, run)),
     ...named
       .slice(0, MAX_NAMED_PARTS)
       .map(

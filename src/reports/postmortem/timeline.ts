@@ -10,6 +10,8 @@ import { badPeriodsOf, isOngoing } from "./impact.ts";
 import { speedupOf, type Incident } from "./incident.ts";
 
 const MAX_NOTES = 100;
+/** A longer gap after the last bad request makes the recovery time a range. */
+const MAX_UNTESTED_US = 2_000_000;
 const MAX_SETTLING_US = 5_000_000;
 
 export function timelineSection(incident: Incident): string[] {
@@ -145,11 +147,11 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
     const timeUs =
       recovery.lastRecoveryUs ??
       recovery.faultEndUs + (recovery.maxRecoveryTimeUs ?? recovery.recoveryTimeUs);
-    // The recovery is dated to the start of a bin, which can contain its cause.
-    const lastUs = [...faults, ...observed.events].reduce(
-      (us, event) => (event.timeUs < timeUs + BIN_US ? Math.max(us, event.timeUs) : us),
-      timeUs,
-    );
+    // The recovery is dated by the last bad request, which can precede its cause.
+    const lastUs = [
+      ...faults.filter((one) => one.timeUs < timeUs + BIN_US),
+      ...observed.events.filter((one) => one.timeUs < timeUs + MAX_UNTESTED_US),
+    ].reduce((us, event) => Math.max(us, event.timeUs), timeUs);
     // The last recovery can be from a harmless fault, long after the only harm has ended.
     const isUnrelated =
       harms.every(({ id }) => id === BAD_REQUESTS) &&

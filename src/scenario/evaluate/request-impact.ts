@@ -19,7 +19,7 @@ export interface RequestYardstick {
   readonly slowLimits: SlowLimits;
   /** The parts of the run to count separately. Default: the outages of the run itself. */
   readonly scopes?: readonly Scope[];
-  /** See `RequestImpact.overdue`. Default: the power of two above the longest request of the run itself. */
+  /** See `RequestImpact.overdue`. Default: the longest request of the run itself. */
   readonly patienceUs?: number;
 }
 
@@ -372,12 +372,19 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
 
 function overdueOf(cluster: Cluster, endUs: number, knownUs: number | undefined): RequestImpact["overdue"] {
   const all = Array.from(requestLog(cluster).values(), (one) => Array.from(one.values())).flat();
-  const bits = all.flatMap(({ byDuration }) => Array.from(byDuration.keys(), Math.abs));
   const patienceUs =
-    knownUs ?? Math.max(MIN_SLOW_US, 2 * shortestUs(bits.reduce((a, b) => Math.max(a, b), 1)));
+    knownUs ?? all.flatMap(({ byStart }) => byStart.longestUs).reduce((a, b) => Math.max(a, b), MIN_SLOW_US);
+  // Requests that start within one bin take about equally long, unless only a few of them are slow.
+  const late = all.flatMap(({ byStart: { succeeded, failed, latencyUs, longestUs } }) =>
+    succeeded.map((count, row) =>
+      latencyUs[row]! > count * patienceUs
+        ? count
+        : Number(failed[row] === 0 && longestUs[row]! > patienceUs),
+    ),
+  );
   const early = all.map(({ byStart }) => sumBins(byStart, 0, endUs - patienceUs - REQUEST_BIN_US));
   return {
-    succeeded: sum(all.flatMap((series) => slowerThan(series, patienceUs).map(([, count]) => count))),
+    succeeded: sum(late),
     waiting: sum(early.map(({ requests, succeeded, failed }) => requests - succeeded - failed)),
     patienceUs,
   };
@@ -638,13 +645,28 @@ function withWaiting(
   return { ...period, fromUs, ...totalOf(binsIn(bins, { fromUs, toUs: period.toUs })) };
 }
 
+/** Returns the numbers of successes from a latency on, by the start of their bin in `byEnd`. */
 function slowerThan(
-  { byDuration }: RequestSeries,
+  { byDuration, byEnd }: RequestSeries,
   limitUs: number,
 ): (readonly [us: number, count: number])[] {
-  return Array.from(byDuration)
+  const rows = Array.from(byDuration)
     .filter(([bits]) => bits > 0 && shortestUs(bits) >= limitUs)
-    .flatMap(([, { timesUs, requests }]) => timesUs.map((us, row) => [us, requests[row]!] as const));
+    .flatMap(([, { timesUs, requests }]) =>
+      timesUs.map((us, row) => [us - (us % REQUEST_BIN_US), requests[row]!] as const),
+    )
+    .sort(([a], [b]) => a - b);
+  const remaining = new Map(
+    rows.length === 0 ? [] : byEnd.timesUs.map((us, row) => [us, byEnd.succeeded[row]!]),
+  );
+  // A row of `byDuration` can reach into the next bin.
+  return rows.flatMap(([us, count]) => {
+    const own = Math.min(count, remaining.get(us)!);
+    remaining.set(us, remaining.get(us)! - own);
+    if (own === count) return [[us, count] as const];
+    remaining.set(us + REQUEST_BIN_US, Math.max(0, (remaining.get(us + REQUEST_BIN_US) ?? 0) - count + own));
+    return [[us, own] as const, [us + REQUEST_BIN_US, count - own] as const];
+  });
 }
 
 interface Bin {
