@@ -1228,7 +1228,7 @@ run: { until: 25s }`);
 
 it("names an outage that no fault explains", async () => {
   const { section } = await postmortemOf(`
-services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { serviceTime: 1ms, errorRate: 100% } }
+services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { concurrency: 50, serviceTime: constant(1min) } }
 clients:
   users: { calls: app, rate: 50/s, arrivals: constant, policy: { timeout: 100ms } }
   buyers: { calls: pay, rate: 1/s, arrivals: constant, policy: { timeout: 100ms } }
@@ -1425,7 +1425,7 @@ run: { until: 60s }`);
   });
 
   it("affects no more requests than complete in its period", async () => {
-    const { section } = await paused("failover");
+    const { section } = await paused("{ preset: failover }");
     const [, percent, count] = /([\d.]+)% of (\d+) requests were affected/.exec(section("Impact"))!;
     expect(Number(percent)).toBeLessThanOrEqual(100);
     expect(Number(count)).toBeGreaterThanOrEqual(
@@ -1439,4 +1439,32 @@ it("tests a configured error rate", async () => {
     steady("").replace("concurrency: 10,", "concurrency: 10, errorRate: 30%,"),
   );
   expect(section("Summary")).toMatch(/Contributing factors:\*\* "api" has errorRate set to 30%/);
+});
+
+it("separates a second outage that a fault starts soon after the first", async () => {
+  const { section } = await postmortemOf(
+    steady("{ at: 1s, crash: api, for: 30s }, { at: 33s, crash: api, for: 2s }").replace("12s", "40s"),
+  );
+  expect(section("Summary")).toContain("Trigger:** crash api for 30 s at 1 s; crash api for 2 s at 33 s.");
+});
+
+it("adds up short stalls of closed-loop clients", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 10, serviceTime: 1ms } }
+clients: { users: { calls: api, count: 2, thinkTime: constant(20ms), policy: { timeout: 1min } } }
+faults: [{ at: 5s, pause: api, for: 3s, every: 10s }]
+run: { until: 30s }`);
+  expect(section("Summary")).toMatch(/Impact:\*\* 6 slow requests[^]*Trigger:\*\* pause api/);
+});
+
+it("reports the outage of a rare operation", async () => {
+  const { section } = await postmortemOf(`
+services:
+  api: { concurrency: 50, serviceTime: 1ms, calls: [{ to: r, only: reads }, { to: w, only: writes }], policy: { timeout: 20ms } }
+  r: { serviceTime: 1ms }
+  w: { serviceTime: 1ms }
+clients: { users: { calls: api, rate: 100/s, mix: { read: 199, write: 1 }, policy: { timeout: 100ms } } }
+faults: [{ at: 2s, crash: w }]
+run: { until: 30s }`);
+  expect(section("Summary")).toContain("Trigger:** crash w at 2 s.");
 });

@@ -396,7 +396,7 @@ export function unexplainedHarms({ analysis, harms }: Incident, causes: readonly
   return [...harms.filter(({ id }) => !ids.has(id)), ...parts];
 }
 
-export function verdictOf({ harms, analysis }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
+export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
   if (tried.whyUnengaged !== undefined) return "Never engaged";
   const remaining = tried.impact === undefined ? [] : harmsOf(tried.impact);
   const isWorse =
@@ -416,9 +416,7 @@ export function verdictOf({ harms, analysis }: Incident, tried: TriedMitigation)
   if (tried.effects.length === 0) {
     if (!tried.isDecided) return "Unknown";
     if (isWorse) return "Worse in this run, but not confirmed";
-    const isSame = [...harms, ...partsOf(analysis.impact).filter(({ span }) => span === undefined)].every(
-      ({ id, value }) => harmOf(tried.impact, id)?.value === value,
-    );
+    const isSame = harms.every(({ id, value }) => harmOf(tried.impact, id)?.value === value);
     return isSame ? "No effect" : "No clear effect";
   }
   const isBetter = tried.effects.every(({ direction }) => direction === "lower");

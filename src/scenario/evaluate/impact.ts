@@ -372,7 +372,7 @@ function requestHarmsOf(requests: RequestImpact): Harm[] {
       isSignificant:
         hasOutage ||
         sum(groups.map(excessOf)) > 0 ||
-        groups.some((one) => excessOf(one) > 0 && one.bad >= MIN_OUTAGE.requests),
+        groups.some((one) => one.hasHiddenOutage || (excessOf(one) > 0 && one.bad >= MIN_OUTAGE.requests)),
     },
     {
       ...countOf("degraded", degraded, "degraded response", "degraded responses"),

@@ -61,6 +61,10 @@ const MIN_EARLY_REQUESTS = 10;
 /** A closed-loop client is blocked by a request that is slow and takes at least this long (4.19 s). */
 const MIN_BLOCKED_US = 1 << 22;
 
+const MIN_STALL_US = 2_000_000;
+/** Closed-loop clients have an outage if they spend this fraction of the run on slow requests. */
+const MIN_WAITING_SHARE = 0.05;
+
 /** A request is *bad* if it is `failed`, `slow` or `stuck`, and *good* if it succeeded in time. */
 export interface RequestImpact {
   readonly started: number;
@@ -110,6 +114,11 @@ interface GroupImpact {
   readonly good: number;
   readonly bad: number;
   readonly isClosedLoop: boolean;
+  /**
+   * Whether the count of bad requests understates the harm: a rare operation has an outage, or closed-loop clients
+   * spend much of their time on a few slow requests.
+   */
+  readonly hasHiddenOutage: boolean;
   /** The fraction of requests that must be good, if the scenario sets one. */
   readonly slo?: number;
 }
@@ -150,6 +159,8 @@ export const MIN_OUTAGE = { requests: 5, fraction: 0.2 };
 const MIN_MILD_REQUESTS = 10;
 /** Two outages are separate if this much time and this many good requests lie between them. */
 const EPISODE_GAP = { us: 5_000_000, requests: 5 };
+/** This much time is enough if a fault begins in it. */
+const MIN_GAP_US = 1_000_000;
 /** Finding the start of an outage takes a pass over the run. Later ones start with their first bad completion. */
 const MAX_DATED_EPISODES = 20;
 /** Only this many of the largest outages become scopes. */
@@ -259,9 +270,10 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
         all.set(timeUs, { timeUs, bad: bin.bad + bad, requests: bin.requests + requests });
       }
     };
-    let waits = 0;
+    let [waits, slowWaitUs, hasFailingOperation] = [0, 0, false];
     for (const [operation, series] of requestLog(cluster).get(group) ?? []) {
       const { byStart, byEnd } = series;
+      const earlierBad = countBad();
       const own =
         latencyUs < Infinity ? { slowUs: latencyUs } : yardstick.slowLimits[`${group} ${operation}`];
       const limitUs = own?.slowUs ?? MIN_SLOW_US;
@@ -288,7 +300,10 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
       totals.good += succeeded;
       totals.failed += failed;
       totals.degraded += sum(Array.from(series.degraded?.values() ?? []));
+      hasFailingOperation ||=
+        countBad() - earlierBad >= Math.max(MIN_OUTAGE.requests, MIN_OUTAGE.fraction * requests);
       if (clients === 0) continue;
+      slowWaitUs += longWaits(series, limitUs, endUs).us;
       const long = longWaits(series, Math.max(limitUs, MIN_BLOCKED_US), endUs);
       blocked.us += long.us;
       waits += long.count;
@@ -300,6 +315,8 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
       good: totals.good - earlier.good,
       bad: countBad() - earlier.bad,
       isClosedLoop: clients > 0,
+      hasHiddenOutage:
+        hasFailingOperation || (countBad() > earlier.bad && slowWaitUs > MIN_WAITING_SHARE * clients * endUs),
       ...((options as { slo?: number } | undefined)?.slo !== undefined && { slo }),
     });
   }
@@ -413,7 +430,11 @@ function scopesOf(
   const all = [
     ...outages,
     ...groups
-      .filter((one) => !affected.has(one.name) && one.bad >= MIN_OUTAGE.requests && excessOf(one) > 0)
+      .filter(
+        (one) =>
+          !affected.has(one.name) &&
+          (one.hasHiddenOutage || (one.bad >= MIN_OUTAGE.requests && excessOf(one) > 0)),
+      )
       .map(({ name, bad }) => ({ group: name, fromUs: 0, toUs: endUs, bad })),
   ].sort((a, b) => b.bad - a.bad);
   if (all.length === 1 && 2 * all[0]!.bad > sum(groups.map(({ bad }) => bad))) return [];
@@ -432,12 +453,18 @@ interface Span {
   readonly isStuck?: true;
 }
 
-/** Joins the spans that are less than `gapUs` apart. */
-function joinSpans(spans: readonly Span[], gapUs: number): Span[] {
+/** Returns whether the time between two outages separates them. See `faultStartsOf` for `startsUs`. */
+function separates(fromUs: number, toUs: number, startsUs: readonly number[]): boolean {
+  const faultUs =
+    startsUs[countLeading(startsUs.length, (at) => startsUs[at]! < fromUs + MIN_GAP_US)] ?? Infinity;
+  return toUs - fromUs >= EPISODE_GAP.us || faultUs < toUs + REQUEST_BIN_US;
+}
+
+function joinSpans(spans: readonly Span[], isSeparate: (endUs: number, nextUs: number) => boolean): Span[] {
   const joined: Span[] = [];
   for (const { fromUs, toUs } of spans.toSorted((a, b) => a.fromUs - b.fromUs)) {
     const last = joined.at(-1);
-    if (last === undefined || fromUs - last.toUs >= gapUs) joined.push({ fromUs, toUs });
+    if (last === undefined || isSeparate(last.toUs, fromUs)) joined.push({ fromUs, toUs });
     else joined[joined.length - 1] = { ...last, toUs: Math.max(last.toUs, toUs) };
   }
   return joined;
@@ -456,11 +483,11 @@ function findStalls(bins: readonly Bin[], waits: readonly Span[], endUs: number)
   const all = waits.map(({ fromUs, toUs, isStuck }) => ({ fromUs, toUs: isStuck ? endUs : toUs }));
   return joinSpans(
     all.filter(({ fromUs, toUs }) => toUs - fromUs >= MIN_SLOW_US),
-    MIN_SLOW_US,
+    (lastUs, nextUs) => nextUs - lastUs >= MIN_SLOW_US,
   ).flatMap(({ fromUs, toUs }) => {
     const lastUs = toUs - (toUs % REQUEST_BIN_US);
     const { bad, requests } = totalOf(binsIn(bins, { fromUs: fromUs + MIN_SLOW_US, toUs: lastUs }));
-    const isStall = toUs - fromUs >= MIN_BLOCKED_US && bad >= MIN_OUTAGE.fraction * requests;
+    const isStall = toUs - fromUs >= MIN_STALL_US && bad >= MIN_OUTAGE.fraction * requests;
     return isStall ? { fromUs, toUs: Math.min(endUs, lastUs + REQUEST_BIN_US) } : [];
   });
 }
@@ -479,7 +506,7 @@ function findOutages(
   endUs: number,
   hasStuck: boolean,
 ): BadPeriod[] {
-  const severe = findSevereOutages(bins, endUs);
+  const severe = findSevereOutages(bins, startsUs, endUs);
   const isSevere = ({ timeUs }: Bin): boolean =>
     severe.some(({ fromUs, toUs }) => timeUs >= fromUs && timeUs < toUs);
   const baseline = totalOf(bins.filter(({ timeUs }) => timeUs < startsUs[0]! - REQUEST_BIN_US));
@@ -501,7 +528,9 @@ function findOutages(
   const outages =
     mild.length + stalls.length === 0
       ? severe
-      : joinSpans([...severe, ...mild, ...stalls], EPISODE_GAP.us).map((span) => ({
+      : joinSpans([...severe, ...mild, ...stalls], (lastUs, nextUs) =>
+          separates(lastUs, nextUs, startsUs),
+        ).map((span) => ({
           ...span,
           ...totalOf(binsIn(bins, span)),
         }));
@@ -524,7 +553,7 @@ function totalOf(some: readonly Pick<Bin, "bad" | "requests">[]): Pick<Bin, "bad
 }
 
 /** Splits the run wherever requests succeed for a while, and returns the parts that reach `MIN_OUTAGE`. */
-function findSevereOutages(bins: readonly Bin[], endUs: number): Period[] {
+function findSevereOutages(bins: readonly Bin[], startsUs: readonly number[], endUs: number): Period[] {
   const parts: { fromUs: number; toUs: number; bad: number; requests: number }[] = [];
   const secondOf = ({ timeUs }: Pick<Bin, "timeUs">): number => Math.floor(timeUs / 1e6);
   // Background errors must not extend or join outages.
@@ -542,7 +571,7 @@ function findSevereOutages(bins: readonly Bin[], endUs: number): Period[] {
     }
     const last = parts.at(-1);
     const toUs = Math.min(endUs, timeUs + REQUEST_BIN_US);
-    if (last === undefined || (good >= EPISODE_GAP.requests && timeUs - last.toUs >= EPISODE_GAP.us))
+    if (last === undefined || (good >= EPISODE_GAP.requests && separates(last.toUs, timeUs, startsUs)))
       parts.push({ fromUs: timeUs, toUs, bad, requests });
     else Object.assign(last, { toUs, bad: last.bad + bad, requests: last.requests + good + requests });
     good = 0;
