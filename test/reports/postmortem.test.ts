@@ -1468,3 +1468,27 @@ faults: [{ at: 2s, crash: w }]
 run: { until: 30s }`);
   expect(section("Summary")).toContain("Trigger:** crash w at 2 s.");
 });
+
+it("does not end the outage of a small group early because a larger one is healthy", async () => {
+  const { section } = await postmortemOf(`
+services: { app: { concurrency: 50, serviceTime: 1ms }, pay: { serviceTime: 1ms } }
+clients:
+  users: { calls: app, rate: 40/s, arrivals: constant, policy: { timeout: 100ms } }
+  buyers: { calls: pay, rate: 2/s, arrivals: constant, policy: { timeout: 100ms } }
+faults: [{ at: 2s, crash: app, for: 6s }, { at: 4.2s, crash: pay, for: 7s }]
+run: { until: 20s }`);
+  expect(section("Impact")).toMatch(/From 4\.5 s to 11\.[12] s, 100% of 14 requests of "buyers"/);
+});
+
+it("credits a change that only shortens the end of a long outage", async () => {
+  // The pooler tries to connect every 15 s from 10 s on, so it notices the repair at 93 s only at 100 s.
+  const { section } = await postmortemOf(`
+services:
+  pool: { program: pooler, preset: pgbouncer, calls: db, hosts: [db1], poolSize: 2 }
+  db: { replicas: 2, concurrency: 100, serviceTime: constant(10ms) }
+clients: { app: { calls: pool, rate: 4/s, arrivals: constant, policy: { timeout: 500ms } } }
+network: { latency: 200us, connections: {} }
+faults: [{ at: 10s, crash: db1 }, { at: 93s, admin: pool, command: reload, target: db2 }]
+run: { until: 110s }`);
+  expect(section("Mitigations tried")).toMatch(/Shorter connect backoff.* \| Reduces .* between 93 s and/);
+});

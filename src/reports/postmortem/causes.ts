@@ -103,7 +103,9 @@ export function minorTriggersOf({ analysis }: Incident, triggers: readonly Remov
       !startsOutage(one) &&
       !endsOutage(one) &&
       effectsOf(one, "lower").every(
-        ({ id }) => !causesMost(one, id) && triggers.some((other) => causesMost(other, id)),
+        ({ id }) =>
+          harmOf(analysis.impact, id)!.span?.isTail === true ||
+          (!causesMost(one, id) && triggers.some((other) => causesMost(other, id))),
       ),
   );
 }
@@ -390,6 +392,7 @@ export function unexplainedHarms({ analysis, harms }: Incident, causes: readonly
   const parts = partsOf(analysis.impact).filter(
     ({ id, value, partOf, span }) =>
       span !== undefined &&
+      span.isTail !== true &&
       ids.has(partOf!) &&
       causes.every(({ impact }) => (harmOf(impact, id)?.value ?? value) > (1 - MIN_EFFECT) * value),
   );

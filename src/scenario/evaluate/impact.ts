@@ -47,7 +47,7 @@ export interface Harm {
   /** For one of `Impact.parts`, the `id` of the harm that it belongs to. */
   readonly partOf?: string;
   /** The time span of a part that is an outage or a phase. */
-  readonly span?: Span;
+  readonly span?: Span & { readonly isTail?: true };
 }
 
 interface Span {

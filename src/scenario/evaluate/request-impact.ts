@@ -28,6 +28,8 @@ interface Scope {
   readonly group: string;
   readonly fromUs: number;
   readonly toUs: number;
+  /** Set for the end of an outage, from the last fault or action within it. */
+  readonly isTail?: true;
 }
 
 /** The bad requests of one scope. */
@@ -97,7 +99,7 @@ export interface RequestImpact {
   readonly hasClosedLoop: boolean;
   /** Absent if no request is bad. */
   readonly period?: BadPeriod;
-  /** The separate periods that hold most bad requests, in order. Empty unless there are several. */
+  /** The separate periods that hold most bad requests, in order. Empty if `period` is the only one. */
   readonly episodes: readonly BadPeriod[];
   /** One for each of `RequestYardstick.scopes`. Empty if the total says it all. */
   readonly scoped: readonly ScopedRequests[];
@@ -356,10 +358,12 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
       : outagesIn(sorted, allWaits, []);
   const known = shared.length > 1 ? shared : [found ?? []].flat();
   const isCovered = ofGroups.every(({ fromUs, toUs }) =>
-    known.some((one) => fromUs >= one.fromUs - EPISODE_GAP.us && toUs <= one.toUs + EPISODE_GAP.us),
+    known.some((one) => fromUs >= one.fromUs - REQUEST_BIN_US && toUs <= one.toUs + REQUEST_BIN_US),
   );
   const episodes = isCovered || byGroup.size === 1 ? shared : ofGroups;
-  const scoped = (yardstick.scopes ?? scopesOf(ofGroups, groups, endUs)).map((scope) => {
+  const scoped = (
+    yardstick.scopes ?? [...scopesOf(ofGroups, groups, endUs), ...tailsOf(ofGroups, startsUs)]
+  ).map((scope) => {
     const within = binsIn(byGroup.get(scope.group) ?? [], scope);
     return { scope, bad: sum(within.map(({ bad }) => bad)), downtimeUs: downtimeOf(within) };
   });
@@ -368,7 +372,7 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
     overdue: overdueOf(cluster, endUs, yardstick.patienceUs),
     blocked,
     downtimeUs: downtimeOf(sorted),
-    episodes: episodes.length > 1 ? episodes : [],
+    episodes: episodes.length > 1 || (!isCovered && byGroup.size > 1) ? episodes : [],
     hasClosedLoop: Array.from(closedLoop.values()).some((clients) => clients > 0),
     scoped,
     groups,
@@ -442,6 +446,14 @@ function scopesOf(
     .slice(0, MAX_SCOPES)
     .map(({ group, fromUs, toUs }) => ({ group, fromUs, toUs }))
     .sort((a, b) => a.fromUs - b.fromUs);
+}
+
+/** Returns what remains of outages after the last event within them, such as an operator's repair. */
+function tailsOf(outages: readonly (BadPeriod & Scope)[], startsUs: readonly number[]): Scope[] {
+  return outages.slice(0, MAX_SCOPES).flatMap(({ group, fromUs, toUs }) => {
+    const lastUs = startsUs.findLast((us) => us <= toUs - MIN_STALL_US) ?? 0;
+    return lastUs >= fromUs + MIN_STALL_US ? { group, fromUs: lastUs, toUs, isTail: true } : [];
+  });
 }
 
 type Period = Omit<BadPeriod, "isOngoing">;
