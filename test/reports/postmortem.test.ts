@@ -1492,3 +1492,26 @@ faults: [{ at: 10s, crash: db1 }, { at: 93s, admin: pool, command: reload, targe
 run: { until: 110s }`);
   expect(section("Mitigations tried")).toMatch(/Shorter connect backoff.* \| Reduces .* between 93 s and/);
 });
+
+it("finds what delays the recovery from a long fault", async () => {
+  // The breaker opens at about 1 s, and then every 10 s, so it stays open for about 8 s after the restart.
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 10, serviceTime: constant(1ms) } }
+clients:
+  users:
+    calls: api
+    rate: 4/s
+    arrivals: constant
+    policy: { timeout: 50ms, circuitBreaker: { consecutiveFailures: 2, openDuration: 10s, halfOpenCalls: 1 } }
+faults: [{ at: 1s, crash: api, for: 105s }]
+run: { until: 130s }`);
+  expect(section("Contributing factors")).toMatch(
+    /circuitBreaker.* 0 failed or slow requests between 106 s and/,
+  );
+});
+
+it("keeps the short fault that starts a long outage as a trigger", async () => {
+  const faults = "{ at: 1s, crash: api, for: 4s }, { at: 4s, cut: [users, api], for: 50s }";
+  const { section } = await postmortemOf(steady(faults).replace("12s", "60s"));
+  expect(section("Summary")).toMatch(/Trigger:\*\* crash api for 4 s at 1 s; cut users/);
+});

@@ -390,7 +390,9 @@ export function unexplainedHarms({ analysis, harms }: Incident, causes: readonly
     ),
   );
   const parts = partsOf(analysis.impact).filter(
-    ({ id, value, partOf, span }) =>
+    ({ id, value, partOf, span, traffic }) =>
+      // Closed-loop clients that hang later instead have the same number of bad requests.
+      traffic?.hasClosedLoop !== true &&
       span !== undefined &&
       span.isTail !== true &&
       ids.has(partOf!) &&

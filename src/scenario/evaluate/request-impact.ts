@@ -28,7 +28,7 @@ interface Scope {
   readonly group: string;
   readonly fromUs: number;
   readonly toUs: number;
-  /** Set for the end of an outage, from the last fault or action within it. */
+  /** Set for the end of an outage, from the last fault or repair within it. */
   readonly isTail?: true;
 }
 
@@ -362,7 +362,7 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   );
   const episodes = isCovered || byGroup.size === 1 ? shared : ofGroups;
   const scoped = (
-    yardstick.scopes ?? [...scopesOf(ofGroups, groups, endUs), ...tailsOf(ofGroups, startsUs)]
+    yardstick.scopes ?? [...scopesOf(ofGroups, groups, endUs), ...edgesOf(ofGroups, startsUs, cluster)]
   ).map((scope) => {
     const within = binsIn(byGroup.get(scope.group) ?? [], scope);
     return { scope, bad: sum(within.map(({ bad }) => bad)), downtimeUs: downtimeOf(within) };
@@ -448,11 +448,26 @@ function scopesOf(
     .sort((a, b) => a.fromUs - b.fromUs);
 }
 
-/** Returns what remains of outages after the last event within them, such as an operator's repair. */
-function tailsOf(outages: readonly (BadPeriod & Scope)[], startsUs: readonly number[]): Scope[] {
+/**
+ * Returns the start of each outage until the next fault, which shows its trigger, and its end after the last fault or
+ * repair, which shows what delays the recovery. Either can be a small part of the whole.
+ */
+function edgesOf(
+  outages: readonly (BadPeriod & Scope)[],
+  startsUs: readonly number[],
+  cluster: Cluster,
+): Scope[] {
+  const endsUs = disturbancesOf(cluster, cluster.spec.untilUs).flatMap(({ toUs, hadEffect }) =>
+    hadEffect ? toUs : [],
+  );
+  const eventsUs = [...startsUs, ...endsUs].sort((a, b) => a - b);
   return outages.slice(0, MAX_SCOPES).flatMap(({ group, fromUs, toUs }) => {
-    const lastUs = startsUs.findLast((us) => us <= toUs - MIN_STALL_US) ?? 0;
-    return lastUs >= fromUs + MIN_STALL_US ? { group, fromUs: lastUs, toUs, isTail: true } : [];
+    const isInside = (us: number): boolean => us >= fromUs + MIN_STALL_US && us <= toUs - MIN_STALL_US;
+    const [firstUs, lastUs] = [startsUs.find(isInside), eventsUs.findLast(isInside)];
+    return [
+      ...(firstUs === undefined ? [] : [{ group, fromUs, toUs: firstUs }]),
+      ...(lastUs === undefined ? [] : [{ group, fromUs: lastUs, toUs, isTail: true as const }]),
+    ];
   });
 }
 
