@@ -19,7 +19,14 @@ export * from "./sampling/sensitivity-indices.ts";
 export { applicableSearches } from "./applicable.ts";
 export * from "./counterfactuals/analysis.ts";
 export { alsoWithout, type Candidate } from "./counterfactuals/candidates.ts";
-export { harmOf, harmsOf, MIN_EFFECT, partsOf, type HarmEffect } from "./counterfactuals/evidence.ts";
+export {
+  addedHarms,
+  harmOf,
+  harmsOf,
+  MIN_EFFECT,
+  partsOf,
+  type HarmEffect,
+} from "./counterfactuals/evidence.ts";
 export * from "./experiment.ts";
 export * from "./runner/jobs.ts";
 export * from "./runner/run-experiment.ts";

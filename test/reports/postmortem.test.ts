@@ -1515,3 +1515,57 @@ it("keeps the short fault that starts a long outage as a trigger", async () => {
   const { section } = await postmortemOf(steady(faults).replace("12s", "60s"));
   expect(section("Summary")).toMatch(/Trigger:\*\* crash api for 4 s at 1 s; cut users/);
 });
+
+describe("a timeout", () => {
+  const scenario = (clients: string, fault: string, rest = ""): string => `
+services: { api: { concurrency: 100, serviceTime: constant(10ms) } }
+clients: { users: { calls: api, ${clients} } }
+faults: [{ at: 2s, ${fault}: api, for: 6s }]
+run: { until: 20s }
+${rest}`;
+  const closedLoop = "count: 5, thinkTime: 200ms";
+
+  it("limits the harm if closed-loop clients hang without it", async () => {
+    const { section } = await postmortemOf(scenario(`${closedLoop}, policy: { timeout: 1s }`, "crash"));
+    expect(section("What limited the harm")).toMatch(
+      /policy.timeout .* \| 5 slow requests; clients blocked .*; the run ends during an outage \| .* higher with all 5/,
+    );
+  });
+
+  it("reduces the harm if it unblocks clients, although more of their requests fail", async () => {
+    const claim = `claims: [{ description: Add a timeout, with: { clients.users.policy.timeout: 1s }, expect: metric(goodput) > 1/s }]`;
+    const { section } = await postmortemOf(scenario(closedLoop, "crash", claim));
+    expect(section("Mitigations tried")).toMatch(
+      /Add a timeout.* \| Reduces the harm: \d+ failed requests; no blocked/,
+    );
+  });
+
+  it("is not called irrelevant if the requests would succeed slowly without it", async () => {
+    const { section } = await postmortemOf(
+      scenario("rate: 10/s, arrivals: constant, policy: { timeout: 550ms }", "pause"),
+    );
+    expect(section("Not established as factors")).toMatch(
+      /fail or are slow[^]*policy.timeout .* \| 5[45] \| 0 \|/,
+    );
+    expect(section("Not established as factors")).not.toContain("about the same");
+  });
+});
+
+it.each([
+  ["crash: api, for: 8s", "restart: api"],
+  ["pause: api, for: 8s", "resume: api"],
+  ["pause: api, for: 8s", "crash: api, for: 1s"],
+  ["cut: [users, api], for: 8s", "heal: all"],
+  ["slow-node: api, add: 100ms, for: 8s", "heal: all"],
+])("does not list the end of { %s } after { %s } has ended it", async (fault, repair) => {
+  const { section } = await postmortemOf(steady(`{ at: 1s, ${fault} }, { at: 3s, ${repair} }`));
+  expect(section("Timeline")).toContain("| 3 s |");
+  expect(section("Timeline")).not.toContain("after 8 s");
+});
+
+it("lists the end of a crash if only some of its nodes were restarted before", async () => {
+  const { section } = await postmortemOf(
+    steady("{ at: 1s, crash: [api, spare], for: 8s }, { at: 3s, restart: spare }"),
+  );
+  expect(section("Timeline")).toMatch(/\| 9 s \| crash .* ends after 8 s/);
+});

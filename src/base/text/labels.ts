@@ -92,6 +92,14 @@ export function formatFaultName(description: string): string {
   return kind === "admin" ? label : capitalize(label);
 }
 
+/** Follows the description of the end of a fault's `for` if a repair or a crash ended that fault earlier. */
+export const ALREADY_ENDED = " [already ended]";
+
+/** Returns whether an annotation of a run records the start or the actual end of a fault. */
+export function isFaultChange({ kind, text }: { readonly kind: string; readonly text: string }): boolean {
+  return kind === "fault" || (kind === "fault-end" && !text.endsWith(ALREADY_ENDED));
+}
+
 /** Formats the end of a fault, such as `partition n1 | n2 ends after 1200ms`. */
 function formatFaultEnd(ended: string, after: string): string {
   const isPlain = !Object.hasOwn(FORMATTERS, ended.split(" ", 1)[0]!);

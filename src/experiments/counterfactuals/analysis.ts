@@ -12,6 +12,7 @@ import type { Mitigation } from "../mitigations/mitigation.ts";
 import type { SweepSet } from "../sweep/sweep.ts";
 import { alsoWithout, removalOf, type Candidate } from "./candidates.ts";
 import {
+  addedHarms,
   directionOf,
   harmOf,
   harmsOf,
@@ -31,7 +32,7 @@ export interface Counterfactual {
   readonly impact: Impact | undefined;
   /** The variant with which it is compared, unless that is the incident itself. */
   readonly reference?: { readonly set: SweepSet; readonly impact: Impact | undefined };
-  /** The harms of the incident that differ in that run. */
+  /** The harms of the incident that differ in that run, and the harms that the change adds. */
   readonly effects: readonly HarmEffect[];
   /** Whether that run determines all harms of the incident. */
   readonly isDecided: boolean;
@@ -281,12 +282,15 @@ class Investigation {
   *#evaluate(trials: readonly Trial[]): Step<Counterfactual[]> {
     const { seed } = this.#plan;
     const seedsOf = new Map<Trial, readonly string[]>();
-    const testsOf = (trial: Trial): HarmEffect[] =>
-      this.#harms.flatMap((id) => {
-        const own = this.#pairs(trial, [seed]);
-        const pairs = this.#pairs(trial, seedsOf.get(trial) ?? []);
-        return testEffect(own[0]!, pairs, id, trial.changesLoad) ?? [];
+    const testsOf = (trial: Trial): HarmEffect[] => {
+      const own = this.#pairs(trial, [seed])[0]!;
+      const pairs = this.#pairs(trial, seedsOf.get(trial) ?? []);
+      const added = addedHarms(this.#plan.impact, own[1]).map(({ id }) => id);
+      return [...this.#harms, ...added].flatMap((id) => {
+        const effect = testEffect(own, pairs, id, trial.changesLoad);
+        return effect === undefined || (added.includes(id) && effect.direction === "lower") ? [] : effect;
       });
+    };
     const recurrences = ({ reference }: Trial, id: string, seeds: readonly string[]): number =>
       seeds.filter((other) => this.#recurs(reference, other, id)).length;
     /** Returns the reductions that are neither confirmed nor contradicted by most seeds. */

@@ -35,6 +35,14 @@ export function harmsOf({ harms }: Impact): Harm[] {
   return harms.filter(({ isSignificant }) => isSignificant);
 }
 
+/** Returns the significant harms of a counterfactual run that the incident lacks. A delay is no new harm after an outage. */
+export function addedHarms(incident: Impact, other: Impact | undefined): Harm[] {
+  const known = harmsOf(incident).map(({ id }) => id);
+  return (other === undefined ? [] : harmsOf(other)).filter(
+    ({ id }) => !known.includes(id) && !(id === DELAYED_REQUESTS && known.includes(BAD_REQUESTS)),
+  );
+}
+
 /** Returns the significant parts of a run's significant harms. */
 export function partsOf(impact: Impact): Harm[] {
   const ids = new Set(harmsOf(impact).map(({ id }) => (id === BLOCKED_CLIENTS ? BAD_REQUESTS : id)));
@@ -91,7 +99,9 @@ export function directionOf(
     const [from = 0, to = 0] = totals((harm) => harm.traffic!.downtimeUs);
     if ((direction === "lower" ? from - to : to - from) < minEffect * Math.max(from, to)) return undefined;
   }
-  if (direction === "lower" ? changesLoad : !hasClosedLoop) return direction;
+  // A setting, such as a timeout, can move the completion of bad requests into a time span without adding any.
+  const mayBeMoved = span !== undefined && !changesLoad;
+  if (direction === "lower" ? changesLoad : !hasClosedLoop && !mayBeMoved) return direction;
   const [goodBefore = 0, goodAfter = 0] = totals((harm) => harm.traffic!.good);
   const change = direction === "lower" ? goodAfter - goodBefore : goodBefore - goodAfter;
   const needed = Math.min(Math.abs(before - after) / 2, MIN_GAIN * goodBefore);

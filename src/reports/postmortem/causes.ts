@@ -1,10 +1,10 @@
 /** The sections of a postmortem that rest on counterfactual runs: the factors, and the mitigations tried. */
 import { formatWordList, groupBy, groupDigits, pluralize, sum } from "../../base/index.ts";
 import {
+  addedHarms,
   alsoWithout,
   effectsOf,
   harmOf,
-  harmsOf,
   MIN_EFFECT,
   partsOf,
   type Candidate,
@@ -15,12 +15,13 @@ import {
 } from "../../experiments/index.ts";
 import {
   BAD_REQUESTS,
-  DELAYED_REQUESTS,
+  BLOCKED_CLIENTS,
   FAILED_REQUESTS,
   headlineWithSpan,
   startsWith,
   type Diagnosis,
   type Harm,
+  type Impact,
 } from "../../scenario/index.ts";
 import { aside, blank, list, table } from "../document.ts";
 import { badPeriodOf, badPeriodsOf, endsInOutage } from "./impact.ts";
@@ -186,6 +187,7 @@ export function causesSection(incident: Incident): string[] {
     unknown = [],
     neutral = [],
   } = Object.fromEntries(groupBy(others, (one) => (isSafeguard(incident, one) ? "safeguard" : roleOf(one))));
+  const reshaping = neutral.filter((one) => changesFailures(analysis.impact, one));
   const tableOf = (heading: string, removals: readonly Removal[]): string[] =>
     table(
       [heading, "Without it", "Other seeds"],
@@ -257,7 +259,18 @@ export function causesSection(incident: Incident): string[] {
         ),
         ...titled(
           ["Without any one of these, the incident's harms are about the same, relative to the traffic:"],
-          linked(neutral),
+          linked(neutral.filter((one) => !reshaping.includes(one))),
+        ),
+        ...titled(
+          ["These decide whether requests fail or are slow, but not how many are affected:"],
+          table(
+            ["Candidate", "Failed requests with it", "Without it"],
+            reshaping.map((one) => [
+              describeRemoval(incident, one),
+              doc.link(groupDigits(analysis.impact.requests.failed), run),
+              doc.link(groupDigits(one.impact!.requests.failed), variantOf(incident, one.set)),
+            ]),
+          ),
         ),
         ...titled(["Without one of these, a check fails or writes are lost:"], tableOf("Setting", safeguard)),
         ...titled(
@@ -272,6 +285,22 @@ export function causesSection(incident: Incident): string[] {
     ),
     blank("Why were these conditions in place? The simulation shows only what the scenario models."),
   ];
+}
+
+/** Returns whether a setting turns most bad requests from slow into failed ones or the reverse, as a timeout can. */
+function changesFailures(incident: Impact, { impact, candidates }: Removal): boolean {
+  if (impact === undefined || candidates.some(({ kind }) => kind === "fault" || kind === "load"))
+    return false;
+  const [before, after] = [incident, impact].map((one) => harmOf(one, BAD_REQUESTS)!.value) as [
+    number,
+    number,
+  ];
+  const change = Math.abs(impact.requests.failed - incident.requests.failed);
+  return (
+    badPeriodOf(incident) !== undefined &&
+    Math.abs(after - before) < MIN_EFFECT * before &&
+    2 * change >= before
+  );
 }
 
 /** Warns that the tests say nothing about the findings that no harm measures. */
@@ -304,9 +333,13 @@ function describeMechanism(diagnosis: Diagnosis, { analysis: { removals, impact 
   const relevant = new Set(labelsOf(removals.filter(matters)));
   const cleared = new Set(labelsOf(removals).filter((one) => !relevant.has(one) && text.includes(one)));
   const names = formatWordList([...cleared]);
-  return cleared.size === 0
-    ? text
-    : `${text} Counterfactual runs do not confirm ${names} as a cause of this.`;
+  return [
+    text,
+    ...(cleared.size === 0 ? [] : [`Counterfactual runs do not confirm ${names} as a cause of this.`]),
+    badPeriodsOf(impact).length > 1
+      ? "These measurements cover a part of the incident. Its other failures can have another mechanism."
+      : "These measurements may cover only a part of the incident.",
+  ].join(" ");
 }
 
 /** The diagnosis describes the run's main congestion, which can be separate from its harms. */
@@ -401,21 +434,19 @@ export function unexplainedHarms({ analysis, harms }: Incident, causes: readonly
   return [...harms.filter(({ id }) => !ids.has(id)), ...parts];
 }
 
-export function verdictOf({ harms }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
+export function verdictOf({ harms, analysis }: Incident, tried: TriedMitigation): (typeof VERDICTS)[number] {
   if (tried.whyUnengaged !== undefined) return "Never engaged";
-  const remaining = tried.impact === undefined ? [] : harmsOf(tried.impact);
   const isWorse =
-    effectsOf(tried, "higher").length > 0 ||
-    remaining.some(
-      ({ id }) =>
-        !harms.some((harm) => harm.id === id || (id === DELAYED_REQUESTS && harm.id === BAD_REQUESTS)),
-    );
+    effectsOf(tried, "higher").length > 0 || addedHarms(analysis.impact, tried.impact).length > 0;
   if (isEffective(tried)) {
     if (isWorse) return "Trades one harm for another";
     if (tried.isHarmless && tried.isDecided) return "Prevents the incident";
-    const isLower = ({ id }: (typeof harms)[number]): boolean =>
+    const isLower = (id: string): boolean =>
       tried.effects.some((one) => one.id === id && one.direction === "lower");
-    return harms.every(isLower) ? "Reduces the harm" : "Reduces only some harms";
+    // Clients that are no longer blocked send more requests, so the numbers of bad ones are not comparable.
+    const isReduced = ({ id }: Harm): boolean =>
+      isLower(id) || (id === BAD_REQUESTS && isLower(BLOCKED_CLIENTS));
+    return harms.every(isReduced) ? "Reduces the harm" : "Reduces only some harms";
   }
   if (effectsOf(tried, "higher").length > 0) return "Makes it worse";
   if (tried.effects.length === 0) {
@@ -489,7 +520,11 @@ export function outcomeOf(incident: Incident, change: Counterfactual): string {
       .filter(
         ({ text }) => !named.slice(0, MAX_NAMED_PARTS).some(({ id }) => harmOf(impact, id)!.text === text),
       )
-      .map(({ text }) => doc.link(text, run)),
+      .map(
+        ({ id, text, value, isSignificant }) =>
+          doc.link(text, run) +
+          (id === BAD_REQUESTS && value > 0 && !isSignificant ? aside("too few to be an incident") : ""),
+      ),
     ...named
       .slice(0, MAX_NAMED_PARTS)
       .map(
@@ -498,6 +533,7 @@ export function outcomeOf(incident: Incident, change: Counterfactual): string {
           aside(`was ${doc.link(groupDigits(value), variantOf(incident, reference.set))}`),
       ),
     ...(named.length > MAX_NAMED_PARTS ? ["and more"] : []),
+    ...(endsInOutage(impact) && !endsInOutage(analysis.impact) ? ["the run ends during an outage"] : []),
     ...unknown.map(
       ({ text }) => `${doc.link("no result", run)} to compare with ${doc.link(text, incident.run)}`,
     ),
@@ -523,8 +559,11 @@ function agreementOf(incident: Incident, tried: Counterfactual): string {
       ? confirmed.toSorted((a, b) => Number(a.direction === "higher") - Number(b.direction === "higher"))
       : notable.slice(0, 1);
   const sentences = Array.from(groupBy(shown, describeAgreement), ([predicate, same]) => {
-    const names = same.map(({ id }) => harmOf(analysis.impact, id)!.text);
-    const isAll = same.length === harms.length && same.every(({ id }) => !isPart(tried, id));
+    const added = addedHarms(analysis.impact, tried.impact);
+    const names = same.map(
+      ({ id }) => (added.find((one) => one.id === id) ?? harmOf(analysis.impact, id)!).text,
+    );
+    const isAll = same.length === harms.length && harms.every(({ id }) => same.some((one) => one.id === id));
     // The text of a harm can be a noun phrase or a clause, so it stays outside the sentence.
     return `The harm ${predicate}${isAll ? "" : aside(`applies to: ${names.join("; ")}`)}`;
   });

@@ -1,3 +1,4 @@
+import { ALREADY_ENDED } from "../../base/index.ts";
 import { NO_NODE } from "../../kernel/index.ts";
 import { stepClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
@@ -33,8 +34,10 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
     if (spec.slot !== undefined) cluster.samples.beforeChange(spec.slot.controller, cluster.nowUs);
   }
   if (payload.planned === undefined) {
-    for (const effect of payload.effects ?? []) undo(cluster, effect);
-    cluster.recorder.note(NO_NODE, "fault-end", payload.text, payload.id);
+    const { effects = [], text, id } = payload;
+    const hasEnded = !effects.some((effect) => isActive(cluster, effect));
+    for (const effect of effects) undo(cluster, effect);
+    cluster.recorder.note(NO_NODE, "fault-end", hasEnded ? text + ALREADY_ENDED : text, id);
     return;
   }
   const { fault, requiresReplicaOn } = payload.planned;
@@ -380,6 +383,12 @@ const HEAL_SCOPES = {
   partitions: "`partitions` ends only `partition`, `isolate` and `cut`",
   links: "`links` ends only `slow-link`, `packet-loss`, `duplicate` and `reorder`",
 };
+
+function isActive({ network, nodes }: Cluster, effect: Effect): boolean {
+  return effect.do === "lift"
+    ? network.conditions.some(({ id }) => id === effect.condition)
+    : nodes[effect.node]!.outages.some(({ id }) => id === effect.outage);
+}
 
 function undo(cluster: Cluster, effect: Effect): void {
   if (effect.do === "lift") {

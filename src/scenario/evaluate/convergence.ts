@@ -1,4 +1,4 @@
-import { formatDuration, valuesOf } from "../../base/index.ts";
+import { formatDuration, isFaultChange, valuesOf } from "../../base/index.ts";
 import { isUnusedShard, type Cluster, type Node, type NodeId } from "../../runtime/index.ts";
 import type { RunMetrics } from "../../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
@@ -148,9 +148,8 @@ function describePartition({ network }: Cluster, copies: readonly Copy[]): strin
  * fault, and the last change of a node's status.
  */
 function lastChangeUs(cluster: Cluster, lastUpdateUs: number): number {
-  const isChange = (kind: string): boolean => kind === "fault" || kind === "fault-end" || kind === "status";
-  const faults = valuesOf(cluster.notes).flatMap(({ kind, timeUs }) => (isChange(kind) ? [timeUs] : []));
-  return faults.reduce((last, timeUs) => Math.max(last, timeUs), lastUpdateUs);
+  const changes = valuesOf(cluster.notes).filter((note) => isFaultChange(note) || note.kind === "status");
+  return changes.reduce((last, { timeUs }) => Math.max(last, timeUs), lastUpdateUs);
 }
 
 function namesOf(nodes: readonly Pick<Node, "name">[]): string {

@@ -1,4 +1,4 @@
-import { addToGroup, pluralize, valuesOf } from "../../base/index.ts";
+import { addToGroup, isFaultChange, pluralize, valuesOf } from "../../base/index.ts";
 import type { NodeId, Note, RecordedEntry } from "../../runtime/index.ts";
 import { microOperationsOf, toOperations, TRANSACTION, writeEdn, type Value } from "../../history/index.ts";
 import {
@@ -32,7 +32,7 @@ export function* jepsenLines(exportInput: ExportInput): Generator<string> {
   yield `; ${formatEmbeddedRun(exportInput)}\n`;
   const omission = jepsenOmission(cluster);
   if (omission !== undefined) yield `; ${omission}\n`;
-  const faults = valuesOf(cluster.notes).filter(({ kind }) => kind === "fault" || kind === "fault-end");
+  const faults = valuesOf(cluster.notes).filter(isFaultChange);
   const clients = exportedClients(cluster);
   const keyOf = keyNames(cluster);
   const copies = forwardedEntries(cluster);

@@ -1,4 +1,10 @@
-import { countLeading, formatFaultLabel, formatTime, isLeadingRole } from "../../../base/index.ts";
+import {
+  countLeading,
+  formatFaultLabel,
+  formatTime,
+  isFaultChange,
+  isLeadingRole,
+} from "../../../base/index.ts";
 import type { ViolationInfo } from "../../api.ts";
 import { formatClientOperation, type Operation } from "../trace/operations.ts";
 import type { Note } from "../../../runtime/index.ts";
@@ -178,7 +184,7 @@ export class KeyEventIndex {
   }
 
   addNote({ kind, text, event, timeUs, node, value }: Note): void {
-    if (kind === "fault" || kind === "fault-end") {
+    if (isFaultChange({ kind, text })) {
       this.#lanes.fault.add(event, timeUs, node, this.#textId(formatFaultLabel(text)));
     } else if (kind === "commit") this.#lanes.commit.add(event, timeUs, node, value);
     else if (kind === "role") {
