@@ -310,7 +310,9 @@ clients:
   users: { calls: app, rate: 20/s, until: 10s, mix: { read: 100 }, policy: { timeout: 1s } }
 run: { until: 30s }
 `);
-    expect(listed("Contributing factors")).toEqual([]);
+    expect(listed("Contributing factors")).toEqual([
+      expect.stringMatching(/^the capacity of the bottleneck/),
+    ]);
   });
 });
 
@@ -1534,7 +1536,7 @@ ${rest}`;
 
   it("reduces the harm if it unblocks clients, although more of their requests fail", async () => {
     const claim = `claims: [{ description: Add a timeout, with: { clients.users.policy.timeout: 1s }, expect: metric(goodput) > 1/s }]`;
-    const { section } = await postmortemOf(scenario(closedLoop, "crash", claim));
+    const { section } = await postmortemOf(scenario(`${closedLoop}, policy: {}`, "crash", claim));
     expect(section("Mitigations tried")).toMatch(
       /Add a timeout.* \| Reduces the harm: \d+ failed requests; no blocked/,
     );
@@ -1545,7 +1547,7 @@ ${rest}`;
       scenario("rate: 10/s, arrivals: constant, policy: { timeout: 550ms }", "pause"),
     );
     expect(section("Not established as factors")).toMatch(
-      /fail or are slow[^]*policy.timeout .* \| 5[45] \| 0 \|/,
+      /fail or keep waiting[^]*policy.timeout .* \| 5[45] \| 0 \|/,
     );
     expect(section("Not established as factors")).not.toContain("about the same");
   });
@@ -1568,4 +1570,30 @@ it("lists the end of a crash if only some of its nodes were restarted before", a
     steady("{ at: 1s, crash: [api, spare], for: 8s }, { at: 3s, restart: spare }"),
   );
   expect(section("Timeline")).toMatch(/\| 9 s \| crash .* ends after 8 s/);
+});
+
+it("names the capacity as the factor of an overload without a trigger", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 1, serviceTime: constant(100ms) } }
+clients: { users: { calls: api, rate: 15/s, arrivals: constant, policy: { timeout: 1s } } }
+run: { until: 12s }`);
+  expect(section("Contributing factors")).toMatch(
+    /capacity of the bottleneck .*2× concurrency at api.* \| 0 failed/,
+  );
+  expect(section("Summary")).not.toContain("No confirmed cause");
+});
+
+it("explains why closed-loop clients hang if a later fault would also block them, and tries a timeout", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 50, serviceTime: constant(50ms) } }
+clients:
+  users: { calls: api, count: 3, thinkTime: 200ms, policy: {} }
+  web: { calls: api, rate: 5/s, arrivals: constant, policy: { timeout: 1s } }
+faults: [{ at: 5s, crash: api, for: 2s }, { at: 20s, crash: api, for: 1s }]
+run: { until: 30s }`);
+  expect(section("Summary")).toContain("Trigger:** crash api for 2 s at 5 s");
+  expect(section("Summary")).not.toContain("No confirmed cause");
+  expect(section("Mitigations tried")).toMatch(
+    /Timeouts.*at users \| Reduces the harm: .*no blocked clients/,
+  );
 });

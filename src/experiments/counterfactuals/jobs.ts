@@ -18,6 +18,7 @@ import {
 import { claimedMitigations, hasLoad, planMitigations } from "../mitigations/jobs.ts";
 import type { Mitigation } from "../mitigations/mitigation.ts";
 import { safeguardsOf } from "../mitigations/safeguards.ts";
+import { MORE_CAPACITY } from "../mitigations/standard.ts";
 import { metricsSetting } from "../sweep/prepare-sweep.ts";
 import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
 import { candidatesOf, type Candidate } from "./candidates.ts";
@@ -144,6 +145,15 @@ function changesOf(source: SweepSource, scenario: Scenario, seed: string, harms:
     });
   };
   const candidates = candidatesOf(scenario, seed, (set) => parseVariant(source, set));
+  // Without a trigger, the system may be too small for its normal load.
+  const larger = mitigations.find(({ name }) => name === MORE_CAPACITY);
+  if (larger !== undefined && candidates.every(({ kind }) => kind !== "fault"))
+    candidates.push({
+      kind: "setting",
+      name: "the capacity of the bottleneck",
+      instead: larger.change,
+      set: larger.set,
+    });
   return {
     candidates: [
       // These differ from each other, and validating each removal would cost as much as a run.

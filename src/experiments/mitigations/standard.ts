@@ -184,9 +184,7 @@ export function furtherCapacity(
 ): Mitigation | undefined {
   const { offered = 0, firstAttempts = offered, capacity = 0 } = diagnosis?.bottleneck ?? {};
   // Closed-loop clients without think time saturate any capacity.
-  const isOpen = clientGroupsOf(scenario.document).map(
-    ({ workload }) => "rate" in workload && workload.rate !== undefined,
-  );
+  const isOpen = clientGroupsOf(scenario.document).map((one) => !isClosedLoop(one));
   if (!isOpen.includes(true)) return undefined;
   const maxLoad = isOpen.includes(false) ? capacity / TARGET_UTILIZATION : TARGET_UTILIZATION * capacity;
   const isOverload = ["none", "abandoned-work", "unknown"].includes(diagnosis?.loop ?? "");
@@ -418,7 +416,7 @@ function holdsDuringBackoff({ path, diagnosis }: Site, { from, policy }: Call): 
   );
 }
 
-/** A call that a fault loses would otherwise hold its caller's slot forever. */
+/** A call that a fault loses would otherwise hold its caller's slot, or block a closed-loop client, forever. */
 function addTimeouts(site: Site): Proposal {
   return changePolicies(site, callsWithoutTimeout(site), `Timeout ${formatTime(site.timeoutUs)}`, () => ({
     timeout: formatDuration(site.timeoutUs),
@@ -428,8 +426,7 @@ function addTimeouts(site: Site): Proposal {
 function callsWithoutTimeout({ edges }: Site): Call[] {
   return edges.filter(
     (edge): edge is Call =>
-      isSystem(edge.from) &&
-      kindOf(edge.from) === "service" &&
+      (isSystem(edge.from) ? kindOf(edge.from) === "service" : isClosedLoop(edge.from)) &&
       edge.policy !== undefined &&
       timeoutOf(edge.policy) === Infinity,
   );
@@ -1052,6 +1049,8 @@ function sizeOf(system: System, diagnosis: Diagnosis | undefined): number {
   return Math.max(1, counts.get(system.name ?? "") ?? initialReplicasOf(system).length);
 }
 
+const isClosedLoop = ({ workload }: { readonly workload: object }): boolean =>
+  !("rate" in workload) || workload.rate === undefined;
 const perReplica = ({ replicas }: System): string => (replicas.length > 1 ? " per replica" : "");
 const kindOf = ({ program }: System): string => program.display.kind ?? "store";
 const isAsync = ({ program }: System): boolean => program.forwarding?.isAsync === true;

@@ -262,7 +262,7 @@ export function causesSection(incident: Incident): string[] {
           linked(neutral.filter((one) => !reshaping.includes(one))),
         ),
         ...titled(
-          ["These decide whether requests fail or are slow, but not how many are affected:"],
+          ["These decide whether requests fail or keep waiting, but not how many are affected:"],
           table(
             ["Candidate", "Failed requests with it", "Without it"],
             reshaping.map((one) => [
