@@ -62,3 +62,13 @@ function solveSegmentTime(rate: number, slope: number, count: number): number {
 function pointsUntil(curve: RateCurve, timeUs: number): number {
   return countLeading(curve.length, (index) => curve[index]![0] <= timeUs);
 }
+
+/** Returns the median rate of a curve's points. */
+export function medianRate(curve: RateCurve): number {
+  return curve.map(([, rate]) => rate).sort((a, b) => a - b)[curve.length >> 1]!;
+}
+
+/** Returns whether two rates differ by no more than recorded traffic normally fluctuates: a factor of 1.5. */
+export function isSimilarRate(a: number, b: number): boolean {
+  return Math.max(a, b) <= 1.5 * Math.min(a, b);
+}

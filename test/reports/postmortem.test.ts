@@ -1530,7 +1530,7 @@ ${rest}`;
   it("limits the harm if closed-loop clients hang without it", async () => {
     const { section } = await postmortemOf(scenario(`${closedLoop}, policy: { timeout: 1s }`, "crash"));
     expect(section("What limited the harm")).toMatch(
-      /policy.timeout .* \| 5 slow requests; clients blocked .*; the run ends during an outage \| .* higher with all 5/,
+      /policy.timeout .* \| 5 slow requests; clients blocked .*; 5 requests still waiting at the end \| .* higher with all 5/,
     );
   });
 
@@ -1596,4 +1596,32 @@ run: { until: 30s }`);
   expect(section("Mitigations tried")).toMatch(
     /Timeouts.*at users \| Reduces the harm: .*no blocked clients/,
   );
+});
+
+describe("recorded traffic", () => {
+  const scenario = (rates: readonly number[], stepS: number): string => `
+services: { api: { concurrency: 1, serviceTime: constant(50ms) } }
+clients:
+  users:
+    calls: api
+    rate: [${rates.map((rate, at) => `[${stepS * at}s, ${rate}/s]`).join(", ")}]
+    arrivals: constant
+    policy: { timeout: 1s }
+faults: [{ at: 10s, pause: api, for: 10s }]
+run: { until: 70s }`;
+  const recoveryS = (timeline: string): number =>
+    Number(/([\d.]+) s \| The system is back/.exec(timeline)![1]);
+
+  it("that fluctuates until the end does not hide the recovery, and is not a trigger", async () => {
+    const { section } = await postmortemOf(scenario([8, 11, 9, 12, 8, 11, 9, 12], 10));
+    // About 100 requests wait at 20 s, and the spare capacity is about 9.5 requests per second.
+    expect(section("Summary")).toMatch(/Recovered after 1[01](\.\d+)? s/);
+    expect(section("Summary")).toContain("Trigger:** pause api for 10 s at 10 s.");
+    expect(Math.floor(recoveryS(section("Timeline")))).toBeOneOf([30, 31]);
+  });
+
+  it("that changes long after the recovery does not postpone it in the timeline", async () => {
+    const { section } = await postmortemOf(scenario([10, 10, 10, 10, 5], 13));
+    expect(recoveryS(section("Timeline"))).toBeCloseTo(30, 0);
+  });
 });

@@ -7,6 +7,9 @@ import {
   formatList,
   groupBy,
   isRecord,
+  isSimilarRate,
+  medianRate,
+  type RateCurve,
   type Result,
   withoutKeys,
 } from "../../base/index.ts";
@@ -285,19 +288,22 @@ function trafficEvents(scenario: Scenario): Candidate[] {
   const groups = clientGroupsOf(document).map(({ path, workload }) => ({
     path,
     keys: asRecord(valueAtPath(written, path)),
+    points: (workload as { rate?: RateCurve }).rate,
     fromUs: (workload as { from?: number }).from ?? 0,
     scriptUs: (workload as { script?: readonly { at?: number }[] }).script?.[0]?.at,
   }));
   const loaded = groups.filter(({ keys }) => "rate" in keys || "thinkTime" in keys);
   const firstUs = loaded.reduce((us, { fromUs }) => Math.min(us, fromUs), Infinity);
-  return groups.flatMap(({ path, keys, fromUs, scriptUs }) => {
+  return groups.flatMap(({ path, keys, fromUs, scriptUs, points }) => {
     const owner = ownerOf(scenario, path).name;
     const found: Candidate[] = [];
     const curve = Array.isArray(keys["rate"]) ? (keys["rate"] as readonly (readonly unknown[])[]) : [];
     const rates = curve.map(([, rate]) => String(rate)).filter((rate) => Number.parseFloat(rate) > 0);
+    // Traffic that only fluctuates can make an incident worse, but a fault is its trigger.
+    const isBackground = document.faults.length > 0 && curve.length > 3 && isSteady(points!);
     if (new Set(rates).size > 1)
       found.push({
-        kind: "fault",
+        kind: isBackground ? "load" : "fault",
         name: `the changing request rate of ${owner}`,
         instead: `a constant ${rates[0]!}`,
         set: [setting([...path, "rate"], rates[0])],
@@ -322,6 +328,11 @@ function trafficEvents(scenario: Scenario): Candidate[] {
       });
     return found;
   });
+}
+
+function isSteady(curve: RateCurve): boolean {
+  const median = medianRate(curve);
+  return curve.every(([, rate]) => isSimilarRate(rate, median));
 }
 
 /** Returns a scripted client group that sends nothing. It must remain, because metrics and faults may name it. */

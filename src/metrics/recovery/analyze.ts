@@ -492,8 +492,13 @@ export function truncate(evidence: RecoveryEvidence, endUs: number): RecoveryEvi
 function analyzeSignals(evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, pendingAction } = evidence;
   const observedUs = endUs - faultEndUs;
-  if (observedUs <= 0)
-    return inconclusive(evidence, `the last fault is not over until ${formatInstant(faultEndUs)}`);
+  if (observedUs <= 0) {
+    const isLoad = evidence.intervals.some((one) => one.isLoad && one.toUs === faultEndUs);
+    return inconclusive(
+      evidence,
+      `the last ${isLoad ? "load change" : "fault"} is not over until ${formatInstant(faultEndUs)}`,
+    );
+  }
   const tooShort = `the observation after the last fault or load change lasts only ${formatTime(observedUs)}`;
   if (observedUs < (isLasting ? MIN_OBSERVATION_US : MIN_STABLE_US)) return inconclusive(evidence, tooShort);
 

@@ -533,7 +533,9 @@ export function outcomeOf(incident: Incident, change: Counterfactual): string {
           aside(`was ${doc.link(groupDigits(value), variantOf(incident, reference.set))}`),
       ),
     ...(named.length > MAX_NAMED_PARTS ? ["and more"] : []),
-    ...(endsInOutage(impact) && !endsInOutage(analysis.impact) ? ["the run ends during an outage"] : []),
+    ...(impact.requests.stuck > 0 && analysis.impact.requests.stuck === 0
+      ? [doc.link(`${pluralize(impact.requests.stuck, "request")} still waiting at the end`, run)]
+      : []),
     ...unknown.map(
       ({ text }) => `${doc.link("no result", run)} to compare with ${doc.link(text, incident.run)}`,
     ),

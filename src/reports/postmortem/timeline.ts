@@ -144,21 +144,28 @@ function effectsOf(incident: Incident, faults: readonly RunEvent[]): RunEvent[] 
   if (budget?.alertUs !== undefined && speedupOf(incident) === undefined)
     add(budget.alertUs, `The one-hour burn-rate alert fires${budget.hasSlo ? "" : ", with the assumed SLO"}`);
   if (harms.length > 0 && recovery?.kind === "recovered" && recovery.recoveryTimeUs > 0) {
+    const { faultEndUs, recoveryTimeUs, maxRecoveryTimeUs = recoveryTimeUs, lastRecoveryUs } = recovery;
+    const endsHarm = (us: number): boolean =>
+      [...periods, ...rises].some(({ toUs }) => Math.abs(us - toUs) <= MAX_SETTLING_US);
+    const longestUs = faultEndUs + recoveryTimeUs;
+    // The longest recovery can be from a harmless fault, or lie within the failures that another fault causes.
+    const isRelated =
+      (harms.some(({ id }) => id !== BAD_REQUESTS) ||
+        longestUs <= Math.max(...periods.map(({ toUs }) => toUs)) + MAX_SETTLING_US) &&
+      periods.every(({ fromUs, toUs }) => fromUs > longestUs || toUs <= longestUs + MAX_SETTLING_US);
+    // The last one is dated by the end of the last fault or load change, even if that did no harm.
     const timeUs =
-      recovery.lastRecoveryUs ??
-      recovery.faultEndUs + (recovery.maxRecoveryTimeUs ?? recovery.recoveryTimeUs);
+      lastRecoveryUs !== undefined && endsHarm(lastRecoveryUs)
+        ? lastRecoveryUs
+        : isRelated
+          ? faultEndUs + maxRecoveryTimeUs
+          : Infinity;
     // The recovery is dated by the last bad request, which can precede its cause.
     const lastUs = [
       ...faults.filter((one) => one.timeUs < timeUs + BIN_US),
       ...observed.events.filter((one) => one.timeUs < timeUs + MAX_UNTESTED_US),
     ].reduce((us, event) => Math.max(us, event.timeUs), timeUs);
-    // The last recovery can be from a harmless fault, long after the only harm has ended.
-    const isUnrelated =
-      harms.every(({ id }) => id === BAD_REQUESTS) &&
-      (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs) >
-        Math.max(...periods.map(({ toUs }) => toUs)) + MAX_SETTLING_US;
-    if (timeUs <= observed.endUs && !isUnrelated)
-      add(lastUs, "The system is back to normal for new requests");
+    if (timeUs <= observed.endUs) add(lastUs, "The system is back to normal for new requests");
   }
   const state = isOngoing(incident) ? " before the system recovers" : "";
   add(

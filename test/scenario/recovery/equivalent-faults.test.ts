@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/runtime/index.ts";
 import { formatRecovery } from "../../../src/metrics/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
@@ -357,4 +357,25 @@ it("names the admin command and targets of the fault that recovery is measured f
       40,
     ),
   ).toContain('counted from 10 s (the end of "admin lb1 to drain (s1 s2)")');
+});
+
+describe("a rate curve that fluctuates until the end", () => {
+  const curve = (spike: number): string =>
+    `[${[20, 24, 18, 23, spike, 19, 25, 20, 24, 18, 22].map((rate, at) => `[${5 * at}s, ${rate}/s]`).join(", ")}]`;
+
+  it("does not delay the recovery from a fault", () => {
+    expect(verdict(SYSTEMS[0]!, ["{ at: 10s, pause: s, for: 2s }", curve(21)])).toMatch(
+      /^Recovered after .*from 12 s/,
+    );
+  });
+
+  it("is a load change only where it has a spike", () => {
+    expect(verdict(SYSTEMS[0]!, ["", curve(120)])).toMatch(/^Recovered after .*from 25 s/);
+  });
+});
+
+it("does not call a ramp that outlasts the run a fault", () => {
+  expect(verdict(SYSTEMS[0]!, ["", "[[0s, 10/s], [10s, 10/s], [60s, 30/s]]"])).toContain(
+    "the last load change is not over until 60 s",
+  );
 });

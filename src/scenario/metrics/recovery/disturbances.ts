@@ -4,7 +4,7 @@
  * same result. For example, a fault may end through `for` or an explicit undo. Load may change through a `rate` curve,
  * `load` faults or a client group with `from` and `until`.
  */
-import { addToGroup, groupBy, rateAt, valuesOf } from "../../../base/index.ts";
+import { addToGroup, groupBy, isSimilarRate, medianRate, rateAt, valuesOf } from "../../../base/index.ts";
 import {
   partsOfSettings,
   valueOfPart,
@@ -58,6 +58,8 @@ export const MIN_BASELINE_US = 2_000_000;
  * this fraction of the first fault's start time, such as by 10s if the fault starts at 40s.
  */
 const EARLY_FRACTION = 1 / 4;
+/** In a `rate` curve with at least this many small rises and falls, those are normal traffic. */
+const MIN_FLUCTUATING_RAMPS = 3;
 
 /**
  * A fault, reconfiguration or load change. If the targets of one `faults` entry are repaired at different times, the
@@ -454,11 +456,35 @@ export function rampsOf(node: Node): Ramp[] {
 }
 
 /**
+ * Returns the ramps of a client's `rate` curve that count as load changes. Recorded traffic never stops fluctuating, so
+ * a curve with several small ramps changes the load only where it leaves a band around its current level.
+ */
+function loadChangesOf(node: Node): Ramp[] {
+  const ramps = rampsOf(node);
+  const curve = loadOf(node)?.rate ?? [];
+  // Handwritten bursts have periods of constant load between them.
+  const small = ramps.filter(({ fromUs, perUs }, at) => {
+    const previous = ramps[at - 1] ?? { toUs: curve[0]![0], perUs: curve[0]![1] };
+    return fromUs === previous.toUs && isSimilarRate(perUs, previous.perUs);
+  });
+  if (small.length < MIN_FLUCTUATING_RAMPS) return ramps;
+  // The first point can be an extreme of the fluctuation.
+  const median = medianRate(curve);
+  const levelOf = (perUs: number): number => (isSimilarRate(perUs, median) ? median : perUs);
+  let level = levelOf(curve[0]![1]);
+  return ramps.filter(({ perUs }) => {
+    if (isSimilarRate(perUs, level)) return false;
+    level = levelOf(perUs);
+    return true;
+  });
+}
+
+/**
  * Returns a node's spec with its `rate` curve cut off before the first rise or fall that starts at or after `fromUs`.
  * The request rate stays constant from there on.
  */
 function withoutRamps(node: Node, fromUs: number): Node["spec"] {
-  const ramps = rampsOf(node);
+  const ramps = loadChangesOf(node);
   const count = ramps.findIndex((ramp) => ramp.fromUs >= fromUs);
   if (count < 0) return node.spec;
   const load = loadOf(node)!;
@@ -738,7 +764,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
   const round = (perUs: number): number => Number(perUs.toPrecision(12));
   return nodes.flatMap((node) => {
     if (node.isReplica && !loads.has(node.id)) return [];
-    const events = [...rampsOf(node), ...(loads.get(node.id) ?? [])]
+    const events = [...loadChangesOf(node), ...(loads.get(node.id) ?? [])]
       .flatMap((source: Source) => {
         const endUs = source.id === undefined ? undefined : endsUs.get(source.id);
         const start = { source, timeUs: source.fromUs, isEnd: false };
