@@ -84,3 +84,24 @@ it("lets a pooler follow the failover of the store behind it", async () => {
   while (run.advance() === "running");
   expect(run.result().recovery?.kind).toBe("recovered");
 });
+
+it.each(PRODUCTS)("can simulate errors of $name together with any other product", async (product) => {
+  const errors = SYMPTOMS.find(({ name }) => name === "errors")!;
+  const isValid = (text: string): Promise<true | undefined> =>
+    Promise.resolve(parseScenario(text, "incident.yaml").ok || undefined);
+  for (const other of PRODUCTS.filter(({ tier }) => tier !== product.tier))
+    expect(await createScenario([product, other], errors, isValid), other.name).toMatchObject({ ok: true });
+});
+
+it.each([
+  ["rabbitmq,galera", "backlog"],
+  ["memcached,galera", "stale-reads"],
+])("%s show %s, although the clients send no transactions", async (names, symptom) => {
+  expect(await create(names, symptom)).toMatchObject({ ok: true });
+});
+
+it("does not rule out a symptom whose trigger needs direct clients", async () => {
+  expect(await create("nginx,galera", "lost-writes")).toMatchObject({
+    error: expect.stringMatching(/Galera Cluster cannot be simulated together with/) as string,
+  });
+});

@@ -552,7 +552,10 @@ faults: [{ at: 1s, crash: main }]
 controllers: { failover: { at: 2s, do: { reconfigure: dns, to: { records: { main: standby } } } } }
 run: { until: 5s }
 `);
-    expect(listed("What limited the harm")).toEqual(['the rule "failover"']);
+    expect(listed("What limited the harm")).toEqual([
+      'the rule "failover"',
+      expect.stringMatching(/^"dns" has ttl set to 100ms/),
+    ]);
   });
 
   it("lists a harmful rule", async () => {
@@ -1624,4 +1627,19 @@ run: { until: 70s }`;
     const { section } = await postmortemOf(scenario([10, 10, 10, 10, 5], 13));
     expect(recoveryS(section("Timeline"))).toBeCloseTo(30, 0);
   });
+});
+
+it("compares a long timeout with its default, and describes an outage that has just ended in the past tense", async () => {
+  const { section } = await postmortemOf(`
+services:
+  app: { concurrency: 100, serviceTime: 2ms, calls: api, policy: { timeout: 1s } }
+  api: { concurrency: 100, serviceTime: 2ms }
+clients: { users: { calls: app, rate: 2/s, arrivals: constant, policy: { timeout: 5s } } }
+network: { latency: 1ms, connections: { timeout: 90s } }
+faults: [{ at: 5s, cut: [app, api], connections: established }]
+run: { until: 110s }`);
+  expect(section("Contributing factors")).toMatch(
+    /connections.timeout set to 90s \(compared with the default, 15s\)/,
+  );
+  expect(section("Mechanism")).toMatch(/during the failures from 5 s to 9\d.* requests failed/);
 });

@@ -92,6 +92,8 @@ const OPTIONAL_LIMITS = [
   "maxDeliveries",
   "errorRate",
 ];
+/** Durations that decide how long a failure lasts. Their alternative is their default. */
+const TIMERS = /(timeout|ttl|backoff)$/i;
 const TARGET_KEYS = ["hosts", "target", "readTarget"];
 /** The paths that describe the faults or the measurement rather than the system. */
 const NOT_OF_SYSTEM = /^(faults|nemesis|run|seed|checks|metrics)\b|\.slo\b/;
@@ -419,7 +421,7 @@ function steps(scenario: Scenario, value: unknown, path: Path): Candidate[] {
   return found;
 }
 
-/** Covers the options that select a behavior: switches, modes and optional mechanisms. A quantity cannot be turned off. */
+/** Covers the options that select a behavior: switches, modes, timers and optional mechanisms. A size cannot be turned off. */
 function options(scenario: Scenario, vary: Vary): Candidate[] {
   const { document, written } = scenario;
   const systems = systemsOf(document);
@@ -462,7 +464,8 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
       // A 0 or 1, as in `priority: 0` or `acks: 1`, usually turns something off.
       const isMode =
         value === 0 || value === 1 || (typeof value === "string" && /^[a-z][a-z-]*$/.test(value));
-      const isOptional = OPTIONAL_LIMITS.includes(key) || (isRecord(value) && isMechanism(key));
+      const isTimer = typeof value === "string" && TIMERS.test(key);
+      const isOptional = isTimer || OPTIONAL_LIMITS.includes(key) || (isRecord(value) && isMechanism(key));
       if (!(isMode || isOptional) || STRUCTURAL.includes(key)) return [];
       const used = namesIn(value);
       const isDependency = used.length > 0;
@@ -481,7 +484,7 @@ function options(scenario: Scenario, vary: Vary): Candidate[] {
         path,
         instead,
         isDependency,
-        mayBeDefault: fallback === undefined && isMode,
+        mayBeDefault: fallback === undefined && (isMode || (isTimer && !OPTIONAL_LIMITS.includes(key))),
         set,
       };
     });

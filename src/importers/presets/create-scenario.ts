@@ -33,6 +33,7 @@ export async function createScenario(
   simulate: Simulate,
 ): Promise<Result<Created, string>> {
   const tried = new Set<string>();
+  const unsupported = new Set<Product>();
   const suspects = products.some(({ tier }) => tier === "app") ? products : [...products, PLAIN_APP];
   for (const suspect of suspects)
     for (const trigger of triggersOf(suspect, symptom)) {
@@ -40,7 +41,12 @@ export async function createScenario(
       const isShown = await simulate(created.text);
       if (isShown === true) return ok(created);
       if (isShown === false) tried.add(created.trigger);
+      else if (suspect.triggers?.includes(trigger) === true) unsupported.add(suspect);
     }
+  if (unsupported.size > 0)
+    return err(
+      `The trigger for ${symptom.title.toLowerCase()} with ${formatTitles([...unsupported])} cannot be simulated together with the other products. Choose that product alone.`,
+    );
   const subject = `No known trigger causes ${symptom.title.toLowerCase()} with the presets for ${formatTitles(products)}`;
   const others = PRODUCTS.filter((one) => !products.includes(one) && triggersOf(one, symptom).length > 0);
   if (tried.size > 0)
@@ -174,7 +180,10 @@ function compose(
     run: { until: "70s" },
   };
   const settings = settingsOf(target, template.settings);
-  const initial = components.flatMap((one) => settingsOf(one, one.product.settings));
+  // A product's settings for the clients apply only if they call it directly.
+  const initial = components.flatMap((one) =>
+    settingsOf(one, one.product.settings).filter(([path]) => one === first || !path.startsWith("clients.")),
+  );
   const changed = [...initial, ...settings].reduce<unknown>(
     (data, [path, value]) => withValueAt(data, path.split("."), value),
     presets,

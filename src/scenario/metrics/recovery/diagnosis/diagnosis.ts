@@ -750,7 +750,13 @@ function examinePart(
         )
       : undefined;
   // The healthy time after an outage does not explain it.
-  const isOver = drain !== undefined ? isHealthy : recovery?.kind === "inconclusive" && failed === 0;
+  const endsHealthy =
+    outage !== undefined &&
+    outage.toUs < endUs - MIN_FINAL_US &&
+    !isNear(outage, { fromUs: endUs, toUs: endUs }) &&
+    failedIn(series, "byStart", { fromUs: outage.toUs, toUs: endUs }) === 0;
+  const isOver =
+    drain !== undefined ? isHealthy : recovery?.kind === "inconclusive" && (failed === 0 || endsHealthy);
   const largest = isOver && isSampled ? findLargestIncident(series) : undefined;
   const past = largest && system.window(largest.fromUs, largest.toUs);
   if (
