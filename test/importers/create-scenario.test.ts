@@ -105,3 +105,9 @@ it("does not rule out a symptom whose trigger needs direct clients", async () =>
     error: expect.stringMatching(/Galera Cluster cannot be simulated together with/) as string,
   });
 });
+
+it.each(["repmgr", "postgres", "patroni"])("claims a measured loss for lost writes with %s", async (name) => {
+  expect(await create(name, "lost-writes")).toMatchObject({
+    value: { text: expect.stringContaining("expect: metric(discarded-writes) > 0") as string },
+  });
+});

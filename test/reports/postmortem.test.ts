@@ -1643,3 +1643,12 @@ run: { until: 110s }`);
   );
   expect(section("Mechanism")).toMatch(/during the failures from 5 s to 9\d.* requests failed/);
 });
+
+it("tries a disk timeout for a Raft leader whose disk stalls", async () => {
+  const { section } = await postmortemOf(`
+services: { db: { nodes: 3, program: raft, options: { initialLeader: db1, leaderSync: before-send } } }
+clients: { app: { calls: db, rate: 5/s, mix: { write: 100 }, policy: { timeout: 1s } } }
+faults: [{ at: 2s, disk-stall: db1 }]
+run: { until: 15s }`);
+  expect(section("Summary")).toMatch(/Best mitigation tried:\*\* Disk timeout .* Reduces the harm/);
+});

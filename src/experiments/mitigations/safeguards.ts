@@ -12,6 +12,7 @@ import type { Mitigation } from "./mitigation.ts";
 
 const MIN_PING_INTERVAL_US = 1_000_000;
 const RECONNECT_US = 1_000_000;
+const DISK_TIMEOUT_US = 1_000_000;
 /** The faults that drop messages without closing their connections. */
 const SILENCING = ["cut", "partition", "isolate", "packet-loss"];
 const MEMBERSHIP_COMMANDS = ["add-voter", "add-learner", "promote-learner", "remove-member", "set-voters"];
@@ -25,6 +26,7 @@ export function safeguardsOf(scenario: Scenario, timeoutUs = 0): Mitigation[] {
     ...connectionSafeguards(topology, Math.max(MIN_PING_INTERVAL_US, timeoutUs)),
     ...poolerSafeguards(topology),
     strictReconfiguration(topology),
+    diskTimeout(topology),
   ].filter(({ set }) => set.length > 0);
 }
 
@@ -111,5 +113,29 @@ function strictReconfiguration(topology: Topology): Mitigation {
     name: "Strict reconfiguration check",
     change: "strictReconfigCheck rejects membership changes that put the quorum at risk",
     set: lenient.map(({ optionsAt }) => [formatPath([...optionsAt, "strictReconfigCheck"]), "true"]),
+  };
+}
+
+/** A Raft leader whose disk stalls keeps its role, because its heartbeats need no disk. */
+function diskTimeout(topology: Topology): Mitigation {
+  const stalled = topology.faults.flatMap((fault) =>
+    "disk-stall" in fault ? topology.ownersOf(fault["disk-stall"]) : [],
+  );
+  const exposed = Array.from(new Set(stalled))
+    .filter(isSystem)
+    .filter(({ settings }) => {
+      const { leaderSync, diskTimeoutUs } = settings.options as {
+        leaderSync?: string;
+        diskTimeoutUs?: number;
+      };
+      return leaderSync === "before-send" && diskTimeoutUs === undefined;
+    });
+  return {
+    name: "Disk timeout",
+    change: `The leader steps down after an fsync of ${formatTime(DISK_TIMEOUT_US)}`,
+    set: exposed.map(({ optionsAt }) => [
+      formatPath([...optionsAt, "diskTimeout"]),
+      formatDuration(DISK_TIMEOUT_US),
+    ]),
   };
 }

@@ -359,7 +359,7 @@ function rejectOptions(row: RecordedFault, ended: RecordedFault): void {
 
 function healProblem(subject: string, touched: readonly OpenFault[]): string {
   const last = touched.at(-1);
-  return `"heal" with a target ends ${subject}; to end ${last === undefined ? "all network, disk and clock faults" : `the fault in line ${lineOf(last)}`}, ${last === undefined ? "leave the target empty" : "repeat its target"}`;
+  return `"heal" or "up" with a target ends ${subject}; to end ${last === undefined ? "all network, disk and clock faults" : `the fault in line ${lineOf(last)}`}, ${last === undefined ? "leave the target empty" : "repeat its target"}`;
 }
 
 /**

@@ -189,7 +189,14 @@ network: { latency: 200us, connections: {} }`,
     triggers: [
       hostFailure("repmgr1"),
       {
-        symptoms: ["split-brain", "lost-writes"],
+        symptoms: ["lost-writes"],
+        description:
+          "Replication is interrupted for 10 s. The primary's host then fails, and the standby is promoted.",
+        faults: ["{ at: 10s, cut: [$1, $2] }", "{ at: 20s, crash: [$1, repmgr1] }"],
+        settings: { "run.until": "2min" },
+      },
+      {
+        symptoms: ["split-brain"],
         description: "A partition separates the two hosts for 90 s, and nothing demotes the old primary.",
         faults: ["{ at: 10s, partition: [[$1, repmgr1], [$2, repmgr2]], for: 90s }"],
         settings: { "run.until": "2min" },

@@ -59,6 +59,8 @@ export function createLease(options: ManagerOptions, ctx: Context): LeaseState {
 }
 
 export function isLeaseHeld({ record, graceUntilUs }: LeaseState, nowUs: number): boolean {
+  // The limit of a handover is not a lease of the coordinator, so no grace period extends it.
+  if (record?.isHandedOver === true) return nowUs < record.expiresUs;
   return record?.isReleased !== true && nowUs < Math.max(record?.expiresUs ?? 0, graceUntilUs);
 }
 

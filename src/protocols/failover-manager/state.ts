@@ -194,9 +194,12 @@ export function announce(state: AgentState, primary: NodeId, configuration: numb
   if (primary === state.primary) return;
   if (primary === state.database) endFailover(state, undefined, ctx);
   if (state.primary !== NO_NODE) {
-    endFailover(state, `${ctx.nameOf(primary)} became the primary instead`, ctx);
     ctx.annotate("named", `names ${ctx.nameOf(primary)} as the primary`, configuration);
-    state.isForced = false;
+    // The successor in a switchover can still fail to take over, so a `failover` to another node remains pending.
+    if (primary === state.database || state.lease?.record?.isHandedOver !== true) {
+      endFailover(state, `${ctx.nameOf(primary)} became the primary instead`, ctx);
+      state.isForced = false;
+    }
   }
   state.primary = primary;
   state.configuration = configuration;

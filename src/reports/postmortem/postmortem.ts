@@ -3,7 +3,7 @@
  * what runs show, and leaves a marked blank wherever a person must decide.
  */
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
-import { harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
+import { harmOf, harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { pairOutcome, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
@@ -182,9 +182,14 @@ function fixOf(
 
 /** A mitigation that trades one harm for another is not better, so only the table lists it. */
 function bestMitigationOf(incident: Incident): ReturnType<typeof proposedFixOf> {
-  return rankedMitigations(incident).find(
-    (one) => isEffective(one) && verdictOf(incident, one) !== "Trades one harm for another",
-  );
+  const raisesHarm = ({ impact }: IncidentAnalysis["mitigations"][number]): boolean =>
+    incident.harms.some(({ id, value }) => (harmOf(impact, id)?.value ?? 0) > value);
+  return rankedMitigations(incident).find((one) => {
+    const verdict = verdictOf(incident, one);
+    const isTrade =
+      verdict === "Trades one harm for another" || (verdict === "Reduces only some harms" && raisesHarm(one));
+    return isEffective(one) && !isTrade;
+  });
 }
 
 /** Compares the two sides of a pair by the outcomes that the scenario chooses. */

@@ -150,6 +150,21 @@ describe.each(LOOPS)("promotion rules %s", (_name, manager) => {
     });
   });
 
+  it("completes an operator's failover 5 s after a handover to a successor that has failed", () => {
+    const run = runManaged({
+      manager: { ...PATRONI, ttl: "10min" },
+      nodes: 3,
+      faults: [
+        [0, { admin: "ha1", command: "switchover", target: "db2" }],
+        [0.3, { crash: HOST2 }],
+        [1, { admin: "ha3", command: "failover" }],
+      ],
+      until: 20,
+    });
+    expect([run.primaries, run.skipped]).toEqual([["db3"], []]);
+    expectBetween(run.promotion, 6, 6.52);
+  });
+
   it("aborts a verified switchover to a disconnected standby, and resumes writes", () => {
     const run = runManaged({
       manager: { ...manager, verifySwitchover: true },
