@@ -1652,3 +1652,33 @@ faults: [{ at: 2s, disk-stall: db1 }]
 run: { until: 15s }`);
   expect(section("Summary")).toMatch(/Best mitigation tried:\*\* Disk timeout .* Reduces the harm/);
 });
+
+it("does not blame a timeout without which the same requests fail only at the next fault", async () => {
+  const { listed } = await postmortemOf(`
+services: { api: { concurrency: 10, serviceTime: constant(1ms) } }
+clients: { users: { calls: api, rate: 5/s, arrivals: constant, policy: { timeout: 1s } } }
+network: { connections: {} }
+faults: [{ at: 2s, pause: api }, { at: 12s, crash: api, for: 20s }]
+run: { until: 40s }`);
+  expect(listed("Contributing factors")).toEqual([]);
+});
+
+it("keeps a harmful change as a trigger if its only benefit is chance", async () => {
+  const { section } = await postmortemOf(`
+services:
+  orders:
+    program: stream
+    partitions: 3
+    replication: { factor: 3, minInSyncReplicas: 2 }
+    consumerGroups: { billing: { consumer: workers } }
+  workers: { replicas: 3, serviceTime: 5ms, calls: ledger }
+  ledger: { program: single-node, nodes: 1 }
+clients: { shop: { calls: orders, rate: 10/s, keys: 100, mix: { write: 100 }, policy: { timeout: 2s } } }
+faults:
+  - { at: 5s, reconfigure: orders, to: { replication: { minInSyncReplicas: 3 } } }
+  - { at: 8s, crash: [orders-controller1, orders1], for: 1s }
+  - { at: 10s, crash: orders-broker2 }
+checks: []
+run: { until: 30s }`);
+  expect(section("Summary")).toContain("Trigger:** reconfigure orders: minInSyncReplicas 3 at 5 s");
+});

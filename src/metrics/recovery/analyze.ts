@@ -794,7 +794,7 @@ function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidenc
   if (endUs < confirmedUs)
     return inconclusive(
       evidence,
-      `the system has been back to normal for only ${formatTime(Math.max(0, endUs - normalFromUs))} and must be observed until at least ${Math.ceil(confirmedUs / 1e6)} s`,
+      `the last sign of harm is only ${formatTime(Math.max(0, endUs - normalFromUs))} before the end, so the system must be observed until at least ${Math.ceil(confirmedUs / 1e6)} s`,
     );
   const stepUs = stepAt(faultEndUs);
   const first = countLeading(sampleTimesUs.length, (row) => sampleTimesUs[row]! <= faultEndUs);

@@ -151,9 +151,8 @@ export function isMixed(removal: Removal): boolean {
   return (
     removal.candidates.every(({ isAction }) => isAction) &&
     isEffective(removal) &&
-    removal.effects.some(
-      ({ id, direction }) =>
-        direction === "higher" && !isPart(removal, id) && harmOf(removal.impact, id)!.isLatent !== true,
+    effectsOf(removal, "higher").some(
+      ({ id }) => !isPart(removal, id) && harmOf(removal.impact, id)!.isLatent !== true,
     )
   );
 }

@@ -23,7 +23,7 @@ export interface RequestYardstick {
   readonly patienceUs?: number;
 }
 
-/** The requests of one client group that complete in a span of time. */
+/** The requests of one client group that are in flight at some point in a span of time. */
 interface Scope {
   readonly group: string;
   readonly fromUs: number;
@@ -256,6 +256,7 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
   const binsByGroup = new Map<string, Map<number, Bin>>();
   const groups: GroupImpact[] = [];
   const rises: Omit<LatencyRise, "isEdge">[] = [];
+  const operations: { group: string; series: RequestSeries; limitUs: number }[] = [];
   const countBad = (): number => totals.failed + totals.slow + totals.stuck;
   for (const { nodes, latencyUs, slo } of groupsOf(cluster)) {
     const { group = "", options } = nodes[0]!.spec;
@@ -282,6 +283,7 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
       if (own !== undefined)
         rises.push(...findLatencyRises(series, own, endUs).map((one) => ({ group, ...one })));
       slowUs.add(limitUs);
+      operations.push({ group, series, limitUs });
       byEnd.timesUs.forEach((us, row) => add(us, byEnd.failed[row]!, byEnd.requests[row]!));
       for (const [us, count] of latencyUs < Infinity ? (series.slow ?? []) : slowerThan(series, limitUs)) {
         add(us, count, 0);
@@ -365,7 +367,9 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
     yardstick.scopes ?? [...scopesOf(ofGroups, groups, endUs), ...edgesOf(ofGroups, startsUs, cluster)]
   ).map((scope) => {
     const within = binsIn(byGroup.get(scope.group) ?? [], scope);
-    return { scope, bad: sum(within.map(({ bad }) => bad)), downtimeUs: downtimeOf(within) };
+    const own = operations.filter(({ group }) => group === scope.group);
+    const later = own.map(({ series, limitUs }) => countBadInFlight(series, limitUs, scope.toUs));
+    return { scope, bad: totalOf(within).bad + sum(later), downtimeUs: downtimeOf(within) };
   });
   return {
     ...totals,
@@ -389,6 +393,20 @@ export function measureRequests(cluster: Cluster, yardstick: RequestYardstick, e
     ...(totals.slow + totals.stuck > 0 && { slowUs: [...slowUs].sort((a, b) => a - b) }),
     ...(found && { period: withWaiting(found, sorted, allWaits, cluster) }),
   };
+}
+
+/**
+ * Counts the requests that are in flight at some time, and later fail or succeed slowly. Without them, a longer timeout
+ * would seem to prevent the failures that it only postpones. The number of slow ones is an estimate.
+ */
+function countBadInFlight({ byStart, byEnd }: RequestSeries, limitUs: number, atUs: number): number {
+  const { timesUs, lastEndUs, longestUs, latencyUs } = byStart;
+  const slow = timesUs.map((us, row) =>
+    us + limitUs <= atUs && lastEndUs[row]! >= atUs && longestUs[row]! >= limitUs
+      ? Math.round(latencyUs[row]! / longestUs[row]!)
+      : 0,
+  );
+  return sumBins(byStart, 0, atUs).failed - sumBins(byEnd, 0, atUs).failed + sum(slow);
 }
 
 function overdueOf(cluster: Cluster, endUs: number, knownUs: number | undefined): RequestImpact["overdue"] {

@@ -193,15 +193,16 @@ export function describeSplitBrain(replicas: readonly Node[], cluster: Cluster):
   const hasSeveralLeaders =
     split[1].filter(({ id, status }) => status === "up" && isLeadingRole(roles.get(id)?.role ?? "")).length >
     1;
+  const stopped = cluster.nodes.filter(({ status, spec }) => status !== "up" && spec.slot === undefined);
   const isFaultActive =
     scheduledFaults(cluster).length > 0 ||
     cluster.network.conditions.length > 0 ||
-    (!hasSeveralLeaders &&
-      cluster.nodes.some(({ status, spec }) => status !== "up" && spec.slot === undefined));
+    (!hasSeveralLeaders && stopped.length > 0);
+  const names = formatList(stopped.map(({ name }) => name));
   const advice = isFaultActive
     ? "End the faults before the run ends"
     : (describeOpenCommands(cluster) ??
-      "No fault is active, but the replicas have not reconciled their logs");
+      `The replicas have not reconciled their logs${stopped.length === 0 ? "" : `. Still down or paused: ${names}`}`);
   return `replicas of ${store} have conflicting logs, and either log may prevail. ${advice}`;
 }
 

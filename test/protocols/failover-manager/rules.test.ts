@@ -283,7 +283,14 @@ it("does not advise ending faults that have ended", () => {
     );
   };
   expect(reasonAfter({ partition: [HOST1, HOST2] })).toContain("End the faults");
-  expect(reasonAfter({ partition: [HOST1, HOST2], for: "20s" })).toContain("No fault is active");
+  expect(reasonAfter({ partition: [HOST1, HOST2], for: "20s" })).toMatch(/not reconciled their logs$/);
+  const { cluster } = runManaged({ manager: FAST, faults: [[0, { crash: "ha1" }]], until: 30 });
+  expect(
+    describeSplitBrain(
+      cluster.nodes.filter(({ spec }) => spec.group === "db"),
+      cluster,
+    ),
+  ).toMatch(/Still down or paused: ha1$/);
 });
 
 describe("reconfiguration", () => {

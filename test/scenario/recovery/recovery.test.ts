@@ -341,7 +341,7 @@ describe("inconclusive until the run is longer", () => {
       "s: { serviceTime: 10ms }",
       reads("rate: 85/s, arrivals: constant, policy: {}"),
       "{ at: 5s, pause: s, for: 5s }",
-      /back to normal for only 1\.\d s/,
+      /last sign of harm is only 1\.\d s/,
     ],
     [
       "responses that a fault has delayed",
