@@ -1655,12 +1655,16 @@ run: { until: 15s }`);
 
 it("does not blame a timeout without which the same requests fail only at the next fault", async () => {
   const { listed } = await postmortemOf(`
-services: { api: { concurrency: 10, serviceTime: constant(1ms) } }
-clients: { users: { calls: api, rate: 5/s, arrivals: constant, policy: { timeout: 1s } } }
-network: { connections: {} }
-faults: [{ at: 2s, pause: api }, { at: 12s, crash: api, for: 20s }]
-run: { until: 40s }`);
-  expect(listed("Contributing factors")).toEqual([]);
+services:
+  db: { program: primary-backup, nodes: 2, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
+  ha: { program: failover-manager, nodes: 2, options: { preset: patroni, coordinator: etcd, manages: db, synchronous: strict } }
+  etcd: { program: single-node, nodes: 1 }
+clients: { app: { calls: db, rate: 4/s, keys: 100, mix: { write: 100 }, policy: { timeout: 1s } } }
+network: { latency: 200us, connections: {} }
+faults: [{ at: 20s, crash: [db2, ha2] }, { at: 35s, crash: [db1, ha1] }]
+checks: []
+run: { until: 60s }`);
+  expect(listed("Contributing factors")).toEqual([expect.stringContaining("synchronous set to strict")]);
 });
 
 it("keeps a harmful change as a trigger if its only benefit is chance", async () => {
@@ -1681,4 +1685,5 @@ faults:
 checks: []
 run: { until: 30s }`);
   expect(section("Summary")).toContain("Trigger:** reconfigure orders: minInSyncReplicas 3 at 5 s");
+  expect(section("Summary")).not.toContain("Circuit breaker");
 });

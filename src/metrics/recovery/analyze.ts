@@ -288,6 +288,13 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
       `the system was degraded ${relapse}, and the baseline has too few requests to show when the degradation began`,
       LATER_FAULT,
     );
+  if (
+    firstUs === 0 &&
+    startUs === undefined &&
+    recovery.kind === "recovered" &&
+    evidence.failsOnlyWithFaults === true
+  )
+    return recovery;
   const action = evidence.ruleAction === undefined ? "" : `; ${evidence.ruleAction}`;
   return inconclusive(
     evidence,

@@ -131,6 +131,8 @@ export interface RecoveryEvidence extends LastingEffects {
    * that starts here. If no requests fail, `matchesControlUs` is set instead.
    */
   readonly failsLikeControlFromUs?: number;
+  /** Set if a control run shows that no request fails without the faults. */
+  readonly failsOnlyWithFaults?: true;
   /**
    * The time, in microseconds, of a first recovery that was followed by a relapse. Set only if the system also degrades
    * in a rerun without the faults, which suggests that the faults did not cause the relapse.

@@ -1,5 +1,6 @@
 /** Surveys of the other agents, and the promotion rules that are applied to their replies. */
 import type { Context, NodeId } from "../../runtime/index.ts";
+import { NO_NODE } from "../management.ts";
 import { isBanned, roleOf } from "./database.ts";
 import type { Status, StatusReply } from "./messages.ts";
 import type { AgentState, Survey } from "./state.ts";
@@ -63,6 +64,12 @@ export function exclusionOf(
   return lag * options.writeSize > options.maxLag ? "it lags by more than `maxLag`" : undefined;
 }
 
+/** Returns the databases other than the agent's own and the primary. An agent that knows no other primary knows none. */
+export function otherStandbys({ databases, database, primary }: AgentState): NodeId[] {
+  if (primary === NO_NODE || primary === database) return [];
+  return databases.filter((node) => node !== database && node !== primary);
+}
+
 /** Orders candidates from best to worst: by log position, and then by priority. */
 export function byRank(a: StatusReply, b: StatusReply): number {
   return b.offset - a.offset || b.priority - a.priority;
@@ -95,7 +102,12 @@ function objectionOf(state: AgentState, replies: readonly StatusReply[], ctx: Co
   const mustDetach = lease !== undefined && options.waitForDetach;
   const hasVoted = ({ role }: StatusReply): boolean => (mustDetach ? role === "detached" : role !== "down");
   if (!hasVoted(own)) return "it has not stopped replicating";
-  if (1 + replies.filter(hasVoted).length < options.quorum) return "too few nodes report their position";
+  if (options.quorum === "majority") {
+    const { visible, retired } = state.monitor!;
+    const others = otherStandbys(state).filter((node) => visible.has(node) || !retired.has(node));
+    if (2 * (visible.size + 1) <= others.length + 1) return "it cannot reach a majority of the standbys";
+  } else if (1 + replies.filter(hasVoted).length < options.quorum)
+    return "too few nodes report their position";
   const leader = lease?.record?.leader;
   const mustYield = yieldsOnExpiry(state) && leader === own.database;
   // The old primary is no rival if it yields, or if the standby is synchronous and so has every acknowledged write.

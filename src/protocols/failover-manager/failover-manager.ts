@@ -34,7 +34,7 @@ import {
   monitorPrimary,
   onCheckTimer,
   onFollow,
-  onPrimaryReport,
+  onOtherReport,
   onRefused,
   onStandbysSurveyed,
   promote,
@@ -188,7 +188,7 @@ function onMessage(state: AgentState, from: NodeId, message: AgentMessage, ctx: 
       return;
     case "InfoReply":
       if (from === state.database) onReport(state, message, ctx);
-      else onPrimaryReport(state, from, message, ctx);
+      else onOtherReport(state, from, message, ctx);
       return;
     case "Pong":
       onDiskTested(state, ctx);

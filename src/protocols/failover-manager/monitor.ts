@@ -5,7 +5,7 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { NO_NODE, type Info, type InfoReply } from "../management.ts";
 import { assign, follow, query, roleOf, supervise } from "./database.ts";
-import { startSurvey, winsElection } from "./election.ts";
+import { otherStandbys, startSurvey, winsElection } from "./election.ts";
 import type { Follow, Promote, StatusReply } from "./messages.ts";
 import { agentOf, announce, endFailover, nextEpoch, type AgentState } from "./state.ts";
 import { endSwitchover, readySuccessor } from "./switchover.ts";
@@ -61,9 +61,14 @@ function checkPrimary(state: AgentState, ctx: Context): void {
   ctx.setTimer("check", state.options.connectTimeout);
 }
 
-export function onPrimaryReport(state: AgentState, from: NodeId, report: InfoReply, ctx: Context): void {
-  if (from !== state.primary || state.monitor!.step !== "check") return;
+/** Handles the report of another database: the primary, or a standby in an election. */
+export function onOtherReport(state: AgentState, from: NodeId, report: InfoReply, ctx: Context): void {
+  const monitor = state.monitor!;
+  for (const { pending } of state.surveys) if (pending.delete(from)) monitor.visible.add(from);
+  if (from !== state.primary || monitor.step !== "check") return;
   if (report.primary === from) {
+    for (const { node, silentUs } of report.replicas)
+      if (silentUs < state.options.replicationTimeout) monitor.retired.delete(node);
     state.publishedOffset = report.offset;
     state.epoch = Math.max(state.epoch, report.epoch);
     resetChecks(state, ctx);
@@ -110,6 +115,12 @@ function startElection(state: AgentState, ctx: Context): void {
 
 export function surveyStandbys(state: AgentState, ctx: Context): void {
   startSurvey(state, "election", state.monitor!.isReachable ? ctx.peers : standbyAgents(state, ctx), ctx);
+  state.monitor!.visible.clear();
+  // repmgrd counts the databases that it reaches, whether or not their agents are running.
+  for (const node of state.options.quorum === "majority" ? otherStandbys(state) : []) {
+    state.surveys.at(-1)!.pending.add(node);
+    ctx.send<Info>(node, { kind: "Info" });
+  }
 }
 
 export function onStandbysSurveyed(state: AgentState, replies: readonly StatusReply[], ctx: Context): void {

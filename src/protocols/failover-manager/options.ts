@@ -34,7 +34,7 @@ export interface ManagerOptions {
   readonly maxFailures?: number | undefined;
   readonly maxLag: number;
   readonly writeSize: number;
-  readonly quorum: number;
+  readonly quorum: number | "majority";
   readonly waitForDetach: boolean;
   readonly synchronous: boolean | "strict";
   readonly replicationTimeout: number;
@@ -59,7 +59,13 @@ interface Preset extends Versioned {
 const SECOND_US = 1_000_000;
 
 /** The defaults of the options in which presets differ. */
-const DEFAULTS = { loopInterval: 10 * SECOND_US, maxLag: Infinity, restart: false, verifySwitchover: false };
+const DEFAULTS = {
+  loopInterval: 10 * SECOND_US,
+  maxLag: Infinity,
+  restart: false,
+  verifySwitchover: false,
+  quorum: 1 as ManagerOptions["quorum"],
+};
 
 const PRESETS: Readonly<Record<string, Preset>> = {
   patroni: {
@@ -71,7 +77,7 @@ const PRESETS: Readonly<Record<string, Preset>> = {
   repmgr: {
     versions: ["5.3.3"],
     hasCoordinator: false,
-    defaults: { loopInterval: 2 * SECOND_US, verifySwitchover: true },
+    defaults: { loopInterval: 2 * SECOND_US, verifySwitchover: true, quorum: "majority" },
   },
 };
 
@@ -172,9 +178,12 @@ export const managerOptions = z
         "Maximum amount by which a standby may lag behind the primary's last published position and still be promoted. Corresponds to `maximum_lag_on_failover` in Patroni. Default: unlimited, or 1MiB with `preset: patroni`.",
       ),
     writeSize: bytes.prefault("200B").describe("Size of one write in the log, for comparison with `maxLag`."),
-    quorum: wholeNumber(1)
-      .default(1)
-      .describe("Number of nodes, including the candidate, that must report their position in an election."),
+    quorum: z
+      .union([wholeNumber(1), z.literal("majority")])
+      .optional()
+      .describe(
+        "Number of nodes, including the candidate, that must report their position in an election. With `majority`, the candidate must reach more than half of the standbys. Default: 1, or `majority` with `preset: repmgr`.",
+      ),
     waitForDetach: z
       .boolean()
       .default(true)
@@ -231,6 +240,7 @@ export const managerOptions = z
       ...own,
       loopInterval: own.loopInterval ?? defaults.loopInterval,
       maxLag: own.maxLag ?? defaults.maxLag,
+      quorum: own.quorum ?? defaults.quorum,
       restart: own.restart ?? defaults.restart,
       verifySwitchover: own.verifySwitchover ?? defaults.verifySwitchover,
     };
@@ -284,7 +294,14 @@ export function managerProblems(
       found: "true",
       accepted: ["false"],
     });
-  if (quorum > agents.length)
+  if (quorum === "majority" && coordinator !== undefined)
+    problems.push({
+      option: "quorum",
+      problem: "`quorum: majority` applies only without a `coordinator`",
+      found: quorum,
+      accepted: [`1 to ${agents.length}`],
+    });
+  if (quorum !== "majority" && quorum > agents.length)
     problems.push({
       option: "quorum",
       problem: `\`quorum\` must not exceed the number of agents (${agents.length})`,

@@ -78,7 +78,7 @@ export interface Waiter {
 export interface Survey {
   readonly id: number;
   readonly purpose: Status["purpose"];
-  /** The agents that have neither replied, refused the connection nor timed out. */
+  /** The nodes that have neither replied, refused the connection nor timed out. */
   readonly pending: Set<NodeId>;
   readonly replies: StatusReply[];
 }
@@ -142,6 +142,10 @@ export interface MonitorState {
   failingSinceUs: number;
   /** Whether the node answered the last failed check, but as a standby. */
   isReachable: boolean;
+  /** The other standbys whose database has responded in the latest election. */
+  readonly visible: Set<NodeId>;
+  /** The former primaries that have not been seen to replicate again. They do not count as standbys. */
+  readonly retired: Set<NodeId>;
 }
 
 export function createAgentState(
@@ -176,7 +180,16 @@ export function createAgentState(
     command: undefined,
     switchover: undefined,
     lease,
-    monitor: lease ? undefined : { step: "idle", failures: 0, failingSinceUs: 0, isReachable: false },
+    monitor: lease
+      ? undefined
+      : {
+          step: "idle",
+          failures: 0,
+          failingSinceUs: 0,
+          isReachable: false,
+          visible: new Set(),
+          retired: new Set(),
+        },
   };
 }
 
@@ -194,6 +207,7 @@ export function announce(state: AgentState, primary: NodeId, configuration: numb
   if (primary === state.primary) return;
   if (primary === state.database) endFailover(state, undefined, ctx);
   if (state.primary !== NO_NODE) {
+    state.monitor?.retired.add(state.primary);
     ctx.annotate("named", `names ${ctx.nameOf(primary)} as the primary`, configuration);
     // The successor in a switchover can still fail to take over, so a `failover` to another node remains pending.
     if (primary === state.database || state.lease?.record?.isHandedOver !== true) {

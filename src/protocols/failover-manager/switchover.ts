@@ -76,7 +76,12 @@ export function onSwitchoverSurvey(state: AgentState, replies: readonly StatusRe
         : `${ctx.nameOf(successor)} is down, stalled or being rebuilt, or its agent does not respond`;
     abort(state, reason ?? absence, ctx);
     if (isResumed) ctx.setTimer("wake", 0);
-  } else if (isDown && !switchover.isForced && available.length < options.quorum) {
+  } else if (
+    isDown &&
+    !switchover.isForced &&
+    options.quorum !== "majority" &&
+    available.length < options.quorum
+  ) {
     abort(state, "too few nodes report their position", ctx);
   } else {
     switchover.successor = best.database;

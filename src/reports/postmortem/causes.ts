@@ -564,7 +564,10 @@ function agreementOf(incident: Incident, tried: Counterfactual): string {
     const names = same.map(
       ({ id }) => (added.find((one) => one.id === id) ?? harmOf(analysis.impact, id)!).text,
     );
-    const isAll = same.length === harms.length && harms.every(({ id }) => same.some((one) => one.id === id));
+    const isAll =
+      same.length === shown.length &&
+      same.length === harms.length &&
+      harms.every(({ id }) => same.some((one) => one.id === id));
     // The text of a harm can be a noun phrase or a clause, so it stays outside the sentence.
     return `The harm ${predicate}${isAll ? "" : aside(`applies to: ${names.join("; ")}`)}`;
   });

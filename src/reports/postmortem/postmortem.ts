@@ -3,8 +3,8 @@
  * what runs show, and leaves a marked blank wherever a person must decide.
  */
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
-import { harmOf, harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
-import { ENGINE } from "../../scenario/index.ts";
+import { effectsOf, harmOf, harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
+import { BAD_REQUESTS, ENGINE } from "../../scenario/index.ts";
 import { pairOutcome, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
   aside,
@@ -180,15 +180,21 @@ function fixOf(
   return fix && { set: fix.set, caption: `in the run "${shorten(fix.name)}"` };
 }
 
-/** A mitigation that trades one harm for another is not better, so only the table lists it. */
+/** Only the table lists a mitigation that trades one harm for another, or that shortens a backlog while requests still fail. */
 function bestMitigationOf(incident: Incident): ReturnType<typeof proposedFixOf> {
-  const raisesHarm = ({ impact }: IncidentAnalysis["mitigations"][number]): boolean =>
-    incident.harms.some(({ id, value }) => (harmOf(impact, id)?.value ?? 0) > value);
+  const { harms, analysis } = incident;
   return rankedMitigations(incident).find((one) => {
     const verdict = verdictOf(incident, one);
-    const isTrade =
-      verdict === "Trades one harm for another" || (verdict === "Reduces only some harms" && raisesHarm(one));
-    return isEffective(one) && !isTrade;
+    if (verdict !== "Reduces only some harms")
+      return isEffective(one) && verdict !== "Trades one harm for another";
+    const lowersOnlyBacklogs = effectsOf(one, "lower").every(({ id }) => {
+      const { partOf = id } = harmOf(analysis.impact, id)!;
+      return harmOf(analysis.impact, partOf)!.atUs !== undefined;
+    });
+    return (
+      harms.every(({ id, value }) => (harmOf(one.impact, id)?.value ?? 0) <= value) &&
+      !(lowersOnlyBacklogs && harms.some(({ id }) => id === BAD_REQUESTS))
+    );
   });
 }
 

@@ -293,6 +293,32 @@ it("does not advise ending faults that have ended", () => {
   ).toMatch(/Still down or paused: ha1$/);
 });
 
+describe("repmgr with three nodes", () => {
+  const HOST3 = ["db3", "ha3"];
+  const primariesAfter = (...faults: NonNullable<Setup["faults"]>) =>
+    runManaged({ manager: REPMGR, nodes: 3, faults, until: 60 }).primaries;
+
+  it("does not promote a standby that reaches only half of the standbys", () => {
+    expect(primariesAfter([0, { partition: [[...HOST1, ...HOST2], HOST3] }])).toEqual(["db1"]);
+    expect(primariesAfter([0, { crash: [...HOST1, ...HOST2] }])).toEqual([]);
+    expect(primariesAfter([0, { crash: HOST1 }], [0, { partition: [HOST2, HOST3] }])).toEqual([]);
+  });
+
+  it("counts a standby whose agent is down", () => {
+    expect(primariesAfter([0, { crash: [...HOST1, "ha2"] }])).toEqual(["db3"]);
+  });
+
+  it("counts a former primary only once it replicates again", () => {
+    expect(primariesAfter([0, { crash: HOST1 }], [25, { crash: HOST2 }])).toEqual(["db3"]);
+    expect(
+      primariesAfter(
+        [0, { admin: "ha1", command: "switchover", target: "db2" }],
+        [25, { partition: [[...HOST1, ...HOST2], HOST3] }],
+      ),
+    ).toEqual(["db2"]);
+  });
+});
+
 describe("reconfiguration", () => {
   const change = (to: object, restartNodes = false) => ({ reconfigure: "ha", to, restartNodes });
 
@@ -693,4 +719,18 @@ it("frees a pooler's connections when a primary with waiting writes is demoted",
     until: 30,
   });
   expect(gap.to).toBeLessThan(5);
+});
+
+it("dates the recovery from a lasting partition whose failures begin only at the primary's demotion", () => {
+  const faults = [[0, { partition: [HOST1, [...HOST2, "etcd1"]] }]] as const;
+  const setup = { manager: PATRONI, faults, until: 100 };
+  const run = createRun(open(scenarioOf(setup)), { seed: "1" });
+  run.advance();
+  const { recovery } = run.result();
+  const { promotion } = runManaged(setup);
+  expectBetween(
+    recovery?.kind === "recovered" ? recovery.recoveryTimeUs / 1e6 : NaN,
+    promotion! - 0.5,
+    promotion! + 1,
+  );
 });

@@ -108,3 +108,13 @@ it.each([
   expect(bottleneck?.system).toBe("db");
   expect(detail.includes("the periodic calls of agent")).toBe(isNamed);
 });
+
+it("does not blame a cut for a queue after keepalive has replaced the connections", () => {
+  const { headline } = diagnose(
+    "pool: { program: pooler, preset: pgbouncer, calls: db, poolSize: 2 }, db: { concurrency: 100, serviceTime: constant(100ms) }",
+    "c: { calls: pool, count: 10, thinkTime: 1ms, policy: { timeout: 5s } }",
+    "{ at: 10s, cut: [pool, db], connections: established }",
+    "network: { latency: 200us, connections: { timeout: 15min, keepalive: { interval: 10s, timeout: 3s } } }\nrun: { until: 120s }",
+  );
+  expect(headline).toBe("The bottleneck is the connection limit of pool");
+});

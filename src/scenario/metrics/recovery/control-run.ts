@@ -252,7 +252,27 @@ function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control
 export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const withTails = withLongTails(run, evidence);
   const compared = "advice" in withTails ? withTails : withNormalLatencies(run, withTails);
-  return "advice" in compared ? compared : withBusyControl(run, compared);
+  const busy = "advice" in compared ? compared : withBusyControl(run, compared);
+  return "advice" in busy ? busy : withDelayedFailures(run, busy);
+}
+
+/**
+ * Attributes failures that begin some time after a permanent fault to that fault, if a control run has none. For
+ * example, an isolated primary keeps serving until it fails to renew its lease.
+ */
+function withDelayedFailures(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence {
+  const { faultEndUs, endUs, hasLastingFault, isWithoutEffect } = evidence;
+  const isDelayed =
+    hasLastingFault &&
+    !isWithoutEffect &&
+    hasFailures(evidence, faultEndUs, endUs) &&
+    analyzeRecovery(evidence).kind === "inconclusive" &&
+    analyzeRecovery({ ...evidence, failsOnlyWithFaults: true }).kind === "recovered";
+  if (!isDelayed) return evidence;
+  const control = controlEvidence(run, evidence);
+  return "advice" in control || hasFailures(control, 0, endUs)
+    ? evidence
+    : { ...evidence, failsOnlyWithFaults: true };
 }
 
 /**

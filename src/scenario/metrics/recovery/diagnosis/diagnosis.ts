@@ -484,7 +484,14 @@ function examinePart(
     const isVacant = (id: number): boolean => cluster.nodes[id]!.spec.slot !== undefined && !present.has(id);
     const isOnVacantNodes = ({ fault, nodes }: Disturbance): boolean =>
       fault !== undefined && isReplicaFault(fault) && nodes.length > 0 && nodes.every(isVacant);
-    return disturbances.filter((one) => isActiveIn(one, window) && !isOnVacantNodes(one));
+    // A fault of the established connections is over once the system has replaced them.
+    const isReplaced = ({ fault, fromUs }: Disturbance): boolean =>
+      fault !== undefined &&
+      "connections" in fault &&
+      fault.connections === "established" &&
+      fromUs < recoveredUs &&
+      recoveredUs <= window.fromUs;
+    return disturbances.filter((one) => isActiveIn(one, window) && !isOnVacantNodes(one) && !isReplaced(one));
   };
   const evidenceOf = (window: LoadWindow): Evidence => ({
     window,
