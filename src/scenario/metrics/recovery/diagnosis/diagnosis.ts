@@ -757,11 +757,12 @@ function examinePart(
         )
       : undefined;
   // The healthy time after an outage does not explain it.
+  // The requests after the last failure may only be waiting for their timeout.
+  const later = series.map(({ byStart }) => sumBins(byStart, outage?.toUs ?? endUs, endUs));
   const endsHealthy =
-    outage !== undefined &&
-    outage.toUs < endUs - MIN_FINAL_US &&
-    !isNear(outage, { fromUs: endUs, toUs: endUs }) &&
-    failedIn(series, "byStart", { fromUs: outage.toUs, toUs: endUs }) === 0;
+    (outage?.toUs ?? endUs) < endUs - MIN_FINAL_US &&
+    later.every((one) => one.failed === 0 && one.succeeded >= (1 - MARGIN) * one.requests) &&
+    later.some(({ succeeded }) => succeeded > 0);
   const isOver =
     drain !== undefined ? isHealthy : recovery?.kind === "inconclusive" && (failed === 0 || endsHealthy);
   const largest = isOver && isSampled ? findLargestIncident(series) : undefined;
