@@ -1252,7 +1252,7 @@ it.each([
     const { section } = await postmortemOf(`
 services:
   db: { program: primary-backup, nodes: 3, options: { mode: async, failover: managed, heartbeatInterval: 1s } }
-  m: { program: failover-manager, nodes: 3, options: { manages: db, preset: repmgr } }
+  m: { program: failover-manager, nodes: 3, options: { manages: db, preset: repmgr, quorum: 1 } }
 clients: { app: { calls: db, rate: 2/s, keys: 100, target: ${target}, policy: { timeout: 2s } } }
 network: { latency: 200us, connections: {} }
 faults: [{ at: 20s, crash: [db1, m1] }, { at: 20s, partition: [[db2, m2], [db3, m3]] }]
@@ -1686,4 +1686,15 @@ checks: []
 run: { until: 30s }`);
   expect(section("Summary")).toContain("Trigger:** reconfigure orders: minInSyncReplicas 3 at 5 s");
   expect(section("Summary")).not.toContain("Circuit breaker");
+});
+
+it("does not credit a maximum connection age that would happen to expire at the fault", async () => {
+  const { section } = await postmortemOf(`
+services: { api: { concurrency: 100, serviceTime: 2ms } }
+clients: { users: { calls: api, rate: 10/s, arrivals: constant, policy: { timeout: 1s } } }
+network: { latency: 1ms, connections: { timeout: 15min } }
+faults: [{ at: 10s, cut: [users, api], connections: established }]
+run: { until: 30s }`);
+  // The connection is replaced at 12 s.
+  expect(section("Mitigations tried")).toMatch(/replaced after 4 s \| Reduces the harm: 2\d failed requests/);
 });

@@ -5,6 +5,7 @@ import {
   formatPath,
   isSystem,
   linksOf,
+  plannedFaults,
   Topology,
   type Scenario,
 } from "../../scenario/index.ts";
@@ -41,7 +42,7 @@ function connectionSafeguards(topology: Topology, intervalUs: number): Mitigatio
   );
   const setOn = (some: typeof links, key: string, value: string): Mitigation["set"] =>
     some.map(({ path }) => [formatPath([...path, "connections", key]), value]);
-  const [interval, maxAgeUs] = [formatDuration(intervalUs), 5 * intervalUs];
+  const [interval, maxAgeUs] = [formatDuration(intervalUs), midlifeAgeUs(topology, 5 * intervalUs)];
   return [
     {
       name: "Keepalive",
@@ -74,6 +75,19 @@ function connectionSafeguards(topology: Topology, intervalUs: number): Mitigatio
       ),
     },
   ];
+}
+
+/**
+ * Returns a maximum age near `targetUs` at which the first silencing fault finds a connection in the middle of its life.
+ * With a round age, the connection would expire together with a fault at a round time, and seem to prevent the outage.
+ */
+function midlifeAgeUs({ scenario }: Topology, targetUs: number): number {
+  const faultUs = plannedFaults(scenario, scenario.seed).reduce((us, { entry, disabled, atUs }) => {
+    const fault = scenario.document.faults[entry ?? -1] ?? {};
+    return !disabled && SILENCING.some((kind) => kind in fault) ? Math.min(us, atUs) : us;
+  }, Infinity);
+  if (faultUs < targetUs / 2 || faultUs === Infinity) return targetUs;
+  return 1_000 * Math.round(faultUs / (Math.floor(faultUs / targetUs) + 0.5) / 1_000);
 }
 
 /** A pooler opens no connection while an attempt awaits its reply, or during the backoff after a failed one. */

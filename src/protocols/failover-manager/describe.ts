@@ -46,7 +46,13 @@ export function countdownsOf(state: AgentState, _localUs: number, nowUs: number)
     )
       add("`startTimeout`", downSinceUs);
   }
-  if (monitor !== undefined && monitor.failures > 0 && objection === undefined)
+  // An election that waits for the agent's own database has no time limit.
+  if (
+    monitor !== undefined &&
+    monitor.failures > 0 &&
+    objection === undefined &&
+    (monitor.step !== "election" || state.surveys.length > 0)
+  )
     add("limit of `attempts`", monitor.failingSinceUs);
   if (switchover?.step === "drain") add("`replicationTimeout`", switchover.startedUs);
   return countdowns;

@@ -5,7 +5,7 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { NO_NODE, type Info, type InfoReply } from "../management.ts";
 import { assign, follow, query, roleOf, supervise } from "./database.ts";
-import { otherStandbys, startSurvey, winsElection } from "./election.ts";
+import { otherStandbys, startSurvey, statusOf, winsElection } from "./election.ts";
 import type { Follow, Promote, StatusReply } from "./messages.ts";
 import { agentOf, announce, endFailover, nextEpoch, type AgentState } from "./state.ts";
 import { endSwitchover, readySuccessor } from "./switchover.ts";
@@ -64,7 +64,7 @@ function checkPrimary(state: AgentState, ctx: Context): void {
 /** Handles the report of another database: the primary, or a standby in an election. */
 export function onOtherReport(state: AgentState, from: NodeId, report: InfoReply, ctx: Context): void {
   const monitor = state.monitor!;
-  for (const { pending } of state.surveys) if (pending.delete(from)) monitor.visible.add(from);
+  for (const { pending } of state.surveys) if (pending.delete(from)) monitor.visible.set(from, report);
   if (from !== state.primary || monitor.step !== "check") return;
   if (report.primary === from) {
     for (const { node, silentUs } of report.replicas)
@@ -77,6 +77,7 @@ export function onOtherReport(state: AgentState, from: NodeId, report: InfoReply
 
 /** Handles a refused or closed connection, which fails a check without waiting for `connectTimeout`. */
 export function onRefused(state: AgentState, node: NodeId, ctx: Context): void {
+  state.monitor!.refused.add(node);
   if (node === state.primary && state.monitor!.step === "check") onCheckFailed(state, false, ctx);
 }
 
@@ -116,6 +117,7 @@ function startElection(state: AgentState, ctx: Context): void {
 export function surveyStandbys(state: AgentState, ctx: Context): void {
   startSurvey(state, "election", state.monitor!.isReachable ? ctx.peers : standbyAgents(state, ctx), ctx);
   state.monitor!.visible.clear();
+  state.monitor!.refused.clear();
   // repmgrd counts the databases that it reaches, whether or not their agents are running.
   for (const node of state.options.quorum === "majority" ? otherStandbys(state) : []) {
     state.surveys.at(-1)!.pending.add(node);
@@ -123,8 +125,34 @@ export function surveyStandbys(state: AgentState, ctx: Context): void {
   }
 }
 
-export function onStandbysSurveyed(state: AgentState, replies: readonly StatusReply[], ctx: Context): void {
+/** repmgrd reads a sibling's position from its database, so an agent that is only unreachable remains a rival. */
+function statusesOfSilentAgents(
+  state: AgentState,
+  replies: readonly StatusReply[],
+  ctx: Context,
+): StatusReply[] {
+  const { visible, refused } = state.monitor!;
+  return Array.from(visible).flatMap(([database, { primary, offset, epoch }]): StatusReply | [] => {
+    const isPrimary = primary === database;
+    if (
+      replies.some((one) => one.database === database) ||
+      (!isPrimary && refused.has(agentOf(state, database, ctx)))
+    )
+      return [];
+    return {
+      ...statusOf(state, 0),
+      database,
+      offset,
+      epoch,
+      isBanned: false,
+      role: isPrimary ? "primary" : "standby",
+    };
+  });
+}
+
+export function onStandbysSurveyed(state: AgentState, ofAgents: readonly StatusReply[], ctx: Context): void {
   if (state.monitor!.step !== "election") return;
+  const replies = [...ofAgents, ...statusesOfSilentAgents(state, ofAgents, ctx)];
   const primary = replies.find(({ role }) => role === "primary");
   if (primary === undefined && wasPrimary(state)) {
     resetChecks(state, ctx);

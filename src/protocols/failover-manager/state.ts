@@ -142,8 +142,9 @@ export interface MonitorState {
   failingSinceUs: number;
   /** Whether the node answered the last failed check, but as a standby. */
   isReachable: boolean;
-  /** The other standbys whose database has responded in the latest election. */
-  readonly visible: Set<NodeId>;
+  /** The reports of the other standbys' databases in the latest election, and the nodes that refused a connection in it. */
+  readonly visible: Map<NodeId, InfoReply>;
+  readonly refused: Set<NodeId>;
   /** The former primaries that have not been seen to replicate again. They do not count as standbys. */
   readonly retired: Set<NodeId>;
 }
@@ -187,7 +188,8 @@ export function createAgentState(
           failures: 0,
           failingSinceUs: 0,
           isReachable: false,
-          visible: new Set(),
+          visible: new Map(),
+          refused: new Set(),
           retired: new Set(),
         },
   };

@@ -451,7 +451,9 @@ export function verdictOf({ harms, analysis }: Incident, tried: TriedMitigation)
   if (tried.effects.length === 0) {
     if (!tried.isDecided) return "Unknown";
     if (isWorse) return "Worse in this run, but not confirmed";
-    const isSame = harms.every(({ id, value }) => harmOf(tried.impact, id)?.value === value);
+    const isSame =
+      harms.every(({ id, value }) => harmOf(tried.impact, id)?.value === value) &&
+      tried.impact!.requests.failed === analysis.impact.requests.failed;
     return isSame ? "No effect" : "No clear effect";
   }
   const isBetter = tried.effects.every(({ direction }) => direction === "lower");
@@ -476,7 +478,13 @@ export function mitigationsSection(incident: Incident): string[] {
       requests.hasClosedLoop && one.impact !== undefined
         ? `; ${doc.link(pluralize(one.impact.requests.good, "good request"), run)} against ${doc.link(groupDigits(requests.good), incident.run)}`
         : "";
-    const comparison = verdict === "No clear effect" ? aside(`without it: ${baseline}`) + successes : "";
+    const failed = one.impact?.requests.failed ?? requests.failed;
+    const failures =
+      failed === requests.failed || requests.slow + one.impact!.requests.slow === 0
+        ? ""
+        : `; ${doc.link(pluralize(failed, "failure"), run)} against ${doc.link(groupDigits(requests.failed), incident.run)}`;
+    const comparison =
+      verdict === "No clear effect" ? aside(`without it: ${baseline}`) + failures + successes : "";
     return [name, `${verdict}: ${outcome}${comparison}`, agreementOf(incident, one)];
   });
   const hasUnengaged = incident.analysis.mitigations.some(({ whyUnengaged }) => whyUnengaged !== undefined);

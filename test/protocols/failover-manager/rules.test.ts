@@ -308,6 +308,22 @@ describe("repmgr with three nodes", () => {
     expect(primariesAfter([0, { crash: [...HOST1, "ha2"] }])).toEqual(["db3"]);
   });
 
+  it("promotes one standby if only their agents are separated", () => {
+    expect(primariesAfter([0, { crash: HOST1 }], [0, { partition: [["ha2"], ["ha3"]] }])).toEqual(["db2"]);
+  });
+
+  it.each([[["db3"]], [HOST3]])("does not recover if %j is paused during the checks", (pause) => {
+    const faults = [
+      [0, { crash: HOST1 }],
+      [2.5, { pause }],
+    ] as const;
+    const run = createRun(
+      open(scenarioOf({ manager: { ...REPMGR, attempts: 5 }, nodes: 3, faults, until: 40 })),
+    );
+    run.advance();
+    expect(run.result().recovery?.kind).toBe("not-recovered");
+  });
+
   it("counts a former primary only once it replicates again", () => {
     expect(primariesAfter([0, { crash: HOST1 }], [25, { crash: HOST2 }])).toEqual(["db3"]);
     expect(

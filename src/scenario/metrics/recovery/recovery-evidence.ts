@@ -1627,6 +1627,8 @@ function describeIssuer({ program }: Node): string {
 }
 
 function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
+  // The clock of a paused node runs, but the node cannot act on a timeout.
+  if (cluster.nodes[id]!.status === "paused") return [];
   const { program, state } = cluster.nodes[id]!;
   return state === undefined
     ? []
