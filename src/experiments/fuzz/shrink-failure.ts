@@ -3,7 +3,7 @@ import { createRun, dataOf, type Scenario } from "../../scenario/index.ts";
 import type { FuzzFinding } from "./campaign.ts";
 import { expectViolation, PROGRESS, STUCK_CLAIM, TrialRunner, trialViolations } from "./run-trial.ts";
 import { shrinkScenario } from "../shrink/scenario-passes.ts";
-import { stuckFinding, waitsLongEnough } from "./stuck.ts";
+import { countEndlessFaults, stuckFinding, triesAllNodes, waitsLongEnough } from "./stuck.ts";
 import { withoutLesson, type RawScenario } from "./fuzz-target.ts";
 import { asScript } from "../shrink/as-script.ts";
 
@@ -52,7 +52,11 @@ export function reduce(
   onSmaller?: (find: FuzzFinding) => void,
 ): Failure {
   const { property } = finding;
-  const accepts = property === PROGRESS ? waitsLongEnough : undefined;
+  const isFair = (data: RawScenario): boolean =>
+    waitsLongEnough(data) &&
+    (triesAllNodes(data) || !triesAllNodes(finding.data)) &&
+    countEndlessFaults(data) <= countEndlessFaults(finding.data);
+  const accepts = property === PROGRESS ? isFair : undefined;
   const { value, isDone } = shrinkScenario(finding.data, runner, { tries: maxRuns }, accepts, (data, trial) =>
     onSmaller?.(
       property === PROGRESS ? stuckFinding(data) : { ...finding, ...trialViolations(trial)[0], data },

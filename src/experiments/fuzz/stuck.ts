@@ -1,4 +1,5 @@
-import { formatDuration, parseDuration } from "../../base/index.ts";
+import { formatDuration, isDeepEqual, parseDuration } from "../../base/index.ts";
+import { valueAtPath } from "../../scenario/index.ts";
 import type { FuzzFinding } from "./campaign.ts";
 import { PROGRESS, STUCK_CLAIM, trialViolations, type TrialRunner } from "./run-trial.ts";
 import type { RawScenario } from "./fuzz-target.ts";
@@ -10,6 +11,9 @@ const ATTEMPTS = 12;
  * default timeouts of every program to expire.
  */
 const MIN_GAP_US = 3_000_000;
+const PROBE_POLICY = {
+  retry: { maxAttempts: 20, target: "failover", retryOn: ["no-leader", "timeout", "disconnected", "error"] },
+};
 
 /**
  * Confirms a liveness failure by retrying the last operation long after the last fault. Returns the extended scenario
@@ -51,9 +55,16 @@ function withAttempts(data: RawScenario, gapUs: number): RawScenario {
     ...last,
     at: formatDuration(atUs + (index + 1) * gapUs),
   }));
+  // A scripted operation starts at the first node, which may no longer be a member. The default policy tries the others.
+  const overrides = workload["policy"] !== undefined && {
+    overrides: {
+      ...(workload["overrides"] as RawScenario),
+      [last["client"] as string]: { policy: PROBE_POLICY },
+    },
+  };
   return {
     ...data,
-    workload: { ...workload, script: [...script.slice(0, -1), ...attempts] },
+    workload: { ...workload, ...overrides, script: [...script.slice(0, -1), ...attempts] },
     run: { until: formatDuration(atUs + (ATTEMPTS + 2) * gapUs) },
   };
 }
@@ -97,6 +108,35 @@ export function waitsLongEnough(data: RawScenario): boolean {
     isLate(ATTEMPTS - 1) &&
     timeOf(until) >= healedUs + (ATTEMPTS + 2) * gapUs
   );
+}
+
+/** Returns whether the client that tests the recovery has the default policy, or one that tries all nodes. */
+export function triesAllNodes(data: RawScenario): boolean {
+  const { policy, overrides, clients } = (data["workload"] ?? {}) as RawScenario;
+  return (
+    policy === undefined ||
+    isDeepEqual(valueAtPath(overrides, [`c${String(clients)}`, "policy"]), PROBE_POLICY)
+  );
+}
+
+/** The faults that can stop a correct system for as long as they last. */
+const BLOCKING = [
+  "crash",
+  "pause",
+  "isolate",
+  "partition",
+  "cut",
+  "packet-loss",
+  "disk-stall",
+  "slow-link",
+  "slow-node",
+  "disk-slow",
+];
+
+/** Counts the blocking faults without a duration. Shrinking must not add any, because those excuse a lack of progress. */
+export function countEndlessFaults(data: RawScenario): number {
+  const faults = (data["faults"] ?? []) as readonly RawScenario[];
+  return faults.filter((fault) => !("for" in fault) && BLOCKING.some((kind) => kind in fault)).length;
 }
 
 function timeOf(text: unknown): number {

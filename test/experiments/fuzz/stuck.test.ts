@@ -6,7 +6,7 @@ import {
   PROGRESS_CLAIM,
   progressBy,
 } from "../../../src/experiments/fuzz/run-trial.ts";
-import { confirmStuck, waitsLongEnough } from "../../../src/experiments/fuzz/stuck.ts";
+import { confirmStuck, stuckFinding, waitsLongEnough } from "../../../src/experiments/fuzz/stuck.ts";
 import { parseScenario } from "../../../src/scenario/index.ts";
 
 /** A trial in which one write must succeed after the first node has crashed and restarted. */
@@ -49,4 +49,36 @@ it("shrinks a saved liveness failure and reports it at the end of its own run", 
   const { data, atUs } = reduce({ finding: find!, requiredChecks: [], maxRuns: 50 }, runner);
   const { result, cluster } = runner.run(data)!;
   expect([result.verdict, cluster.spec.untilUs]).toEqual(["valid", atUs]);
+});
+
+it("does not report a removed first node as a lack of progress if the clients make only one attempt", () => {
+  const cluster = { program: "raft", nodes: 3, options: { membership: "joint", initialLeader: "n1" } };
+  const base = trial(cluster);
+  const data = { ...base, workload: { ...base.workload, policy: { timeout: "1s" } } };
+  const shrinks = { at: "200ms", admin: "leader", command: "set-voters", target: "n3" };
+  expect(confirmStuck({ ...data, faults: [shrinks] }, new TrialRunner())).toBeUndefined();
+  expect(
+    confirmStuck({ ...data, faults: [shrinks, { at: "1s", crash: "n3" }] }, new TrialRunner()),
+  ).toBeDefined();
+});
+
+it("does not shrink a liveness failure by making a crash permanent", () => {
+  const runner = new TrialRunner();
+  // The cluster is stuck because it adds a voter that never starts.
+  const cluster = {
+    program: "raft",
+    nodes: 2,
+    initiallyDown: ["n2"],
+    options: { membership: "single-server", initialVoters: 1 },
+  };
+  const faults = [
+    { at: "100ms", crash: "n1", for: "100ms" },
+    { at: "1s", admin: "leader", command: "add-voter", target: "n2" },
+  ];
+  const stuck = confirmStuck({ ...trial(cluster), faults }, runner)!;
+  const finding = stuckFinding(expectViolation(stuck, PROGRESS));
+  const { data } = reduce({ finding, requiredChecks: [], maxRuns: 200 }, runner);
+  expect(data["faults"] ?? []).not.toContainEqual(
+    expect.objectContaining({ crash: expect.anything() as unknown }),
+  );
 });

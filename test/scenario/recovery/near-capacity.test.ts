@@ -206,6 +206,6 @@ run: { until: ${seconds}s }`;
   expect(found).toEqual(normal);
   expect(simulatePause(160, false).result().recovery).toMatchObject({
     kind: "inconclusive",
-    reason: expect.stringContaining("much the same happens without the fault"),
+    reason: expect.stringContaining("this also happens without the fault"),
   });
 });

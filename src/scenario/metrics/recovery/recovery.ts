@@ -826,7 +826,7 @@ function notCausedByFault(
   // in `reason`, because those are only symptoms of the backlog.
   const finding =
     overload === undefined
-      ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
+      ? `${reason}, but this also happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
       : `${isOverloadedFromStart ? "the system does not keep up with the load: " : ""}${overload}, and also grows without the fault${symptom === undefined ? "" : `; ${symptom}`}`;
   const advice = isOverloadedFromStart
     ? "Remove the overload to test recovery. If the overload is intended, compare goodput and latency instead"
