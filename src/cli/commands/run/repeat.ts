@@ -1,4 +1,4 @@
-import { formatPercent } from "../../../base/index.ts";
+import { formatPercent, pluralize } from "../../../base/index.ts";
 import {
   asMetricErrors,
   CONFIDENCE,
@@ -95,7 +95,7 @@ function seedsOf({ runs }: ReplicationResult): string {
 }
 
 function describe(
-  { title, violations, claims: written }: Scenario,
+  { title, violations, claims: written, variantClaims }: Scenario,
   result: ReplicationResult,
   { ended, wallMs }: ExperimentOutcome,
   maxRuns: number,
@@ -137,6 +137,12 @@ function describe(
     ),
     ...section(`Checks: fraction of runs in which they are valid, ${interval}`, proportionRows(checks)),
     ...section(`Claims: fraction of runs in which they hold, ${interval}`, proportionRows(claims)),
+    ...(variantClaims.length === 0
+      ? []
+      : [
+          "",
+          `Not checked: ${pluralize(variantClaims.length, "claim")} with other settings. To apply those, use --set.`,
+        ]),
     ...explainExitCode(violations, [result]),
   ].join("\n");
 }
