@@ -908,7 +908,7 @@ describe("a system with periodic behavior", () => {
     expect(recoveryOf(PAUSING, clients, "{ at: 10s, pause: s1, for: 100ms }", LONG)).toMatchObject({
       kind: "inconclusive",
       needsLongerRun: false,
-      reason: expect.stringContaining("the same happens without the fault") as string,
+      reason: expect.stringContaining("this also happens without the fault") as string,
     });
   });
 
@@ -920,7 +920,7 @@ describe("a system with periodic behavior", () => {
       "{ at: 10s, reconfigure: s, to: { serviceTime: 11ms } }",
       "run: { until: 600s }",
     );
-    expect(formatRecovery(recovery).reason).toContain("the same happens without the fault");
+    expect(formatRecovery(recovery).reason).toContain("this also happens without the fault");
   });
 
   it("still reports a fault that makes it worse", () => {

@@ -25,7 +25,7 @@ function answerFor(comesBack: (load: number) => boolean | null, maxRuns = 400): 
         const passed = comesBack(Number.parseFloat(job.set[0]![1]));
         return {
           ...job,
-          evidence: "the same happens without the fault. Remove that cause to get a healthy baseline",
+          evidence: "this also happens without the fault. Remove that cause to get a healthy baseline",
           metrics: { recovered: passed === null ? null : Number(passed) },
         } as unknown as SweepRow;
       }),
@@ -86,7 +86,7 @@ test("names the loads of inconclusive runs in a caveat, and suggests a healthy b
   const { more, caveat } = answerFor((load) => (load > 240 ? null : load < 120));
   expect(more).not.toContain("neither");
   expect(caveat).toMatch(
-    /^At 250 requests per second, .* at load = 250\/s, the same happens without the fault\.$/,
+    /^At 250 requests per second, .* at load = 250\/s, this also happens without the fault\.$/,
   );
   expect(answerFor(() => null).caveat).toContain("healthy baseline");
 });
