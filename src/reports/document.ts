@@ -22,6 +22,8 @@ export interface Report {
   readonly markdown: string;
   /** The files that the Markdown expects in its own folder. */
   readonly figures: readonly { readonly name: string; readonly svg: string }[];
+  /** Whether a limit stopped a run, so that some conclusions are missing. */
+  readonly isIncomplete: boolean;
 }
 
 /** A run of the report's scenario, and the time at which a link opens it. */
@@ -46,6 +48,7 @@ export class ReportDocument {
   readonly #params: readonly Param[];
   readonly #links = new Map<string, { readonly label: string; readonly run: RunRef }>();
   readonly #figures: Report["figures"][number][] = [];
+  #isIncomplete = false;
 
   /** @param params - The parameters of the scenario, by whose names settings can override each other. */
   constructor(subject: ReportSubject, params: readonly Param[]) {
@@ -68,17 +71,36 @@ export class ReportDocument {
       .join("");
   }
 
-  /** Returns the blocks of a figure: its image, its caption and the command that replays its run. */
+  /** Returns the blocks of a run's chart: its image, its caption and the command that replays the run. */
   figure(chart: RunChart, caption: string, run: RunRef): string[] {
-    const number = this.#figures.length + 1;
-    const name = `${this.#subject.stem}.figure-${number}.svg`;
-    this.#figures.push({ name, svg: drawChart(chart) });
-    const path = encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29");
+    const image = this.#image(drawChart(chart), chart.title);
     return [
-      `![${escape(chart.title)}](${path})`,
-      `${this.link(`Figure ${number}`, run)}: ${this.cite(`${chart.title}, ${caption}`, run)}. To replay:`,
+      image,
+      `${this.link(`Figure ${this.#figures.length}`, run)}: ${this.cite(`${chart.title}, ${caption}`, run)}. To replay:`,
       this.#command(run),
     ];
+  }
+
+  /**
+   * Returns the blocks of any other figure: its image and its caption.
+   *
+   * @param svg - A complete SVG document.
+   * @param title - The alternative text of the image.
+   * @param caption - Markdown, so that it can link to runs. Default: the title.
+   */
+  svgFigure(svg: string, title: string, caption = `${escape(title)}.`): string[] {
+    return [this.#image(svg, title), `Figure ${this.#figures.length}: ${caption}`];
+  }
+
+  /** Records that a limit stopped a run, so that some conclusions are missing. The CLI then exits with code 2. */
+  markIncomplete(): void {
+    this.#isIncomplete = true;
+  }
+
+  #image(svg: string, title: string): string {
+    const name = `${this.#subject.stem}.figure-${this.#figures.length + 1}.svg`;
+    this.#figures.push({ name, svg });
+    return `![${escape(title)}](${encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29")})`;
   }
 
   /** Returns a code block with the command that replays a run. */
@@ -86,8 +108,7 @@ export class ReportDocument {
     const { argument, source } = this.#subject;
     const flags = formatSettingFlags({ set: [...source.set, ...set], params: this.#params });
     const line = `npx lightcone run ${shellQuote(argument)} --seed ${shellQuote(seed)}${flags}`;
-    const fence = backticksAround(line, 3);
-    return `${fence}sh\n${line}\n${fence}`;
+    return codeBlock("sh", line);
   }
 
   /** Joins the blocks, and appends the URLs of their links. Links that exceed the budget become plain text. */
@@ -111,7 +132,11 @@ export class ReportDocument {
     const definitions = Array.from(this.#links.values()).flatMap(({ label }) =>
       urls.has(label) ? `[${label}]: <${urls.get(label)!}>` : [],
     );
-    return { markdown: `${body}\n\n${definitions.join("\n")}\n`, figures: this.#figures };
+    return {
+      markdown: `${body}\n\n${definitions.join("\n")}\n`,
+      figures: this.#figures,
+      isIncomplete: this.#isIncomplete,
+    };
   }
 
   async #urlOf({ seed, atUs, ...ref }: RunRef): Promise<string> {
@@ -163,6 +188,7 @@ export function table(header: readonly string[], rows: readonly (readonly string
   return rows.length === 0 ? [] : [lines.join("\n")];
 }
 
-function backticksAround(text: string, minLength: number): string {
-  return "`".repeat(Math.max(minLength, ...Array.from(text.matchAll(/`+/g), ([run]) => run.length + 1)));
+export function codeBlock(language: string, text: string): string {
+  const fence = "`".repeat(Math.max(3, ...Array.from(text.matchAll(/`+/g), ([run]) => run.length + 1)));
+  return `${fence}${language}\n${text}\n${fence}`;
 }

@@ -3,24 +3,16 @@ import { marked, type Token } from "marked";
 import { describe, expect, it } from "vitest";
 import { hashValue, ok } from "../../src/base/index.ts";
 import { candidatesOf, removalOf } from "../../src/experiments/counterfactuals/candidates.ts";
-import {
-  CounterfactualAnalysis,
-  counterfactualJobs,
-  createInlineExecutor,
-  runExperiment,
-} from "../../src/experiments/index.ts";
+import { CounterfactualAnalysis } from "../../src/experiments/index.ts";
 import { runCounterfactualJob, type CounterfactualJob } from "../../src/experiments/counterfactuals/jobs.ts";
-import { observeRun, writePostmortem } from "../../src/reports/index.ts";
 import { loadPrograms, measureImpact } from "../../src/scenario/index.ts";
-import { createSession, scenarioOf } from "../../src/session/index.ts";
+import { scenarioOf } from "../../src/session/index.ts";
 import { readLink } from "../../src/ui/run/link/read-link.ts";
 import { parseRoute } from "../../src/ui/shared/navigation/route.ts";
 import { open } from "../scenario/open.ts";
+import { BASE_URL, reportOf } from "./report-of.ts";
 
 await loadPrograms();
-
-const now = (): number => 0;
-const BASE_URL = "https://example.com/app/";
 
 async function postmortemOf(body: string, galleryName?: string) {
   const source = {
@@ -28,13 +20,7 @@ async function postmortemOf(body: string, galleryName?: string) {
     text: `lightcone: 2\n${/^title/m.test(body) ? "" : "title: Incident"}\n${body}`,
     set: [],
   };
-  const analysis = new CounterfactualAnalysis();
-  await runExperiment(analysis, createInlineExecutor(counterfactualJobs(source), now));
-  const subject = { source, argument: "incident.yaml", galleryName, baseUrl: BASE_URL, stem: "incident" };
-  const report = await writePostmortem(subject, analysis.result!, (run) =>
-    observeRun(createSession(now), run),
-  );
-  const { markdown, figures } = report!;
+  const { markdown, figures } = await reportOf("postmortem", source, { galleryName });
   const text = markdown
     .replaceAll(/^\[run-.*\n/gm, "")
     .replaceAll(/\[((?:\\.|[^[\]\\])*)\]\[run-\d+\]/g, "$1");

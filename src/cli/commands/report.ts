@@ -1,14 +1,18 @@
 import { existsSync, lstatSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { InvalidArgumentError, type Command } from "commander";
-import { pluralize, unknownName, type InputError } from "../../base/index.ts";
+import { formatList, InvalidInputError, pluralize, unknownName, type InputError } from "../../base/index.ts";
 import {
-  CounterfactualAnalysis,
-  counterfactualJobs,
-  type IncidentAnalysis,
-} from "../../experiments/index.ts";
-import { writePostmortem, type Report, type ReportSubject } from "../../reports/index.ts";
-import { startUp, STOP_REASON_TEXT } from "../cancellation.ts";
+  REPORT_FORMATS,
+  REPORT_OPTIONS,
+  writeReport,
+  type Report,
+  type ReportFormat,
+  type ReportHost,
+  type ReportOptionName,
+  type ReportOptions,
+} from "../../reports/index.ts";
+import { startUp, STOP_REASON_TEXT, type StopReason } from "../cancellation.ts";
 import { executeExperiment } from "../execution/run-experiment.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { scenarioFolder } from "../gallery.ts";
@@ -23,7 +27,7 @@ import { Progress } from "../output/progress.ts";
 import type { Invoked } from "../results/result-record.ts";
 import { withTaskThread } from "../tasks/thread.ts";
 
-interface ReportOptions extends Invoked, ExecutorFlags {
+interface ReportFlags extends Invoked, ExecutorFlags, ReportOptions {
   readonly format: string;
   readonly out?: string;
   readonly baseUrl: string;
@@ -31,23 +35,26 @@ interface ReportOptions extends Invoked, ExecutorFlags {
   readonly set: Settings;
 }
 
-const FORMATS = ["postmortem"];
+const FORMAT_NAMES = REPORT_FORMATS.map(({ name }) => name);
+const OPTION_NAMES = Object.keys(REPORT_OPTIONS) as ReportOptionName[];
 /** The address of `lightcone serve`. */
 const DEFAULT_BASE_URL = "http://127.0.0.1:4780/";
 const PROGRESS_REFRESH_MS = 500;
 
 export function defineReport(command: Command, exit: (code: ExitCode) => void): void {
   command
-    .description(
-      "Write an editable Markdown report with SVG figures. A postmortem has the run's impact and timeline, the factors that counterfactual runs confirm, and the mitigations tried.",
-    )
+    .description("Write an editable report with figures, whose results link to the runs behind them.")
     .addArgument(scenarioArgument())
-    .requiredOption("--format <format>", `Kind of report: ${FORMATS.join(", ")}`)
+    .requiredOption("--format <format>", `Kind of report: ${FORMAT_NAMES.join(", ")}`)
     .option("--out <file>", "Markdown file to create, with the figures beside it (default: NAME.FORMAT.md)")
     .option("--base-url <url>", "Address of the web app that the links open", parseBaseUrl, DEFAULT_BASE_URL)
     .option("--seed <seed>", "Random seed (default: the scenario's)")
     .addOption(settingsOption())
-    .action(async (file: string, options: ReportOptions) => exit(await report(file, options)));
+    .action(async (file: string, options: ReportFlags) => exit(await report(file, options)));
+  for (const name of OPTION_NAMES) {
+    const { argument, help, example } = REPORT_OPTIONS[name];
+    command.option(`--${name} <${argument}>`, `${help}, such as ${example}`);
+  }
   addExecutorOptions(command);
 }
 
@@ -58,25 +65,30 @@ function parseBaseUrl(text: string): string {
   );
 }
 
-async function report(name: string, options: ReportOptions): Promise<ExitCode> {
-  const { format, baseUrl } = options;
-  if (!FORMATS.includes(format))
+/** Thrown by the host when the report is canceled. */
+class ReportStopped extends Error {
+  constructor(reason: StopReason) {
+    super(`Stopped (${STOP_REASON_TEXT[reason]}). No file was written.`);
+  }
+}
+
+async function report(name: string, options: ReportFlags): Promise<ExitCode> {
+  const { baseUrl } = options;
+  const format = REPORT_FORMATS.find((one) => one.name === options.format);
+  if (format === undefined)
     return printInputErrors(
-      [unknownName({ file: "--format", line: 0, column: 0 }, "format", format, FORMATS)],
+      [unknownName({ file: "--format", line: 0, column: 0 }, "format", options.format, FORMAT_NAMES)],
       false,
     );
+  const unused = findUnusedOptions(format, options);
+  if (unused.length > 0) return printInputErrors(unused, false);
   const opened = await startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, false);
   const { scenario, source, limits } = opened.value;
-  const out = options.out ?? `${basename(name).replace(/\.(ya?ml|json)$/i, "")}.${format}.md`;
+  const out = options.out ?? `${basename(name).replace(/\.(ya?ml|json)$/i, "")}.${format.name}.md`;
   const stem = basename(out).replace(/\.md$/i, "");
   const problem = findExisting(out, stem) ?? AtomicFile.check("--out", out);
   if (problem !== undefined) return printInputErrors([problem], false);
-  const experiment = new CounterfactualAnalysis(limits.seed ?? scenario.seed);
-  const { errors, ended } = await executeExperiment(experiment, counterfactualJobs(source), options, {
-    logsProgress: true,
-  });
-  if (errors !== undefined) return printInputErrors(errors, false);
   const subject = {
     source,
     argument: name,
@@ -84,9 +96,15 @@ async function report(name: string, options: ReportOptions): Promise<ExitCode> {
     baseUrl,
     stem,
   };
-  const written = experiment.result && (await write(subject, experiment.result));
-  if (written === undefined) {
-    printLine(`Stopped (${STOP_REASON_TEXT[ended ?? "interrupted"]}). No file was written.`, true);
+  const { title, params } = scenario;
+  const seed = limits.seed ?? scenario.seed;
+  let written: Report;
+  try {
+    written = await writeReport(format, { subject, host: createHost(options), title, params, seed, options });
+  } catch (error) {
+    if (error instanceof InvalidInputError) return printInputErrors(error.errors, false);
+    if (!(error instanceof ReportStopped)) throw error;
+    printLine(error.message, true);
     return EXIT.unknown;
   }
   const failure = save(out, written);
@@ -94,7 +112,16 @@ async function report(name: string, options: ReportOptions): Promise<ExitCode> {
   printLine(`Wrote ${out} and ${pluralize(written.figures.length, "figure")}. Search it for "TODO".`, false);
   if (baseUrl === DEFAULT_BASE_URL)
     printLine("Its links work while `lightcone serve` runs. To point them elsewhere, use --base-url.", false);
-  return experiment.result!.impact.exceededLimit === undefined ? EXIT.valid : EXIT.unknown;
+  return written.isIncomplete ? EXIT.unknown : EXIT.valid;
+}
+
+function findUnusedOptions(format: ReportFormat, options: ReportOptions): InputError[] {
+  return OPTION_NAMES.flatMap((name) => {
+    if (options[name] === undefined || format.options?.includes(name)) return [];
+    const readers = REPORT_FORMATS.filter((one) => one.options?.includes(name)).map((one) => one.name);
+    const problem = `the format "${format.name}" does not use this option; it applies to ${formatList(readers)}`;
+    return { file: `--${name}`, line: 0, column: 0, problem };
+  });
 }
 
 /** Returns the name of a built-in scenario. A saved run can name such a file, but has its own text. */
@@ -103,21 +130,36 @@ function galleryNameOf(argument: string, file: string): string | undefined {
   return /^([\w-]+(?:\/[\w-]+)*)\.yaml$/.exec(relative(scenarioFolder, file).replaceAll("\\", "/"))?.[1];
 }
 
-function write(subject: ReportSubject, analysis: IncidentAnalysis): Promise<Report | undefined> {
-  return withTaskThread(async (runTask) => {
-    const progress = new Progress(true);
-    let status = "";
-    const timer = setInterval(() => progress.showStatus(`Drawing figures: ${status}`), PROGRESS_REFRESH_MS);
-    const onUpdate = (fraction: number): void => {
-      status = fraction < 1 ? `${Math.floor(100 * fraction)}% simulated` : "evaluating the run";
-    };
-    try {
-      return await writePostmortem(subject, analysis, async (source) => runTask("observe", source, onUpdate));
-    } finally {
-      clearInterval(timer);
-      progress.end();
-    }
-  });
+function createHost(flags: ExecutorFlags): ReportHost {
+  return {
+    async run(experiment, type, label) {
+      const options = { logsProgress: true, unit: `runs  ${label}` };
+      const { errors, ended } = await executeExperiment(experiment, type, flags, options);
+      if (errors !== undefined) throw new InvalidInputError(errors);
+      if (ended !== undefined) throw new ReportStopped(ended);
+    },
+    observe: (source) =>
+      withTaskThread(async (runTask) => {
+        const progress = new Progress(true);
+        let status = "";
+        const timer = setInterval(
+          () => progress.showStatus(`Drawing figures: ${status}`),
+          PROGRESS_REFRESH_MS,
+        );
+        const onUpdate = (fraction: number): void => {
+          status = fraction < 1 ? `${Math.floor(100 * fraction)}% simulated` : "evaluating the run";
+        };
+        try {
+          const observed = await runTask("observe", source, onUpdate);
+          if (observed === undefined) throw new ReportStopped("interrupted");
+          if (!observed.ok) throw new InvalidInputError(observed.error);
+          return observed.value;
+        } finally {
+          clearInterval(timer);
+          progress.end();
+        }
+      }),
+  };
 }
 
 /** Returns an error if the report or one of its figures would replace a file. */

@@ -1,17 +1,26 @@
+import { InvalidInputError, ok, type InputError, type Result } from "../../base/index.ts";
 import { observeRun, type ObservedRun } from "../../reports/index.ts";
 import { createSession, type ScenarioSource } from "../../session/index.ts";
 import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
 
 await loadThreadPrograms();
 
-/** Simulates a valid scenario for the figures and the timeline of a report. Publishes the simulated fraction. */
-export default function observe(
+/** Simulates a scenario for the figures and the timeline of a report. Publishes the simulated fraction. */
+export default async function observe(
   source: ScenarioSource,
   publish: (fraction: number) => void,
-): Promise<ObservedRun> {
-  return observeRun(
-    createSession(() => performance.now()),
-    source,
-    publish,
-  );
+): Promise<Result<ObservedRun, readonly InputError[]>> {
+  try {
+    return ok(
+      await observeRun(
+        createSession(() => performance.now()),
+        source,
+        publish,
+      ),
+    );
+  } catch (error) {
+    // An error loses its class on the way to the main thread.
+    if (error instanceof InvalidInputError) return { ok: false, error: error.errors };
+    throw error;
+  }
 }

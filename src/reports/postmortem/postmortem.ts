@@ -3,19 +3,18 @@
  * what runs show, and leaves a marked blank wherever a person must decide.
  */
 import { formatList, MAX_LISTED, shorten } from "../../base/index.ts";
-import { effectsOf, harmOf, harmsOf, type IncidentAnalysis } from "../../experiments/index.ts";
-import { BAD_REQUESTS, ENGINE } from "../../scenario/index.ts";
-import { pairOutcome, type RunChart, type ScenarioSource } from "../../session/index.ts";
 import {
-  aside,
-  blank,
-  escape,
-  list,
-  ReportDocument,
-  table,
-  type Report,
-  type ReportSubject,
-} from "../document.ts";
+  CounterfactualAnalysis,
+  counterfactualJobs,
+  effectsOf,
+  harmOf,
+  harmsOf,
+  type IncidentAnalysis,
+} from "../../experiments/index.ts";
+import { BAD_REQUESTS } from "../../scenario/index.ts";
+import { pairOutcome, type RunChart } from "../../session/index.ts";
+import type { ReportContext } from "../context.ts";
+import { aside, blank, escape, list, table } from "../document.ts";
 import { peakOf } from "../draw-chart.ts";
 import type { ObservedRun } from "../observe-run.ts";
 import {
@@ -34,34 +33,24 @@ import { findingsOf, impactSection, isOngoing } from "./impact.ts";
 import { speedupOf, variantOf, type Incident } from "./incident.ts";
 import { timelineSection } from "./timeline.ts";
 
-/**
- * Writes the postmortem of an analyzed run.
- *
- * @param observe - Calls `observeRun`, once or twice. It resolves to undefined if it is canceled, and so does this function.
- */
-export async function writePostmortem(
-  subject: ReportSubject,
-  analysis: IncidentAnalysis,
-  observe: (source: ScenarioSource) => Promise<ObservedRun | undefined>,
-): Promise<Report | undefined> {
-  const { seed, impact } = analysis;
+export async function writePostmortem({ subject, host, doc, seed }: ReportContext): Promise<string[]> {
+  const experiment = new CounterfactualAnalysis(seed);
+  await host.run(experiment, counterfactualJobs(subject.source), "Testing causes and mitigations");
+  const analysis = experiment.result!;
+  const { impact } = analysis;
+  if (impact.exceededLimit !== undefined) doc.markIncomplete();
   const { file, text } = subject.source;
   // A false claim is a wrong expectation of the scenario's author, not a finding about the incident.
   const set = [...subject.source.set, ["claims", "[]"] as const];
-  const observed = await observe({ file, text, seed, set });
-  if (observed === undefined) return undefined;
-  const doc = new ReportDocument(subject, observed.params);
+  const observed = await host.observe({ file, text, seed, set });
   const harms = harmsOf(impact);
   const incident: Incident = { doc, analysis, observed, harms, run: { set: [], seed, atUs: observed.endUs } };
   const isAnalyzed = harms.length > 0 && impact.exceededLimit === undefined;
   const fix = isAnalyzed ? fixOf(incident) : undefined;
-  const fixed = fix && (await observe({ file, text, seed, set: [...set, ...fix.set] }));
-  if (fix !== undefined && fixed === undefined) return undefined;
+  const fixed = fix && (await host.observe({ file, text, seed, set: [...set, ...fix.set] }));
   const [key, ...charts] = observed.charts;
   const [before, after] = fixed === undefined ? [key!] : onSameScale([key!, fixed.charts[0]!]);
-  return doc.finish([
-    `# Postmortem: ${escape(observed.title)}`,
-    `This draft comes from simulation. Each number links to its run, and each **TODO** needs a person.`,
+  return [
     ...compressionNotice(incident),
     blank("Authors, date, status and severity."),
     ...summarySection(incident),
@@ -74,8 +63,7 @@ export async function writePostmortem(
       ? [...pairTable(incident, fixed), ...doc.figure(after!, fix.caption, variantOf(incident, fix.set))]
       : []),
     ...(harms.length === 0 ? [] : FOLLOW_UP),
-    `Simulated with ${doc.link(`${ENGINE} and seed ${seed}`, incident.run)}.`,
-  ]);
+  ];
 }
 
 const FOLLOW_UP = [

@@ -1,5 +1,6 @@
 import { useMemo, useState, type ReactNode } from "react";
 import { hashValue, withoutKeys } from "../../../base/index.ts";
+import { REPORT_FORMATS } from "../../../reports/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
@@ -10,7 +11,7 @@ import { docHash } from "../../shared/navigation/route.ts";
 import { useIsUnsolvedExercise } from "../common/exercise-state.ts";
 import { ExperimentProgress } from "../experiments/experiment-progress.tsx";
 import { Markdown } from "../lesson/markdown.tsx";
-import { downloadReport, writeReport, type ReportProgress, type WrittenReport } from "./write-report.ts";
+import { downloadReport, writeInWorkers, type ReportProgress, type WrittenReport } from "./write-report.ts";
 import "./report-tab.css";
 
 /** The user's edited reports, by a hash of the scenario's text and the seed. */
@@ -38,7 +39,7 @@ export function ReportTab(): ReactNode {
 function Postmortem({ info }: { readonly info: RunInfo }): ReactNode {
   const key = hashValue([info.text, info.seed]);
   const experiment = useExperiment(["postmortem", key, info.fileName], NOT_STARTED, (pool, onProgress) =>
-    writeReport(info, runNow().source?.text, pool, onProgress),
+    writeInWorkers(REPORT_FORMATS[0]!, {}, info, runNow().source?.text, pool, onProgress),
   );
   const { progress, written } = experiment.results;
   if (written !== undefined) return <Draft key={key} draftKey={key} report={written} />;

@@ -1,12 +1,15 @@
-/** Writes the postmortem of the open run in Web Workers, and packs it for a download. */
+/** Writes a report on the open run in Web Workers, and packs it for a download. */
 import { strToU8, zipSync } from "fflate";
+import { runExperiment, type ExperimentProgress } from "../../../experiments/index.ts";
 import {
-  CounterfactualAnalysis,
-  counterfactualJobs,
-  runExperiment,
-  type ExperimentProgress,
-} from "../../../experiments/index.ts";
-import { observeRun, writePostmortem, type Report, type ReportSubject } from "../../../reports/index.ts";
+  observeRun,
+  writeReport,
+  type Report,
+  type ReportFormat,
+  type ReportHost,
+  type ReportOptions,
+  type ReportSubject,
+} from "../../../reports/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { startEngine } from "../../run/engine/engine.ts";
 import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
@@ -15,7 +18,9 @@ import { galleryText, scenarioName } from "../../shared/catalog/scenarios.ts";
 import { slugOf } from "../../shared/format/slug.ts";
 
 export interface ReportProgress {
-  readonly progress?: ExperimentProgress;
+  /** What the current step does. */
+  readonly step?: string;
+  readonly progress?: ExperimentProgress | undefined;
   readonly written?: WrittenReport;
 }
 
@@ -24,39 +29,58 @@ export interface WrittenReport extends Report {
 }
 
 /** @param openedText - The scenario's text before settings and edits. */
-export async function writeReport(
+export async function writeInWorkers(
+  format: ReportFormat,
+  options: ReportOptions,
   info: RunInfo,
   openedText: string | undefined,
   pool: WorkerPool,
   onProgress: (patch: ReportProgress) => void,
-): Promise<string | undefined> {
-  const { signal } = pool;
-  const subject = await subjectOf(info, openedText);
-  const analysis = new CounterfactualAnalysis(info.seed);
-  await runExperiment(analysis, pool.executor(counterfactualJobs(subject.source)), {
-    signal,
-    onProgress: (progress) => onProgress({ progress }),
-  });
-  if (signal.aborted || analysis.result === undefined) return undefined;
-  let error: string | undefined;
-  const engine = startEngine((message) => (error = message));
-  signal.addEventListener("abort", () => engine.stop());
-  try {
-    const report = await writePostmortem(subject, analysis.result, (source) =>
-      engine.send((api) => observeRun(api, source)),
-    );
-    if (report !== undefined) onProgress({ written: { ...report, subject } });
-    return error;
-  } finally {
-    engine.stop();
-  }
+): Promise<void> {
+  const subject = await subjectOf(format, info, openedText);
+  const { title, params, seed } = info;
+  const host = createHost(pool, onProgress);
+  const report = await writeReport(format, { subject, host, title, params, seed, options });
+  onProgress({ written: { ...report, subject } });
 }
 
-async function subjectOf(info: RunInfo, openedText: string | undefined): Promise<ReportSubject> {
+function createHost(pool: WorkerPool, onProgress: (patch: ReportProgress) => void): ReportHost {
+  const { signal } = pool;
+  return {
+    async run(experiment, type, step) {
+      onProgress({ step, progress: undefined });
+      await runExperiment(experiment, pool.executor(type), {
+        signal,
+        onProgress: (progress) => onProgress({ progress }),
+      });
+      signal.throwIfAborted();
+    },
+    async observe(source) {
+      signal.throwIfAborted();
+      onProgress({ step: "Drawing figures", progress: undefined });
+      let crash: string | undefined;
+      const engine = startEngine((message) => (crash = message));
+      signal.addEventListener("abort", () => engine.stop());
+      try {
+        const observed = await engine.send((api) => observeRun(api, source));
+        if (observed === undefined) throw new Error(crash ?? "The report was canceled.");
+        return observed;
+      } finally {
+        engine.stop();
+      }
+    },
+  };
+}
+
+async function subjectOf(
+  format: ReportFormat,
+  info: RunInfo,
+  openedText: string | undefined,
+): Promise<ReportSubject> {
   const { file, fileName, text, set, isEdited, title } = info;
   const common = {
     baseUrl: location.href.replace(/[?#].*/, ""),
-    stem: `${slugOf(title) || "run"}.postmortem`,
+    stem: `${slugOf(title) || "run"}.${format.name}`,
   };
   const name = scenarioName(file);
   if (name !== undefined && !isEdited && openedText !== undefined && openedText === (await galleryText(file)))

@@ -1,0 +1,65 @@
+/** The contract between report formats and the front ends that run them. */
+import type { Experiment, JobType } from "../experiments/index.ts";
+import type { ScenarioSource } from "../session/index.ts";
+import type { ReportDocument, ReportSubject } from "./document.ts";
+import type { ObservedRun } from "./observe-run.ts";
+
+/**
+ * What a front end provides. Call one method at a time. Both reject if the report is canceled, and with an
+ * `InvalidInputError` if the input is invalid.
+ */
+export interface ReportHost {
+  /**
+   * Runs an experiment to its end.
+   *
+   * @param label - What the progress display calls this step, such as "Testing causes and mitigations".
+   */
+  run<Job, Output>(
+    experiment: Experiment<Job, NoInfer<Output>>,
+    type: JobType<Job, Output>,
+    label: string,
+  ): Promise<void>;
+  /** Calls `observeRun` in a worker. */
+  observe(source: ScenarioSource): Promise<ObservedRun>;
+}
+
+/** The options of all formats. Each is a flag of `lightcone report`, and a field and URL parameter of the Report tab. */
+export const REPORT_OPTIONS = {
+  growth: { label: "Growth", argument: "rate", help: "Growth of the load", example: "10%/month" },
+} as const;
+
+export type ReportOptionName = keyof typeof REPORT_OPTIONS;
+
+/** The options as the user wrote them. The format that reads an option validates it. */
+export type ReportOptions = { readonly [Name in ReportOptionName]?: string | undefined };
+
+export interface ReportContext {
+  readonly subject: ReportSubject;
+  readonly host: ReportHost;
+  readonly doc: ReportDocument;
+  /** The scenario's title, as plain text. */
+  readonly title: string;
+  readonly seed: string;
+  readonly options: ReportOptions;
+}
+
+export interface ReportFormat {
+  /** The value of `--format`. */
+  readonly name: string;
+  /** The name of the document, which precedes the scenario's title. */
+  readonly label: string;
+  /** One sentence on what the document contains. */
+  readonly description: string;
+  /** The page in `docs/` that explains the format, without its extension. Default: `reports`. */
+  readonly docPage?: string;
+  /** The options that `write` reads. Any other option is an input error. */
+  readonly options?: readonly ReportOptionName[];
+  /** Whether a design document includes this format's sections. Default: false. */
+  readonly isPartOfDesign?: boolean;
+  /**
+   * Returns Markdown blocks whose top headings are `##`, without the document's title.
+   *
+   * @throws InvalidInputError if an option is invalid, or if the format does not apply. It then says what to add.
+   */
+  readonly write: (context: ReportContext) => Promise<string[]>;
+}
