@@ -7,13 +7,16 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   kB: 1_000,
   MB: 1_000_000,
   GB: 1_000_000_000,
+  TB: 1e12,
   KiB: 1_024,
   MiB: 1_048_576,
   GiB: 1_073_741_824,
+  TiB: 1_099_511_627_776,
   // The spellings of Kubernetes.
   Ki: 1_024,
   Mi: 1_048_576,
   Gi: 1_073_741_824,
+  Ti: 1_099_511_627_776,
 };
 
 /** Parses a rate such as `20/s`, `1200/min` or `7/5s` into events per microsecond. */

@@ -17,6 +17,8 @@ import { Control, isDeleted, type Members } from "./node/control.ts";
 import type { DiskSpec } from "./node/disk.ts";
 import { dispatchNextEvent } from "./dispatch.ts";
 import { markCopy } from "./network/message-outcome.ts";
+import { DEFAULT_MESSAGE_BYTES, sizeOfMessage, withStatedSize } from "./network/message-size.ts";
+import type { Billing } from "./recording/usage.ts";
 import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./faults/fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./faults/fault-schedule.ts";
@@ -79,6 +81,8 @@ export interface ClusterSpec {
    * conditions of controllers require it. Otherwise, counting does not affect the run.
    */
   readonly callWindows?: readonly CallWindow[] | undefined;
+  /** Set if the scenario has prices. Does not affect the run. */
+  readonly billing?: Billing | undefined;
 }
 
 /**
@@ -139,6 +143,8 @@ export class Cluster {
   lastNode: NodeId = 0;
 
   readonly #groups: Groups;
+  /** Whether the scenario states the size of any message. */
+  readonly #hasSizes: boolean;
   /** The number of nodes that start at time 0. */
   readonly #initialNodes: number;
   /**
@@ -158,6 +164,7 @@ export class Cluster {
     const streamSource = template?.kernel.streams === kernel.streams ? template : undefined;
     this.spec = spec;
     this.kernel = kernel;
+    this.#hasSizes = spec.nodes[0]?.sizes !== undefined;
     this.connections = hasConnections(spec.network) ? new ConnectionTable() : undefined;
     this.tags = template?.tags ?? new TagTable(spec.nodes, this.connections !== undefined);
     this.recorder = new Recorder(kernel, recording, spec);
@@ -437,14 +444,19 @@ export class Cluster {
       this.monitors.check(node, this.kernel);
   }
 
-  send(from: NodeId, to: NodeId, message: Message): void {
-    const { kind } = message;
+  send(from: NodeId, to: NodeId, sent: Message): void {
+    const { kind } = sent;
     const tag = this.tags.ofMessage(kind);
-    if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
-    countOffered(this.nodes[to], message);
+    if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, sent);
+    countOffered(this.nodes[to], sent);
     this.samples.markChanged(to);
-    if (kind === "Response") this.recorder.servers?.onResponse(from, to, message as ClientReply);
+    const { servers, usage } = this.recorder;
+    const answered = kind === "Response" ? servers?.onResponse(from, to, sent as ClientReply) : undefined;
+    const message = this.#hasSizes
+      ? withStatedSize(sent, this.nodes[from]!.spec, this.nodes[to].spec, answered)
+      : sent;
     const sizeBytes = this.sizeOf(from, message);
+    usage?.onSend(this.nowUs, from, to, sizeBytes);
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;
     const { network } = this;
     network.route(from, to, this.kernel.queue.nowUs, kind, sizeBytes);
@@ -457,7 +469,10 @@ export class Cluster {
 
   /** Returns the size of a node's message on the wire, in bytes. */
   sizeOf(from: NodeId, message: Message): number {
-    return this.nodes[from]!.program.network?.sizeBytes?.(message) ?? 100;
+    const { program, spec } = this.nodes[from]!;
+    return this.#hasSizes
+      ? sizeOfMessage(spec, message)
+      : (program.network?.sizeBytes?.(message) ?? DEFAULT_MESSAGE_BYTES);
   }
 
   /** Sends a message over a connection. Returns false if the link does not use connections. */

@@ -41,6 +41,14 @@ export * from "./program/scaling.ts";
 export * from "./program/program-entry.ts";
 export type * from "./program/program-metric.ts";
 export * from "./program/capabilities.ts";
+export { DEFAULT_MESSAGE_BYTES, type ExchangeSizes, type StatedSizes } from "./network/message-size.ts";
+export {
+  boundaryBetween,
+  type Billing,
+  type Location,
+  type NodePrices,
+  type NodeUsage,
+} from "./recording/usage.ts";
 export type * from "./program/program-view.ts";
 export { commonLength, currentMembers } from "./program/replication-progress.ts";
 export type {

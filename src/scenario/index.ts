@@ -64,6 +64,7 @@ export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export {
   argumentsToClauses,
   isBooleanMetric,
+  isCostMetric,
   isFractionMetric,
   maxOfMetric,
   metricNameOf,

@@ -1,6 +1,6 @@
 /** Formats numbers and metric values for people. JSON and CSV have the exact values, in the metric's own unit. */
 import { formatAvailability, formatNumber, formatTime, groupDigits, toPercent } from "../base/index.ts";
-import { isFractionMetric, metricNameOf, unitOfMetric } from "../scenario/index.ts";
+import { isCostMetric, isFractionMetric, metricNameOf, unitOfMetric } from "../scenario/index.ts";
 
 /** The unit in which a value is printed: the value is multiplied by `factor` and followed by `suffix`. */
 export interface DisplayUnit {
@@ -24,6 +24,8 @@ export function formatMetric(metric: string, value: number): string {
   if (metricNameOf(metric) === "availability" && value >= NEAR_END)
     return formatAvailability(value, 1 - value < NEAR_END ? decimalPlacesFor(100 * Math.abs(1 - value)) : 1);
   if (isFractionMetric(metric)) return formatFraction(value);
+  if (isCostMetric(metric))
+    return withSeparators(value.toFixed(value === 0 ? 2 : Math.max(2, decimalPlacesFor(Math.abs(value)))));
   const { factor, suffix } = displayUnitOf(metric, value);
   return withSeparators(formatNumber(value * factor)) + suffix;
 }

@@ -41,7 +41,9 @@ test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
           ? "samples"
           : readsRecovery
             ? "recovery"
-            : metric.side;
+            : metric.needsPrices
+              ? "prices"
+              : metric.side;
     const isTallied = metric.fromCounts !== undefined || metric.coverage !== undefined;
     const tally = metric.isEstimated === true ? "estimate" : isTallied ? "exact" : undefined;
     const facts = [unit, hasWindow, scope, needs, tally]
@@ -62,7 +64,7 @@ type KnownMetrics = readonly [
   unit: Unit,
   hasWindow: boolean,
   scope: Scope | undefined,
-  needs: "history" | "samples" | "level" | "recovery" | CallSide | undefined,
+  needs: "history" | "samples" | "level" | "recovery" | "prices" | CallSide | undefined,
   tally: "exact" | "estimate" | undefined,
   names: readonly string[],
 ];

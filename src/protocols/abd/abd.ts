@@ -20,7 +20,7 @@ import {
 } from "./coordinator.ts";
 import { abdDemand } from "./demand.ts";
 import { invariants } from "./invariants.ts";
-import { MESSAGES, type AnyMessage } from "./messages.ts";
+import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
 import { abdOptions, INITIAL_VERSION, type AbdOptions, type AbdState, type Version } from "./state.ts";
 import { KEY_CELL, onQuery, onUpdate, sendUpdateReply, SESSION_CELL } from "./replica.ts";
 import { describeCommand } from "../state-machine.ts";
@@ -89,6 +89,7 @@ function describeCell(cell: string, value: unknown, names: NodeNames): string {
 export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   name: "abd",
   messages: MESSAGES,
+  network: { sizeBytes },
   timers: [RESEND],
   init: createState,
   onRestart: restart,

@@ -1,5 +1,6 @@
 import {
   CLIENT_MESSAGES,
+  DEFAULT_MESSAGE_BYTES,
   type ClientReply,
   type ClientRequest,
   type MessageStyle,
@@ -46,3 +47,9 @@ export const MESSAGES: Readonly<Record<string, MessageStyle>> = {
   UpdateReply: { family: "append", reply: true },
   ...CLIENT_MESSAGES,
 };
+
+export function sizeBytes(message: AnyMessage, valueBytes = 0): number {
+  return (
+    DEFAULT_MESSAGE_BYTES + (message.kind === "QueryReply" || message.kind === "Update" ? valueBytes : 0)
+  );
+}

@@ -59,11 +59,11 @@ const ENTRY_BYTES = 8;
 /**
  * Returns an approximate message size. It grows with the number of writes and, per write, with the number of replicas.
  */
-export function sizeBytes(message: CausalMessage): number {
+export function sizeBytes(message: CausalMessage, valueBytes = WRITE_BYTES): number {
   switch (message.kind) {
     case "Writes":
       return message.writes.reduce(
-        (sum, { dependencies }) => sum + WRITE_BYTES + ENTRY_BYTES * dependencies.length,
+        (sum, { dependencies }) => sum + valueBytes + ENTRY_BYTES * dependencies.length,
         HEADER_BYTES,
       );
     case "Digest":

@@ -86,6 +86,6 @@ export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
 const HEADER_BYTES = 100;
 const ENTRY_BYTES = 64;
 
-export function sizeBytes(message: AnyMessage): number {
-  return HEADER_BYTES + (message.kind === "Update" ? ENTRY_BYTES * message.entries.length : 0);
+export function sizeBytes(message: AnyMessage, valueBytes = ENTRY_BYTES): number {
+  return HEADER_BYTES + (message.kind === "Update" ? valueBytes * message.entries.length : 0);
 }

@@ -97,7 +97,7 @@ const HEADER_BYTES = 100;
 const PART_BYTES = 64;
 
 /** Returns an approximate message size that grows with the payload. */
-export function sizeBytes(message: AnyMessage): number {
-  if (message.kind === "Updates") return HEADER_BYTES + PART_BYTES * message.updates.length;
-  return HEADER_BYTES + (message.kind === "Contents" ? PART_BYTES * message.contents.length : 0);
+export function sizeBytes(message: AnyMessage, valueBytes = PART_BYTES): number {
+  if (message.kind === "Updates") return HEADER_BYTES + valueBytes * message.updates.length;
+  return HEADER_BYTES + (message.kind === "Contents" ? valueBytes * message.contents.length : 0);
 }

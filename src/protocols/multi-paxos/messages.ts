@@ -102,10 +102,10 @@ export const MESSAGES: Readonly<Record<string, MessageStyle>> = {
 const HEADER_BYTES = 40;
 const COMMAND_BYTES = 60;
 
-export function sizeBytes(message: AnyMessage): number {
-  if (message.kind === "Promise") return HEADER_BYTES + COMMAND_BYTES * message.accepted.length;
-  if (message.kind === "Chosen") return HEADER_BYTES + COMMAND_BYTES * message.commands.length;
-  return message.kind === "Accept" ? HEADER_BYTES + COMMAND_BYTES : HEADER_BYTES;
+export function sizeBytes(message: AnyMessage, valueBytes = COMMAND_BYTES): number {
+  if (message.kind === "Promise") return HEADER_BYTES + valueBytes * message.accepted.length;
+  if (message.kind === "Chosen") return HEADER_BYTES + valueBytes * message.commands.length;
+  return message.kind === "Accept" ? HEADER_BYTES + valueBytes : HEADER_BYTES;
 }
 
 /** A proposal number (§2.2), ordered by round and then by proposer, so that each is unique to one proposer. */

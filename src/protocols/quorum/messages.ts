@@ -169,13 +169,13 @@ const VERSION_BYTES = 64;
 const ENTRY_BYTES = 8;
 
 /** Returns an approximate message size that grows with the number of versions and the size of their vectors. */
-export function sizeBytes(message: AnyMessage): number {
+export function sizeBytes(message: AnyMessage, valueBytes?: number): number {
   switch (message.kind) {
     case "Write":
     case "Repair":
-      return HEADER_BYTES + copyBytes(message.copy);
+      return HEADER_BYTES + copyBytes(message.copy, valueBytes);
     case "ReadReply":
-      return HEADER_BYTES + (message.copy === null ? 0 : copyBytes(message.copy));
+      return HEADER_BYTES + (message.copy === null ? 0 : copyBytes(message.copy, valueBytes));
     case "Digests":
       return HEADER_BYTES + ENTRY_BYTES * message.digests.length;
     case "Handoff":
@@ -185,12 +185,12 @@ export function sizeBytes(message: AnyMessage): number {
     case "Purge":
     case "Ring":
     case "RingReply":
-      return HEADER_BYTES + message.entries.reduce((sum, [, copy]) => sum + copyBytes(copy), 0);
+      return HEADER_BYTES + message.entries.reduce((sum, [, copy]) => sum + copyBytes(copy, valueBytes), 0);
     default:
       return HEADER_BYTES;
   }
 }
 
-export function copyBytes({ versions, seen }: Copy): number {
-  return VERSION_BYTES * versions.length + ENTRY_BYTES * seen.length;
+export function copyBytes({ versions, seen }: Copy, valueBytes = VERSION_BYTES): number {
+  return valueBytes * versions.length + ENTRY_BYTES * seen.length;
 }

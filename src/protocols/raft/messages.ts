@@ -131,12 +131,10 @@ const HEADER_BYTES = 100;
 const ENTRY_BYTES = 64;
 
 /** Returns an approximate message size that grows with the number of entries, or of keys and sessions. */
-export function sizeBytes(message: AnyMessage): number {
+export function sizeBytes(message: AnyMessage, valueBytes = ENTRY_BYTES): number {
   if (message.kind === "InstallSnapshot") {
     const { store, sessions } = message.snapshot.machine;
-    return HEADER_BYTES + ENTRY_BYTES * (store.size + sessions.size);
+    return HEADER_BYTES + valueBytes * store.size + ENTRY_BYTES * sessions.size;
   }
-  return message.kind === "AppendEntries"
-    ? HEADER_BYTES + ENTRY_BYTES * message.entries.length
-    : HEADER_BYTES;
+  return message.kind === "AppendEntries" ? HEADER_BYTES + valueBytes * message.entries.length : HEADER_BYTES;
 }

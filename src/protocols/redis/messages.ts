@@ -1,5 +1,6 @@
 import {
   CLIENT_MESSAGES,
+  DEFAULT_MESSAGE_BYTES,
   type ClientReply,
   type ClientRequest,
   type MessageStyle,
@@ -57,3 +58,7 @@ export const REDIS_MESSAGES: Readonly<Record<RedisMessage["kind"], MessageStyle>
   Request: CLIENT_MESSAGES["Request"]!,
   Response: CLIENT_MESSAGES["Response"]!,
 };
+
+export function sizeBytes(message: RedisMessage, valueBytes = 0): number {
+  return DEFAULT_MESSAGE_BYTES + (message.kind === "Commands" ? valueBytes * message.commands.length : 0);
+}

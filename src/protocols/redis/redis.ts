@@ -12,7 +12,7 @@ import { dequeue, enqueue, valueAt, valuesOf } from "../../base/index.ts";
 import { describeClientMessage, keyRows } from "../replicated-log/describe.ts";
 import { readKey, requestErrorOf, type Outcome } from "../state-machine.ts";
 import { describeManagement, NO_NODE, type InfoReply, type Pong } from "../management.ts";
-import { REDIS_MESSAGES, type RedisMessage } from "./messages.ts";
+import { REDIS_MESSAGES, sizeBytes, type RedisMessage } from "./messages.ts";
 import {
   createRedisState,
   isPrimary,
@@ -60,6 +60,7 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     if (!isPrimary(state)) sendSync(state, ctx);
   },
   network: {
+    sizeBytes,
     onDisconnect(state, peer, reason) {
       if (reason !== "silent") onClose(state, peer);
     },

@@ -15,9 +15,15 @@ export function recordMessageOutcome(
 ): void {
   cluster.kernel.record(eventKind, to, from, tag, cause, payload);
   cluster.arrivals[eventKind]!++;
-  const { servers } = cluster.recorder;
-  if (servers !== undefined && eventKind === EventKind.deliver && (payload as Message).kind === "Request")
-    servers.onRequest(to, from, payload as ClientRequest);
+  const { servers, usage } = cluster.recorder;
+  if (
+    (servers ?? usage) !== undefined &&
+    eventKind === EventKind.deliver &&
+    (payload as Message).kind === "Request"
+  ) {
+    servers?.onRequest(to, from, payload as ClientRequest);
+    usage?.onRequest(cluster.nowUs, to, from, payload as ClientRequest);
+  }
   if (eventKind !== EventKind.deliver && cluster.nodes[to]!.program.forwarding?.isAsync && isSuccess(payload))
     pushTo(cluster.recorder.droppedReplies, { from, to, id: payload.id });
 }

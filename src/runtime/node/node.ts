@@ -4,6 +4,7 @@ import { createClock, INITIAL_WORK_CLOCK, type Clock, type WorkClock } from "./c
 import type { Cluster } from "../cluster.ts";
 import type { ReplicaPhase, ReplicaSlot } from "./control.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
+import type { StatedSizes } from "../network/message-size.ts";
 import type { Groups } from "../groups.ts";
 import type { Command } from "./lifecycle.ts";
 import { NodeContext } from "../program/node-context.ts";
@@ -68,6 +69,8 @@ export interface NodeSpec {
   readonly shard?: { readonly of: string; readonly isInitial: boolean };
   /** The node's disk. Default: the cluster's disk spec. */
   readonly disk?: DiskSpec;
+  /** Set for every replica if the scenario states the size of any message. */
+  readonly sizes?: StatedSizes;
   readonly clockOffsetUs?: number;
   readonly driftPpm?: number;
   /** The CPU time per event, in microseconds. */

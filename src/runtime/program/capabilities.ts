@@ -1,4 +1,5 @@
 /** The optional capabilities of a `Program` that affect how it runs and how a scenario that uses it is validated. */
+import type { ExchangeSizes } from "../network/message-size.ts";
 import type { Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
 import type { ControllerAction, Operation } from "../faults/fault.ts";
@@ -39,8 +40,12 @@ export interface NetworkCapability<S, M> {
    * resumes.
    */
   onMembership?(state: S, system: string, ctx: Context): void;
-  /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
-  sizeBytes?(message: M): number;
+  /**
+   * Returns the size of a message on the wire, in bytes, for links with a bandwidth or a price. Default: 100.
+   *
+   * @param valueBytes - The system's `valueSize`, if it has one: the size of each value that the message carries.
+   */
+  sizeBytes?(message: M, valueBytes?: number): number;
 }
 
 /** Declares how the program uses clocks, timers and random numbers. */
@@ -322,6 +327,11 @@ export interface ServerCapability<S, O> {
   workloads?(options: O): readonly string[];
   /** Returns the program's named endpoints, or undefined if it serves any request in the same way. */
   endpoints?(options: O): ReadonlyMap<string, EndpointInfo> | undefined;
+  /**
+   * Returns the sizes that the options state, by endpoint. The key `undefined` applies to all other requests. If
+   * omitted, the sizes follow from `valueSize`, or from the systems to which the program forwards a request.
+   */
+  sizes?(options: O): ReadonlyMap<string | undefined, ExchangeSizes>;
   /** Returns the names of the pools and locks that the program reports with `Context.recordResource`. */
   resources?(options: O): readonly string[];
   /** Whether the program rejects requests with a stale fencing token. Default: false. */

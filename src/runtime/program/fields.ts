@@ -103,6 +103,11 @@ export const rate: Field<number> = field("a rate", ["20/s", "0.5/ms", "1200/min"
 /** A size such as `64KiB`, parsed to bytes. */
 export const bytes: Field<number> = field("a size", ["512B", "64KiB", "1.5MB"], parseBytes);
 
+/** The size of a message or a value, parsed to whole bytes. */
+export const messageSize: Field<number> = bytes
+  .refine((size) => Number.isSafeInteger(Math.round(size)) && size >= 1, "the size must be at least 1B")
+  .transform(Math.round);
+
 /** A bandwidth such as `10Mbit/s`, parsed to bytes per microsecond. */
 export const bandwidth: Field<number> = field(
   "a bandwidth",

@@ -2,6 +2,7 @@ import { CallRecorder, type CallsCheckpoint } from "./calls.ts";
 import type { CallWindow } from "./resources.ts";
 import { ServerRecorder, type ServersCheckpoint } from "./servers.ts";
 import { SpanRecorder, type SpansCheckpoint } from "./spans.ts";
+import { UsageRecorder, type Billing, type UsageCheckpoint } from "./usage.ts";
 import {
   clone,
   createAppendList,
@@ -152,6 +153,7 @@ export interface RecorderCheckpoint {
   readonly spans: SpansCheckpoint | undefined;
   readonly calls: CallsCheckpoint | undefined;
   readonly servers: ServersCheckpoint | undefined;
+  readonly usage: UsageCheckpoint | undefined;
 }
 
 /** The fields of `ClusterSpec` that select the optional recorders. */
@@ -159,6 +161,7 @@ interface RecorderSpec {
   readonly nodes: readonly NodeSpec[];
   readonly recordsSpans?: boolean;
   readonly callWindows?: readonly CallWindow[] | undefined;
+  readonly billing?: Billing | undefined;
 }
 
 const NO_ARRIVALS: readonly number[] = Array.from({ length: 16 }, () => 0);
@@ -196,8 +199,10 @@ export class Recorder {
   readonly spans: SpanRecorder | undefined;
   /** Undefined if the run does not count requests by endpoint and edge. */
   readonly calls: CallRecorder | undefined;
-  /** Undefined if the run records neither spans nor calls. */
+  /** Undefined if the run records neither spans nor calls, and states no message sizes. */
   readonly servers: ServerRecorder | undefined;
+  /** Undefined if the scenario has no prices. */
+  readonly usage: UsageRecorder | undefined;
   #historyDigest: Digest = createDigest();
   readonly #kernel: Kernel;
   readonly #recordedNoteKinds: ReadonlySet<string> | undefined;
@@ -205,12 +210,15 @@ export class Recorder {
   constructor(
     kernel: Kernel,
     recording: Recording | undefined,
-    { nodes, recordsSpans, callWindows }: RecorderSpec,
+    { nodes, recordsSpans, callWindows, billing }: RecorderSpec,
   ) {
     this.#kernel = kernel;
     this.spans = recordsSpans === true ? new SpanRecorder(kernel) : undefined;
     this.calls = callWindows && new CallRecorder(nodes, callWindows);
-    this.servers = (this.spans ?? this.calls) && new ServerRecorder(kernel, nodes, this.spans, this.calls);
+    this.servers =
+      (this.spans ?? this.calls ?? nodes[0]?.sizes) &&
+      new ServerRecorder(kernel, nodes, this.spans, this.calls);
+    this.usage = billing && new UsageRecorder(billing, nodes);
     this.observer = recording?.observer;
     this.#recordedNoteKinds = recording?.notes;
   }
@@ -289,6 +297,7 @@ export class Recorder {
       spans: this.spans?.checkpoint(),
       calls: this.calls?.checkpoint(),
       servers: this.servers?.checkpoint(),
+      usage: this.usage?.checkpoint(),
     };
   }
 
@@ -306,6 +315,7 @@ export class Recorder {
     spans,
     calls,
     servers,
+    usage,
   }: RecorderCheckpoint): void {
     this.history = forkList(history);
     this.notes = forkList(notes);
@@ -320,6 +330,7 @@ export class Recorder {
     if (spans !== undefined) this.spans?.restore(spans);
     if (calls !== undefined) this.calls?.restore(calls);
     if (servers !== undefined) this.servers?.restore(servers);
+    if (usage !== undefined) this.usage?.restore(usage);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Matches each response with the request that it answers, for the server spans and the endpoint metrics of all
- * programs. It only observes messages, so it never affects a run.
+ * programs, and for the sizes of responses. It only observes messages.
  */
 import type { Kernel } from "../../kernel/index.ts";
 import type { NodeSpec } from "../node/node.ts";
@@ -70,28 +70,32 @@ export class ServerRecorder {
     this.#spans?.startServer(node, from, request, startUs);
   }
 
-  /** Ends the request that a response answers. A response without an attempt number answers all attempts at its node. */
-  onResponse(node: NodeId, to: NodeId, reply: ClientReply): void {
+  /**
+   * Ends the request that a response answers, and returns it. A response without an attempt number answers all attempts
+   * at its node.
+   */
+  onResponse(node: NodeId, to: NodeId, reply: ClientReply): ClientRequest | undefined {
     this.#removeCrashed();
     const { attempt, outcome } = reply;
     const error = outcome === "redirect" ? "redirected" : reply.error;
     const isError = error !== undefined || outcome === "info";
     const counted = isError ? "error" : reply.isDegraded === true ? "degraded" : "ok";
     let forwarded: OpenRequest | undefined;
-    let isAnswered = false;
+    let answered: ClientRequest | undefined;
     for (let open = this.#firstOf(reply); open !== undefined; open = open.next) {
       if (open.from !== to || !isSameCall(open.request, reply)) continue;
       if (open.node !== node) {
         if (this.#nodes[open.node]!.group === this.#nodes[node]!.group) forwarded = open;
       } else if (attempt === undefined || attempt === open.request.attempt) {
         this.#end(open, counted, error, outcome);
-        if (attempt !== undefined) return;
-        isAnswered = true;
+        if (attempt !== undefined) return open.request;
+        answered = open.request;
       }
     }
     // In some stores, one replica receives a request and another responds to it.
-    if (!isAnswered && attempt === undefined && forwarded !== undefined)
-      this.#end(forwarded, counted, error, outcome);
+    if (answered !== undefined || attempt !== undefined || forwarded === undefined) return answered;
+    this.#end(forwarded, counted, error, outcome);
+    return forwarded.request;
   }
 
   onCanceled(node: NodeId, request: ClientRequest): void {

@@ -5,6 +5,8 @@ import { clientPolicies } from "../../workloads/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import { callWindowsOf, samplingOf, trackedGaugesOf } from "./recording.ts";
 import { isEndpointCheck } from "../evaluate/checks.ts";
+import { billingOf } from "./billing.ts";
+import { statedSizesOf } from "./message-sizes.ts";
 import { networkOf } from "./network.ts";
 import { enabledFaults, planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
@@ -60,6 +62,7 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     sampling: samplingOf(scenario),
     trackedGauges: trackedGaugesOf(scenario),
     callWindows: callWindowsOf(scenario),
+    billing: billingOf(scenario),
   };
   return document.run.scheduling === "manual" ? withManualScheduling(spec) : spec;
 }
@@ -73,7 +76,9 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
   let id = 0;
   const spares = new Set(systems.flatMap(sparesOf));
   const firstIds = firstIdsOf(systems);
-  return systems.flatMap(({ name: group, program, settings, replicas }) => {
+  const sizesOf = statedSizesOf(systems, replicaOptions);
+  return systems.flatMap((system) => {
+    const { name: group, program, settings, replicas } = system;
     const { replicaSet, shardOf, isReserved } = settings;
     const slotOf = memoize((slot: ReplicaSlot) => ({
       ...slot,
@@ -88,6 +93,7 @@ function replicaSpecs(systems: readonly System[], { document, replicaOptions }: 
       name,
       kind: "replica",
       program,
+      ...(sizesOf && { sizes: sizesOf(system, replicaOptions[id]) }),
       options: replicaOptions[id++],
       ...shared,
       ...(spares.has(name) && { isSpare: true }),

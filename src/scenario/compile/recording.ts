@@ -166,7 +166,16 @@ export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
 export function callWindowsOf(scenario: Scenario): readonly CallWindow[] | undefined {
   const requests = requestedMetrics(scenario).filter(({ name }) => knownMetric(name)!.side !== undefined);
   const hasConditions = scenario.replicaOptions.some((options) => Object.hasOwn(options ?? {}, "conditions"));
-  if (requests.length === 0 && !hasConditions) return undefined;
+  return requests.length === 0 && !hasConditions ? undefined : windowsOf(requests);
+}
+
+/** Returns the whole run, and the distinct time windows that cost metrics request. */
+export function costWindowsOf(scenario: Scenario): readonly CallWindow[] {
+  const requests = requestedMetrics(scenario).filter(({ name }) => knownMetric(name)!.needsPrices);
+  return [{ fromUs: 0, toUs: Infinity }, ...windowsOf(requests)];
+}
+
+function windowsOf(requests: readonly MetricRequest[]): CallWindow[] {
   const windows = new Map(
     requests.map(({ fromUs = 0, toUs = Infinity }) => [`${fromUs} ${toUs}`, { fromUs, toUs }]),
   );

@@ -11,7 +11,7 @@ export function computeMetric(request: MetricRequest, run: RunView): number | nu
   const tally = metric.fromCounts && tallyOf(request, run);
   if (tally === undefined) return metric.compute(viewOf(request, run));
   const spanUs = Math.min(run.untilUs, tally.scope.toUs) - Math.max(run.fromUs, tally.scope.fromUs);
-  return metric.fromCounts!(tally, spanUs);
+  return metric.fromCounts!(tally, spanUs, () => viewOf(request, run));
 }
 
 /**

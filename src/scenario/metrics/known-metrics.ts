@@ -4,7 +4,7 @@ type KnownMetrics = readonly [
   unit: Unit,
   hasWindow: boolean,
   scope: Scope | undefined,
-  needs: "history" | "samples" | "level" | "recovery" | CallSide | undefined,
+  needs: "history" | "samples" | "level" | "recovery" | "prices" | CallSide | undefined,
   tally: "exact" | "estimate" | undefined,
   names: readonly string[],
 ];
@@ -41,6 +41,8 @@ export const KNOWN_METRICS: readonly KnownMetrics[] = [
   ["", true, "replicas", "resource", undefined, ["resource-utilization", "resource-waiters mean", "resource-waiters max"]],
   ["", false, undefined, "samples", "exact", ["error-budget"]],
   ["ms", false, undefined, "samples", undefined, ["time-to-detect 1h", "time-to-detect 6h", "time-to-detect 3d"]],
+  ["", true, "replicas", "prices", undefined, ["cost", "replica-cost", "request-cost", "storage-cost", "traffic-cost"]],
+  ["", true, undefined, "prices", "exact", ["cost-per-million-requests"]],
 ];
 
 /** Generated from the entries of the built-in programs, for threads that do not load them. */

@@ -11,6 +11,8 @@ interface KnownMetric {
   readonly scope: Scope | undefined;
   /** Whether the metric requires a fully recorded run. */
   readonly needsHistory: boolean;
+  /** Whether the metric is an amount of money. */
+  readonly needsPrices: boolean;
   /**
    * Whether the metric is computed from periodic samples of the nodes' counters and gauges, initially taken every 100
    * ms. Its time span must then start and end at times when a sample is taken.
@@ -41,6 +43,7 @@ const byName = new Map<string, KnownMetric>(
       hasWindow,
       scope,
       needsHistory: needs === "history",
+      needsPrices: needs === "prices",
       isSampled: needs === "samples" || needs === "level",
       readsRecovery: needs === "recovery",
       hasLevel: needs === "level",
@@ -86,6 +89,7 @@ export function knownMetric(name: string): KnownMetric | undefined {
     hasWindow: true,
     scope: "replicas",
     needsHistory: false,
+    needsPrices: false,
     isSampled: true,
     readsRecovery: false,
     hasLevel: declared?.kind === "time-until",

@@ -65,6 +65,8 @@ export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> 
   readonly resourcesOf?: (node: string) => readonly string[];
   /** The edges of the call graph. See `formatEdge`. */
   readonly edges?: readonly string[];
+  /** Whether the scenario has `prices`. */
+  readonly hasPrices?: boolean;
   /** The end of the run. */
   readonly untilUs: number;
   readonly suggestions?: Suggestions | undefined;
@@ -109,6 +111,12 @@ type Draft = { -readonly [key in keyof MetricRequest]: MetricRequest[key] };
 export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextDiagnostic> {
   const name = metricNameOf(text);
   if (!metricNames().includes(name)) return err(unknownMetric(name, names));
+  if (knownMetric(name)!.needsPrices && names.hasPrices !== true)
+    return err({
+      problem: `${name} requires \`prices\` at the top level of the scenario`,
+      offset: 0,
+      accepted: ["prices: { replicaHour: 0.10, crossZoneGB: 0.02 }"],
+    });
   const { clauses } = splitClauses(text, KEYWORDS);
   const malformed = validateClauses(clauses, KEYWORDS);
   if (malformed !== undefined) return err(malformed);
@@ -163,6 +171,11 @@ export function isBooleanMetric(text: string): boolean {
 /** Returns whether a metric is a fraction from 0 to 1, such as `availability`. */
 export function isFractionMetric(text: string): boolean {
   return knownMetric(metricNameOf(text))?.isFraction === true;
+}
+
+/** Returns whether a metric is an amount of money, such as `cost`. */
+export function isCostMetric(text: string): boolean {
+  return knownMetric(metricNameOf(text))?.needsPrices === true;
 }
 
 /** Returns the maximum possible value of a metric. The minimum is always 0. */

@@ -41,7 +41,7 @@ export interface Metric {
    * Computes the metric from the counters of a run without a history. If this method is absent, such runs call
    * `compute` instead, which then must not depend on `RunView.operations`.
    */
-  fromCounts?(tally: Tally, spanUs: number): number | null;
+  fromCounts?(tally: Tally, spanUs: number, view: () => RunView): number | null;
   /**
    * Counts the requests that the metric's value is computed from. Only metrics that can leave requests out define this
    * method. For example, a latency leaves out failed requests.
@@ -87,6 +87,8 @@ export interface Metric {
    * relative error is at most 1/128.
    */
   readonly isEstimated?: boolean;
+  /** Whether the metric is an amount of money, which requires `prices`. */
+  readonly needsPrices?: true;
   /** Whether the metric requires a fully recorded history. */
   readonly needsHistory?: true;
   /**

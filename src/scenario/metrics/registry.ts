@@ -1,5 +1,6 @@
 import { callMetrics } from "./call-metrics.ts";
 import { clockMetrics } from "./clock-metrics.ts";
+import { costMetrics } from "./cost-metrics.ts";
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { unknownIfMismatched } from "./stores/down-stores.ts";
@@ -50,6 +51,7 @@ export const commonMetrics: readonly Metric[] = [
   ...resourceMetrics,
   ...replicaMetrics,
   ...sloMetrics,
+  ...costMetrics,
   ...messageMetrics,
   skippedFaultsMetric,
 ];

@@ -56,6 +56,7 @@ export function resolveNames(
     endpointsOf: lazyLookup(() => endpointsOf(nodes)),
     resourcesOf: lazyLookup(() => resourcesOf(nodes)),
     edges: edgesOf(nodes),
+    hasPrices: (yaml.data as Sections).prices !== undefined,
     untilUs: sections.run?.until ?? Infinity,
     suggestions: yaml.suggestions,
   };

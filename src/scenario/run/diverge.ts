@@ -3,6 +3,7 @@ import type { PlannedFault } from "../../runtime/index.ts";
 import { checksReferencedBy } from "../claims/claim.ts";
 import {
   callWindowsOf,
+  costWindowsOf,
   needsHistory,
   requestedMetrics,
   requiresRecovery,
@@ -69,6 +70,7 @@ function hashInputs({ scenario }: SeededScenario): string {
     samplingOf(scenario),
     trackedGaugesOf(scenario),
     callWindowsOf(scenario),
+    document.prices && costWindowsOf(scenario),
     document.run.record === "metrics" && requestedMetrics(scenario),
     checksReferencedBy(claims).filter(isEndpointCheck),
     scenario.replicaOptions.flatMap((options, id) =>

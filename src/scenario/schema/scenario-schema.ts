@@ -7,6 +7,7 @@ import {
   distribution,
   duration,
   keyedUnion,
+  messageSize,
   positiveDistribution,
   positiveDuration,
   probability,
@@ -64,7 +65,7 @@ const link = {
   reorderDelay: distribution.describe("Additional delay of a reordered message."),
   fifo: z.boolean().describe("Whether messages arrive in order, as on a single TCP connection."),
   bandwidth: bandwidth.describe(
-    "Bandwidth from one node to another, not shared with other pairs. Client and service messages are 100 bytes. Default: unlimited.",
+    "Bandwidth from one node to another, not shared with other pairs. See [Message sizes](cost.md#message-sizes). Default: unlimited.",
   ),
   buffer: bytes.describe(
     "Size of the send buffer, including the message being transmitted. A message that does not fit is dropped.",
@@ -182,6 +183,22 @@ const network = z.strictObject({
     .describe("Overrides for specific links. Later entries take precedence."),
 });
 
+const amount = z.number().min(0);
+const price = z.union([amount, z.record(name, amount)]);
+
+const prices = z
+  .strictObject({
+    replicaHour: price.describe("Price of one replica for one hour."),
+    millionRequests: price.describe("Price of a million requests that a system receives."),
+    storageGBMonth: price.describe("Price of one GB of `disk.size` for one month."),
+    crossZoneGB: price.describe("Price of one GB that is sent from one zone to another."),
+    crossRegionGB: price.describe(
+      "Price of one GB that is sent from one region to another. Default: `crossZoneGB`.",
+    ),
+  })
+  .partial()
+  .refine((all) => Object.keys(all).length > 0, "at least one price is required");
+
 const countOrNames = z.union([wholeNumber(1, MAX_NODES), names]);
 
 const exponentialByDefault = positiveDistribution.transform((time): typeof time =>
@@ -211,9 +228,17 @@ const commonCluster = {
         .describe(
           "Enables lazy fsync: fsyncs are acknowledged, but data reaches the disk only at this interval, one node after another. A crash loses unflushed writes. An fsync with its own latency setting, such as `voteSync`, is flushed immediately.",
         ),
+      size: bytes
+        .optional()
+        .describe("Storage of each replica, for `prices.storageGBMonth`. The disk never fills up."),
     })
     .prefault({})
     .describe("Disk settings for the nodes."),
+  valueSize: messageSize
+    .optional()
+    .describe(
+      "For a store, cache, queue or stream: the size of one value in a write, in the response to a read and in replication. See [Message sizes](cost.md#message-sizes).",
+    ),
   clocks: z
     .record(
       name,
@@ -291,6 +316,7 @@ function serviceForm(
         clocks,
         cpuPerEvent,
         failures,
+        valueSize,
         shards,
         ...own
       } = form as typeof form & { readonly shards?: unknown };
@@ -304,6 +330,7 @@ function serviceForm(
         clocks,
         cpuPerEvent,
         ...(failures && { failures }),
+        ...(valueSize !== undefined && { valueSize }),
         ...(shards !== undefined && { shards }),
         options: withoutKeys(own, keys),
         ...(keys.length > 0 && {
@@ -650,6 +677,11 @@ const sectionsFor = (known: Registries) => ({
     .optional()
     .describe(
       "Named rules that observe the run and act on it, such as a watchdog or a runbook. Each runs on its own node.",
+    ),
+  prices: prices
+    .optional()
+    .describe(
+      "Prices for the [cost metrics](cost.md), in any one currency. Each is a number, or a map by system name in which `default` applies to the other systems. They do not affect a run.",
     ),
   nemesis: nemesisSchema.optional().describe("Additional random faults, generated from the seed."),
   modelCheck: modelCheckSchemaFor(known.workloads)

@@ -2,6 +2,7 @@ import { formatDuration } from "../../base/index.ts";
 import type { WorkloadContext } from "../../workloads/index.ts";
 import { checkFaults } from "./faults.ts";
 import { checkFigure, checkObserved } from "./figure.ts";
+import { checkPrices } from "./prices.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames } from "./nodes.ts";
 import { checkPair } from "./pair.ts";
@@ -36,6 +37,7 @@ export function checkNames(sections: Sections, yaml: DataToValidate, resolved: R
     ...problems.options,
     ...checkNodeLists(sections, nodes),
     ...checkNetwork(sections, nodes),
+    ...checkPrices(sections, nodes),
     ...checkWorkloads(sections, nodes),
     ...(serviceSupport?.checkDiscovery(sections, nodes) ?? []),
     ...checkSharedClients(sections, nodes),

@@ -1,6 +1,6 @@
 import { hasBranches, usesDisk, type Step } from "./steps/step.ts";
 import { allSteps, ineffectiveStepKeys, stepProblems } from "./steps/validate.ts";
-import { planOf } from "./steps/compile.ts";
+import { listSteps, planOf } from "./steps/compile.ts";
 import { endpoints, locks, pools, type LockConfig, type PoolConfig, type Steps } from "./steps/schema.ts";
 import type { Weights } from "../tenants.ts";
 import * as z from "zod";
@@ -8,6 +8,7 @@ import { pluralize } from "../../base/index.ts";
 import {
   distribution,
   identifier,
+  messageSize,
   NEVER_APPLIES,
   positiveDistribution,
   positiveDuration,
@@ -15,6 +16,7 @@ import {
   wholeNumber,
   type ContextField,
   type Distribution,
+  type ExchangeSizes,
   type Ineffective,
   type Linked,
   type OptionProblem,
@@ -50,6 +52,9 @@ export interface ServiceOptions {
   readonly serviceTime: Distribution;
   /** The probability that a request fails after its service time. */
   readonly errorRate?: number | undefined;
+  /** In bytes. An endpoint can override both. */
+  readonly requestSize?: number | undefined;
+  readonly responseSize?: number | undefined;
   readonly endpoints?: Readonly<Record<string, Steps>> | undefined;
   /** The fraction of keys or tenants for which each feature flag is on. */
   readonly flags?: Readonly<Record<string, number>> | undefined;
@@ -111,6 +116,14 @@ export const serviceOptions = z.strictObject({
     .describe(
       "Probability that a request fails after its `serviceTime`. Does not apply to health checks. Default: 0.",
     ),
+  requestSize: messageSize
+    .optional()
+    .describe(
+      "Size of a request on the wire, for `bandwidth` and [cost](cost.md#message-sizes). An endpoint can override it. Default: 100B.",
+    ),
+  responseSize: messageSize
+    .optional()
+    .describe("Size of a successful response on the wire. An endpoint can override it. Default: 100B."),
   endpoints: endpoints
     .optional()
     .describe(
@@ -293,6 +306,26 @@ export function serviceHonors({
     ...(queueDiscipline === "priority" ? (["priority"] as const) : []),
     ...(cancellable ? (["cancellation"] as const) : []),
   ];
+}
+
+/** Implements `ServerCapability.sizes`. */
+export function serviceSizes(options: ServiceOptions): ReadonlyMap<string | undefined, ExchangeSizes> {
+  const sizes = new Map<string | undefined, ExchangeSizes>();
+  const add = (
+    name: string | undefined,
+    own: Pick<ServiceOptions, "requestSize" | "responseSize"> = {},
+  ): void => {
+    const { requestSize = options.requestSize, responseSize = options.responseSize } = own;
+    if ((requestSize ?? responseSize) !== undefined)
+      sizes.set(name, { requestBytes: requestSize, responseBytes: responseSize });
+  };
+  const all = Object.entries(options.endpoints ?? {}).map(
+    ([name, steps]) => [name, listSteps(steps, [])[0]?.[0]] as const,
+  );
+  // A single endpoint also serves the requests that name none.
+  add(undefined, all.length === 1 ? all[0]![1] : undefined);
+  for (const [name, step] of all) add(name, step);
+  return sizes;
 }
 
 /** Returns whether a request never uses more than one slot at a time. */

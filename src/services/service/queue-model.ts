@@ -11,6 +11,8 @@ function modeledOptions(options: ServiceOptions): Record<Exclude<keyof ServiceOp
     concurrency: true,
     serviceTime: isLightTailed(options.serviceTime),
     errorRate: true,
+    requestSize: true,
+    responseSize: true,
     endpoints: options.endpoints === undefined,
     // Only endpoints use these.
     flags: true,

@@ -64,6 +64,8 @@ export function serviceScaling(options: ServiceOptions): Scaling {
       concurrency: false,
       serviceTime: false,
       errorRate: false,
+      requestSize: false,
+      responseSize: false,
       endpoints,
       flags: false,
       flagStickiness: false,

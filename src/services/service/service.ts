@@ -90,6 +90,7 @@ import { serviceMetrics } from "./metrics.ts";
 import {
   ineffectiveServiceOptions,
   serviceHonors,
+  serviceSizes,
   serviceOptions,
   serviceProblems,
   serviceWarnings,
@@ -304,6 +305,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   server: {
     answersHeartbeats: true,
     endpoints: serviceEndpoints,
+    sizes: serviceSizes,
     resources: (options) => localResources(options).map(([, name]) => name),
     requestPath: requestPathOf,
     cancels: true,

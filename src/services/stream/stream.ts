@@ -65,7 +65,7 @@ import {
   whyTopicSettingIsPending,
   startClient,
 } from "./replication/client.ts";
-import { REPLICATION_MESSAGES, type ReplicationMessage } from "./replication/messages.ts";
+import { REPLICATION_MESSAGES, sizeBytes, type ReplicationMessage } from "./replication/messages.ts";
 import { ineffectiveReplication, replicationChangeProblems, topicSystems } from "./replication/options.ts";
 
 /**
@@ -186,6 +186,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply | Replicat
   },
   disk: { onDisk: onSynced },
   network: {
+    sizeBytes,
     onDisconnect(state, peer, reason, ctx) {
       const { rpc, groups } = state;
       onDisconnect({ rpc, ctx }, peer, reason, ({ edge }) => groups[edge]?.options.policy === undefined);

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { callPolicy, type CallPolicy } from "../../../rpc/index.ts";
 import {
   distribution,
+  messageSize,
   identifier,
   positiveDuration,
   probability,
@@ -71,6 +72,8 @@ export interface StepConfig {
   readonly pool?: string | undefined;
   readonly acquireTimeout?: number | undefined;
   readonly readOnly?: boolean | undefined;
+  readonly requestSize?: number | undefined;
+  readonly responseSize?: number | undefined;
 }
 
 /** A step, or a list of steps that run in sequence. A string is short for `{ call: … }`. */
@@ -212,6 +215,12 @@ const step: z.ZodType<StepConfig> = z
       .describe(
         "Whether the endpoint is free of side effects. Failures of a read-only endpoint are definite, and `retryMethods: safe` retries them. Default: true if the endpoint makes calls and all of them are reads.",
       ),
+    requestSize: messageSize.describe(
+      "Size of a request to the endpoint, on every hop. Default: the service's `requestSize`.",
+    ),
+    responseSize: messageSize.describe(
+      "Size of a successful response of the endpoint, on every hop. Default: the service's `responseSize`.",
+    ),
   })
   .partial()
   .meta({ id: "step", title: "a step" });

@@ -59,6 +59,13 @@ const EXCLUSIVE: readonly (readonly [Key, Key, advice?: string])[] = [
   ["compensate", "cache"],
 ];
 
+/** The keys that describe an endpoint and not one of its steps, each with an example value. */
+const ENDPOINT_KEYS = [
+  ["readOnly", "true"],
+  ["requestSize", "2kB"],
+  ["responseSize", "10kB"],
+] as const;
+
 /** The keys that give a step a side effect of its own. The effects of calls are validated with the whole scenario. */
 const OWN_EFFECTS: readonly Key[] = ["idempotent", "sagaStep", "sagaCompensation"];
 
@@ -252,12 +259,13 @@ function checkNesting({ step, at, parents, isSagaStep }: Visit): OptionProblem[]
     );
   if (step.unlessFlag !== undefined && step.unlessFlag === step.flag)
     problems.push(problemAt(at, "unlessFlag", "`flag` and `unlessFlag` must differ, or the step never runs"));
-  if (step.readOnly !== undefined && at.length > 2)
-    problems.push(
-      problemAt(at, "readOnly", "`readOnly` applies to a whole endpoint", [
-        "{ readOnly: true, steps: [ … ] }",
-      ]),
-    );
+  for (const [key, example] of ENDPOINT_KEYS)
+    if (step[key] !== undefined && at.length > 2)
+      problems.push(
+        problemAt(at, key, `\`${key}\` applies to a whole endpoint`, [
+          `{ ${key}: ${example}, steps: [ … ] }`,
+        ]),
+      );
   if (step.saga !== undefined) {
     const around = NOT_AROUND_SAGA.filter(
       (key) =>

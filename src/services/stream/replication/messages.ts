@@ -1,5 +1,5 @@
 import { pluralize } from "../../../base/index.ts";
-import type { ClientRequest, MessageStyle, NodeId } from "../../../runtime/index.ts";
+import type { ClientRequest, Message, MessageStyle, NodeId } from "../../../runtime/index.ts";
 import type { LogRecord } from "../partition-log.ts";
 import type { Metadata, TopicConfig } from "./metadata.ts";
 import type { ReplicationOptions } from "./options.ts";
@@ -91,8 +91,12 @@ export const REPLICATION_MESSAGES: Readonly<Record<ReplicationMessage["kind"], M
 
 const BYTES_PER_RECORD = 100;
 
-export function sizeBytes(message: ReplicationMessage): number {
-  return BYTES_PER_RECORD * (1 + (message.kind === "FetchReply" ? message.records.length : 0));
+export function sizeBytes(message: Message, valueBytes = BYTES_PER_RECORD): number {
+  if (message.kind === "Produce") return valueBytes;
+  return (
+    BYTES_PER_RECORD +
+    (message.kind === "FetchReply" ? valueBytes * (message as FetchReply).records.length : 0)
+  );
 }
 
 export function describeMessage(message: ReplicationMessage): string {
