@@ -1,8 +1,7 @@
 /** The contract between report formats and the front ends that run them. */
 import type { Experiment, JobType } from "../experiments/index.ts";
-import type { ScenarioSource } from "../session/index.ts";
 import type { ReportDocument, ReportSubject } from "./document.ts";
-import type { ObservedRun } from "./observe-run.ts";
+import type { ObservedRun, ObservedSource } from "./observe-run.ts";
 
 /**
  * What a front end provides. Call one method at a time. Both reject if the report is canceled, and with an
@@ -20,7 +19,7 @@ export interface ReportHost {
     label: string,
   ): Promise<void>;
   /** Calls `observeRun` in a worker. */
-  observe(source: ScenarioSource): Promise<ObservedRun>;
+  observe(source: ObservedSource): Promise<ObservedRun>;
 }
 
 /** The options of all formats. Each is a flag of `lightcone report`, and a field and URL parameter of the Report tab. */

@@ -3,6 +3,7 @@ import { groupBy, pluralize, shellQuote } from "../base/index.ts";
 import type { SweepSet, SweepSource } from "../experiments/index.ts";
 import { ENGINE, formatSettingFlags, type Param } from "../scenario/index.ts";
 import { LINK_VERSION, pack, type RunChart } from "../session/index.ts";
+import type { Diagram } from "./diagrams/diagram.ts";
 import { drawChart } from "./draw-chart.ts";
 
 /** The scenario that a report is about, and how its readers find it. */
@@ -19,9 +20,13 @@ export interface ReportSubject {
 }
 
 export interface Report {
+  /** Plain text. */
+  readonly title: string;
   readonly markdown: string;
-  /** The files that the Markdown expects in its own folder. */
-  readonly figures: readonly { readonly name: string; readonly svg: string }[];
+  /** The files that the Markdown expects in its own folder. `path` is how it refers to one. */
+  readonly figures: readonly { readonly name: string; readonly path: string; readonly svg: string }[];
+  /** The Mermaid blocks of the Markdown, each with its picture. */
+  readonly diagrams: readonly Diagram[];
   /** Whether a limit stopped a run, so that some conclusions are missing. */
   readonly isIncomplete: boolean;
 }
@@ -48,6 +53,7 @@ export class ReportDocument {
   readonly #params: readonly Param[];
   readonly #links = new Map<string, { readonly label: string; readonly run: RunRef }>();
   readonly #figures: Report["figures"][number][] = [];
+  readonly #diagrams: Diagram[] = [];
   #isIncomplete = false;
 
   /** @param params - The parameters of the scenario, by whose names settings can override each other. */
@@ -76,7 +82,7 @@ export class ReportDocument {
     const image = this.#image(drawChart(chart), chart.title);
     return [
       image,
-      `${this.link(`Figure ${this.#figures.length}`, run)}: ${this.cite(`${chart.title}, ${caption}`, run)}. To replay:`,
+      `${this.link(`Figure ${this.#figureCount}`, run)}: ${this.cite(`${chart.title}, ${caption}`, run)}. To replay:`,
       this.#command(run),
     ];
   }
@@ -89,7 +95,17 @@ export class ReportDocument {
    * @param caption - Markdown, so that it can link to runs. Default: the title.
    */
   svgFigure(svg: string, title: string, caption = `${escape(title)}.`): string[] {
-    return [this.#image(svg, title), `Figure ${this.#figures.length}: ${caption}`];
+    return [this.#image(svg, title), `Figure ${this.#figureCount}: ${caption}`];
+  }
+
+  /** Returns the blocks of a diagram: its Mermaid source, and its caption, which is Markdown. */
+  diagram(diagram: Diagram, caption: string): string[] {
+    this.#diagrams.push(diagram);
+    return [codeBlock("mermaid", diagram.mermaid), `Figure ${this.#figureCount}: ${caption}`];
+  }
+
+  get #figureCount(): number {
+    return this.#figures.length + this.#diagrams.length;
   }
 
   /** Records that a limit stopped a run, so that some conclusions are missing. The CLI then exits with code 2. */
@@ -98,9 +114,10 @@ export class ReportDocument {
   }
 
   #image(svg: string, title: string): string {
-    const name = `${this.#subject.stem}.figure-${this.#figures.length + 1}.svg`;
-    this.#figures.push({ name, svg });
-    return `![${escape(title)}](${encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29")})`;
+    const name = `${this.#subject.stem}.figure-${this.#figureCount + 1}.svg`;
+    const path = encodeURIComponent(name).replaceAll("(", "%28").replaceAll(")", "%29");
+    this.#figures.push({ name, path, svg });
+    return `![${escape(title)}](${path})`;
   }
 
   /** Returns a code block with the command that replays a run. */
@@ -112,7 +129,7 @@ export class ReportDocument {
   }
 
   /** Joins the blocks, and appends the URLs of their links. Links that exceed the budget become plain text. */
-  async finish(blocks: readonly string[]): Promise<Report> {
+  async finish(title: string, blocks: readonly string[]): Promise<Report> {
     // The first link to each run takes precedence over links to other times in it.
     const byRun = groupBy(this.#links.values(), ({ run }) => JSON.stringify([run.set, run.seed]));
     const firsts = Array.from(byRun.values(), ([first]) => first!);
@@ -126,15 +143,17 @@ export class ReportDocument {
     }
     const omitted = this.#links.size - urls.size;
     const notice = `The report omits ${pluralize(omitted, "link")} to other runs or times, because each would repeat the scenario's text.`;
-    const body = [...blocks, ...(omitted === 0 ? [] : [notice])]
+    const body = [`# ${escape(title)}`, ...blocks, ...(omitted === 0 ? [] : [notice])]
       .join("\n\n")
       .replaceAll(LINK, (link, text: string, label: string) => (urls.has(label) ? link : text));
     const definitions = Array.from(this.#links.values()).flatMap(({ label }) =>
       urls.has(label) ? `[${label}]: <${urls.get(label)!}>` : [],
     );
     return {
+      title,
       markdown: `${body}\n\n${definitions.join("\n")}\n`,
       figures: this.#figures,
+      diagrams: this.#diagrams,
       isIncomplete: this.#isIncomplete,
     };
   }
@@ -167,6 +186,24 @@ export class ReportDocument {
 /** Converts text to Markdown on one line, so that a scenario cannot add markup to a report. */
 export function escape(text: string): string {
   return text.replaceAll(/\s+/g, " ").replaceAll(/[\\`*_[\]<|~]|&(?=#?\w+;)|!$/g, "\\$&");
+}
+
+/** Formats text as inline code that is also valid in a table. */
+export function code(text: string): string {
+  const line = text.replaceAll(/\s+/g, " ").trim();
+  // A table needs an escaped `|`, whose backslash would be visible in code elsewhere.
+  return line === "" || /[`|\\]|\]\[/.test(line) ? escape(line) : `\`${line}\``;
+}
+
+/** Like `escape`, but keeps the inline code of a message, and cannot start a heading, list or quote. */
+export function prose(text: string): string {
+  return text
+    .split(/`([^`]+)`(?!`)/)
+    .map((part, index) => (index % 2 === 0 ? escape(part) : code(part)))
+    .join("")
+    .trim()
+    .replace(/^[#>+-]/, "\\$&")
+    .replace(/^(\d+)([.)] )/, "$1\\$2");
 }
 
 /** Returns a remark to append to a phrase: in parentheses, unless it has its own. */

@@ -1,18 +1,17 @@
 /** Draws the chart of a run as a standalone SVG file. The web app's charts measure the page, so they need a browser. */
 import { area, curveLinear, curveStepAfter, scaleLinear, scaleSymlog, type ScaleLinear } from "d3";
-import { element, escapeText, formatNumber, groupDigits, svgDocument } from "../base/index.ts";
+import { formatNumber, groupDigits } from "../base/index.ts";
 import {
   BAR_TONES,
   DASH_ARRAYS,
   lineStyleOf,
-  TONE_COLORS,
   type FaultMark,
   type History,
   type RunChart,
   type Series,
   type TimeSeries,
-  type Tone,
 } from "../session/index.ts";
+import { box, figureSvg, fill, stroke, text, widthOf } from "./svg.ts";
 
 const WIDTH = 720;
 const RIGHT = WIDTH - 24;
@@ -20,8 +19,6 @@ const TOP = 58;
 const PLOT_HEIGHT = 170;
 const LANE_HEIGHT = 44;
 const LINE_HEIGHT = 18;
-/** A generous estimate for the 12 px font. */
-const CHARACTER_WIDTH = 6.6;
 /** A limit above this multiple of the largest value is not drawn, because it would flatten the lines. */
 const MAX_LIMIT_RATIO = 6;
 
@@ -47,28 +44,7 @@ export function drawChart(chart: RunChart): string {
     return [draw(left - width, y - 4), text(left - width + 28, y, label)];
   });
   const body = [text(16, 24, title, "title"), ...drawFaults(chart.faults, x, bottom), ...marks];
-  return svgDocument(
-    {
-      width: WIDTH,
-      height: Math.ceil(y + 14),
-      background: "#fcfbf8",
-      title,
-      body: [...body, ...drawTimeAxis(x, bottom), ...keys].join("\n"),
-    },
-    styles(),
-  );
-}
-
-function styles(): string {
-  const colors = (scheme: 0 | 1): string =>
-    Object.entries(TONE_COLORS)
-      .map(([tone, values]) => `.${tone}{color:${values[scheme]}}`)
-      .join("") + `text{fill:${TONE_COLORS.ink[scheme]}}`;
-  return [
-    "text{font:12px system-ui,sans-serif}.title{font-size:14px;font-weight:600}",
-    ".middle{text-anchor:middle}.end{text-anchor:end}path{stroke-linecap:round;stroke-linejoin:round}",
-    `${colors(0)}@media(prefers-color-scheme:dark){svg>rect{fill:#141416}${colors(1)}}`,
-  ].join("");
+  return figureSvg(title, WIDTH, y + 14, [...body, ...drawTimeAxis(x, bottom), ...keys]);
 }
 
 function plotSeries(chart: TimeSeries & { readonly fromUs: number; readonly untilUs: number }): Plot {
@@ -214,28 +190,6 @@ function placeLabels(labels: readonly { label: string; at: number }[], left: num
   });
 }
 
-function widthOf(label: string): number {
-  return Math.ceil(label.length * CHARACTER_WIDTH);
-}
-
-function text(x: number, y: number, content: string, className?: string): string {
-  const position = { x: x.toFixed(1), y: y.toFixed(1) };
-  return element("text", { ...position, ...(className && { class: className }) }, escapeText(content));
-}
-
 function rule(left: number, y: number): string {
   return stroke("muted", `M${left} ${y.toFixed(1)}H${RIGHT}`, 0.4);
-}
-
-function box(x: number, y: number, width: number, height: number): string {
-  return `M${x.toFixed(1)} ${y.toFixed(1)}h${width.toFixed(1)}v${height}h-${width.toFixed(1)}z`;
-}
-
-function fill(tone: Tone, d: string, opacity: number): string {
-  return element("path", { class: tone, fill: "currentColor", opacity: String(opacity), d });
-}
-
-function stroke(tone: Tone, d: string, width: number, dash = "none"): string {
-  const style = { "stroke-width": String(width), "stroke-dasharray": dash };
-  return element("path", { class: tone, fill: "none", stroke: "currentColor", ...style, d });
 }

@@ -1,7 +1,8 @@
 /** The table of report formats, which the CLI and the Report tab share, and the frame that all reports have. */
-import { ENGINE, type Param } from "../scenario/index.ts";
+import { ENGINE, NO_EFFECT, type AssumedSetting, type Param } from "../scenario/index.ts";
 import type { ReportContext, ReportFormat } from "./context.ts";
-import { escape, ReportDocument, type Report } from "./document.ts";
+import { writeDesign } from "./design/design.ts";
+import { code, prose, ReportDocument, table, type Report } from "./document.ts";
 import { writePostmortem } from "./postmortem/postmortem.ts";
 
 export const REPORT_FORMATS: readonly ReportFormat[] = [
@@ -13,11 +14,26 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
     docPage: "postmortems",
     write: writePostmortem,
   },
+  {
+    name: "design",
+    label: "Design document",
+    description:
+      "Architecture and sequence diagrams, the guarantees that held, the failure modes tried, and the other reports that apply.",
+    get options() {
+      return [...new Set(designParts().flatMap(({ options = [] }) => options))];
+    },
+    write: (context) => writeDesign(context, designParts()),
+  },
 ];
+
+function designParts(): ReportFormat[] {
+  return REPORT_FORMATS.filter(({ isPartOfDesign }) => isPartOfDesign);
+}
 
 export interface ReportRequest extends Omit<ReportContext, "doc"> {
   /** The scenario's parameters. */
   readonly params: readonly Param[];
+  readonly assumedSettings: readonly AssumedSetting[];
 }
 
 /**
@@ -26,13 +42,37 @@ export interface ReportRequest extends Omit<ReportContext, "doc"> {
  * @throws InvalidInputError if the format does not apply to the scenario.
  */
 export async function writeReport(format: ReportFormat, request: ReportRequest): Promise<Report> {
-  const { subject, params, title, seed } = request;
+  const { subject, params, title, seed, assumedSettings } = request;
   const doc = new ReportDocument(subject, params);
   const blocks = await format.write({ ...request, doc });
-  return doc.finish([
-    `# ${format.label}: ${escape(title)}`,
+  return doc.finish(`${format.label}: ${title}`, [
     "This draft comes from simulation. Its links open the runs behind it, and each **TODO** needs a person.",
+    ...(assumedSettings.length === 0
+      ? []
+      : [
+          "**Its predictions depend on settings that were assumed, not measured.** See Assumed settings, at the end.",
+        ]),
     ...blocks,
+    ...assumptionsSection(assumedSettings),
     `Simulated with ${doc.link(`${ENGINE} and seed ${seed}`, { set: [], seed, atUs: 0 })}.`,
   ]);
+}
+
+function assumptionsSection(settings: readonly AssumedSetting[]): string[] {
+  if (settings.length === 0) return [];
+  const describe = (effect = "unknown"): string =>
+    effect === NO_EFFECT ? "none as imported, but possible after a change or another fault" : prose(effect);
+  return [
+    "## Assumed settings",
+    "Check these settings on the real system. Then correct them in the scenario, or delete their entries from `assumptions`.",
+    ...table(
+      ["Setting", "Assumed", "Alternative", "Effect of the alternative"],
+      settings.map(({ setting, value, alternative, effect }) => [
+        code(setting),
+        code(value),
+        code(alternative),
+        describe(effect),
+      ]),
+    ),
+  ];
 }

@@ -5,6 +5,7 @@ export {
   type ReportOptionName,
   type ReportOptions,
 } from "./context.ts";
-export type { Report, ReportSubject } from "./document.ts";
+export { prose, type Report, type ReportSubject } from "./document.ts";
 export { REPORT_FORMATS, writeReport } from "./formats.ts";
-export { observeRun, type ObservedRun } from "./observe-run.ts";
+export { picturesOf, toHtml, type Picture } from "./html.ts";
+export { observeRun, type ObservedRun, type ObservedSource } from "./observe-run.ts";

@@ -11,12 +11,18 @@ import {
   type Figure,
   type KeyEventKind,
   type RunChart,
+  type RunDiagrams,
   type RunInfo,
   type RunReport,
   type RunSoFar,
   type ScenarioSource,
   type SessionApi,
 } from "../session/index.ts";
+
+export interface ObservedSource extends ScenarioSource {
+  /** Whether the result has `diagrams`. Default: false. */
+  readonly hasDiagrams?: boolean;
+}
 
 /** What a report needs to know about a run, as plain data. */
 export interface ObservedRun extends Pick<RunInfo, "title" | "pair" | "params"> {
@@ -29,6 +35,9 @@ export interface ObservedRun extends Pick<RunInfo, "title" | "pair" | "params"> 
   readonly events: readonly RunEvent[];
   /** The key figure, followed by further charts. */
   readonly charts: readonly RunChart[];
+  /** What the simulator and the programs of the run leave out. */
+  readonly modelLimits: readonly string[];
+  readonly diagrams?: RunDiagrams;
 }
 
 export interface RunEvent {
@@ -54,7 +63,7 @@ const ADVANCE_MS = 200;
  */
 export async function observeRun(
   session: SessionApi,
-  source: ScenarioSource,
+  { hasDiagrams, ...source }: ObservedSource,
   onProgress?: (fraction: number) => void,
 ): Promise<ObservedRun> {
   const opened = await session.open(source);
@@ -82,6 +91,8 @@ export async function observeRun(
     title: info.title,
     params: info.params,
     ...(info.pair && { pair: info.pair }),
+    ...(hasDiagrams && { diagrams: await session.diagrams() }),
+    modelLimits: info.assumptions,
     endUs: computedUs,
     report,
     faults: withLabels(faults, run),

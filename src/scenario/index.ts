@@ -228,4 +228,10 @@ export { MAX_NORMAL_IN_FLIGHT } from "../metrics/index.ts";
 export { regionMembers } from "./compile/regions.ts";
 export { changedValues } from "./settings/changed-values.ts";
 export { isReservedName } from "./validate/nodes.ts";
-export { NO_EFFECT, openAssumptions, type Assumption } from "./warnings/assumptions.ts";
+export {
+  assumedSettingsOf,
+  NO_EFFECT,
+  openAssumptions,
+  type AssumedSetting,
+  type Assumption,
+} from "./warnings/assumptions.ts";

@@ -1,6 +1,7 @@
 import type { PairOutcome } from "./pair.ts";
 import type { Value } from "../history/index.ts";
 import type {
+  AssumedSetting,
   CapacityText,
   ClientLoadPlan,
   Coverage,
@@ -23,6 +24,7 @@ import {
   type ResourceView,
 } from "../runtime/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
+import type { RunDiagrams } from "./diagrams/diagram-data.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
 
 /**
@@ -111,6 +113,8 @@ export interface SessionApi {
   attempts(of: AttemptsQuery, branch?: number): Promise<readonly AttemptInfo[]>;
   /** Returns the calls, work and waits that an operation caused in all systems. */
   steps(of: StepsQuery, branch?: number): Promise<RequestSteps>;
+  /** Returns the contents of the architecture diagram, and the sequence diagrams of the part that has been simulated. */
+  diagrams(): Promise<RunDiagrams>;
   /**
    * Traces an update through all systems if `operationId` is set. Otherwise, returns the latest requests for the key.
    */
@@ -335,6 +339,8 @@ export interface RunInfo {
    */
   readonly historyFront?: string;
   readonly assumptions: readonly string[];
+  /** The entries of the scenario's `assumptions` whose settings still have the assumed values. */
+  readonly assumedSettings?: readonly AssumedSetting[];
   /**
    * The kinds of trace annotations, such as "rebalance", that this run's programs declare as notable. Playback can stop
    * at them, as it can at the events that are notable in every run, such as faults and elections.

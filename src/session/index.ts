@@ -1,5 +1,6 @@
 export * from "./analysis/index.ts";
 export * from "./api.ts";
+export type * from "./diagrams/diagram-data.ts";
 export { exportFactsOf } from "./exports/run-facts.ts";
 export { faultSpansOf } from "./fault-spans.ts";
 export { editedFileName, runName } from "./run-name.ts";

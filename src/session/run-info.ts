@@ -8,6 +8,7 @@ import {
   type SystemCall,
 } from "../runtime/index.ts";
 import {
+  assumedSettingsOf,
   calledReplicas,
   callsBetween,
   ruleTargetsOf,
@@ -130,6 +131,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     ...lessonVariantsOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
+    ...(scenario.document.assumptions && { assumedSettings: assumedSettingsOf(scenario) }),
     keyEvents: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.display.keyEvents ?? []))),
     keepRecords: sent.records,
     keepNotes: sent.notes,

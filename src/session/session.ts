@@ -144,6 +144,16 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     story: (of, branch) => enqueue(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
     steps: (of, branch) => enqueue(() => steps(current(), shownBranch(branch), of)),
+    diagrams: () =>
+      enqueue(async () => {
+        const [{ architectureOf }, { sequencesOf }] = await Promise.all([
+          import("./diagrams/architecture.ts"),
+          import("./diagrams/sequence.ts"),
+        ]);
+        const branch = shownBranch(undefined);
+        const sequences = sequencesOf(current().branches.timelineOf(branch), branch);
+        return { architecture: architectureOf(branch.scenario), sequences };
+      }),
     follow: (of, branch) => enqueue(() => followRequests(current(), shownBranch(branch), of)),
     divergence: (a, b) => enqueue(() => divergence(current(), shownBranch(a), shownBranch(b))),
     check: (text) =>

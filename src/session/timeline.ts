@@ -306,6 +306,13 @@ export class Timeline {
     return replay;
   }
 
+  /** Returns a new cluster at the last checkpoint before a time, or at the first. It records spans and a trace from there on. */
+  replayBefore(timeUs: number): Cluster {
+    const spec = { ...this.spec, recordsSpans: true };
+    const start = this.#checkpoints.findLast((one) => one.timeUs < timeUs) ?? this.#checkpoints[0]!;
+    return Cluster.restore(spec, this.seed, start, new Trace("summary"), this.#counting?.(spec));
+  }
+
   #replayPayload(event: number): unknown {
     let window = this.#windows.find(({ from, trace }) => from <= event && event < from + trace.length);
     if (window === undefined) {

@@ -50,7 +50,10 @@ const table: Record<string, Layer> = {
     layers: ["base", "history", "scenario"],
     packages: ["@stdlib/stats-base-dists-", "csv-parse", "fflate", "yaml"],
   },
-  reports: { layers: ["base", "scenario", "experiments", "session", "importers"], packages: ["d3"] },
+  reports: {
+    layers: ["base", "scenario", "experiments", "session", "importers"],
+    packages: ["@dagrejs/dagre", "d3", "marked"],
+  },
   workers: {
     layers: ["checkers", "checkers/report", "scenario", "session", "experiments", "importers"],
     packages: "any",

@@ -30,11 +30,11 @@ export async function reportOf(
 ): Promise<Report> {
   const opened = await createSession(now).open(source);
   if (!opened.ok) throw new InvalidInputError(opened.error);
-  const { title, params, seed } = opened.value;
+  const { title, params, seed, assumedSettings = [] } = opened.value;
   const argument = basename(source.file);
   const subject = { source, argument, galleryName, baseUrl: BASE_URL, stem: basename(argument, ".yaml") };
   return writeReport(
     REPORT_FORMATS.find(({ name }) => name === format)!,
-    { subject, host, title, params, seed, options },
+    { subject, host, title, params, seed, options, assumedSettings },
   );
 }

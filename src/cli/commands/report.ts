@@ -5,6 +5,7 @@ import { formatList, InvalidInputError, pluralize, unknownName, type InputError 
 import {
   REPORT_FORMATS,
   REPORT_OPTIONS,
+  toHtml,
   writeReport,
   type Report,
   type ReportFormat,
@@ -12,6 +13,7 @@ import {
   type ReportOptionName,
   type ReportOptions,
 } from "../../reports/index.ts";
+import { assumedSettingsOf } from "../../scenario/index.ts";
 import { startUp, STOP_REASON_TEXT, type StopReason } from "../cancellation.ts";
 import { executeExperiment } from "../execution/run-experiment.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
@@ -43,10 +45,15 @@ const PROGRESS_REFRESH_MS = 500;
 
 export function defineReport(command: Command, exit: (code: ExitCode) => void): void {
   command
-    .description("Write an editable report with figures, whose results link to the runs behind them.")
+    .description(
+      "Write a report in Markdown or HTML, with figures and diagrams, whose results link to the runs behind them.",
+    )
     .addArgument(scenarioArgument())
     .requiredOption("--format <format>", `Kind of report: ${FORMAT_NAMES.join(", ")}`)
-    .option("--out <file>", "Markdown file to create, with the figures beside it (default: NAME.FORMAT.md)")
+    .option(
+      "--out <file>",
+      "File to create: Markdown with the figures beside it, or one printable page if it ends in .html (default: NAME.FORMAT.md)",
+    )
     .option("--base-url <url>", "Address of the web app that the links open", parseBaseUrl, DEFAULT_BASE_URL)
     .option("--seed <seed>", "Random seed (default: the scenario's)")
     .addOption(settingsOption())
@@ -86,8 +93,9 @@ async function report(name: string, options: ReportFlags): Promise<ExitCode> {
   if (!opened.ok) return printInputErrors(opened.error, false);
   const { scenario, source, limits } = opened.value;
   const out = options.out ?? `${basename(name).replace(/\.(ya?ml|json)$/i, "")}.${format.name}.md`;
+  const isHtml = /\.html?$/i.test(out);
   const stem = basename(out).replace(/\.md$/i, "");
-  const problem = findExisting(out, stem) ?? AtomicFile.check("--out", out);
+  const problem = findUnsupported(out) ?? findExisting(out, stem) ?? AtomicFile.check("--out", out);
   if (problem !== undefined) return printInputErrors([problem], false);
   const subject = {
     source,
@@ -100,16 +108,23 @@ async function report(name: string, options: ReportFlags): Promise<ExitCode> {
   const seed = limits.seed ?? scenario.seed;
   let written: Report;
   try {
-    written = await writeReport(format, { subject, host: createHost(options), title, params, seed, options });
+    const assumedSettings = assumedSettingsOf(scenario);
+    const host = createHost(options);
+    written = await writeReport(format, { subject, host, title, params, seed, options, assumedSettings });
   } catch (error) {
     if (error instanceof InvalidInputError) return printInputErrors(error.errors, false);
     if (!(error instanceof ReportStopped)) throw error;
     printLine(error.message, true);
     return EXIT.unknown;
   }
-  const failure = save(out, written);
+  const figures = isHtml ? [] : written.figures;
+  const failure = save([
+    ...figures.map(({ name: file, svg }) => [join(dirname(out), file), svg] as const),
+    [out, isHtml ? toHtml(written) : written.markdown],
+  ]);
   if (failure !== undefined) return printInputErrors([failure], false);
-  printLine(`Wrote ${out} and ${pluralize(written.figures.length, "figure")}. Search it for "TODO".`, false);
+  const others = figures.length === 0 ? "" : ` and ${pluralize(figures.length, "figure")}`;
+  printLine(`Wrote ${out}${others}. Search it for "TODO".`, false);
   if (baseUrl === DEFAULT_BASE_URL)
     printLine("Its links work while `lightcone serve` runs. To point them elsewhere, use --base-url.", false);
   return written.isIncomplete ? EXIT.unknown : EXIT.valid;
@@ -162,6 +177,12 @@ function createHost(flags: ExecutorFlags): ReportHost {
   };
 }
 
+function findUnsupported(out: string): InputError | undefined {
+  if (!/\.(pdf|docx?|odt|rtf)$/i.test(out)) return undefined;
+  const problem = `cannot write ${out}; expected a name that ends in .md or .html. To get a PDF, print the HTML file`;
+  return { file: "--out", line: 0, column: 0, problem };
+}
+
 /** Returns an error if the report or one of its figures would replace a file. */
 function findExisting(out: string, stem: string): InputError | undefined {
   try {
@@ -179,11 +200,7 @@ function alreadyExists(file: string): InputError {
 }
 
 /** Creates all files or none. A file that has appeared since `findExisting` is kept. */
-function save(out: string, { markdown, figures }: Report): InputError | undefined {
-  const files = [
-    ...figures.map(({ name, svg }) => [join(dirname(out), name), svg] as const),
-    [out, markdown] as const,
-  ];
+function save(files: readonly (readonly [file: string, content: string])[]): InputError | undefined {
   for (const [index, [file, content]] of files.entries())
     try {
       writeFileSync(file, content, { flag: "wx" });

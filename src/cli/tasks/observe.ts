@@ -1,13 +1,13 @@
 import { InvalidInputError, ok, type InputError, type Result } from "../../base/index.ts";
-import { observeRun, type ObservedRun } from "../../reports/index.ts";
-import { createSession, type ScenarioSource } from "../../session/index.ts";
+import { observeRun, type ObservedRun, type ObservedSource } from "../../reports/index.ts";
+import { createSession } from "../../session/index.ts";
 import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
 
 await loadThreadPrograms();
 
 /** Simulates a scenario for the figures and the timeline of a report. Publishes the simulated fraction. */
 export default async function observe(
-  source: ScenarioSource,
+  source: ObservedSource,
   publish: (fraction: number) => void,
 ): Promise<Result<ObservedRun, readonly InputError[]>> {
   try {

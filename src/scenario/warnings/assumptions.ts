@@ -25,8 +25,23 @@ export function openAssumptions({ document, written }: Scenario): Assumption[] {
     .map(([setting, assumption]) => ({ setting, ...assumption }));
 }
 
+/** An open assumption with its values as YAML. */
+export interface AssumedSetting extends Assumption {
+  readonly value: string;
+  readonly alternative: string;
+}
+
+export function assumedSettingsOf(scenario: Scenario): AssumedSetting[] {
+  return openAssumptions(scenario).map(({ setting, value, alternative, effect }) => ({
+    setting,
+    value: formatFlowYaml(value),
+    alternative: formatFlowYaml(alternative),
+    effect,
+  }));
+}
+
 export function assumptionWarnings(scenario: Scenario): string[] {
-  const open = openAssumptions(scenario);
+  const open = assumedSettingsOf(scenario);
   const listOf = (some: readonly Assumption[]): string =>
     formatList(some.map(({ setting }) => `\`${setting}\``));
   const unranked = open.filter(({ effect }) => effect === undefined);
@@ -39,7 +54,7 @@ export function assumptionWarnings(scenario: Scenario): string[] {
       .filter(({ effect = NO_EFFECT }) => effect !== NO_EFFECT)
       .map(
         ({ setting, value, alternative, effect }) =>
-          `Assumes that \`${setting}\` is ${formatFlowYaml(value)}. With ${formatFlowYaml(alternative)} instead, ${effect!}.`,
+          `Assumes that \`${setting}\` is ${value}. With ${alternative} instead, ${effect!}.`,
       ),
     ...(unranked.length === 0
       ? []

@@ -143,7 +143,7 @@ async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<bo
 /** Returns the view that the URL asks for. A tab named in the URL overrides the tab saved with the run. */
 function initialView(route: RunRoute, { position, urlParams, lesson }: OpenRequest): RunPosition["view"] {
   // A saved view omits the first step, which must still replace the previous lesson's step.
-  const view = { step: undefined, ...(position?.view ?? viewOf(urlParams ?? {})) };
+  const view = { step: undefined, report: undefined, ...(position?.view ?? viewOf(urlParams ?? {})) };
   if (route.page === "new") return { ...view, workspace: "edit" };
   if (route.page === "file" && openedFile()?.isCorrected === true)
     return { ...view, workspace: "edit", editor: "yaml" };

@@ -35,7 +35,7 @@ import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 const DEBOUNCE_MS = 600;
 /** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
 const MIN_EDIT_INTERVAL_MS = 300;
-const TAB_KEYS = ["workspace", "tab", "editor", "step"] as const;
+const TAB_KEYS = ["workspace", "tab", "editor", "report", "step"] as const;
 
 /**
  * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.

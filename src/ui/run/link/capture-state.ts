@@ -109,6 +109,7 @@ export function toReadable(
     ...(view.editor === undefined ? {} : { editor: view.editor }),
     ...(view.tab === DEFAULT_SAVED_VIEW.tab ? {} : { tab: view.tab }),
     ...(view.models === undefined ? {} : { models: view.models }),
+    ...(view.report === undefined ? {} : { report: view.report }),
     ...(view.step === undefined ? {} : { step: view.step }),
     ...(view.course === undefined ? {} : { course: view.course }),
     ...(view.hide === undefined ? {} : { hide: view.hide }),

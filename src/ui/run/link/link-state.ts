@@ -46,7 +46,7 @@ export interface RunPosition {
  */
 export type SavedViewState = Pick<
   ViewState,
-  "tab" | "isFollowing" | "fromUs" | "spanUs" | "models" | "step" | "course" | "hide" | "group"
+  "tab" | "isFollowing" | "fromUs" | "spanUs" | "models" | "report" | "step" | "course" | "hide" | "group"
 > & { readonly [Key in "workspace" | "inspector" | "editor"]?: ViewState[Key] | undefined };
 
 export const DEFAULT_SAVED_VIEW: SavedViewState = {
@@ -55,6 +55,7 @@ export const DEFAULT_SAVED_VIEW: SavedViewState = {
   fromUs: 0,
   spanUs: 0,
   models: undefined,
+  report: undefined,
   step: undefined,
   course: undefined,
   hide: undefined,

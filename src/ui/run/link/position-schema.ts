@@ -31,6 +31,7 @@ const view = z.object({
   models: name.optional(),
   // Up to version 0.6, this field selected what is now the Edit tab.
   isBuilding: z.boolean().optional(),
+  report: name.optional(),
   step: z.enum(LESSON_STEPS).optional(),
   course: name.optional(),
   hide: name.optional(),

@@ -29,13 +29,14 @@ export interface ReadableUrlContext {
 
 /** Extracts the tabs and the teaching options from a URL. An unknown tab falls back to the default. */
 export function viewOf(urlParams: Partial<RunUrlParams>): SavedViewState {
-  const { tab = DEFAULT_SAVED_VIEW.tab, models, course, hide } = urlParams;
+  const { tab = DEFAULT_SAVED_VIEW.tab, models, report, course, hide } = urlParams;
   const workspace = WORKSPACE_TABS.find((name) => name === urlParams.workspace);
   const inspector = INSPECTOR_TABS.find((name) => name === urlParams.inspector);
   return {
     ...DEFAULT_SAVED_VIEW,
     tab,
     models,
+    report,
     course,
     hide,
     group: urlParams.class,

@@ -86,6 +86,8 @@ export interface RunUrlParams {
    * weakest model that the run violates or, if there is none, the strongest model that holds.
    */
   readonly models?: string;
+  /** The format that the Report tab shows, and its options, such as `capacity;growth=10%/month`. */
+  readonly report?: string;
   /** The step of the lesson, such as `watch`. */
   readonly step?: string;
   /** The course that the user is following, such as `start-here`. */
@@ -109,6 +111,7 @@ const QUERY_KEYS = [
   "inspector",
   "editor",
   "models",
+  "report",
   "step",
   "course",
   "hide",

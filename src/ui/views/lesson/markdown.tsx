@@ -1,6 +1,7 @@
 import { marked, type MarkedToken, type Token, type Tokens } from "marked";
 import { createElement, Fragment, isValidElement, type ReactNode } from "react";
 import { gallery } from "virtual:gallery";
+import type { Picture } from "../../../reports/index.ts";
 import { keepUnits } from "../../shared/format/time.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { findTerms, termNamed } from "../glossary/find-terms.ts";
@@ -19,6 +20,8 @@ interface Props {
   readonly listItem?: (text: string, content: ReactNode) => ReactNode;
   /** The URLs of the images, by their paths in the text. Any other image is shown as text. */
   readonly images?: ReadonlyMap<string, string>;
+  /** The pictures that replace code blocks, by their text. With them, wide pictures and tables scroll on their own. */
+  readonly diagrams?: ReadonlyMap<string, Picture>;
   /** The `target` of all links. */
   readonly linkTarget?: string;
 }
@@ -77,7 +80,7 @@ function render(token: MarkedToken, context: Context): ReactNode {
   switch (token.type) {
     case "heading":
       // The page title is the h1, so lesson headings start at h2.
-      return renderAll(token.tokens, context, token.depth <= 2 ? "h2" : "h3");
+      return renderAll(token.tokens, context, token.depth <= 2 ? "h2" : token.depth === 3 ? "h3" : "h4");
     case "paragraph":
       return renderAll(token.tokens, context, "p");
     case "list":
@@ -105,12 +108,17 @@ function render(token: MarkedToken, context: Context): ReactNode {
     }
     case "escape":
       return token.text;
-    case "code":
-      return createElement("pre", null, <code>{token.text}</code>);
+    case "code": {
+      const picture = context.diagrams?.get(token.text);
+      if (picture === undefined) return createElement("pre", null, <code>{token.text}</code>);
+      return scrollable(
+        <img src={picture.url} alt={picture.title} style={{ minWidth: picture.legibleWidth }} />,
+      );
+    }
     case "codespan":
       return context.codeToTry?.(token.text) ?? renderCode(token.text);
     case "table":
-      return renderTable(token, context);
+      return context.diagrams ? scrollable(renderTable(token, context)) : renderTable(token, context);
     case "hr":
     case "br":
       return createElement(token.type);
@@ -122,6 +130,10 @@ function render(token: MarkedToken, context: Context): ReactNode {
     default:
       return token.raw;
   }
+}
+
+function scrollable(content: ReactNode): ReactNode {
+  return createElement("div", { className: "wide", tabIndex: 0 }, content);
 }
 
 function renderLink(href: string, tokens: readonly Token[], context: Context, tag?: string): ReactNode {

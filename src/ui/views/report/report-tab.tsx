@@ -1,25 +1,47 @@
 import { useMemo, useState, type ReactNode } from "react";
 import { hashValue, withoutKeys } from "../../../base/index.ts";
-import { REPORT_FORMATS } from "../../../reports/index.ts";
+import {
+  picturesOf,
+  prose,
+  REPORT_FORMATS,
+  REPORT_OPTIONS,
+  type ReportFormat,
+  type ReportOptions,
+} from "../../../reports/index.ts";
 import type { RunInfo } from "../../../session/index.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
+import { setView, useView } from "../../run/state/view-store.ts";
 import { useExperiment } from "../../run/worker-pool/use-experiment.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
-import { OutlineButton, PrimaryButton, TextButton } from "../../shared/components/controls.tsx";
+import {
+  Form,
+  OutlineButton,
+  PrimaryButton,
+  Select,
+  TextButton,
+  TextInput,
+} from "../../shared/components/controls.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { docHash } from "../../shared/navigation/route.ts";
 import { useIsUnsolvedExercise } from "../common/exercise-state.ts";
 import { ExperimentProgress } from "../experiments/experiment-progress.tsx";
 import { Markdown } from "../lesson/markdown.tsx";
-import { downloadReport, writeInWorkers, type ReportProgress, type WrittenReport } from "./write-report.ts";
+import {
+  downloadHtml,
+  downloadReport,
+  printReport,
+  writeInWorkers,
+  type ReportProgress,
+  type WrittenReport,
+} from "./write-report.ts";
 import "./report-tab.css";
 
-/** The user's edited reports, by a hash of the scenario's text and the seed. */
+/** The user's edited reports, by a hash of the scenario's text, the seed, the format and its options. */
 const useDrafts = createPersistedStore<Readonly<Record<string, unknown>>>("lightcone-report-drafts", {});
 
 const NOT_STARTED: ReportProgress = {};
 
-/** Shows the postmortem of the open run, which the user can edit and download. */
+/** Shows a report on the open run, which the user can edit and download. */
 export function ReportTab(): ReactNode {
   const info = useRun((state) => state.info);
   const isUnsolved = useIsUnsolvedExercise();
@@ -29,29 +51,110 @@ export function ReportTab(): ReactNode {
         {isUnsolved ? (
           <p className="second">Find this run's bug first: a report would reveal it.</p>
         ) : (
-          info !== undefined && <Postmortem info={info} />
+          info !== undefined && <ChosenReport info={info} />
         )}
       </main>
     </div>
   );
 }
 
-function Postmortem({ info }: { readonly info: RunInfo }): ReactNode {
-  const key = hashValue([info.text, info.seed]);
-  const experiment = useExperiment(["postmortem", key, info.fileName], NOT_STARTED, (pool, onProgress) =>
-    writeInWorkers(REPORT_FORMATS[0]!, {}, info, runNow().source?.text, pool, onProgress),
+function ChosenReport({ info }: { readonly info: RunInfo }): ReactNode {
+  const { format, options } = parseChoice(useView((state) => state.report));
+  const choice = formatChoice(format.name, options);
+  const key = hashValue([info.text, info.seed, ...(choice === undefined ? [] : [choice])]);
+  const experiment = useExperiment(["report", key, info.fileName], NOT_STARTED, (pool, onProgress) =>
+    writeInWorkers(format, options, info, runNow().source?.text, pool, onProgress),
   );
-  const { progress, written } = experiment.results;
-  if (written !== undefined) return <Draft key={key} draftKey={key} report={written} />;
+  const { step, progress, written, problems } = experiment.results;
   return (
-    <div className="report-pending stack">
-      <h2>Postmortem</h2>
-      <p className="second">
-        The scenario runs again without each fault, rule and policy, and with each mitigation, to find out
-        which of them change the outcome. <a href={docHash("postmortems")}>How it works</a>
-      </p>
-      <ExperimentProgress experiment={experiment} runs={progress?.runs ?? 0} expected={progress?.expected} />
-    </div>
+    <>
+      <Chooser format={format} options={options} />
+      {written === undefined ? (
+        <div className="report-pending stack">
+          <h2>{format.label}</h2>
+          <p className="second">
+            {format.description} <a href={docHash(format.docPage ?? "reports")}>How it works</a>
+          </p>
+          {problems === undefined ? (
+            <>
+              {step !== undefined && experiment.phase === "running" && <p>{step}</p>}
+              <ExperimentProgress
+                experiment={experiment}
+                runs={progress?.runs ?? 0}
+                expected={progress?.expected}
+              />
+            </>
+          ) : (
+            <div role="alert">
+              <Markdown
+                text={problems
+                  .map((problem) => `Cannot write this report: ${prose(problem.replace(/\.$/, ""))}.`)
+                  .join("\n\n")}
+                hasGlossary={false}
+              />
+            </div>
+          )}
+        </div>
+      ) : (
+        <Draft key={key} draftKey={key} report={written} />
+      )}
+    </>
+  );
+}
+
+interface Choice {
+  readonly format: ReportFormat;
+  readonly options: ReportOptions;
+}
+
+/** Parses `ViewState.report`. Like an unknown tab, an unknown format falls back to the default. */
+function parseChoice(text = ""): Choice {
+  const [name, ...settings] = text.split(";");
+  const format = REPORT_FORMATS.find((one) => one.name === name) ?? REPORT_FORMATS[0]!;
+  const valueOf = (option: string): string | undefined =>
+    settings.find((one) => one.startsWith(`${option}=`))?.slice(option.length + 1);
+  return { format, options: Object.fromEntries(format.options?.map((one) => [one, valueOf(one)]) ?? []) };
+}
+
+/** Returns undefined for the default. */
+function formatChoice(name: string, options: ReportOptions): string | undefined {
+  const settings = Object.entries(options).flatMap(([option, value]) => (value ? `${option}=${value}` : []));
+  const text = [name, ...settings].join(";");
+  return text === REPORT_FORMATS[0]!.name ? undefined : text;
+}
+
+function Chooser({ format, options }: Choice): ReactNode {
+  const names = format.options ?? [];
+  const apply = (form: HTMLFormElement): void => {
+    const data = new FormData(form);
+    const values = names.map((name) => [name, (data.get(name) as string).trim()] as const);
+    setView({ report: formatChoice(format.name, Object.fromEntries(values)) });
+  };
+  const choose = (name: string): void =>
+    setView({ report: formatChoice(name, parseChoice(formatChoice(name, options)).options) });
+  return (
+    <Form className="report-chooser actions" onSubmit={apply}>
+      <label className="field">
+        Format
+        <Select
+          value={format.name}
+          options={REPORT_FORMATS.map(({ name, label }) => [name, label] as const)}
+          onChange={choose}
+        />
+      </label>
+      {names.map((name) => (
+        <label key={`${name} ${options[name]}`} className="field" title={REPORT_OPTIONS[name].help}>
+          {REPORT_OPTIONS[name].label}
+          <TextInput
+            name={name}
+            maxLength={40}
+            defaultValue={options[name]}
+            placeholder={`such as ${REPORT_OPTIONS[name].example}`}
+          />
+        </label>
+      ))}
+      {names.length > 0 && <OutlineButton type="submit">Apply</OutlineButton>}
+    </Form>
   );
 }
 
@@ -66,16 +169,8 @@ function Draft({
   const [discarded, setDiscarded] = useState<string>();
   const draft = useDrafts((drafts) => drafts[draftKey]);
   const markdown = typeof draft === "string" ? draft : report.markdown;
-  const images = useMemo(
-    () =>
-      new Map(
-        report.figures.map(({ name, svg }) => [
-          encodeURIComponent(name),
-          `data:image/svg+xml,${encodeURIComponent(svg)}`,
-        ]),
-      ),
-    [report],
-  );
+  const edited = { ...report, markdown };
+  const pictures = useMemo(() => picturesOf(report), [report]);
   const save = (text: string): void => {
     setDiscarded(undefined);
     useDrafts.setState({ [draftKey]: text });
@@ -93,7 +188,9 @@ function Draft({
         <CopyButton className="outline" text={markdown} itemName="report">
           Copy Markdown
         </CopyButton>
-        <PrimaryButton onClick={() => downloadReport(report, markdown)}>Download with figures</PrimaryButton>
+        <OutlineButton onClick={() => printReport(edited)}>Print</OutlineButton>
+        <OutlineButton onClick={() => downloadHtml(edited)}>Download HTML</OutlineButton>
+        <PrimaryButton onClick={() => downloadReport(edited)}>Download with figures</PrimaryButton>
         {markdown !== report.markdown && <TextButton onClick={discard}>Discard edits</TextButton>}
         {discarded !== undefined && <TextButton onClick={() => save(discarded)}>Restore edits</TextButton>}
       </div>
@@ -105,7 +202,7 @@ function Draft({
         />
       ) : (
         <article aria-label="Report">
-          <Markdown text={markdown} hasGlossary={false} images={images} linkTarget="_blank" />
+          <Markdown text={markdown} hasGlossary={false} {...pictures} linkTarget="_blank" />
         </article>
       )}
     </>

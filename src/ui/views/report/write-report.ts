@@ -1,8 +1,10 @@
 /** Writes a report on the open run in Web Workers, and packs it for a download. */
 import { strToU8, zipSync } from "fflate";
+import { InvalidInputError } from "../../../base/index.ts";
 import { runExperiment, type ExperimentProgress } from "../../../experiments/index.ts";
 import {
   observeRun,
+  toHtml,
   writeReport,
   type Report,
   type ReportFormat,
@@ -22,6 +24,8 @@ export interface ReportProgress {
   readonly step?: string;
   readonly progress?: ExperimentProgress | undefined;
   readonly written?: WrittenReport;
+  /** Why the format does not apply to the scenario or rejects an option. */
+  readonly problems?: readonly string[];
 }
 
 export interface WrittenReport extends Report {
@@ -38,10 +42,23 @@ export async function writeInWorkers(
   onProgress: (patch: ReportProgress) => void,
 ): Promise<void> {
   const subject = await subjectOf(format, info, openedText);
-  const { title, params, seed } = info;
+  const { title, params, seed, assumedSettings = [] } = info;
   const host = createHost(pool, onProgress);
-  const report = await writeReport(format, { subject, host, title, params, seed, options });
-  onProgress({ written: { ...report, subject } });
+  try {
+    const report = await writeReport(format, {
+      subject,
+      host,
+      title,
+      params,
+      seed,
+      options,
+      assumedSettings,
+    });
+    onProgress({ written: { ...report, subject } });
+  } catch (error) {
+    if (!(error instanceof InvalidInputError)) throw error;
+    onProgress({ problems: error.errors.map(({ problem }) => problem) });
+  }
 }
 
 function createHost(pool: WorkerPool, onProgress: (patch: ReportProgress) => void): ReportHost {
@@ -89,7 +106,7 @@ async function subjectOf(
 }
 
 /** Saves a ZIP file with the Markdown, its figures and, unless it is built in, the scenario that its commands run. */
-export function downloadReport({ subject, figures }: WrittenReport, markdown: string): void {
+export function downloadReport({ subject, figures, markdown }: WrittenReport): void {
   const { stem, galleryName, argument, source } = subject;
   const files = [
     [`${stem}.md`, markdown],
@@ -98,4 +115,21 @@ export function downloadReport({ subject, figures }: WrittenReport, markdown: st
   ];
   const zip = zipSync(Object.fromEntries(files.map(([name, text]) => [name, strToU8(text)])));
   saveFile(`${stem}.zip`, new Blob([zip], { type: "application/zip" }));
+}
+
+export function downloadHtml(report: WrittenReport): void {
+  saveFile(`${report.subject.stem}.html`, new Blob([toHtml(report)], { type: "text/html" }));
+}
+
+/** Prints the report's HTML from a hidden frame, so that the paper has none of the app's controls. */
+export function printReport(report: Report): void {
+  // Some browsers return from `print` at once, so a frame stays until the next one replaces it.
+  document.querySelector("iframe.report-print")?.remove();
+  const frame = Object.assign(document.createElement("iframe"), {
+    className: "report-print",
+    srcdoc: toHtml(report),
+  });
+  frame.sandbox.add("allow-same-origin", "allow-modals");
+  frame.addEventListener("load", () => frame.contentWindow!.print());
+  document.body.append(frame);
 }
