@@ -42,7 +42,11 @@ export interface Findings {
 export function checkRun(data: Generated): Findings {
   try {
     return withHangGuard(() => {
-      const scenario = parse({ ...data, metrics: allMetrics().map(({ name }) => name) });
+      const scenario = parse({
+        prices: { replicaHour: 1, millionRequests: 1 },
+        ...data,
+        metrics: allMetrics().map(({ name }) => name),
+      });
       warningsOf(scenario);
       const run = createRun(scenario);
       run.advance({ maxEvents: scenario.limits.events / 2 });

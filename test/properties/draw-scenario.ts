@@ -69,6 +69,7 @@ export function drawScenario(seed: number): Generated {
       ),
       clients,
       network: { latency: random.pick(["1ms", "0.2ms..3ms", "lognormal(3ms, 0.8)"]) },
+      prices: { replicaHour: 1, millionRequests: 1, storageGBMonth: 1, crossZoneGB: 1 },
       faults: [],
       run: { until: "2s", limits: { events: 40_000 } },
     };

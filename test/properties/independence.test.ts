@@ -19,7 +19,8 @@ function observe(data: Data, subject?: Generated): Data {
     if (scopes === undefined) return [name];
     return scope === undefined ? [] : [`${name} of ${scopes[scope].join(" ")}`];
   });
-  const run = createRun(parse({ ...data, metrics: requested }));
+  // Only requests have a price, because an idle system would add replica hours.
+  const run = createRun(parse({ ...data, prices: { millionRequests: 1 }, metrics: requested }));
   if (run.advance() === "budget") return { stoppedEarly: true };
   const { checks, metrics: values } = run.result();
   const history = valuesOf(run.cluster.history).map(({ timeUs, node, type, f, key, value, error }) =>

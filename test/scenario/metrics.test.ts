@@ -9,6 +9,7 @@ import { open } from "./open.ts";
 import { scaledRuns } from "../thorough.ts";
 
 const SOURCE = `lightcone: 2
+prices: { replicaHour: 1, millionRequests: 1 }
 title: T
 cluster: { program: raft, nodes: 5, disk: { fsyncLatency: "uniform(1ms, 3ms)" } }
 network: { latency: "lognormal(5ms, 0.4)", loss: 0.02 }

@@ -35,7 +35,11 @@ function openWithMetrics(name: string, set: SettingTexts = []): Scenario {
       ...(node === undefined || !hasWindow ? [] : [`${metric} of ${node}${span}`]),
     ];
   });
-  return open(text, [["metrics", JSON.stringify(names)], ...set], path);
+  return open(
+    text,
+    [["prices", "{ replicaHour: 1, millionRequests: 1 }"], ["metrics", JSON.stringify(names)], ...set],
+    path,
+  );
 }
 
 describe.each(GALLERY)("%s with record: full and record: metrics", (name) => {

@@ -119,7 +119,11 @@ describe("the name of a sharded system in metrics", () => {
         scope === "replicas" && name !== "keys-moved" ? name : [],
       );
       const metrics = ["s", "s-a s-b"].flatMap((of) => names.map((name) => `${name} of ${of}`));
-      const values = valuesFor(services, { metrics }, script("write", "xxxyyyyy", 1_000));
+      const values = valuesFor(
+        services,
+        { prices: { replicaHour: 1, millionRequests: 1 }, metrics },
+        script("write", "xxxyyyyy", 1_000),
+      );
       expect(values.slice(0, names.length)).toEqual(values.slice(names.length));
     },
   );

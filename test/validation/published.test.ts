@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { SweepRow } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
+import { cost } from "./cost.ts";
 import { endpoints } from "./endpoints.ts";
 import { measured } from "./measured.ts";
 import { countPinnedSeeds, readPins, writePins } from "./pins.ts";
@@ -37,6 +38,7 @@ const experiments = [
   ...discovery,
   ...shards,
   ...routes,
+  ...cost,
 ];
 const names = experiments.map(({ what }) => what);
 const pins = readPins();

@@ -2,6 +2,7 @@
 import { addToGroup } from "../../base/index.ts";
 import type { Billing, Location, NodePrices } from "../../runtime/index.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
+import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
 import { clientGroupsOf, findSystem, isController, systemsOf, type System } from "../topology/systems.ts";
 import { costWindowsOf } from "./recording.ts";
@@ -21,19 +22,16 @@ export function billingOf(scenario: Scenario): Billing | undefined {
   if (prices === undefined) return undefined;
   const systems = systemsOf(document);
   const locations = locationsOf(document);
-  const companions = new Set(systems.map(({ settings }) => settings.companionOf));
   const ofReplicas = systems.flatMap((system) => {
     const owner = ownerOf(system, systems);
     const price = (key: keyof Prices): number | undefined => priceOf(prices[key], owner);
-    const isBilled = !isController(system) && system.program.sharding === undefined;
-    // The brokers of a replicated stream are its machines. The stream's own node stands for the client library.
-    const isMachine = isBilled && (system.name === undefined || !companions.has(system.name));
+    const isBilled = isMachine(system);
     const own: NodePrices = {
-      perHour: isMachine ? (price("replicaHour") ?? 0) : 0,
-      storagePerMonth: isMachine
+      perHour: isBilled ? (price("replicaHour") ?? 0) : 0,
+      storagePerMonth: isBilled
         ? ((price("storageGBMonth") ?? 0) * (system.settings.disk.size ?? 0)) / BYTES_PER_GB
         : 0,
-      perRequest: isBilled ? (price("millionRequests") ?? 0) / 1e6 : 0,
+      perRequest: isStated(system) ? (price("millionRequests") ?? 0) / 1e6 : 0,
       perCrossZoneByte: (price("crossZoneGB") ?? 0) / BYTES_PER_GB,
       perCrossRegionByte: (price("crossRegionGB") ?? price("crossZoneGB") ?? 0) / BYTES_PER_GB,
     };
@@ -44,6 +42,17 @@ export function billingOf(scenario: Scenario): Billing | undefined {
     prices: ofReplicas,
     windows: costWindowsOf(scenario),
   };
+}
+
+/** Returns false for the controllers and routers that the simulator adds. */
+function isStated(system: System): boolean {
+  return !isController(system) && system.program.sharding === undefined;
+}
+
+/** Returns whether the replicas of a system are billed. The machines of a replicated stream are its brokers. */
+export function isMachine(system: System): boolean {
+  const { program, options } = system.settings;
+  return isStated(system) && programs[program]!.companions?.(options, system.name ?? "") === undefined;
 }
 
 /** Returns the name under which a system is written in the scenario. Undefined for `cluster`. */

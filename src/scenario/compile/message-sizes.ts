@@ -52,9 +52,10 @@ function sizesAt(system: System, options: unknown, systems: readonly System[]): 
 }
 
 /** Returns whether a system passes requests on unchanged, so that the systems behind it determine their sizes. */
-function isIntermediary(system: System): boolean {
+export function isIntermediary(system: System): boolean {
   const { program, settings } = system;
-  return program.server?.sizes === undefined && !isStore(system) && settings.valueSize === undefined;
+  const hasOwnSizes = (program.server?.sizes ?? settings.valueSize) !== undefined || isStore(system);
+  return program.forwarding !== undefined && !hasOwnSizes;
 }
 
 /** Returns the sizes at each system that can serve a request to `entry`: itself, or those behind an intermediary. */

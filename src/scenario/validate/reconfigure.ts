@@ -42,6 +42,9 @@ const SYSTEM_KEYS: ReadonlyMap<string, string> = new Map([
   ["failures", 'random failures are planned before the run; end them with "failures.until"'],
   ["shards", 'use a "reshard" fault'],
   ["versions", 'list all versions from the start, and use a "deploy" fault'],
+  ...["requestSize", "responseSize", "valueSize"].map(
+    (key) => [key, "message sizes are fixed at the start of the run"] as const,
+  ),
 ]);
 
 export function checkReconfigure(fault: Reconfigure, nodes: Nodes, path: Path, data: unknown): Diagnostic[] {

@@ -29,6 +29,7 @@ import {
   type System,
 } from "../topology/systems.ts";
 import { assumptionWarnings } from "./assumptions.ts";
+import { costWarnings } from "./cost.ts";
 import { historySizeWarnings } from "./history-size.ts";
 import { ineffectiveFaults } from "./ineffective-faults.ts";
 import { ineffectiveSettings } from "./ineffective-settings.ts";
@@ -90,6 +91,7 @@ export function warningsOf(
     ...metricWarningsOf(scenario),
     ...ineffectiveSettings(topology, addsFaults),
     ...ineffectiveFaults(topology),
+    ...costWarnings(topology),
     ...roundedDurations(scenario.written, []),
     ...(isEndless ? [] : missedCycles(scenario)),
   ];

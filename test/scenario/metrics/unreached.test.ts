@@ -33,6 +33,7 @@ interface Asked {
 function start({ metrics: names = [], claims = [], events = 1e6 }: Asked, options?: RunOptions): Run {
   const text = `lightcone: 2
 title: T
+prices: { replicaHour: 1, millionRequests: 1 }
 services: { d: { program: raft, nodes: 3 } }
 clients: { c: { calls: d, rate: 5/s } }
 faults: [{ at: 7s, crash: d1 }, { at: 7s, crash: [d2, d3] }]
