@@ -16,10 +16,10 @@ export function scenarioJsonSchema(): JsonSchema {
 }
 
 /** The minimum size of a subschema that is worth sharing, in characters. */
-const MIN_SHARED_LENGTH = 300;
+const MIN_SHARED_LENGTH = 80;
 
 /**
- * Serializes the editor schema. Each large subschema that repeats, such as the call policy, is written once, as
+ * Serializes the editor schema. Each subschema that repeats, such as the call policy, is written once, as
  * `$defs/shared1` and so on. These come first, each after those that it refers to. The output is not indented, because
  * only programs read it.
  */
@@ -29,33 +29,38 @@ export function serializeScenarioSchema(): string {
   const shared = new Map<string, JsonSchema>();
   const names = new Map<string, string>();
   // Both passes visit the values in the same order, children first.
-  const keys: (string | undefined)[] = [];
+  const keys: (readonly string[])[] = [];
   JSON.parse(text, (_key, value: unknown) => {
-    const key = sharingKey(value);
-    keys.push(key);
-    if (key !== undefined) counts.set(key, (counts.get(key) ?? 0) + 1);
+    keys.push(sharingKeys(value));
+    for (const key of new Set(keys.at(-1))) counts.set(key, (counts.get(key) ?? 0) + 1);
     return value;
   });
-  let visited = 0;
-  const { $defs, ...rest } = JSON.parse(text, (_key, value: JsonSchema) => {
-    const key = keys[visited++];
-    if (key === undefined || counts.get(key) === 1) return value;
-    const { description, ...body } = value;
+  const share = (key: string | undefined, schema: JsonSchema): JsonSchema => {
+    if (key === undefined || counts.get(key) === 1 || JSON.stringify(schema).length < MIN_SHARED_LENGTH)
+      return schema;
     if (!names.has(key)) {
       names.set(key, `shared${names.size + 1}`);
-      shared.set(names.get(key)!, body);
+      shared.set(names.get(key)!, schema);
     }
-    return { $ref: `#/$defs/${names.get(key)!}`, description };
+    return { $ref: `#/$defs/${names.get(key)!}` };
+  };
+  let visited = 0;
+  const { $defs, ...rest } = JSON.parse(text, (_key, value: JsonSchema) => {
+    const [bodyKey, wholeKey] = keys[visited++]!;
+    if (bodyKey === undefined) return value;
+    const { description, ...body } = value;
+    return description === undefined
+      ? share(bodyKey, body)
+      : share(wholeKey, { ...share(bodyKey, body), description });
   }) as JsonSchema;
   return `${JSON.stringify({ $defs: { ...Object.fromEntries(shared), ...$defs }, ...rest })}\n`;
 }
 
-/** Returns the JSON of a large subschema without its description, and undefined for any other value. */
-function sharingKey(value: unknown): string | undefined {
+/** Returns the JSON of a subschema without and with its description. Returns nothing for any other value. */
+function sharingKeys(value: unknown): string[] {
   const schema = value as JsonSchema | null;
-  if (schema?.type !== "object" && !Array.isArray(schema?.anyOf)) return undefined;
-  const key = JSON.stringify({ ...schema, description: undefined });
-  return key.length < MIN_SHARED_LENGTH ? undefined : key;
+  const isSchema = typeof schema?.type === "string" || [schema?.type, schema?.anyOf].some(Array.isArray);
+  return isSchema ? [JSON.stringify({ ...schema, description: undefined }), JSON.stringify(schema)] : [];
 }
 
 let cachedSchema: JsonSchema | undefined;

@@ -10,8 +10,8 @@ import { historyHash, type LinkedHistory } from "./history-link.ts";
 import { CheckOptionsForm } from "./check-options-form.tsx";
 import { LinkButton, OutlineButton, PrimaryButton, TextButton } from "../../shared/components/controls.tsx";
 // oxlint-disable-next-line import/default
-import workerUrl from "../../../../workers/history.worker.ts?worker&url";
-import type { HistoryWorkerApi } from "../../../../workers/history.worker.ts";
+import workerUrl from "../../../../workers/checker.worker.ts?worker&url";
+import type { checkHistoryBlob } from "../../../../workers/history.web.ts";
 import type { InputError } from "../../../base/index.ts";
 import type { Value } from "../../../history/index.ts";
 import { startRemote } from "../../run/engine/remote.ts";
@@ -169,7 +169,7 @@ function useHistoryCheck(request: LinkedHistory): HistoryCheckState {
   const isCanceled = canceled === request;
   useEffect(() => {
     if (isCanceled) return;
-    const worker = startRemote<HistoryWorkerApi>(workerUrl, "checker");
+    const worker = startRemote<typeof checkHistoryBlob>(workerUrl, "checker");
     const { source, question } = request;
     let isCurrent = true;
     const finish = (patch: Partial<CheckOutcome>): void => {

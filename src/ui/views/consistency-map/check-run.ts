@@ -4,7 +4,7 @@ import type { RunData } from "../../../session/index.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 // oxlint-disable-next-line import/default
-import workerUrl from "../../../../workers/consistency.worker.ts?worker&url";
+import workerUrl from "../../../../workers/checker.worker.ts?worker&url";
 import { startRemote, type Remote } from "../../run/engine/remote.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 

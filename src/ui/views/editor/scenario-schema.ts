@@ -26,10 +26,9 @@ export function loadScenarioSchema(): void {
 export function parseScenarioSchema(text: string): JsonSchema {
   const shared = new Map<string | undefined, JsonSchema>();
   return JSON.parse(text, (key, value: JsonSchema | null) => {
-    if (/^shared\d+$/.test(key)) return void shared.set(`#/$defs/${key}`, value!);
-    if (!shared.has(value?.$ref)) return value;
-    const { $ref, ...own } = value!;
-    return { ...shared.get($ref), ...own };
+    const { $ref, ...own } = shared.has(value?.$ref) ? value! : {};
+    const inlined = $ref === undefined ? value : { ...shared.get($ref), ...own };
+    return /^shared\d+$/.test(key) ? void shared.set(`#/$defs/${key}`, inlined!) : inlined;
   }) as JsonSchema;
 }
 

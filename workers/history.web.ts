@@ -1,4 +1,3 @@
-import { expose } from "comlink";
 import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/report/index.ts";
 
 type Value = Required<HistoryCheckOptions>["initial"];
@@ -13,7 +12,7 @@ interface HistoryCheck {
  * Reads and checks a history in the worker, so that the UI thread never holds its bytes. Multiple files form a single
  * history, with one file per client.
  */
-async function checkHistoryBlob(
+export async function checkHistoryBlob(
   source: Blob | readonly File[],
   name: string,
   options: HistoryCheckOptions,
@@ -33,8 +32,3 @@ async function checkHistoryBlob(
 }
 
 const bytesOf = async (file: Blob): Promise<Uint8Array> => new Uint8Array(await file.arrayBuffer());
-
-export type HistoryWorkerApi = typeof checkHistoryBlob;
-
-/** The web worker that parses and checks a recorded history. */
-expose(checkHistoryBlob);
