@@ -14,7 +14,7 @@ function monthlyCost(
     clients: "",
     runs: 20,
     figures: [
-      { metric: "replica-cost", expected: replicas, within: "0.001" },
+      { metric: "replica-cost", expected: replicas, within: "0.001%" },
       { metric: "traffic-cost", expected: traffic, within: "1%" },
       { metric: "cost-per-million-requests", expected: perMillion, within: "1%" },
     ],

@@ -12,6 +12,8 @@ export interface Location {
 
 /** The prices that apply to one node, in the scenario's currency. */
 export interface NodePrices {
+  /** For a node that another system has added, such as a broker, a node of that system. Its cost includes this one. */
+  readonly parent: NodeId | undefined;
   readonly perHour: number;
   readonly storagePerMonth: number;
   readonly perRequest: number;

@@ -4,7 +4,14 @@ import type { Billing, Location, NodePrices } from "../../runtime/index.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import { programs } from "../programs.ts";
 import type { Scenario } from "../scenario.ts";
-import { clientGroupsOf, findSystem, isController, systemsOf, type System } from "../topology/systems.ts";
+import {
+  clientGroupsOf,
+  findSystem,
+  firstIdsOf,
+  isController,
+  systemsOf,
+  type System,
+} from "../topology/systems.ts";
 import { costWindowsOf } from "./recording.ts";
 import { regionMembers } from "./regions.ts";
 
@@ -22,11 +29,14 @@ export function billingOf(scenario: Scenario): Billing | undefined {
   if (prices === undefined) return undefined;
   const systems = systemsOf(document);
   const locations = locationsOf(document);
+  const firstIds = firstIdsOf(systems);
   const ofReplicas = systems.flatMap((system) => {
     const owner = ownerOf(system, systems);
     const price = (key: keyof Prices): number | undefined => priceOf(prices[key], owner);
     const isBilled = isMachine(system);
+    const { companionOf } = system.settings;
     const own: NodePrices = {
+      parent: companionOf === undefined ? undefined : firstIds.get(findSystem(systems, companionOf)!),
       perHour: isBilled ? (price("replicaHour") ?? 0) : 0,
       storagePerMonth: isBilled
         ? ((price("storageGBMonth") ?? 0) * (system.settings.disk.size ?? 0)) / BYTES_PER_GB

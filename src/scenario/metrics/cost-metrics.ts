@@ -1,6 +1,6 @@
 /** The cost of a month at the rates of a run, from the scenario's `prices`. See docs/cost.md. */
 import { assert, groupBy } from "../../base/index.ts";
-import type { Node, NodePrices, NodeUsage, Note } from "../../runtime/index.ts";
+import type { Node, NodeId, NodePrices, NodeUsage, Note } from "../../runtime/index.ts";
 import type { Metric, RunView } from "./metric.ts";
 import { requestsOf } from "./requests.ts";
 
@@ -75,25 +75,29 @@ function spanOf({ fromUs, untilUs }: RunView): number {
   return untilUs - fromUs;
 }
 
+function isSelected(id: NodeId, { parent = id }: NodePrices, { replicas }: RunView): boolean {
+  return replicas === undefined || replicas.has(id) || replicas.has(parent);
+}
+
 function usageCost(view: RunView, costOf: (usage: NodeUsage, prices: NodePrices) => number): number {
-  const { cluster, part, replicas } = view;
+  const { cluster, part } = view;
   const byNode = cluster.recorder.usage?.usageIn({ fromUs: part?.fromUs ?? 0, toUs: part?.toUs ?? Infinity });
   assert(byNode !== undefined, "the time span of a cost metric must be requested before the run starts");
   let sum = 0;
   for (const [id, usage] of byNode) {
     const prices = cluster.spec.billing!.prices[id];
-    if (prices !== undefined && replicas?.has(id) !== false) sum += costOf(usage, prices);
+    if (prices !== undefined && isSelected(id, prices, view)) sum += costOf(usage, prices);
   }
   return (sum * US_PER_MONTH) / spanOf(view);
 }
 
 /** Sums a monthly price over the selected replicas, each weighted by the fraction of the time span in which it exists. */
 function provisionedCost(view: RunView, priceOf: (prices: NodePrices) => number): number {
-  const { cluster, replicas, fromUs, untilUs } = view;
+  const { cluster, fromUs, untilUs } = view;
   const changes = (view.whole ?? view).notes.filter(({ kind }) => kind === "replica" || kind === "status");
   const notesOf = groupBy(changes, ({ node }) => node);
   return cluster.spec.billing!.prices.reduce((sum, prices, id) => {
-    if (prices === undefined || replicas?.has(id) === false) return sum;
+    if (prices === undefined || !isSelected(id, prices, view)) return sum;
     const node = cluster.nodes[id]!;
     let billedUs = 0;
     for (const life of lifetimesOf(node, notesOf.get(id) ?? []))

@@ -61,6 +61,12 @@ describe("replica hours", () => {
   });
 });
 
+it("includes the brokers in the cost of a stream", () => {
+  const stream = "s: { program: stream, replication: { factor: 4 }, consumerGroups: { g: { consumer: w } } }";
+  const body = `${PER_REPLICA}\nservices: { ${stream}, w: {} }\n${tenRequests("s", WRITES)}`;
+  expect(measure(body, ["cost of s"])).toEqual([4]);
+});
+
 it.each(["full", "metrics"])("adds up prices by system, with record: %s", (record) => {
   const body = `prices: { replicaHour: { db: 0.5, default: 0.1 }, storageGBMonth: 0.08, millionRequests: { web: 2 } }
 services:
