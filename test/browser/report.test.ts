@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { strFromU8, unzipSync } from "fflate";
 import { expect } from "vitest";
-import { axeFindings, browserTest } from "./browser.ts";
+import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { chooseFiles, openTab, waitForFingerprint } from "./run-page-steps.ts";
 
 browserTest(
@@ -33,6 +33,47 @@ browserTest(
     const linked = await openPage(href!.slice(href!.indexOf("#")));
     expect(await waitForFingerprint(linked.page)).toBe(fingerprint);
     expect([...problems, ...linked.problems]).toEqual([]);
+  },
+);
+
+browserTest(
+  "the Report tab keeps its format in the URL, and exports a design document",
+  async ({ openPage }) => {
+    const { page, problems } = await openPage("#/run/services/orchestrated-saga?workspace=report&report=adr");
+    await page.getByRole("alert").getByText("Cannot write this report").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await page.getByRole("combobox", { name: "Format" }).selectOption("design");
+    await page.waitForURL(/report=design/);
+    await page.reload();
+    const diagram = page
+      .getByRole("article", { name: "Report" })
+      .getByRole("img", { name: "Container diagram" });
+    await diagram.waitFor();
+    expect(
+      await diagram.evaluate((image: HTMLImageElement) => image.decode().then(() => image.naturalWidth)),
+    ).toBeGreaterThan(200);
+    for (const [width, height, colorScheme] of [
+      [390, 844, "dark"],
+      [1280, 720, "light"],
+    ] as const) {
+      await page.setViewportSize({ width, height });
+      await page.emulateMedia({ colorScheme });
+      await screenshot(page, `report-${width}`);
+      expect(await axeFindings(page)).toEqual([]);
+      expect(await page.getByRole("main").evaluate((main) => main.scrollWidth - main.clientWidth)).toBe(0);
+    }
+
+    await page.getByRole("button", { name: "Print" }).click();
+    await page.frameLocator("iframe").getByText("Failure modes tried").waitFor({ state: "attached" });
+    const download = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Download HTML" }).click();
+    const saved = await openPage("about:blank", { offline: true });
+    await saved.page.setContent(readFileSync(await (await download).path(), "utf8"));
+    await saved.page
+      .getByRole("img", { name: "Container diagram" })
+      .evaluate((image: HTMLImageElement) => image.decode());
+    expect(await axeFindings(saved.page)).toEqual([]);
+    expect([...problems, ...saved.problems]).toEqual([]);
   },
 );
 

@@ -27,6 +27,16 @@ it("writes a postmortem with its figures and links, and a replay command that wo
   expect((await run(...fixed!.split(" "))).out).toContain("Linearizable");
 });
 
+it("writes one HTML file, and rejects what it would ignore", async () => {
+  const design = report.with(3, "design");
+  const before = files();
+  expect((await run(...design, "--out", join(path(), "d.pdf"))).err).toMatch(/print\s+the\s+HTML/);
+  expect((await run(...report, "--growth", "10%/month")).err).toMatch(/does\s+not\s+use\s+this\s+option/);
+  expect((await run(...design, "--out", join(path(), "d.html"))).code).toBe(0);
+  expect(files().filter((name) => !before.includes(name))).toEqual(["d.html"]);
+  expect(read("d.html")).toMatch(/^<!doctype html>.*alt="Container diagram"/s);
+});
+
 it.each(["b.md", "c.figure-2.svg"])("does not overwrite %s", async (name) => {
   write(name, "mine");
   const before = files();

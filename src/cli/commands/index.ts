@@ -206,8 +206,11 @@ export const COMMAND_GROUPS: readonly {
       },
       {
         name: "report",
-        summary: "Write a postmortem in Markdown, with figures",
-        examples: ["report pairs/fencing --format postmortem --out incident.md"],
+        summary: "Write a postmortem, design document or other report",
+        examples: [
+          "report pairs/fencing --format postmortem --out incident.md",
+          "report services/orchestrated-saga --format design --out design.html",
+        ],
         load: async () => (await import("./report.ts")).defineReport,
       },
       {

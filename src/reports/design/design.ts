@@ -137,7 +137,8 @@ function failuresSection(
   observed: ObservedRun,
   results: readonly RunResult[],
 ): string[] {
-  const { faults, report } = observed;
+  const { report } = observed;
+  const faults = [...new Map(observed.faults.map((one) => [`${one.timeUs} ${one.text}`, one])).values()];
   const { seed } = results[0]!;
   const warnings = report.warnings ?? [];
   return [

@@ -3,7 +3,6 @@ import { formatTime, pluralize } from "../../base/index.ts";
 import type { Architecture, RequestSequence } from "../../session/index.ts";
 import { escape, type ReportDocument, type RunRef } from "../document.ts";
 import { containerDiagram } from "./containers.ts";
-import { labelOf } from "./diagram.ts";
 import { sequenceDiagram } from "./sequence.ts";
 
 /** The run that a diagram's data comes from. */
@@ -21,14 +20,16 @@ export function containerBlocks(doc: ReportDocument, architecture: Architecture,
 }
 
 export function sequenceBlocks(doc: ReportDocument, sequence: RequestSequence, run: Origin): string[] {
-  const { name, startUs, endUs, error, steps, omitted } = sequence;
+  const { startUs, endUs, error, steps, omitted } = sequence;
   const has = (kind: string): boolean => steps.some((step) => step.kind === kind);
   const outcome = error === undefined ? "succeeds" : `ends with the error "${error}"`;
   const sentences = [
-    `One ${escape(labelOf(name))} request that ${doc.link(`starts at ${formatTime(startUs)}`, { ...run, atUs: startUs })} and ${escape(outcome)} after ${formatTime(endUs - startUs)}.`,
+    `A request that ${doc.link(`starts at ${formatTime(startUs)}`, { ...run, atUs: startUs })} and ${escape(outcome)} after ${formatTime(endUs - startUs)}.`,
+    sequence.kind === "successful" &&
+      "It is chosen for the systems that it reaches, so its latency need not be typical.",
     "Times count from its start to the send of a call or the arrival of a response.",
     has("message") && "Messages between replicas can also serve other requests.",
-    has("lost") && "A cross marks a message that did not arrive.",
+    has("lost") && "A cross marks a message that is dropped.",
     omitted > 0 && `The diagram omits ${pluralize(omitted, "call or message", "calls or messages")}.`,
   ];
   return doc.diagram(sequenceDiagram(sequence), sentences.filter(Boolean).join(" "));

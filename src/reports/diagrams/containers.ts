@@ -116,7 +116,8 @@ function verbOf(caller: Container, callee: Container): string {
   if (callee.isCompanion === true || callee.kind === "registry") return "uses";
   if (MACROS[callee.kind] === "ContainerQueue") return "sends to";
   if (["load-balancer", "router", "pooler"].includes(caller.kind)) return "forwards to";
-  return caller.kind === "queue" ? "delivers to" : "calls";
+  const isConsumer = caller.kind === "queue" || (caller.kind === "stream" && callee.kind === "service");
+  return isConsumer ? "delivers to" : "calls";
 }
 
 /** Aliases are numbered, because a name can be a keyword of Mermaid. */

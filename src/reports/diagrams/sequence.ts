@@ -12,7 +12,7 @@ const ROW_HEIGHT = 28;
 const INDENT = 5;
 
 export function sequenceDiagram(sequence: RequestSequence): Diagram {
-  const title = `Sequence diagram of one ${labelOf(sequence.name)} request`;
+  const title = `Sequence diagram of a request that starts at ${formatTime(sequence.startUs)}`;
   return { title, mermaid: toMermaid(sequence), svg: draw(title, sequence) };
 }
 

@@ -31,8 +31,6 @@ export interface Container {
 
 export interface RequestSequence {
   readonly kind: "successful" | "troubled";
-  /** The endpoint or operation. */
-  readonly name: string;
   readonly startUs: number;
   readonly endUs: number;
   readonly error: string | undefined;
@@ -50,7 +48,7 @@ export interface SequenceMessage {
   /**
    * - `call` and `response`: an RPC.
    * - `message`: a protocol message between the replicas of a system.
-   * - `lost`: a call or message that did not arrive.
+   * - `lost`: a call or message that the network drops.
    * - `note`: a call that ends without a response, at its caller.
    */
   readonly kind: "call" | "response" | "message" | "lost" | "note";

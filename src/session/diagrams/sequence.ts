@@ -1,6 +1,13 @@
 /** Chooses requests of a run, and turns their spans and protocol messages into the steps of sequence diagrams. */
 import { groupBy, reachable } from "../../base/index.ts";
-import { EventKind, isMessage, soleEndpointOf, type Cluster, type Span } from "../../runtime/index.ts";
+import {
+  EventKind,
+  isDrop,
+  isMessage,
+  soleEndpointOf,
+  type Cluster,
+  type Span,
+} from "../../runtime/index.ts";
 import { plannedFaults } from "../../scenario/index.ts";
 import type { Branch } from "../branch.ts";
 import type { Timeline } from "../timeline.ts";
@@ -126,6 +133,11 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
   const records = admit([...owners.keys()], MAX_MESSAGES, (at) => [trace.peer(at), trace.node(at)]);
   const messagesOf = groupBy(records, (record) => owners.get(record)!);
 
+  /** The sending event and the receiver of each dropped message. */
+  const drops = new Set<string>();
+  for (let at = root.startEvent - firstEvent; at < trace.length; at++)
+    if (isDrop(trace.kind(at))) drops.add(`${trace.cause(at)} ${trace.node(at)}`);
+
   const participants = [root.node];
   const indexOf = (node: number): number =>
     participants.includes(node) ? participants.indexOf(node) : participants.push(node) - 1;
@@ -136,7 +148,13 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
     text,
     afterUs: atUs - root.startUs,
   });
-  const nameOf = ({ peer, name }: Span): string => soleEndpointOf(cluster.nodes[peer!]!.spec) ?? name;
+  const nameOf = ({ peer, name }: Span): string => {
+    const { program, spec } = cluster.nodes[peer!]!;
+    // A service without endpoints serves reads and writes in the same way.
+    const isPlain =
+      program.display.kind === "service" && program.server?.endpoints?.(spec.options) === undefined;
+    return isPlain ? "request" : (soleEndpointOf(spec) ?? name);
+  };
   const messageStep = (at: number): SequenceStep =>
     step(
       trace.kind(at) === EventKind.deliver ? "message" : "lost",
@@ -155,9 +173,9 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
       : [step("note", node, node, end.error, end.timeUs)];
   };
   const callSteps = (call: Span): SequenceStep[] => {
-    const { node, peer, startUs, end } = call;
+    const { node, peer, startUs, startEvent, end } = call;
     const text = nameOf(call) + (attemptOf(call) > 1 ? `, attempt ${attemptOf(call)}` : "");
-    const isLost = serverOf(call) === undefined && end?.error !== undefined;
+    const isLost = serverOf(call) === undefined && drops.has(`${startEvent} ${peer!}`);
     const inner = callsIn(call, window).filter((one) => shown.has(one));
     // A queue delivers after its response, and a server can keep working after its caller's timeout.
     const isLate = ({ startOrder }: Span): boolean => startOrder > (end?.order ?? Infinity);
@@ -178,7 +196,6 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
   );
   return {
     kind,
-    name: nameOf(all[0]!),
     startUs: root.startUs,
     endUs: root.end!.timeUs,
     error: root.end!.error,
