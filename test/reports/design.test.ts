@@ -22,18 +22,20 @@ run: { until: 3s }
 
 describe("the design document", () => {
   it("separates what held from what was violated, and lists the faults", async () => {
-    // An asynchronous backup that is cut off cannot know the write, so its read is stale with every seed.
+    // A follower that is cut off cannot know the write, so its read is stale with every seed.
     const text = textOf(
       await reportOf(
         "design",
         sourceOf(`
-title: Stale backup
-cluster: { program: primary-backup, nodes: 2, options: { mode: async, reads: any } }
+title: Stale follower
+cluster: { program: raft, nodes: 3, options: { initialLeader: n1, reads: local, electionTimeout: 10s..20s } }
 workload:
+  clients: 2
+  overrides: { c1: { target: n1 }, c2: { target: n2 } }
   script:
-    - { at: 1s, client: c1, via: n1, write: { x: 1 } }
-    - { at: 2s, client: c2, via: n2, read: x }
-faults: [{ at: 500ms, cut: n1 -> n2 }]
+    - { at: 1s, client: c1, write: [x, 1] }
+    - { at: 2s, client: c2, read: x }
+faults: [{ at: 500ms, cut: [n1, n2] }]
 checks: [linearizable, read-your-writes]
 claims:
   - { description: "Both operations succeed.", expect: "metric(operations-ok) == 2" }
@@ -55,7 +57,7 @@ run: { until: 3s }`),
   it("says what was not tested, and has a section for each of its parts", async () => {
     const text = textOf(await reportOf("design", sourceOf(`title: Plain${SERVICE}`)));
     expect(text).toContain("No guarantee was tested.");
-    expect(text).toContain("No fault occurs in the run");
+    expect(text).toContain("No fault is injected in the run");
     expect(text).not.toContain("Assumed settings");
     for (const { label } of REPORT_FORMATS.filter(({ isPartOfDesign }) => isPartOfDesign))
       expect(text).toMatch(new RegExp(`^## ${label}\\n\\n(?!## )`, "m"));

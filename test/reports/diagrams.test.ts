@@ -91,6 +91,7 @@ describe("the gallery", () => {
     for (const { participants, steps } of sequences) {
       const times = steps.flatMap((step) => ("afterUs" in step ? step.afterUs : []));
       expect(Math.min(...times)).toBeGreaterThanOrEqual(0);
+      if (!steps.some(({ kind }) => kind === "par")) expect(times).toEqual(times.toSorted((a, b) => a - b));
       expect(participants.length).toBeLessThanOrEqual(8);
     }
   });
@@ -252,6 +253,28 @@ run: { until: 6s, record: ${record} }`);
         expect(texts).toContain("request, attempt 2 (+73 ms)");
     },
   );
+
+  it("does not show a producer waiting for its consumer", async () => {
+    const { sequences } = await diagramsOf(
+      scenario(`
+services:
+  api: { endpoints: { order: { steps: [{ call: jobs.write }] } } }
+  jobs: { program: queue, consumer: worker }
+  worker: { serviceTime: constant(20ms) }
+clients:
+  users: { calls: api, count: 1, rate: 1/s, arrivals: constant, mix: { order: 1 } }
+network: { latency: 1ms }
+run: { until: 4s }`),
+    );
+    expect(linesOf(sequences[0]!)).toEqual([
+      "users1 ->> api1 : order (+0 ms)",
+      "api1 ->> jobs1 : write (+1 ms)",
+      "jobs1 ->> worker1 : request (+2 ms)",
+      "jobs1 -->> api1 : ok (+3 ms)",
+      "api1 -->> users1 : ok (+4 ms)",
+      "worker1 -->> jobs1 : ok (+24 ms)",
+    ]);
+  });
 
   it("shows that Raft commits a write in one round trip to its followers", async () => {
     const { sequences } = await diagramsOf(

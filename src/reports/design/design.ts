@@ -144,7 +144,7 @@ function failuresSection(
   return [
     "## Failure modes tried",
     faults.length === 0
-      ? `No fault occurs in the run with seed ${escape(seed)}. To test a failure, add it to \`faults\`.`
+      ? `No fault is injected in the run with seed ${escape(seed)}. To test a failure, add it to \`faults\`.`
       : `These faults start or end in the run with seed ${escape(seed)}. The results below reflect all of them together.`,
     ...table(
       ["Time", "Event"],

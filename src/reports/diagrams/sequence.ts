@@ -51,7 +51,7 @@ function draw(title: string, { participants, steps }: RequestSequence): string {
   for (const at of names.keys()) {
     const needed = messages
       .filter((one) => !isLocal(one) && Math.max(one.from, one.to) === at)
-      .map((one) => xs[Math.min(one.from, one.to)]! + widthOf(captionOf(one)) + 8);
+      .map((one) => xs[Math.min(one.from, one.to)]! + widthOf(captionOf(one)) + 20);
     xs.push(
       Math.max(
         MARGIN + reachOf(at),

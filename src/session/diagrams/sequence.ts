@@ -172,13 +172,16 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
       ? [step("response", peer!, node, end.error ?? "ok", end.timeUs)]
       : [step("note", node, node, end.error, end.timeUs)];
   };
+  /** The calls that outlast the call that causes them, such as a delivery from a queue, or work after a timeout. */
+  const background: Span[] = [];
   const callSteps = (call: Span): SequenceStep[] => {
     const { node, peer, startUs, startEvent, end } = call;
     const text = nameOf(call) + (attemptOf(call) > 1 ? `, attempt ${attemptOf(call)}` : "");
     const isLost = serverOf(call) === undefined && drops.has(`${startEvent} ${peer!}`);
     const inner = callsIn(call, window).filter((one) => shown.has(one));
-    // A queue delivers after its response, and a server can keep working after its caller's timeout.
-    const isLate = ({ startOrder }: Span): boolean => startOrder > (end?.order ?? Infinity);
+    const isLate = (one: Span): boolean =>
+      end !== undefined && (one.startOrder > end.order || (one.end?.timeUs ?? Infinity) > end.timeUs);
+    background.push(...inner.filter(isLate));
     return [
       step(isLost ? "lost" : "call", node, peer!, text, startUs),
       ...(messagesOf.get(call) ?? []).map(messageStep),
@@ -187,22 +190,41 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
         callSteps,
       ),
       ...endSteps(call),
-      ...arrange(inner.filter(isLate), callSteps),
     ];
   };
-  const steps = arrange(
+  const awaited = arrange(
     callsIn(root, window).filter((call) => shown.has(call)),
     callSteps,
   );
+  const others: SequenceMessage[] = [];
+  // The loop also visits the calls that `callSteps` adds.
+  for (const call of background) others.push(...callSteps(call).filter((one) => "text" in one));
   return {
     kind,
     startUs: root.startUs,
     endUs: root.end!.timeUs,
     error: root.end!.error,
     participants: participants.map((node) => cluster.nameOf(node)),
-    steps,
+    steps: interleave(awaited, others),
     omitted,
   };
+}
+
+/** Inserts messages by their times, but not into `par` blocks. */
+function interleave(steps: readonly SequenceStep[], messages: readonly SequenceMessage[]): SequenceStep[] {
+  let pending = messages.toSorted((a, b) => a.afterUs - b.afterUs);
+  const merged: SequenceStep[] = [];
+  let depth = 0;
+  for (const [index, step] of steps.entries()) {
+    if (depth === 0) {
+      const { afterUs } = steps.slice(index).find((one) => "text" in one)!;
+      merged.push(...pending.filter((one) => one.afterUs < afterUs));
+      pending = pending.filter((one) => one.afterUs >= afterUs);
+    }
+    merged.push(step);
+    depth += Number(step.kind === "par") - Number(step.kind === "end");
+  }
+  return [...merged, ...pending];
 }
 
 /** Returns the steps of sibling calls. Calls that overlap in time go into the branches of a `par` block. */
