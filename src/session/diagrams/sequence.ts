@@ -155,7 +155,7 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
       program.display.kind === "service" && program.server?.endpoints?.(spec.options) === undefined;
     return isPlain ? "request" : (soleEndpointOf(spec) ?? name);
   };
-  const messageStep = (at: number): SequenceStep =>
+  const messageStep = (at: number): SequenceMessage =>
     step(
       trace.kind(at) === EventKind.deliver ? "message" : "lost",
       trace.peer(at),
@@ -174,6 +174,7 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
   };
   /** The calls that outlast the call that causes them, such as a delivery from a queue, or work after a timeout. */
   const background: Span[] = [];
+  const others: SequenceMessage[] = [];
   const callSteps = (call: Span): SequenceStep[] => {
     const { node, peer, startUs, startEvent, end } = call;
     const text = nameOf(call) + (attemptOf(call) > 1 ? `, attempt ${attemptOf(call)}` : "");
@@ -182,21 +183,23 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
     const isLate = (one: Span): boolean =>
       end !== undefined && (one.startOrder > end.order || (one.end?.timeUs ?? Infinity) > end.timeUs);
     background.push(...inner.filter(isLate));
+    const messages = (messagesOf.get(call) ?? []).map(messageStep);
+    const endUs = (end?.timeUs ?? Infinity) - root.startUs;
+    others.push(...messages.filter(({ afterUs }) => afterUs > endUs));
+    const awaited = inner.filter((one) => !isLate(one));
     return [
       step(isLost ? "lost" : "call", node, peer!, text, startUs),
-      ...(messagesOf.get(call) ?? []).map(messageStep),
-      ...arrange(
-        inner.filter((one) => !isLate(one)),
-        callSteps,
+      ...interleave(
+        arrange(awaited, callSteps),
+        messages.filter(({ afterUs }) => afterUs <= endUs),
       ),
       ...endSteps(call),
     ];
   };
-  const awaited = arrange(
+  const steps = arrange(
     callsIn(root, window).filter((call) => shown.has(call)),
     callSteps,
   );
-  const others: SequenceMessage[] = [];
   // The loop also visits the calls that `callSteps` adds.
   for (const call of background) others.push(...callSteps(call).filter((one) => "text" in one));
   return {
@@ -205,7 +208,7 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
     endUs: root.end!.timeUs,
     error: root.end!.error,
     participants: participants.map((node) => cluster.nameOf(node)),
-    steps: interleave(awaited, others),
+    steps: interleave(steps, others),
     omitted,
   };
 }
