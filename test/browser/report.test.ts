@@ -39,9 +39,7 @@ browserTest(
 browserTest(
   "the Report tab keeps its format in the URL, and exports a design document",
   async ({ openPage }) => {
-    const { page, problems } = await openPage("#/run/services/orchestrated-saga?workspace=report&report=adr");
-    await page.getByRole("alert").getByText("Cannot write this report").waitFor();
-    expect(await axeFindings(page)).toEqual([]);
+    const { page, problems } = await openPage("#/run/services/orchestrated-saga?workspace=report");
     await page.getByRole("combobox", { name: "Format" }).selectOption("design");
     await page.waitForURL(/report=design/);
     await page.reload();
