@@ -35,7 +35,10 @@ export function licenseNotices(extraPackages: readonly string[] = []): Plugin[] 
   return [collectLicenses(), emit];
 }
 
-/** Packages with identical notices share one section. */
+/** The terms of the Apache License, which many packages repeat between notices of their own. */
+const APACHE_TERMS = /Apache License\s+Version 2\.0, January 2004[^]*?END OF TERMS AND CONDITIONS/;
+
+/** Packages with identical notices share one section, and the terms of the Apache License appear once. */
 function formatNotices(folders: readonly string[]): string {
   const packagesByNotice = new Map<string, string[]>();
   for (const folder of [...new Set(folders)].sort()) {
@@ -52,7 +55,17 @@ function formatNotices(folders: readonly string[]): string {
           "The package includes no license text.");
     packagesByNotice.set(text, [...(packagesByNotice.get(text) ?? []), `${name} ${version} (${license})`]);
   }
-  const sections = [...packagesByNotice].map(([text, names]) => `${names.join("\n")}\n\n${text}`);
+  const firstWithTerms = new Map<string, string>();
+  const sections = [...packagesByNotice].map(([text, names]) => {
+    const own = text.replace(APACHE_TERMS, (terms) => {
+      const words = terms.replaceAll(/\s+/g, " ");
+      if (firstWithTerms.has(words))
+        return `Apache License, Version 2.0. See ${firstWithTerms.get(words)!} above for its terms.`;
+      firstWithTerms.set(words, names[0]!);
+      return terms;
+    });
+    return `${names.join("\n")}\n\n${own}`;
+  });
   const title = "This build of Lightcone includes the following third-party software.";
   return `${[title, ...sections].join(`\n\n${"=".repeat(80)}\n`)}\n`;
 }
