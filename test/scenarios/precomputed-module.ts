@@ -1,7 +1,7 @@
 import assert from "node:assert";
 
 /** The number of characters that sharing a value must save. */
-const MIN_SAVING = 1_000;
+const MIN_SAVING = 300;
 
 /**
  * Returns the source of a file in `precomputed/`. A value that repeats, such as the verdicts that most runs of a sweep
