@@ -63,9 +63,7 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
   const hasRandomFaults = faults.some(({ entry }) => entry === undefined);
   const faultFreeSettings: SweepSet = [
     ...faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const),
-    ...Object.entries(scenario.document.controllers ?? {})
-      .filter(([, { at }]) => at !== undefined)
-      .map(([name]) => [`controllers.${name}.do`, "{ wait: 1us }"] as const),
+    ...withoutTimedRules(scenario),
   ];
   return ok({
     title: scenario.title,
@@ -83,6 +81,13 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
     untilUs: scenario.untilUs,
     ...(hasRandomFaults ? {} : { faultFreeSettings }),
   });
+}
+
+/** Returns the settings that disable the rules that act at a fixed time, as faults do. */
+export function withoutTimedRules({ document }: Scenario): SweepSet {
+  return Object.entries(document.controllers ?? {})
+    .filter(([, { at }]) => at !== undefined)
+    .map(([name]) => [`controllers.${name}.do`, "{ wait: 1us }"] as const);
 }
 
 interface VariedLoad {

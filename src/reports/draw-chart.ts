@@ -22,6 +22,7 @@ const LINE_HEIGHT = 18;
 /** A limit above this multiple of the largest value is not drawn, because it would flatten the lines. */
 const MAX_LIMIT_RATIO = 6;
 
+type TimeUnit = readonly [name: string, us: number];
 type Scale = ScaleLinear<number, number>;
 
 /** The marks of a chart, and the legend that goes below its time axis. */
@@ -32,8 +33,12 @@ interface Plot {
   readonly legend: readonly { readonly label: string; readonly draw: (x: number, y: number) => string }[];
 }
 
-/** Returns an SVG document that follows the reader's light or dark scheme. */
-export function drawChart(chart: RunChart): string {
+/**
+ * Returns an SVG document that follows the reader's light or dark scheme.
+ *
+ * @param timeUnit - The name and length in microseconds of the unit of the time axis. Default: chosen by its range.
+ */
+export function drawChart(chart: RunChart, timeUnit?: TimeUnit): string {
   const { x, bottom, marks, legend } = "lanes" in chart ? plotHistory(chart) : plotSeries(chart);
   const title = "lanes" in chart ? chart.title : `${chart.title} (${chart.unit})`;
   let [left, y] = [16, bottom + 2.4 * LINE_HEIGHT];
@@ -44,7 +49,7 @@ export function drawChart(chart: RunChart): string {
     return [draw(left - width, y - 4), text(left - width + 28, y, label)];
   });
   const body = [text(16, 24, title, "title"), ...drawFaults(chart.faults, x, bottom), ...marks];
-  return figureSvg(title, WIDTH, y + 14, [...body, ...drawTimeAxis(x, bottom), ...keys]);
+  return figureSvg(title, WIDTH, y + 14, [...body, ...drawTimeAxis(x, bottom, timeUnit), ...keys]);
 }
 
 function plotSeries(chart: TimeSeries & { readonly fromUs: number; readonly untilUs: number }): Plot {
@@ -167,9 +172,9 @@ function drawFaults(faults: readonly FaultMark[], x: Scale, bottom: number): str
     : [fill("fault", [...new Set(boxes)].join(""), 0.13), ...placeLabels(labels, 16, TOP - 11)];
 }
 
-function drawTimeAxis(x: Scale, bottom: number): string[] {
+function drawTimeAxis(x: Scale, bottom: number, timeUnit: TimeUnit | undefined): string[] {
   const [fromUs = 0, toUs = 0] = x.domain();
-  const [unit, unitUs] = toUs >= 6e8 ? ["min", 6e7] : toUs >= 1e6 ? ["s", 1e6] : ["ms", 1e3];
+  const [unit, unitUs] = timeUnit ?? (toUs >= 6e8 ? ["min", 6e7] : toUs >= 1e6 ? ["s", 1e6] : ["ms", 1e3]);
   return scaleLinear([fromUs / unitUs, toUs / unitUs], [0, 1])
     .ticks(7)
     .flatMap((tick) => [

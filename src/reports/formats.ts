@@ -3,6 +3,9 @@ import { ENGINE, NO_EFFECT, type AssumedSetting, type Param } from "../scenario/
 import type { ReportContext, ReportFormat } from "./context.ts";
 import { writeDesign } from "./design/design.ts";
 import { code, prose, ReportDocument, table, type Report } from "./document.ts";
+import { writeCapacity } from "./operations/capacity.ts";
+import { writeRunbook } from "./operations/runbook.ts";
+import { writeSlo } from "./operations/slo.ts";
 import { writePostmortem } from "./postmortem/postmortem.ts";
 
 export const REPORT_FORMATS: readonly ReportFormat[] = [
@@ -13,6 +16,29 @@ export const REPORT_FORMATS: readonly ReportFormat[] = [
       "The run's impact and timeline, the factors that counterfactual runs confirm, and the mitigations tried.",
     docPage: "postmortems",
     write: writePostmortem,
+  },
+  {
+    name: "capacity",
+    label: "Capacity plan",
+    description: "What saturates as the load grows, when it does, and when the SLO is missed.",
+    options: ["growth"],
+    isPartOfDesign: true,
+    write: writeCapacity,
+  },
+  {
+    name: "slo",
+    label: "SLO report",
+    description:
+      "The objectives, their attainment and error budgets, and how soon each burn-rate alert fires.",
+    isPartOfDesign: true,
+    write: writeSlo,
+  },
+  {
+    name: "runbook",
+    label: "Runbook",
+    description: "For each failure, the first symptom, the metrics that identify it, and ranked mitigations.",
+    isPartOfDesign: true,
+    write: writeRunbook,
   },
   {
     name: "design",

@@ -82,6 +82,7 @@ export {
   growingBacklog,
   growingInFlight,
   hasLoadEnded,
+  largeBacklog,
   pendingReaction,
   runningCountdown,
   sampledSystems,
@@ -90,7 +91,7 @@ export {
 export { disturbancesOf, sparePeriodsOf } from "./metrics/recovery/disturbances.ts";
 export { loadPlansOf } from "./metrics/recovery/load-plan.ts";
 export { allMetrics, findMetric } from "./metrics/registry.ts";
-export { firstAlertUs } from "./metrics/slo-metrics.ts";
+export { firstAlertUs, measureSlos, MONTH_US, type GroupSlo } from "./metrics/slo-metrics.ts";
 export { skippedFaultReasons } from "./metrics/skipped-faults.ts";
 export {
   firstSkippedEntry,
@@ -209,8 +210,13 @@ export {
   SERIES,
   type SeriesName,
 } from "./figure/series.ts";
-export { estimateCapacity, type CapacityEstimate, type ResourceEstimate } from "./topology/capacity.ts";
-export { failureUnitsOf, MIN_FLEET_SIZE, type Fleet } from "./scale/fleets.ts";
+export {
+  estimateCapacity,
+  peakRate,
+  type CapacityEstimate,
+  type ResourceEstimate,
+} from "./topology/capacity.ts";
+export { failureUnitsOf, MIN_FLEET_SIZE, sizePathOf, type Fleet } from "./scale/fleets.ts";
 export { fleetsOf, scaledSize, scaleScenario, type RunScale } from "./scale/scale-scenario.ts";
 export {
   decideWithin,
@@ -224,7 +230,7 @@ export {
 } from "./scale/scaled-metrics.ts";
 export { describeCapacity, type CapacityText } from "./topology/capacity-text.ts";
 export { withSimulatedValues } from "./metrics/simulated-capacity.ts";
-export { MAX_NORMAL_IN_FLIGHT } from "../metrics/index.ts";
+export { BURN_ALERTS, MAX_NORMAL_IN_FLIGHT } from "../metrics/index.ts";
 export { regionMembers } from "./compile/regions.ts";
 export { changedValues } from "./settings/changed-values.ts";
 export { isReservedName } from "./validate/nodes.ts";

@@ -118,8 +118,7 @@ type Vary = (set: SweepSet) => Result<Scenario, unknown>;
  */
 export function candidatesOf(scenario: Scenario, seed: string, vary: Vary): Candidate[] {
   return [
-    ...scheduledFaults(scenario, seed),
-    ...randomFaults(scenario),
+    ...faultCandidates(scenario, seed),
     ...trafficEvents(scenario),
     ...Object.keys(asRecord(valueAtPath(scenario.written, ["controllers"]))).map((name): Candidate => ({
       kind: "rule",
@@ -135,6 +134,18 @@ export function candidatesOf(scenario: Scenario, seed: string, vary: Vary): Cand
     ...alternatives(scenario),
     ...replacedDesign(scenario),
   ];
+}
+
+/** Returns the scheduled and the random faults. */
+export function faultCandidates(scenario: Scenario, seed: string): Candidate[] {
+  return [...scheduledFaults(scenario, seed), ...randomFaults(scenario)];
+}
+
+/** Returns the faults and the changes in traffic that can trigger an incident. */
+export function triggersOf(scenario: Scenario, seed: string): Candidate[] {
+  return [...faultCandidates(scenario, seed), ...trafficEvents(scenario)].filter(
+    ({ kind }) => kind === "fault",
+  );
 }
 
 /** Returns the overrides that remove all of `candidates`. */

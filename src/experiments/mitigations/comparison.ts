@@ -91,6 +91,13 @@ export interface MitigationOptions {
   readonly confidence?: number | undefined;
   /** The seed of the run that is diagnosed. Default: the scenario's. */
   readonly diagnosedSeed?: string | undefined;
+  /** The variants to compare. Default: the standard mitigations. */
+  readonly plan?: MitigationPlan;
+  /**
+   * The time from which recovery is measured. Default: the end of the fault, which is not comparable if the variants
+   * add faults or end them early.
+   */
+  readonly originUs?: number;
 }
 
 /**
@@ -107,6 +114,7 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
 
   constructor(options: MitigationOptions) {
     this.#options = options;
+    this.#plan = options.plan;
   }
 
   /** Undefined until the first round has finished. */
@@ -191,7 +199,10 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
     if (first?.kind === "plan") this.#plan = first;
     // An interrupted round is dropped, so that all variants cover the same seeds.
     if (first?.kind !== "run" || results.length !== this.next().length) return;
-    const runs = results as readonly MitigationRun[];
+    const { originUs } = this.#options;
+    const runs = (results as readonly MitigationRun[]).map((run) =>
+      originUs === undefined ? run : measuredFrom(originUs, run),
+    );
     if (this.#rounds.length < this.#options.seeds) this.#rounds.push(runs);
     else
       for (const [at, { index }] of this.#pendingLongerRuns().entries())
@@ -224,6 +235,20 @@ export class MitigationComparison implements Experiment<MitigationJob, Mitigatio
       skipped,
     };
   }
+}
+
+function measuredFrom(originUs: number, run: MitigationRun): MitigationRun {
+  const { recovery } = run;
+  if (recovery === undefined || recovery.kind === "inconclusive") return run;
+  const elapsedUs = recovery.faultEndUs - originUs;
+  const times =
+    recovery.kind === "recovered"
+      ? {
+          recoveryTimeUs:
+            (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs) - originUs,
+        }
+      : { withinUs: elapsedUs + recovery.withinUs };
+  return { ...run, recovery: { ...recovery, ...times, faultEndUs: originUs, faults: 1 } };
 }
 
 function offeredAtOf(diagnosis: Diagnosis | undefined): string | undefined {

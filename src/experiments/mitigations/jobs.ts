@@ -84,8 +84,9 @@ export function runMitigationJob(
   });
 }
 
-function runToEnd(scenario: Scenario, seed: string): Run {
-  const run = createRun(scenario, { seed, record: "least", analyzesRecovery: true });
+/** Runs a scenario with the least recording that the recovery analysis needs. */
+export function runToEnd(scenario: Scenario, seed: string, untilUs = scenario.untilUs): Run {
+  const run = createRun(scenario, { seed, untilUs, record: "least", analyzesRecovery: true });
   while (run.advance() === "running");
   return run;
 }

@@ -11,6 +11,9 @@ import { runFuzzJob, type FuzzJob, type FuzzJobResult } from "../fuzz/fuzz.ts";
 import { TrialRunner } from "../fuzz/run-trial.ts";
 import { runCell, type MatrixCell, type MatrixJob } from "../matrix.ts";
 import { runMitigationJob, type MitigationJob, type MitigationOutput } from "../mitigations/jobs.ts";
+import { runGrowthJob, type GrowthJob, type GrowthOutput } from "../operations/growth.ts";
+import { runRunbookJob, type RunbookJob, type RunbookOutput } from "../operations/runbook.ts";
+import { runSloJob, type SloJob, type SloRun } from "../operations/slo.ts";
 import { RareRunner, type RareJob, type RareJobResult } from "../rare-event/rare-job.ts";
 import { JobRunner, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
 import { runVariant, type VariantJob } from "../variants.ts";
@@ -23,6 +26,7 @@ export type JobType<Job = never, Output = unknown> = (
   | { readonly kind: "mitigation"; readonly source: SweepSource }
   | { readonly kind: "counterfactual"; readonly source: SweepSource }
   | { readonly kind: "assumption"; readonly source: SweepSource }
+  | { readonly kind: "growth" | "slo" | "runbook"; readonly source: SweepSource }
   | { readonly kind: "matrix" }
   | { readonly kind: "fuzz" }
   | { readonly kind: "rare-event" }
@@ -60,6 +64,21 @@ export function counterfactualJobs(source: SweepSource): JobType<CounterfactualJ
 /** The jobs of an `AssumptionRanking`. */
 export function assumptionJobs(source: SweepSource): JobType<AssumptionJob, AssumptionOutput> {
   return { kind: "assumption", source };
+}
+
+/** Jobs that find the loads at which a scenario saturates and misses its SLO. */
+export function growthJobs(source: SweepSource): JobType<GrowthJob, GrowthOutput> {
+  return { kind: "growth", source };
+}
+
+/** Each job measures the SLOs and alerts of one run. */
+export function sloJobs(source: SweepSource): JobType<SloJob, SloRun> {
+  return { kind: "slo", source };
+}
+
+/** Jobs that isolate the failures of a scenario, and find their symptoms and possible mitigations. */
+export function runbookJobs(source: SweepSource): JobType<RunbookJob, RunbookOutput> {
+  return { kind: "runbook", source };
 }
 
 export const MATRIX_JOBS: JobType<MatrixJob, MatrixCell> = { kind: "matrix" };
@@ -124,6 +143,12 @@ export class BatchRunner {
         return runCounterfactualJob(type.source, job as CounterfactualJob);
       case "assumption":
         return runAssumptionJob(type.source, job as AssumptionJob);
+      case "growth":
+        return runGrowthJob(type.source, job as GrowthJob);
+      case "slo":
+        return runSloJob(type.source, job as SloJob);
+      case "runbook":
+        return runRunbookJob(type.source, job as RunbookJob);
       case "matrix":
         return ok(runCell(job as MatrixJob));
       case "fuzz":

@@ -80,7 +80,8 @@ export class CapacitySearch implements Experiment {
     for (const [index, row] of rows.entries()) {
       const load = this.#loads[index]!;
       this.#baseline ??= row.metrics["availability"] ?? 0;
-      const hasFailed = isSatisfied(this.#condition, row) === false || isShedding(row, this.#baseline);
+      const hasFailed =
+        isSatisfied(this.#condition, row) === false || isShedding(row, "availability", this.#baseline);
       // Ignore a failure at the starting rate (`#from`), because an earlier search already showed that the system can
       // handle that rate. A failure at a higher rate is an upper bound on the capacity.
       if (load > this.#from * 1.01 && hasFailed) {
@@ -110,10 +111,16 @@ export class CapacitySearch implements Experiment {
  *
  * It counts as shedding if its availability is below `baseline`, the availability at the lowest load, by more than
  * three standard errors and by more than `RESOLUTION`.
+ *
+ * @param availability - The text of the availability metric.
  */
-function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
-  const completed = coverage?.["availability"]?.covered ?? 0;
-  return baseline - (metrics["availability"] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
+export function isShedding(
+  { metrics, coverage }: Pick<SweepRow, "metrics" | "coverage">,
+  availability: string,
+  baseline: number,
+): boolean {
+  const completed = coverage?.[availability]?.covered ?? 0;
+  return baseline - (metrics[availability] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
 }
 
 /**
@@ -123,7 +130,10 @@ function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean 
  * - the rate of failed or unfinished requests across all clients
  * - a safety margin, because the number of unfinished requests varies randomly between runs
  */
-function sustainedLoad(load: number, { metrics, coverage, exceededLimit }: SweepRow): number {
+export function sustainedLoad(
+  load: number,
+  { metrics, coverage, exceededLimit }: Pick<SweepRow, "metrics" | "coverage" | "exceededLimit">,
+): number {
   const goodput = metrics["goodput"] ?? 0;
   const counts = coverage?.["availability"];
   if (goodput === 0 || counts === undefined || exceededLimit !== undefined) return 0;

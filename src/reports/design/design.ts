@@ -1,12 +1,13 @@
 /** Writes a design document: what the system consists of, what held in its runs, and the sections of other formats. */
 import { formatTime, groupBy, InvalidInputError, pluralize } from "../../base/index.ts";
-import { fixedExperiment, variantJobs } from "../../experiments/index.ts";
+import { variantJobs } from "../../experiments/index.ts";
 import { labelOfCheck, reportedChecks, type RunResult } from "../../scenario/index.ts";
 import type { RunDiagrams } from "../../session/index.ts";
 import type { ReportContext, ReportFormat } from "../context.ts";
 import { containerBlocks, sequenceBlocks } from "../diagrams/blocks.ts";
 import { blank, code, escape, list, prose, table, type ReportDocument, type RunRef } from "../document.ts";
 import type { ObservedRun } from "../observe-run.ts";
+import { runAll, seedsFrom } from "../run-all.ts";
 
 /** The number of seeds with which the checks and claims are tested. */
 const RUNS = 5;
@@ -37,17 +38,9 @@ export async function writeDesign(context: ReportContext, parts: readonly Report
 }
 
 /** Runs the scenario with the report's seed, and then with other small numbers. */
-async function runSeeds({ subject, host, seed }: ReportContext): Promise<RunResult[]> {
-  const numbers = Array.from({ length: RUNS }, (_, index) => String(index + 1));
-  const jobs = [...new Set([seed, ...numbers])].slice(0, RUNS).map((own) => ({ set: [], seed: own }));
-  const experiment = fixedExperiment([jobs]);
-  const results: RunResult[] = [];
-  const take = (some: readonly RunResult[]): void => {
-    experiment.take(some);
-    results.push(...some);
-  };
-  await host.run({ ...experiment, take }, variantJobs(subject.source), "Testing the guarantees");
-  return results;
+function runSeeds({ subject, host, seed }: ReportContext): Promise<RunResult[]> {
+  const jobs = seedsFrom(seed, RUNS).map((own) => ({ set: [], seed: own }));
+  return runAll(host, variantJobs(subject.source), jobs, "Testing the guarantees");
 }
 
 function endOf({ seed, virtualTimeUs }: RunResult): RunRef {

@@ -21,7 +21,7 @@ import { UNNAMED, type Cluster } from "../../runtime/index.ts";
 import type { RunView } from "../metrics/metric.ts";
 import { requestLog } from "../metrics/request-log.ts";
 import { requestsOf } from "../metrics/requests.ts";
-import { countDecided, countUndecided, groupsOf } from "../metrics/slo-metrics.ts";
+import { attainmentOf, groupsOf, hasSlo } from "../metrics/slo-metrics.ts";
 import { disturbancesOf } from "../metrics/recovery/disturbances.ts";
 
 export interface SloResult {
@@ -31,24 +31,16 @@ export interface SloResult {
 
 /** Evaluates the configured SLOs over the whole run, and returns the worst result. Undefined if there are none. */
 export function evaluateSlos(view: RunView): SloResult | undefined {
-  const isConfigured = ({ spec }: Cluster["nodes"][number]): boolean => {
-    const { slo, sloLatencyUs } = (spec.options ?? {}) as { slo?: number; sloLatencyUs?: number };
-    return (slo ?? sloLatencyUs) !== undefined;
-  };
-  if (!view.cluster.nodes.some(isConfigured)) return undefined;
+  if (!view.cluster.nodes.some(hasSlo)) return undefined;
   const results = groupsOf(view.cluster)
-    .filter(({ nodes }) => nodes.some(isConfigured))
+    .filter(({ nodes }) => nodes.some(hasSlo))
     .map((group): SloResult => {
-      const { covered, failed } = countDecided(group, view);
-      const good = covered - failed - group.slow;
-      const undecided = countUndecided(group, view);
-      // Allow for floating-point error, so that 99 of 100 requests meet 99%.
-      const meets = (count: number): boolean => count >= group.slo * (covered + undecided) - 1e-9;
+      const { good, bad, undecided, verdict } = attainmentOf(group, view);
       const { group: name = UNNAMED.client } = group.nodes[0]!.spec;
       const within = group.latencyUs === Infinity ? "" : ` within ${formatTime(group.latencyUs)}`;
-      const share = covered === 0 ? "none" : formatPercent(good / covered, 2, Math.floor);
+      const share = good + bad === 0 ? "none" : formatPercent(good / (good + bad), 2, Math.floor);
       return {
-        verdict: !meets(good + undecided) ? "missed" : covered > 0 && meets(good) ? "met" : "undecided",
+        verdict,
         detail: `${share} of the ${undecided > 0 ? "completed " : ""}requests of "${name}" succeeded${within} (SLO: ${Number((group.slo * 100).toPrecision(12))}%)`,
       };
     });

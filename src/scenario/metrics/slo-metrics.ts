@@ -1,5 +1,5 @@
 import { countLeading, formatInstant, valuesOf } from "../../base/index.ts";
-import type { Cluster, Node, PlannedFault } from "../../runtime/index.ts";
+import { UNNAMED, type Cluster, type Node, type PlannedFault } from "../../runtime/index.ts";
 import {
   ResponseCountSeries,
   BURN_ALERTS,
@@ -27,7 +27,8 @@ import { countOverdue, describeUndecided } from "./overdue.ts";
 import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { requestLog } from "./request-log.ts";
 
-const MONTH_US = 30 * 86_400e6;
+/** The period of an SLO. */
+export const MONTH_US = 30 * 86_400e6;
 
 const SLO_DESCRIPTION =
   "Each client group is evaluated against its own `slo` (default: 99.9%; a request slower than `slo.latency` counts as an error)";
@@ -115,6 +116,68 @@ export const sloMetrics: readonly Metric[] = [
     },
   })),
 ];
+
+/** The requests of one client group by their outcome under its SLO. */
+interface Attainment {
+  readonly good: number;
+  readonly bad: number;
+  /** The requests in flight that are overdue or piling up, but not yet bad. */
+  readonly undecided: number;
+  readonly verdict: "met" | "missed" | "undecided";
+}
+
+/** The SLO of one client group and its attainment in one run, as plain data. */
+export interface GroupSlo extends Attainment {
+  readonly name: string;
+  readonly target: number;
+  readonly latencyUs: number | undefined;
+  /** False if the default applies. */
+  readonly isConfigured: boolean;
+  /** The rate that the group is assumed to have had before the run, per second. */
+  readonly priorRate: number;
+  /** The fraction of a month's error budget that the bad requests have used. */
+  readonly budgetUsed: number;
+  /** The cumulative numbers of good and bad requests that had completed at each of the requested times. */
+  readonly completed: readonly { readonly good: number; readonly bad: number }[];
+}
+
+/** Measures each client group that has sent requests in a finished run, which must have taken samples. */
+export function measureSlos(cluster: Cluster, timesUs: readonly number[]): GroupSlo[] {
+  const view = { cluster, fromUs: 0, untilUs: cluster.spec.untilUs, notes: [], operations: [] };
+  return groupsOf(cluster).map((group) => {
+    const counts = completionsOf(cluster, group);
+    const { covered, failed } = countDecided(group, view);
+    return {
+      ...attainmentOf(group, view),
+      name: group.nodes[0]!.spec.group ?? UNNAMED.client,
+      target: group.slo,
+      latencyUs: group.latencyUs === Infinity ? undefined : group.latencyUs,
+      isConfigured: group.nodes.some(hasSlo),
+      priorRate: priorRateAt(cluster, group, Infinity) * 1e6,
+      budgetUsed: failed + group.slow === 0 ? 0 : errorBudgetAt(1 - failed / covered, group, view, covered),
+      completed: timesUs.map((timeUs) => {
+        const row = countLeading(counts.timesUs.length, (at) => counts.timesUs[at]! <= timeUs) - 1;
+        return { good: counts.good[row] ?? 0, bad: counts.bad[row] ?? 0 };
+      }),
+    };
+  });
+}
+
+export function hasSlo({ spec }: Node): boolean {
+  const { slo, sloLatencyUs } = (spec.options ?? {}) as { slo?: number; sloLatencyUs?: number };
+  return (slo ?? sloLatencyUs) !== undefined;
+}
+
+/** Evaluates a group's SLO over the whole run. */
+export function attainmentOf(group: Group, view: RunView): Attainment {
+  const { covered, failed } = countDecided(group, view);
+  const good = covered - failed - group.slow;
+  const undecided = countUndecided(group, view);
+  // Allow for floating-point error, so that 99 of 100 requests meet 99%.
+  const meets = (count: number): boolean => count >= group.slo * (covered + undecided) - 1e-9;
+  const verdict = !meets(good + undecided) ? "missed" : covered > 0 && meets(good) ? "met" : "undecided";
+  return { good, bad: covered - good, undecided, verdict };
+}
 
 interface Detection {
   /**
@@ -256,7 +319,7 @@ function countRequests(groups: readonly Group[]): Coverage & { failed: number } 
  * Like `countRequests`, but a request that has been in flight for longer than the SLO's latency threshold counts as
  * failed, because it can no longer meet the SLO. Its age is known to within `REQUEST_BIN_US`, and the lower bound is used.
  */
-export function countDecided(group: Group, { untilUs }: RunView): Coverage & { failed: number } {
+function countDecided(group: Group, { untilUs }: RunView): Coverage & { failed: number } {
   const { requests, covered, inFlight, failed } = countRequests([group]);
   const beforeUs = untilUs - group.latencyUs - REQUEST_BIN_US + 1;
   const late = group.series.reduce((sum, { byStart }) => sum + countInFlight(byStart, 0, beforeUs), 0);
@@ -264,7 +327,7 @@ export function countDecided(group: Group, { untilUs }: RunView): Coverage & { f
 }
 
 /** Counts the requests in flight that `countDecided` leaves out, and that are overdue or piling up. */
-export function countUndecided(group: Group, view: RunView): number {
+function countUndecided(group: Group, view: RunView): number {
   const decided = countDecided(group, view);
   if (isCensored(decided)) return decided.inFlight;
   const clients = new Set(group.nodes.map(({ id }) => id));

@@ -156,7 +156,7 @@ function unmodeledResources(system: System): Pick<ResourceEstimate, "resource" |
 }
 
 /** Returns the highest rate of a load profile from `fromUs` until just before `untilUs`. */
-function peakRate(curve: RateCurve, fromUs: number, untilUs: number): number {
+export function peakRate(curve: RateCurve, fromUs: number, untilUs: number): number {
   return curve.reduce(
     (peak, [timeUs, rate]) => (timeUs > fromUs && timeUs < untilUs ? Math.max(peak, rate) : peak),
     Math.max(rateAt(curve, fromUs), rateAt(curve, untilUs - 1)),

@@ -1,0 +1,491 @@
+/**
+ * Finds the loads at which a scenario without faults saturates and misses its SLO. A load is a factor by which all
+ * client groups grow. The factor 1 is each group's highest configured load, held constant.
+ */
+import { formatDuration, groupBy, ok, pow, sum, type RateCurve } from "../../base/index.ts";
+import {
+  clientGroupsOf,
+  createRun,
+  estimateCapacity,
+  formatPath,
+  growingBacklog,
+  growingInFlight,
+  largeBacklog,
+  measureSlos,
+  peakRate,
+  sizePathOf,
+  systemsOf,
+  valueAtPath,
+  withSimulatedValues,
+  type CapacityEstimate,
+  type GroupSlo,
+  type ResourceEstimate,
+  type Run,
+  type RunResult,
+  type Scenario,
+} from "../../scenario/index.ts";
+import { faultCandidates, removalOf } from "../counterfactuals/candidates.ts";
+import { CONFIDENCE } from "../experiment.ts";
+import { withoutTimedRules } from "../load-search.ts";
+import { runToEnd } from "../mitigations/jobs.ts";
+import { proportionInterval } from "../statistics/confidence-intervals.ts";
+import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import { isShedding, sustainedLoad } from "../threshold/capacity-search.ts";
+import { measuring, parseLoaded, refusal, type Parsed } from "./measured-run.ts";
+
+export type GrowthJob =
+  | { readonly kind: "plan"; readonly seed: string }
+  | { readonly kind: "search"; readonly seed: string; readonly plan: GrowthPlan };
+
+export type GrowthOutput = GrowthPlan | LoadLimits;
+
+type Bounds = NonNullable<ResourceEstimate["utilization"]>;
+
+export interface GrowthPlan {
+  /** The settings that remove the faults and hold the autoscaled services at their maximum. */
+  readonly common: SweepSet;
+  /** The settings of a run at today's load. */
+  readonly today: SweepSet;
+  readonly untilUs: number;
+  /** The requests per second of all clients in that run, or the configured rates if all groups have one. */
+  readonly rate: number;
+  readonly hasClosedLoop: boolean;
+  readonly hasVaryingLoad: boolean;
+  /** In the order in which they saturate. Those without a known limit come first. */
+  readonly resources: readonly ResourceLimit[];
+  /** An autoscaler is ineffective if its service saturates before its metric exceeds the target. */
+  readonly autoscalers: readonly { name: string; maxReplicas: number; isEffective: boolean }[];
+  /** See `CapacityEstimate.omitted`. */
+  readonly omitted: readonly string[];
+}
+
+export interface ResourceLimit extends Pick<ResourceEstimate, "system" | "includesWaiting"> {
+  readonly resource: string;
+  /** Today's utilization of the initial replicas. Undefined, like `limit`, if it is unknown. */
+  readonly utilization: Bounds | undefined;
+  /** The factor at which the resource saturates, if no other one holds the load back. */
+  readonly limit: Bounds | undefined;
+  /** Whether the utilization comes from the run at today's load, because the operational laws do not determine it. */
+  readonly isMeasured: boolean;
+}
+
+/** A limit lies between the factors `low` and `high`. `high` is Infinity if no run reached it. */
+export interface LoadBounds {
+  readonly low: number;
+  readonly high: number;
+  /** The run at `high`, or else the one with the highest load. */
+  readonly run: { readonly set: SweepSet; readonly seed: string; readonly atUs: number };
+}
+
+export interface LoadLimits {
+  readonly saturation: LoadBounds;
+  /** The diagnosed bottleneck beyond the limit. */
+  readonly bottleneck: string | undefined;
+  /** Searched only up to the saturation. */
+  readonly slo: LoadBounds;
+  /** The groups that miss their SLO at `slo.high`, or else all groups. */
+  readonly groups: readonly Pick<GroupSlo, "name" | "target" | "latencyUs" | "isConfigured">[];
+  /** The limit of a run that ended the search. */
+  readonly exceededLimit: string | undefined;
+}
+
+/** The range of factors that is searched. */
+const [MIN_FACTOR, MAX_FACTOR] = [1 / 64, 64];
+/** A search ends when its bounds differ by this factor. */
+const RESOLUTION = 1.03;
+/** A run is lengthened, by at most `MAX_STRETCH`, to have `MIN_REQUESTS`. It is shortened to have at most `MAX_REQUESTS`. */
+const [MIN_REQUESTS, MAX_REQUESTS] = [10_000, 100_000];
+const MAX_STRETCH = 20;
+/** After a run that ends with a large backlog, the load is lowered by this factor. */
+const RETREAT = 1.07;
+const MAX_RETREATS = 5;
+/** The metrics of work that is skipped although its request succeeds. The first is a fraction, and the others are counts. */
+const SIDE_EFFECTS = ["degraded-rate", "messages-dropped", "messages-lost"];
+/** A rise in those by this fraction of the requests counts as saturation. */
+const MIN_SKIPPED = 0.02;
+const MIN_RUN_US = 10e6;
+/** Closed-loop clients are saturated if each gets less than this fraction of its throughput at a light load. */
+const MIN_CLOSED_LOOP_SHARE = 0.9;
+/** The Kubernetes autoscaler ignores a metric that is within this factor of its target. */
+const AUTOSCALER_TOLERANCE = 1.1;
+
+export function runGrowthJob(source: SweepSource, job: GrowthJob): Parsed<GrowthOutput> {
+  const parsed = parseLoaded(source, "a capacity plan");
+  if (!parsed.ok) return parsed;
+  const scenario = parsed.value;
+  if (job.kind === "search") return new LoadSearch(source, scenario, job.plan, job.seed).limits();
+  if (groupsOf(scenario).length === 0)
+    return refusal(
+      source,
+      "a capacity plan requires a load; no client group has a rate above 0 during the run",
+    );
+  return planGrowth(source, scenario, job.seed, []);
+}
+
+/** The settings of a client group that determine its load. Rates are per microsecond. */
+interface Load {
+  readonly rate?: number | RateCurve;
+  readonly thinkTime?: unknown;
+  readonly from?: number;
+  readonly until?: number;
+  readonly maxOperations?: number;
+}
+
+/** Returns the client groups that send a sustained load. Closed-loop groups have no `perSecond`. */
+function groupsOf({ document, untilUs }: Scenario) {
+  return clientGroupsOf(document).flatMap((group) => {
+    const { rate, thinkTime, from = 0, until = untilUs, maxOperations } = group.workload as Load;
+    const toUs = Math.min(until, untilUs);
+    const perUs = typeof rate === "object" ? peakRate(rate, from, toUs) : rate;
+    if (from >= toUs || (thinkTime === undefined && !perUs)) return [];
+    const isVarying = typeof rate === "object" || from > 0 || until < untilUs || maxOperations !== undefined;
+    return { ...group, perSecond: perUs && perUs * 1e6, isVarying };
+  });
+}
+
+/** Returns the settings that make each group send a constant multiple of its highest load until `untilUs`. */
+function loadSettings(scenario: Scenario, factor: number, untilUs: number): SweepSet {
+  const unlimited = { from: "0s", until: formatDuration(untilUs), maxOperations: "1000000000" };
+  const loads = groupsOf(scenario).flatMap((group): SweepSet => {
+    const { path, perSecond, count } = group;
+    return [
+      perSecond === undefined
+        ? [formatPath(sizePathOf(group)), String(Math.max(1, Math.round(factor * count)))]
+        : [formatPath([...path, "rate"]), `${Number((factor * perSecond).toPrecision(4))}/s`],
+      ...Object.entries(unlimited)
+        .filter(([key]) => valueAtPath(scenario.written, [...path, key]) !== undefined)
+        .map(([key, value]) => [formatPath([...path, key]), value] as const),
+    ];
+  });
+  return untilUs > scenario.untilUs ? [...loads, ["run.until", formatDuration(untilUs)]] : loads;
+}
+
+function durationUs({ untilUs }: Scenario, perSecond: number): number {
+  const usFor = (requests: number): number => Math.ceil(requests / perSecond / 2) * 2e6;
+  const longest = Math.max(MIN_RUN_US, usFor(MAX_REQUESTS));
+  const wholeUs = Math.ceil(untilUs / 2e6) * 2e6;
+  return Math.max(
+    MIN_RUN_US,
+    Math.min(longest, Math.max(wholeUs, Math.min(usFor(MIN_REQUESTS), MAX_STRETCH * wholeUs))),
+  );
+}
+
+interface Autoscale {
+  readonly metric?: string;
+  readonly target: number;
+  readonly cpuRequest?: number;
+}
+
+/** @param ineffective - The autoscaled services that keep their initial size. */
+function planGrowth(
+  source: SweepSource,
+  scenario: Scenario,
+  seed: string,
+  ineffective: readonly string[],
+): Parsed<GrowthPlan> {
+  const autoscaled = systemsOf(scenario.document).flatMap(({ name = "", path, settings }) => {
+    const { autoscale } = (settings.managedBy ?? {}) as { autoscale?: Autoscale };
+    if (autoscale === undefined) return [];
+    const { cores, concurrency } = settings.options as { cores?: number; concurrency: number };
+    const { metric = "cpu-utilization", target, cpuRequest = cores ?? concurrency } = autoscale;
+    const { maxReplicas } = settings.replicaSet!;
+    // A backlog or busy slots follow from any saturation. These two metrics need not.
+    const reading = {
+      "cpu-utilization": [
+        `cpu-utilization of ${name}`,
+        (100 * (cores ?? concurrency)) / cpuRequest / target,
+      ] as const,
+      "request-rate": [`server-request-rate of ${name}`, 1 / maxReplicas / (target * 1e6)] as const,
+    }[metric];
+    return { name, path: formatPath(path), maxReplicas, reading, isEffective: !ineffective.includes(name) };
+  });
+  const faultFree = [...removalOf(faultCandidates(scenario, seed)), ...withoutTimedRules(scenario)];
+  const scaled = autoscaled.filter(({ isEffective }) => isEffective);
+  const common: SweepSet = [
+    ...faultFree,
+    ...scaled.flatMap(({ path, maxReplicas }) =>
+      ["replicas", "maxReplicas", "autoscale.minReplicas"].map(
+        (key) => [`${path}.${key}`, String(maxReplicas)] as const,
+      ),
+    ),
+  ];
+  const groups = groupsOf(scenario);
+  const hasClosedLoop = groups.some(({ perSecond }) => perSecond === undefined);
+  const configured = sum(groups.map(({ perSecond = 0 }) => perSecond));
+  const untilUs = durationUs(scenario, configured || MIN_REQUESTS / (scenario.untilUs / 1e6));
+  const load = loadSettings(scenario, 1, untilUs);
+  const metrics = ["request-rate", "offered-load", ...scaled.flatMap(({ reading }) => reading?.[0] ?? [])];
+  const initial = parseVariant(source, [...faultFree, ...load, ...measuring([])]);
+  const full = parseVariant(source, [...common, ...load, ...measuring(metrics)]);
+  if (!initial.ok) return initial;
+  if (!full.ok) return full;
+  const run = createRun(full.value, { seed, untilUs, record: "least", recordsCalls: true });
+  while (run.advance() === "running");
+  const measured = run.result({ omitsRecovery: true }).metrics;
+  const estimate = withSimulatedValues(estimateCapacity(full.value), run.cluster, !run.exceededLimit);
+  const resources = limitsOf(estimate, estimateCapacity(initial.value));
+  const bySystem = groupBy(resources, ({ system }) => system);
+  const stuck = scaled.filter(({ name, reading }) => {
+    const first = bySystem.get(name)?.[0];
+    if (reading === undefined || first?.limit === undefined) return false;
+    // An overloaded service does not do more work than at its limit.
+    const factor = reading[0].startsWith("cpu") ? Math.max(1, first.limit[1]) : first.limit[1];
+    return (measured[reading[0]] ?? Infinity) * reading[1] * factor <= AUTOSCALER_TOLERANCE;
+  });
+  if (stuck.length > 0)
+    return planGrowth(source, scenario, seed, [...ineffective, ...stuck.map(({ name }) => name)]);
+  return ok({
+    common,
+    today: [...common, ...load, ...measuring([]).slice(0, 1)],
+    untilUs,
+    rate: hasClosedLoop ? (measured["request-rate"] ?? 0) : configured,
+    hasClosedLoop,
+    hasVaryingLoad: groups.some(({ isVarying }) => isVarying),
+    resources,
+    autoscalers: autoscaled.map(({ name, maxReplicas, isEffective }) => ({ name, maxReplicas, isEffective })),
+    omitted: estimate.omitted.filter((one) => !/\.(autoscale|failures)$/.test(one)),
+  });
+}
+
+/** The bounds of an estimate are replaced by a measurement if they differ by this factor. */
+const MAX_SPREAD = 1.05;
+/** From this utilization of any resource, a run no longer measures the demand on the others. */
+const SATURATED = 0.95;
+
+/**
+ * @param full - The estimate with autoscaled services at their maximum, and the simulated values.
+ * @param initial - The estimate with their initial replicas.
+ */
+function limitsOf(full: CapacityEstimate, initial: CapacityEstimate): ResourceLimit[] {
+  const isSaturated = full.resources.some(({ simulated }) => (simulated?.utilization ?? 0) >= SATURATED);
+  const keyOf = ({ system, resource }: ResourceEstimate): string => `${system} ${resource}`;
+  const initialUnits = new Map(initial.resources.map((one) => [keyOf(one), one.units]));
+  return full.resources
+    .flatMap((row): ResourceLimit | [] => {
+      const { system, resource, units, utilization: estimated, includesWaiting = false } = row;
+      const simulated = isSaturated ? undefined : row.simulated?.utilization;
+      const isMeasured = !!simulated && (estimated === undefined || estimated[1] > MAX_SPREAD * estimated[0]);
+      const used: Bounds | undefined = isMeasured ? [simulated, simulated] : estimated;
+      if (resource === undefined || used?.[1] === 0) return [];
+      const growth = units! / (initialUnits.get(keyOf(row)) ?? units!);
+      return {
+        system,
+        resource,
+        includesWaiting,
+        isMeasured,
+        utilization: used && [used[0] * growth, used[1] * growth],
+        limit: used && [1 / used[1], 1 / used[0]],
+      };
+    })
+    .sort((a, b) => (a.limit?.[0] ?? 0) - (b.limit?.[0] ?? 0));
+}
+
+/** The outcome of one run. Only its second half counts, which leaves out the warm-up. */
+interface Probe {
+  readonly factor: number;
+  readonly run: LoadBounds["run"];
+  readonly result: RunResult;
+  readonly slos: readonly GroupSlo[];
+  readonly isBacklogGrowing: boolean;
+  readonly hasLargeBacklog: boolean;
+}
+
+/** Bisects the load for one seed. */
+class LoadSearch {
+  readonly #source: SweepSource;
+  readonly #scenario: Scenario;
+  readonly #plan: GrowthPlan;
+  readonly #seed: string;
+  readonly #groups: ReturnType<typeof groupsOf>;
+  readonly #probes = new Map<number, Probe>();
+  #error: Parsed<never> | undefined;
+  #exceededLimit: string | undefined;
+
+  constructor(source: SweepSource, scenario: Scenario, plan: GrowthPlan, seed: string) {
+    this.#source = source;
+    this.#scenario = scenario;
+    this.#plan = plan;
+    this.#seed = seed;
+    this.#groups = groupsOf(scenario);
+  }
+
+  limits(): Parsed<LoadLimits> {
+    const estimate = this.#plan.resources.find(({ limit }) => limit !== undefined)?.limit?.[0];
+    const guess = Math.min(MAX_FACTOR, Math.max(MIN_FACTOR, estimate ?? 1));
+    const light = this.#probe(Math.min(1, guess) / 4);
+    if (light === undefined)
+      return (
+        this.#error ??
+        refusal(
+          this.#source,
+          `even a light load exceeds the limit of ${this.#exceededLimit!}; raise \`run.limits\``,
+        )
+      );
+    const isSaturated = (probe: Probe): boolean => this.#isSaturated(probe, light);
+    // Today's load decides whether a limit has already been passed.
+    const today = this.#probe(1);
+    for (const factor of [guess / 1.04, guess * 1.04]) if (factor <= MAX_FACTOR) this.#probe(factor);
+    const saturation = this.#bisect(isSaturated, MAX_FACTOR);
+    // A light load can miss an SLO that today's meets, for example because its caches are colder.
+    const from = today === undefined || saturation.high <= 1 || missedSlos(today).length > 0 ? 0 : 1;
+    const slo = this.#bisect(
+      (probe) => probe.factor >= from && missedSlos(probe).length > 0,
+      0,
+      saturation.high,
+    );
+    const met = Array.from(this.#probes.values())
+      .filter((probe) => probe.factor <= slo.low && missedSlos(probe, "value").length === 0)
+      .map(({ factor }) => factor);
+    const missed = this.#probes.get(slo.high);
+    // Close to the limit, a run often does not show whether it is stable.
+    for (
+      let factor = saturation.low, tries = 0;
+      factor > 0 && tries < MAX_RETREATS;
+      factor /= RETREAT, tries++
+    ) {
+      const probe = this.#probe(factor);
+      if (probe === undefined || this.#sustained(probe, light) > 0) break;
+    }
+    const served = Array.from(this.#probes.values())
+      .filter((probe) => probe.factor <= saturation.low && !isSaturated(probe))
+      .map((probe) => this.#sustained(probe, light));
+    const beyond = saturation.high === Infinity ? undefined : this.#run(this.#snap(1.1 * saturation.high));
+    return ok({
+      saturation: {
+        ...saturation,
+        low: saturation.high === Infinity ? saturation.low : Math.max(0, ...served),
+      },
+      bottleneck: beyond?.run.result({ diagnoses: true, acceptsOutage: true }).diagnosis?.bottleneck?.system,
+      slo: { ...slo, low: Math.max(0, ...met) },
+      groups: (missed === undefined ? light.slos : missedSlos(missed)).map(
+        ({ name, target, latencyUs, isConfigured }) => ({ name, target, latencyUs, isConfigured }),
+      ),
+      exceededLimit: this.#exceededLimit,
+    });
+  }
+
+  /**
+   * Returns the lowest load at which a run fails, and the highest one below it.
+   *
+   * @param maxProbed - The highest load to try if no run has failed.
+   * @param maxCounted - Runs above this load are ignored.
+   */
+  #bisect(fails: (probe: Probe) => boolean, maxProbed: number, maxCounted = Infinity): LoadBounds {
+    for (;;) {
+      const sorted = Array.from(this.#probes.values())
+        .filter(({ factor }) => factor <= maxCounted)
+        .sort((a, b) => a.factor - b.factor);
+      const failed = sorted.find(fails);
+      const high = failed?.factor ?? Infinity;
+      const low = sorted.findLast(({ factor }) => factor < high)?.factor ?? 0;
+      const middle = low < 1 && high > 1 ? 1 : pow(low * high, 0.5);
+      const next = this.#snap(
+        high === Infinity ? Math.min(2 * low, maxProbed) : low === 0 ? high / 2 : middle,
+      );
+      const isResolved = next !== 1 && high <= RESOLUTION * low;
+      if (isResolved || next <= low || next >= high || next < MIN_FACTOR || this.#probe(next) === undefined)
+        return { low, high, run: (failed ?? sorted.at(-1)!).run };
+    }
+  }
+
+  /** Rounds a factor, to a whole number of clients if all are closed-loop. */
+  #snap(factor: number): number {
+    if (this.#groups.some(({ perSecond }) => perSecond !== undefined)) return Number(factor.toPrecision(3));
+    const count = Math.max(...this.#groups.map((group) => group.count));
+    return Math.max(1, Math.round(factor * count)) / count;
+  }
+
+  /** Returns undefined if the run is invalid or incomplete. */
+  #probe(wanted: number): Probe | undefined {
+    const factor = this.#snap(wanted);
+    if (this.#probes.has(factor)) return this.#probes.get(factor);
+    const { run, set } = this.#run(factor) ?? {};
+    this.#exceededLimit ??= run?.exceededLimit;
+    if (run === undefined || run.exceededLimit !== undefined) return undefined;
+    const atUs = run.cluster.spec.untilUs;
+    const probe = {
+      factor,
+      run: { set: set!, seed: this.#seed, atUs },
+      result: run.result({ omitsRecovery: true }),
+      isBacklogGrowing: (growingBacklog(run.cluster) ?? growingInFlight(run.cluster)) !== undefined,
+      hasLargeBacklog: largeBacklog(run.cluster) !== undefined,
+      slos: measureSlos(run.cluster, [atUs / 2, atUs]),
+    };
+    this.#probes.set(factor, probe);
+    return probe;
+  }
+
+  #run(factor: number): { readonly run: Run; readonly set: SweepSet } | undefined {
+    const untilUs = durationUs(this.#scenario, factor * this.#plan.rate);
+    const set: SweepSet = [
+      ...this.#plan.common,
+      ...loadSettings(this.#scenario, factor, untilUs),
+      ["claims", "[]"],
+    ];
+    const from = ` from ${formatDuration(untilUs / 2)}`;
+    const metrics = ["offered-load", "goodput", "availability", ...SIDE_EFFECTS].concat(
+      this.#groups.flatMap(({ name }) =>
+        ["availability", "goodput"].map(
+          (metric) => `${metric}${name === undefined ? "" : ` of ${name}`}${from}`,
+        ),
+      ),
+    );
+    const parsed = parseVariant(this.#source, [...set, ...measuring(metrics).slice(1)]);
+    if (parsed.ok) return { run: runToEnd(parsed.value, this.#seed, untilUs), set };
+    this.#error = parsed;
+    return undefined;
+  }
+
+  #isSaturated({ result, factor, isBacklogGrowing }: Probe, light: Probe): boolean {
+    if (isBacklogGrowing || skippedFraction(result) > skippedFraction(light.result) + MIN_SKIPPED)
+      return true;
+    return this.#groups.some(({ perSecond, count }, index) => {
+      const [availability, goodput] = ["availability", "goodput"].map((name) =>
+        [result, light.result].map((one) => namesOf(one, name)[index + 1]!),
+      );
+      if (isShedding(result, availability![0]!, light.result.metrics[availability![1]!] ?? 0)) return true;
+      if (perSecond !== undefined) return false;
+      const clients = (at: number): number => Math.max(1, Math.round(at * count));
+      const [served, normal] = [result.metrics[goodput![0]!] ?? 0, light.result.metrics[goodput![1]!] ?? 0];
+      // Allow for three standard errors of the two counts.
+      const counts = [result.coverage[availability![0]!], light.result.coverage[availability![1]!]];
+      const noise = 3 * Math.sqrt(sum(counts.map((one) => 1 / (one?.covered ?? 0))));
+      return (
+        served / clients(factor) <
+        (Math.min(MIN_CLOSED_LOOP_SHARE, 1 - noise) * normal) / clients(light.factor)
+      );
+    });
+  }
+
+  /** Returns a load that a run shows to be sustainable. A short run can hide a slight overload. */
+  #sustained({ factor, result, hasLargeBacklog }: Probe, light: Probe): number {
+    if (this.#plan.hasClosedLoop) return factor;
+    if (hasLargeBacklog) return 0;
+    const offered = factor * this.#plan.rate;
+    // Errors that also occur at a light load are not due to a lack of capacity.
+    const usual = light.result.metrics["availability"] || 1;
+    return factor * Math.min(1, sustainedLoad(offered, result) / offered / usual);
+  }
+}
+
+function skippedFraction({ metrics, coverage }: RunResult): number {
+  const [degraded, ...discarded] = SIDE_EFFECTS.map((name) => metrics[name] ?? 0);
+  return degraded! + sum(discarded) / Math.max(1, coverage["availability"]?.requests ?? 0);
+}
+
+/** Returns the texts of a run's metrics that have one name, in the order in which they were requested. */
+function namesOf({ metrics }: RunResult, name: string): string[] {
+  return Object.keys(metrics).filter((text) => text.startsWith(name));
+}
+
+/**
+ * Returns the groups that miss their SLO in the second half of a run.
+ *
+ * @param bound - The estimate of the fraction of good requests to test. The default requires a significant miss.
+ */
+function missedSlos({ slos }: Probe, bound: "high" | "value" = "high"): GroupSlo[] {
+  return slos.filter(({ target, bad, completed: [half, end] }) => {
+    const good = end!.good - half!.good;
+    return (proportionInterval(good, good + bad - half!.bad, CONFIDENCE)?.[bound] ?? 1) < target - 1e-9;
+  });
+}

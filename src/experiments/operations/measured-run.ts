@@ -1,0 +1,30 @@
+/** What the analyses of capacity, SLOs and failures have in common. */
+import { err, type InputError, type Result } from "../../base/index.ts";
+import type { Scenario } from "../../scenario/index.ts";
+import { hasLoad } from "../mitigations/jobs.ts";
+import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+
+export type Parsed<T> = Result<T, readonly InputError[]>;
+
+/** Returns the settings that replace what a scenario measures. Without checks, a run need not record its history. */
+export function measuring(metrics: readonly string[]): SweepSet {
+  return [
+    ["claims", "[]"],
+    ["checks", "[]"],
+    ["metrics", JSON.stringify(metrics)],
+  ];
+}
+
+/** Parses a scenario, and returns an error unless its clients send a sustained load. */
+export function parseLoaded(source: SweepSource, subject: string): Parsed<Scenario> {
+  const parsed = parseVariant(source, []);
+  if (!parsed.ok || hasLoad(parsed.value)) return parsed;
+  return refusal(
+    source,
+    `${subject} requires a sustained load; add clients with a \`rate\` or a \`thinkTime\``,
+  );
+}
+
+export function refusal({ file }: SweepSource, problem: string): Parsed<never> {
+  return err([{ file, line: 0, column: 0, problem }]);
+}

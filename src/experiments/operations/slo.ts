@@ -1,0 +1,70 @@
+/** Measures the SLOs and burn-rate alerts of one run, with or without its faults. */
+import { ok } from "../../base/index.ts";
+import {
+  BURN_ALERTS,
+  clientGroupsOf,
+  firstAlertUs,
+  measureSlos,
+  type GroupSlo,
+} from "../../scenario/index.ts";
+import { removalOf, triggersOf } from "../counterfactuals/candidates.ts";
+import { withoutTimedRules } from "../load-search.ts";
+import { runToEnd } from "../mitigations/jobs.ts";
+import { parseVariant, type SweepSet, type SweepSource } from "../sweep/sweep.ts";
+import { measuring, parseLoaded, type Parsed } from "./measured-run.ts";
+
+export interface SloJob {
+  readonly seed: string;
+  /** Whether to remove the faults and the changes in traffic. */
+  readonly isNormal: boolean;
+}
+
+export interface SloRun {
+  readonly seed: string;
+  /** The settings that remove the faults. Empty unless the job is normal and the scenario has any. */
+  readonly set: SweepSet;
+  readonly hasFaults: boolean;
+  readonly hasClosedLoop: boolean;
+  /** The times of `GroupSlo.completed`, from 0 to the end of the run in equal steps. */
+  readonly timesUs: readonly number[];
+  readonly groups: readonly GroupSlo[];
+  /** One for each of `BURN_ALERTS`, for the group that fires it first. */
+  readonly alerts: readonly {
+    readonly hasFired: boolean;
+    /** The time from the fault that triggered the alert. Undefined if no fault did. */
+    readonly delayUs: number | undefined;
+  }[];
+  /** False if the system does not recover from its faults, or if that is inconclusive. */
+  readonly hasRecovered: boolean;
+  readonly exceededLimit: string | undefined;
+}
+
+const STEPS = 100;
+
+export function runSloJob(source: SweepSource, { seed, isNormal }: SloJob): Parsed<SloRun> {
+  const original = parseLoaded(source, "an SLO report");
+  if (!original.ok) return original;
+  const removal = [...removalOf(triggersOf(original.value, seed)), ...withoutTimedRules(original.value)];
+  const set = isNormal ? removal : [];
+  const metrics = BURN_ALERTS.map(({ name }) => `time-to-detect ${name}`);
+  const parsed = parseVariant(source, [...set, ...measuring(metrics)]);
+  if (!parsed.ok) return parsed;
+  const { untilUs, document } = parsed.value;
+  const run = runToEnd(parsed.value, seed);
+  const result = run.result({ acceptsOutage: true });
+  const timesUs = Array.from({ length: STEPS + 1 }, (_, step) => Math.round((untilUs * step) / STEPS));
+  return ok({
+    seed,
+    set,
+    hasFaults: removal.length > 0,
+    hasClosedLoop: clientGroupsOf(document).some(({ workload }) => "thinkTime" in workload),
+    timesUs,
+    groups: measureSlos(run.cluster, timesUs),
+    alerts: BURN_ALERTS.map(({ name }, index) => {
+      const ms = result.metrics[metrics[index]!] ?? undefined;
+      return { hasFired: firstAlertUs(run.cluster, name, 0) < Infinity, delayUs: ms && 1_000 * ms };
+    }),
+    hasRecovered: (result.recovery?.kind ?? "recovered") === "recovered",
+    exceededLimit: result.exceededLimit,
+  });
+}

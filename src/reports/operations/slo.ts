@@ -1,0 +1,351 @@
+/** Writes an SLO report, with the terms and alerts of Beyer et al., The Site Reliability Workbook (2018), chapters 2 and 5. */
+import {
+  formatAvailability,
+  formatList,
+  formatNumber,
+  formatTime,
+  groupBy,
+  groupDigits,
+  InvalidInputError,
+  mean,
+  pluralize,
+  sum,
+} from "../../base/index.ts";
+import {
+  clampInterval,
+  CONFIDENCE,
+  createTally,
+  proportionInterval,
+  sampleMean,
+  sloJobs,
+  type SampleMean,
+  type SloRun,
+} from "../../experiments/index.ts";
+import { BURN_ALERTS, MONTH_US, type GroupSlo } from "../../scenario/index.ts";
+import type { ReportContext } from "../context.ts";
+import { blank, escape, list, table, type ReportDocument, type RunRef } from "../document.ts";
+import { runAll, seedsFrom } from "../run-all.ts";
+
+/** One client group in the runs of all seeds. */
+interface Group {
+  readonly slo: GroupSlo;
+  readonly runs: readonly GroupSlo[];
+  /** The runs without faults. Empty if the group itself is a change in traffic. */
+  readonly normal: readonly GroupSlo[];
+  /** Whether some run ends while the incident still spends budget. */
+  readonly isOngoing: boolean;
+}
+
+const SEEDS = 10;
+const MAX_GROUPS = 10;
+
+export async function writeSlo({ subject, host, doc, seed }: ReportContext): Promise<string[]> {
+  const { source } = subject;
+  const measure = (isNormal: boolean, label: string): Promise<SloRun[]> =>
+    runAll(
+      host,
+      sloJobs(source),
+      seedsFrom(seed, SEEDS).map((own) => ({ seed: own, isNormal })),
+      label,
+    );
+  const runs = await measure(false, "Measuring the SLOs");
+  const { hasFaults, hasClosedLoop, timesUs } = runs[0]!;
+  const normal = hasFaults ? await measure(true, "Measuring the SLOs without faults") : runs;
+  const untilUs = timesUs.at(-1)!;
+  const run: RunRef = { set: [], seed, atUs: untilUs };
+  const stopped = [...runs, ...normal].find(({ exceededLimit }) => exceededLimit !== undefined);
+  if (stopped !== undefined) {
+    doc.markIncomplete();
+    const link = doc.link("A run", { set: stopped.set, seed: stopped.seed, atUs: 0 });
+    return [
+      "## Summary",
+      `Attainment is unknown. ${link} exceeded its limit of ${escape(stopped.exceededLimit!)}. Raise \`run.limits\`, or shorten the run.`,
+    ];
+  }
+  const all = groupsOf(runs, normal);
+  if (all.length === 0)
+    throw new InvalidInputError([
+      {
+        file: source.file,
+        line: 0,
+        column: 0,
+        problem:
+          "an SLO report requires requests, but the clients sent none; raise their `rate` or `run.until`",
+      },
+    ]);
+  const groups = all.slice(0, MAX_GROUPS);
+  const normalRun = { ...run, set: normal[0]!.set };
+  const observed = await host.observe({ ...source, seed, set: [...source.set, ["claims", "[]"]] });
+  const series = runs[0]!.groups
+    .filter(({ name }) => groups.slice(0, 5).some(({ slo }) => slo.name === name))
+    .map(({ name, completed }) => ({
+      label: name,
+      values: completed.map(({ good, bad }, at) => {
+        const [ok, failed] = [good - (completed[at - 1]?.good ?? 0), bad - (completed[at - 1]?.bad ?? 0)];
+        return ok + failed === 0 ? undefined : (100 * ok) / (ok + failed);
+      }),
+    }));
+  const { slo: worst } = groups[0]!;
+  const chart = {
+    title: "Good requests",
+    unit: "%",
+    timesUs,
+    fromUs: 0,
+    untilUs,
+    series,
+    limits: [{ label: `Target of ${worst.name}`, value: 100 * worst.target }],
+    faults: observed.charts[0]!.faults,
+  };
+  return [
+    "## Summary",
+    doc.cite(headline(groups[0]!, runs), run),
+    ...doc.figure(chart, "by the time at which they complete", run),
+    "## Attainment",
+    ...table(
+      ["Client group", "Objective", "Without faults", ...(hasFaults ? ["With the faults"] : [])],
+      groups.map((group) => [
+        escape(group.slo.name),
+        formatObjective(group.slo),
+        doc.link(formatAttainment(group.normal), normalRun),
+        ...(hasFaults ? [doc.link(formatAttainment(group.runs), run)] : []),
+      ]),
+    ),
+    `Attainment is the fraction of good requests in a run of ${formatDays(untilUs)}, not in a month. Values are means over ${SEEDS} seeds, with 95% confidence intervals in brackets.` +
+      (all.length > groups.length
+        ? ` The tables omit ${pluralize(all.length - groups.length, "client group")}.`
+        : ""),
+    "## Error budget for 30 days",
+    ...table(
+      [
+        "Client group",
+        "Bad requests allowed",
+        "As a total outage",
+        "Normal operation would use",
+        ...(hasFaults ? ["One such run uses", "Such incidents that fit"] : []),
+      ],
+      groups.map((group) => {
+        const { name, target, priorRate } = group.slo;
+        const steady = group.normal.length === 0 ? "–" : formatSteadyUse(group.normal);
+        return [
+          escape(name),
+          doc.link(
+            `${groupDigits(Math.round((priorRate * MONTH_US * (1 - target)) / 1e6))} at ${formatNumber(priorRate)} req/s`,
+            run,
+          ),
+          formatDays(MONTH_US * (1 - target)),
+          doc.link(steady, normalRun),
+          ...(hasFaults ? [doc.link(formatUse(group), run), doc.link(formatIncidents(group), run)] : []),
+        ];
+      }),
+    ),
+    "## Burn-rate alerts",
+    ...alertTable(doc, runs, groups, run),
+    ...list(
+      [
+        "An alert fires when both windows reach its burn rate, for any client group. Before the run, all requests are assumed to have been good.",
+        "In a total outage, every request fails immediately. Add the clients' timeout if requests hang, and the alert's evaluation interval. Requests that never complete fire no alert.",
+        hasClosedLoop &&
+          "Closed-loop clients send fewer requests while they wait. Independent users would spend the budget faster, and fire the alerts sooner.",
+      ].filter((line) => line !== false),
+    ),
+    ...(all.every(({ slo }) => slo.isConfigured)
+      ? []
+      : [blank("What is the SLO? Set `slo` for each client group, and write the report again.")]),
+    blank("How often do such incidents occur, which alerts page, and what happens when the budget is spent?"),
+  ];
+}
+
+/** Returns first the groups with an SLO, then those that miss it without faults, then those that use the most budget. */
+function groupsOf(runs: readonly SloRun[], normal: readonly SloRun[]): Group[] {
+  const byName = (all: readonly SloRun[]) =>
+    groupBy(
+      all.flatMap(({ groups }) => groups),
+      ({ name }) => name,
+    );
+  const misses = (group: Group): number => Number(mean(group.normal.map(burnRateOf)) > 1);
+  const used = (group: Group): number => mean(group.runs.map(({ budgetUsed }) => budgetUsed));
+  const usual = byName(normal);
+  const hasRecovered = runs.every((one) => one.hasRecovered);
+  return Array.from(byName(runs), ([name, own]): Group => {
+    const controls = usual.get(name) ?? [];
+    // A recovery verdict does not cover the SLO's latency threshold, or a group that the fault has spared.
+    const isStillBad = finalBurnRate(own) > Math.max(hasRecovered ? 1 : 0, 2 * finalBurnRate(controls));
+    return {
+      slo: own[0]!,
+      runs: own,
+      normal: controls,
+      isOngoing: isStillBad || own.some(({ undecided }) => undecided > 0),
+    };
+  }).sort(
+    (a, b) =>
+      Number(b.slo.isConfigured) - Number(a.slo.isConfigured) || misses(b) - misses(a) || used(b) - used(a),
+  );
+}
+
+/** Returns the burn rate over the last twentieth of some runs. */
+function finalBurnRate(runs: readonly GroupSlo[]): number {
+  const [good, bad] = (["good", "bad"] as const).map((key) =>
+    sum(
+      runs.map(
+        ({ completed }) =>
+          completed.at(-1)![key] - completed.at(-1 - Math.floor(completed.length / 20))![key],
+      ),
+    ),
+  );
+  return bad === 0 ? 0 : bad! / (good! + bad!) / (1 - runs[0]!.target);
+}
+
+const badFractionOf = ({ good, bad }: GroupSlo): number => (bad === 0 ? 0 : bad / (good + bad));
+const burnRateOf = (slo: GroupSlo): number => badFractionOf(slo) / (1 - slo.target);
+const percent = (fraction: number): string => `${formatNumber(100 * fraction)}%`;
+
+function meanOf(values: readonly number[], max = Infinity): SampleMean {
+  return clampInterval(sampleMean(createTally(values), CONFIDENCE), 0, max)!;
+}
+
+function formatEstimate(
+  { value, low = value, high = value }: SampleMean,
+  format: (value: number) => string,
+): string {
+  return format(low) === format(high) ? format(value) : `${format(value)} [${format(low)}, ${format(high)}]`;
+}
+
+function formatDays(us: number): string {
+  const [unit, unitUs] = us >= 2 * 864e8 ? ["days", 864e8] : us >= 36e8 ? ["h", 36e8] : ["min", 6e7];
+  return us < 3e8 ? formatTime(us) : `${formatNumber(us / unitUs)} ${unit}`;
+}
+
+/** Returns the attainment of some runs and whether it reaches the target, which is unknown if the interval contains it. */
+function attainmentOf(runs: readonly GroupSlo[]): {
+  estimate: SampleMean;
+  text: string;
+  verdict: GroupSlo["verdict"];
+} {
+  const { target } = runs[0]!;
+  const [good, bad, undecided] = (["good", "bad", "undecided"] as const).map((key) =>
+    sum(runs.map((one) => one[key])),
+  ) as [number, number, number];
+  const estimate = meanOf(
+    runs.map((one) => 1 - badFractionOf(one)),
+    1,
+  );
+  // Without a bad request, the seeds do not vary. The bound then treats the requests as independent.
+  const {
+    value,
+    low = value,
+    high = value,
+  } = (bad === 0 && proportionInterval(good, good, CONFIDENCE)) || estimate;
+  const decimals = Math.max(2, Math.round(-Math.log10(1 - target)));
+  const text =
+    good + bad === 0
+      ? "No request completed"
+      : formatEstimate({ value, low, high }, (one) => formatAvailability(one, decimals));
+  const isMet =
+    low >= target - 1e-9 && good > 0 && runs.every((one) => one.undecided === 0 || one.verdict === "met");
+  return {
+    estimate: { value, low, high },
+    text:
+      undecided > 0
+        ? `${text}, without ${pluralize(Math.ceil(undecided / runs.length), "overdue request")} per run`
+        : text,
+    verdict: high < target - 1e-9 ? "missed" : isMet ? "met" : "undecided",
+  };
+}
+
+function formatAttainment(runs: readonly GroupSlo[]): string {
+  if (runs.length === 0) return "No requests";
+  const { text, verdict } = attainmentOf(runs);
+  return `${text}: ${{ met: "above target", missed: "below target", undecided: "undecided" }[verdict]}`;
+}
+
+/** Returns the part of the budget that a whole month at the attainment of some runs would use. */
+function formatSteadyUse(runs: readonly GroupSlo[]): string {
+  if (runs.some(({ verdict }) => verdict === "undecided")) return "unknown";
+  const { value, low = value, high = value } = attainmentOf(runs).estimate;
+  return formatEstimate({ value, low: high, high: low }, (good) =>
+    percent((1 - good) / (1 - runs[0]!.target)),
+  );
+}
+
+function formatUse({ runs, isOngoing }: Group): string {
+  if (runs.some(({ undecided, bad }) => undecided > bad)) return "an unknown part";
+  return `${isOngoing ? "at least " : ""}${formatEstimate(meanOf(runs.map((one) => one.budgetUsed)), percent)}`;
+}
+
+/** Divides the budget that normal operation leaves by the budget that the faults add. */
+function formatIncidents({ runs, normal, isOngoing }: Group): string {
+  const left = 1 - (normal.length === 0 ? 0 : mean(normal.map(burnRateOf)));
+  if (left <= 0) return "none";
+  if (normal.some(({ verdict }) => verdict === "undecided")) return "unknown";
+  if (isOngoing) return "unknown, because the incident outlasts the run";
+  const added = meanOf(runs.map((one, at) => one.budgetUsed - (normal[at]?.budgetUsed ?? 0)));
+  const { value, low = value, high = value } = added;
+  const count = (used: number): string => groupDigits(Math.floor(left / used));
+  if (high <= 0) return "no limit found";
+  return low <= 0 ? `${count(high)} or more` : formatEstimate({ value, low: high, high: low }, count);
+}
+
+function headline(group: Group, runs: readonly SloRun[]): string {
+  const { hasFaults, timesUs } = runs[0]!;
+  const subject = `${group.slo.name} (SLO: ${formatObjective(group.slo)})`;
+  const usual = group.normal.length === 0 ? undefined : attainmentOf(group.normal);
+  const steady = {
+    met: `Without faults, ${subject} meets its objective.`,
+    missed: `Even without faults, ${subject} misses its objective: only ${usual?.text} of its requests are good.`,
+    undecided: `Without faults, ${pluralize(runs.length, "run")} of ${formatDays(timesUs.at(-1)!)} do not decide whether ${subject} meets its objective.`,
+  };
+  const opening =
+    usual === undefined ? `${subject} sends requests only during the incident.` : steady[usual.verdict];
+  if (!hasFaults) return opening;
+  const ending = group.isOngoing ? ", and is not over when the run ends" : "";
+  const fired = BURN_ALERTS.filter((_, at) => runs.some(({ alerts }) => alerts[at]!.hasFired)).map(
+    ({ name }) => name,
+  );
+  const alerts =
+    fired.length === 0 ? "No alert fires during the run." : `Alerts that fire: ${formatList(fired)}.`;
+  return `${opening} The simulated incident uses ${formatUse(group)} of its monthly error budget${ending}. ${alerts}`;
+}
+
+function alertTable(
+  doc: ReportDocument,
+  runs: readonly SloRun[],
+  groups: readonly Group[],
+  run: RunRef,
+): string[] {
+  const targets = Array.from(groupBy(groups, ({ slo }) => slo.target).keys()).sort((a, b) => b - a);
+  const rows = BURN_ALERTS.map(({ name, burnRate, longUs, shortUs }, at) => {
+    const fired = runs.filter(({ alerts }) => alerts[at]!.hasFired);
+    const delaysUs = fired.flatMap(({ alerts }) => alerts[at]!.delayUs ?? []);
+    const time =
+      delaysUs.length < fired.length
+        ? "Fires, but not always because of a fault"
+        : fired.length === 0
+          ? "Does not fire"
+          : `${formatEstimate(meanOf(delaysUs), formatTime)} after the fault`;
+    const share = fired.length % runs.length === 0 ? "" : `, in ${fired.length} of ${runs.length} runs`;
+    return [
+      name,
+      `${burnRate} over ${formatDays(longUs)} and ${formatDays(shortUs)}`,
+      doc.link(time + share, { ...run, seed: (fired[0] ?? run).seed }),
+      // The fraction of bad requests in the long window grows by 1 / longUs per microsecond.
+      ...targets.map((target) =>
+        burnRate * (1 - target) > 1 + 1e-9 ? "Never" : formatDays(burnRate * (1 - target) * longUs),
+      ),
+    ];
+  });
+  const outages = targets.map(
+    (target) =>
+      `In a total outage, at ${formatObjective({ target, latencyUs: undefined, isConfigured: true })}`,
+  );
+  return table(["Alert", "Burn rate", "In the simulation", ...outages], rows);
+}
+
+/** Such as "99% within 300 ms". */
+export function formatObjective({
+  target,
+  latencyUs,
+  isConfigured,
+}: Pick<GroupSlo, "target" | "latencyUs" | "isConfigured">): string {
+  const within = latencyUs === undefined ? "" : ` within ${formatTime(latencyUs)}`;
+  return `${Number((100 * target).toPrecision(12))}%${within}${isConfigured ? "" : ", assumed"}`;
+}

@@ -1,0 +1,184 @@
+import { beforeAll, describe, expect, it } from "vitest";
+import { loadPrograms } from "../../src/scenario/index.ts";
+import { reportOf } from "./report-of.ts";
+
+beforeAll(() => loadPrograms());
+
+/** Returns a report's text without its links and escapes. */
+async function textOf(format: string, yaml: string, growth?: string): Promise<string> {
+  const source = { file: "test.yaml", text: `lightcone: 2\ntitle: Test\n${yaml}`, set: [] };
+  const { markdown, figures } = await reportOf(format, source, { growth });
+  expect(markdown).not.toMatch(/NaN|undefined|Infinity/);
+  expect(figures.map(({ svg }) => svg).join()).not.toContain("NaN");
+  return markdown.replaceAll(/\[((?:\\.|[^[\]\\])*)\]\[run-\d+\]/g, "$1").replaceAll("\\", "");
+}
+
+function expectToContain(text: string, pattern: RegExp, value: number): void {
+  const [, low, high] = pattern.exec(text)!.map(Number);
+  expect(low).toBeLessThanOrEqual(value);
+  expect(high).toBeGreaterThanOrEqual(value);
+}
+
+/** A system whose runs have few requests. */
+const small = (services: string, clients: string): string =>
+  `services: { ${services} }\nclients: { ${clients} }\nnetwork: { latency: 0ms }\nrun: { until: 2s }\n`;
+const API = "api: { concurrency: 2, serviceTime: 200ms }";
+const users = (rate: string): string => `users: { calls: api, rate: ${rate}, policy: { timeout: 1min } }`;
+
+describe("capacity", () => {
+  it("brackets the capacity of an M/M/1 queue and the earlier load at which it misses its SLO", async () => {
+    const text = await textOf(
+      "capacity",
+      `services: { api: { concurrency: 1, serviceTime: exponential(10ms) } }
+clients: { users: { calls: api, rate: 25/s, policy: { timeout: 1min }, slo: { target: 90%, latency: 50ms } } }
+network: { latency: 0ms }
+run: { until: 4s }`,
+      "10%/month",
+    );
+    // ln 4 / ln 1.1 = 14.55
+    expect(text).toContain("| api (concurrency) | 25% | 100 req/s | in 14.5 months |");
+    expectToContain(text, /api saturates in [^,]*, at (\S+) to (\S+) req/, 100);
+    // P(latency > t) = exp(-(μ - λ) t) is 10% at λ = 100 - ln 10 / 0.05 = 53.9, after ln(53.9 / 25) / ln 1.1 months.
+    expectToContain(text, /is missed in (\S+) to (\S+) months/, 8.07);
+    expect(text).toContain("The simulation confirms");
+  });
+
+  it("grows every client group from its peak, and leaves out the faults", async () => {
+    const clients = `${users("[[0s, 1/s], [1s, 3/s]]")}, batch: { calls: api, rate: 2/s, from: 1s }`;
+    const text = await textOf(
+      "capacity",
+      `${small(API, clients)}faults: [{ at: 1s, crash: api }]`,
+      "100%/year",
+    );
+    expect(text).toContain("| api (concurrency) | 50% | 10 req/s | in 1.0 years |");
+    expect(text).toContain("load varies");
+    expect(text).not.toContain("already");
+  });
+
+  it.each([
+    ["8/s", "0%/week", "80% | 10 req/s | never"],
+    ["5/s", "-5%/quarter", "50% | 10 req/s | never"],
+    ["15/s", "10%/month", "150% | 10 req/s | now"],
+  ])("handles %s with growth of %s", async (rate, growth, row) => {
+    const text = await textOf("capacity", small(API, users(rate)), growth);
+    expect(text).toContain(row);
+    expect(text.includes("saturates already")).toBe(row.endsWith("now"));
+  });
+
+  it("counts on an autoscaler's maximum only if its metric can trigger it", async () => {
+    const scaled = "replicas: 1, maxReplicas: 3, concurrency: 2, autoscale: { target: 70% }";
+    const working = await textOf("capacity", small(`api: { ${scaled}, serviceTime: 200ms }`, users("5/s")));
+    expect(working).toContain("| api (concurrency) | 50% | 30 req/s |");
+    // The service's slots are full when it uses a tenth of its CPU.
+    const blocked = `api: { ${scaled}, serviceTime: 20ms, calls: [db] }, db: { concurrency: 50, serviceTime: 180ms }`;
+    const stuck = await textOf("capacity", small(blocked, users("5/s")));
+    expect(stuck).toContain("| api (concurrency), blocking | 50% | 10 req/s |");
+    expect(stuck).toContain("Autoscaling does not help api");
+  });
+
+  it("grows closed-loop clients in number", async () => {
+    // Each client holds a slot for 200 ms of every 2 s, so 20 clients fill 2 slots.
+    const text = await textOf("capacity", small(API, "users: { calls: api, count: 5, thinkTime: 1800ms }"));
+    expect(text).toContain("| api (concurrency) | 25% | 4 × today's clients |");
+  });
+
+  it("finds a consumer's limit although every request succeeds", async () => {
+    const services =
+      "api: { program: queue, consumer: worker, prefetch: 10 }, worker: { concurrency: 2, serviceTime: 200ms }";
+    const text = await textOf(
+      "capacity",
+      small(services, "users: { calls: api, rate: 5/s, mix: { write: 1 } }"),
+    );
+    expectToContain(text, /saturates at (\S+) to (\S+) req/, 10);
+  });
+
+  it.each(["10%", "10/month", "10%/day", "-100%/month"])("rejects the growth rate %s", async (growth) => {
+    await expect(textOf("capacity", small(API, users("5/s")), growth)).rejects.toThrow(/growth rate must/);
+  });
+});
+
+describe("slo", () => {
+  const outage = (
+    until: string,
+    repair: string,
+  ): string => `services: { api: { concurrency: 10, serviceTime: 1ms } }
+clients: { users: { calls: api, rate: 10/s, arrivals: constant, policy: { timeout: 1s }, slo: 99.9% } }
+faults:
+  - { at: 10s, reconfigure: api, to: { errorRate: 100% } }
+  - { at: ${repair}, reconfigure: api, to: { errorRate: 0% } }
+run: { until: ${until} }`;
+
+  it("gives the budget and alert times of the SRE workbook for an outage of 120 s", async () => {
+    const text = await textOf("slo", outage("150s", "130s"));
+    // 30 days have 25,920,000 requests, and 120 s are 4.63% of 43.2 min.
+    expect(text).toMatch(/\| users \| 25,920 at 10 req\/s \| 43\.2 min \| .* \| 4\.63% \| 21 \|/);
+    expect(text).toMatch(/\| 1h \| .* \| (51\.9|52) s .*after the fault \| 51\.8 s \|/);
+    expect(text).toMatch(/\| 6h \| .* \| Does not fire \| 130 s \|/);
+    expect(text).toMatch(/\| 3d \| .* \| Does not fire \| 259 s \|/);
+    expect(text).toContain("in a run of 150 s, not in a month");
+  });
+
+  it("reports a lower bound if the run ends during the outage, and does not confirm an SLO from few requests", async () => {
+    const text = await textOf("slo", outage("20s", "19s, disabled: true"));
+    expect(text).toMatch(/uses at least 0\.38\d% of its monthly error budget/);
+    expect(text).toContain("unknown, because the incident outlasts the run");
+    // Each run completes 199 requests. With 1,990 good ones, the lower limit is 0.025^(1/1990) = 99.815%.
+    expect(text).toContain("100% [99.815%, 100%]: undecided");
+  });
+
+  it("projects a steady error rate to a month, and knows that an outage cannot fire every alert", async () => {
+    const text = await textOf(
+      "slo",
+      small(
+        "api: { serviceTime: 1ms, errorRate: 20% }",
+        "users: { calls: api, rate: 100/s, slo: 90%, policy: { timeout: 1s } }",
+      ),
+    );
+    expect(text).toContain("Even without faults, users (SLO: 90%) misses its objective");
+    expectToContain(text, /\| 3 days \| \S+ \[(\S+)%, (\S+)%\]/, 200);
+    expect(text).toMatch(/\| 1h \| .* \| Never \|/);
+  });
+});
+
+describe("runbook", () => {
+  const shop = (faults: string): string => `services:
+  web: { concurrency: 50, serviceTime: 1ms, calls: [db], policy: { timeout: 500ms } }
+  db: { replicas: 1, concurrency: 50, serviceTime: 1ms }
+clients: { users: { calls: web, rate: 10/s, arrivals: constant, policy: { timeout: 1s } } }
+faults: [${faults}]
+run: { until: 16s }`;
+
+  it("separates failures, tells them apart, and ranks the action that ends each", async () => {
+    const text = await textOf(
+      "runbook",
+      shop(
+        "{ at: 4s, crash: db }, { at: 7s, reconfigure: web, to: { errorRate: 100% } }, { at: 9s, pause: db, for: 1ms }",
+      ),
+    );
+    expect(text).toContain("Of 3 simulated failures, **2 cause significant harm");
+    expect(text).toContain("No significant harm on their own: pause db for 1 ms at 9 s");
+    const [, crash, errors] = text.split("## Failure ");
+    expect(crash).toMatch(/\| Error rate of calls from web to db \| 0% \| 100% \| .* \| none \|/);
+    expect(errors).toMatch(/\| Error rate of calls from users to web \| 0% \| 100% \| 200 ms \| 1 \|/);
+    // Each action is taken after a third of the remaining 12 s or 9 s.
+    expect(crash).toMatch(/---.*\n\| Start the crashed nodes.* \| 5 of 5 \| 4(\.[01]\d*)? s/);
+    expect(errors).toMatch(/---.*\n\| Revert the change at web.* \| 5 of 5 \| 3(\.[01]\d*)? s/);
+    expect(crash!.split("### Design changes")[1]).not.toContain("Start the crashed nodes");
+  });
+
+  it("reports faults that do harm only together", async () => {
+    const retrying = shop("{ at: 4s, crash: db1, for: 6s }, { at: 5s, crash: db2, for: 6s }")
+      .replace("replicas: 1", "replicas: 2")
+      .replace("{ timeout: 500ms }", "{ preset: failover, timeout: 20ms, deadline: 500ms }");
+    const text = await textOf("runbook", retrying);
+    expect(text).toContain("## Failure 1: all faults of the scenario together");
+    expect(text).not.toContain("## Failure 2");
+  });
+
+  it("says what to add to a scenario without a fault or a load", async () => {
+    await expect(textOf("runbook", shop(""))).rejects.toThrow("add one to `faults`");
+    await expect(
+      textOf("runbook", "cluster: { nodes: 3, program: raft }\nrun: { until: 1s }"),
+    ).rejects.toThrow("add clients");
+  });
+});
