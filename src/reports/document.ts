@@ -225,7 +225,7 @@ export function table(header: readonly string[], rows: readonly (readonly string
   return rows.length === 0 ? [] : [lines.join("\n")];
 }
 
-export function codeBlock(language: string, text: string): string {
+function codeBlock(language: string, text: string): string {
   const fence = "`".repeat(Math.max(3, ...Array.from(text.matchAll(/`+/g), ([run]) => run.length + 1)));
   return `${fence}${language}\n${text}\n${fence}`;
 }

@@ -39,7 +39,16 @@ browserTest(
 browserTest(
   "the Report tab keeps its format in the URL, and exports a design document",
   async ({ openPage }) => {
-    const { page, problems } = await openPage("#/run/services/orchestrated-saga?workspace=report");
+    const { page, problems } = await openPage(
+      "#/run/consensus/leader-partition?workspace=report&report=capacity",
+    );
+    await page.getByRole("textbox", { name: "Growth" }).fill("fast");
+    await page.getByRole("button", { name: "Apply" }).click();
+    await page.waitForURL(/report=capacity%3Bgrowth%3Dfast/);
+    await page.getByRole("alert").getByText("Cannot write this report").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await page.getByRole("textbox", { name: "Growth" }).fill("");
+    await page.getByRole("button", { name: "Apply" }).click();
     await page.getByRole("combobox", { name: "Format" }).selectOption("design");
     await page.waitForURL(/report=design/);
     await page.reload();
@@ -49,7 +58,7 @@ browserTest(
     await diagram.waitFor();
     expect(
       await diagram.evaluate((image: HTMLImageElement) => image.decode().then(() => image.naturalWidth)),
-    ).toBeGreaterThan(200);
+    ).toBeGreaterThan(100);
     for (const [width, height, colorScheme] of [
       [390, 844, "dark"],
       [1280, 720, "light"],

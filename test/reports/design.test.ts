@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { InvalidInputError } from "../../src/base/index.ts";
 import { REPORT_FORMATS, toHtml, type Report } from "../../src/reports/index.ts";
 import { loadPrograms } from "../../src/scenario/index.ts";
 import { reportOf } from "./report-of.ts";
@@ -60,6 +61,12 @@ run: { until: 3s }`),
     expect(text).not.toContain("Assumed settings");
     for (const { label } of REPORT_FORMATS.filter(({ isPartOfDesign }) => isPartOfDesign))
       expect(text).toMatch(new RegExp(`^## ${label}\\n\\n(?!## )`, "m"));
+  });
+
+  it("rejects an invalid option instead of leaving its section out", async () => {
+    await expect(reportOf("design", sourceOf(`title: Plain${SERVICE}`), { growth: "fast" })).rejects.toThrow(
+      InvalidInputError,
+    );
   });
 });
 

@@ -209,7 +209,7 @@ export const COMMAND_GROUPS: readonly {
         summary: "Write a postmortem, design document or other report",
         examples: [
           "report pairs/fencing --format postmortem --out incident.md",
-          "report services/orchestrated-saga --format design --out design.html",
+          "report consensus/leader-partition --format design --out design.html",
         ],
         load: async () => (await import("./report.ts")).defineReport,
       },

@@ -11,6 +11,7 @@ const MAX_SYSTEMS = 24;
 const MAX_RELATIONS = 60;
 const BOX_HEIGHT = 68;
 const MARGIN = 16;
+const PAGE_WIDTH = 900;
 
 type Macro = "Person" | "Container" | "ContainerDb" | "ContainerQueue";
 
@@ -130,8 +131,20 @@ function toMermaid(elements: readonly Element[], relations: readonly Relation[])
   return ["C4Container", ...declarations, ...arrows].join("\n  ");
 }
 
+/** Lays the diagram out from top to bottom, or from left to right if that is too wide for a page and this is narrower. */
 function draw(title: string, elements: readonly Element[], relations: readonly Relation[]): string {
-  const graph = new Graph().setGraph({ nodesep: 20, edgesep: 12, ranksep: 44 });
+  const down = plot(elements, relations, "TB");
+  const across = down.width > PAGE_WIDTH ? plot(elements, relations, "LR") : down;
+  const { width, height, marks } = across.width < down.width ? across : down;
+  return figureSvg(title, width, height, marks);
+}
+
+function plot(
+  elements: readonly Element[],
+  relations: readonly Relation[],
+  rankdir: "TB" | "LR",
+): { width: number; height: number; marks: string[] } {
+  const graph = new Graph().setGraph({ rankdir, nodesep: 20, edgesep: 12, ranksep: 44 });
   for (const [index, { name, technology, description }] of elements.entries()) {
     const width = 24 + Math.max(88, 1.25 * widthOf(name), widthOf(`[${technology}]`), widthOf(description));
     graph.setNode(String(index), { width, height: BOX_HEIGHT });
@@ -147,8 +160,12 @@ function draw(title: string, elements: readonly Element[], relations: readonly R
   const xs = [...boxes, ...edges]
     .flatMap(({ x, width }) => [x - width / 2, x + width / 2])
     .concat(edges.flatMap(({ points }) => points.map(({ x }) => x)));
-  const dx = MARGIN - Math.min(...xs);
-  const shift = ({ x, y }: Point): Point => ({ x: x + dx, y: y + MARGIN });
+  const ys = [
+    ...boxes.flatMap(({ y }) => [y - BOX_HEIGHT / 2, y + BOX_HEIGHT / 2]),
+    ...edges.flatMap(({ points }) => points.map(({ y }) => y)),
+  ];
+  const [dx, dy] = [MARGIN - Math.min(...xs), MARGIN - Math.min(...ys)];
+  const shift = ({ x, y }: Point): Point => ({ x: x + dx, y: y + dy });
   const curve = line<Point>(
     ({ x }) => x,
     ({ y }) => y,
@@ -169,8 +186,8 @@ function draw(title: string, elements: readonly Element[], relations: readonly R
   const shapes = elements.flatMap((one, index) =>
     drawElement(one, shift(boxes[index]!), boxes[index]!.width),
   );
-  const height = Math.max(...boxes.map(({ y }) => y)) + BOX_HEIGHT / 2 + 2 * MARGIN;
-  return figureSvg(title, Math.max(...xs) + dx + MARGIN, height, [...arrows, ...labels, ...shapes]);
+  const marks = [...arrows, ...labels, ...shapes];
+  return { width: Math.max(...xs) + dx + MARGIN, height: Math.max(...ys) + dy + MARGIN, marks };
 }
 
 function drawElement(

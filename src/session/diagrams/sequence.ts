@@ -172,25 +172,32 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
       ? [step("response", peer!, node, end.error ?? "ok", end.timeUs)]
       : [step("note", node, node, end.error, end.timeUs)];
   };
-  /** The calls that outlast the call that causes them, such as a delivery from a queue, or work after a timeout. */
-  const background: Span[] = [];
+  /** The steps that the callers above them do not wait for, such as a queue's deliveries, or work after a timeout. */
   const others: SequenceMessage[] = [];
+  const defer = (own: readonly SequenceStep[]): void =>
+    void others.push(...own.filter((one) => "text" in one));
   const callSteps = (call: Span): SequenceStep[] => {
     const { node, peer, startUs, startEvent, end } = call;
     const text = nameOf(call) + (attemptOf(call) > 1 ? `, attempt ${attemptOf(call)}` : "");
     const isLost = serverOf(call) === undefined && drops.has(`${startEvent} ${peer!}`);
     const inner = callsIn(call, window).filter((one) => shown.has(one));
-    const isLate = (one: Span): boolean =>
-      end !== undefined && (one.startOrder > end.order || (one.end?.timeUs ?? Infinity) > end.timeUs);
-    background.push(...inner.filter(isLate));
+    const isLate = ({ startOrder }: Span): boolean => startOrder > (end?.order ?? Infinity);
+    defer(inner.filter(isLate).flatMap(callSteps));
+    const innerSteps = (one: Span): SequenceStep[] => {
+      const own = callSteps(one);
+      if ((one.end?.timeUs ?? Infinity) > (end?.timeUs ?? Infinity)) defer(own.splice(1));
+      return own;
+    };
     const messages = (messagesOf.get(call) ?? []).map(messageStep);
     const endUs = (end?.timeUs ?? Infinity) - root.startUs;
-    others.push(...messages.filter(({ afterUs }) => afterUs > endUs));
-    const awaited = inner.filter((one) => !isLate(one));
+    defer(messages.filter(({ afterUs }) => afterUs > endUs));
     return [
       step(isLost ? "lost" : "call", node, peer!, text, startUs),
       ...interleave(
-        arrange(awaited, callSteps),
+        arrange(
+          inner.filter((one) => !isLate(one)),
+          innerSteps,
+        ),
         messages.filter(({ afterUs }) => afterUs <= endUs),
       ),
       ...endSteps(call),
@@ -200,8 +207,6 @@ function toSequence(kind: RequestSequence["kind"], root: Span, window: Window): 
     callsIn(root, window).filter((call) => shown.has(call)),
     callSteps,
   );
-  // The loop also visits the calls that `callSteps` adds.
-  for (const call of background) others.push(...callSteps(call).filter((one) => "text" in one));
   return {
     kind,
     startUs: root.startUs,
